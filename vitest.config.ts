@@ -1,9 +1,20 @@
 import { defineConfig } from 'vitest/config'
 
 /** Tests of code that starts no lab: files of one worker share what they load, which takes half the time. */
-const pure = ['machine', 'markdown', 'modes', 'node', 'history', 'check', 'stream', 'report', 'ui', 'lab/language', 'lab/play', 'sim'].map(
-  (room) => `test/${room}/**/*.test.{ts,tsx}`,
-)
+const pure = [
+  'protocol',
+  'models',
+  'modes',
+  'runtime/node',
+  'history',
+  'checkers',
+  'events',
+  'report',
+  'tui',
+  'lab/language',
+  'course/lessons',
+  'sim',
+].map((folder) => `test/${folder}/**/*.test.{ts,tsx}`)
 
 export default defineConfig({
   test: {

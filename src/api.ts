@@ -1,8 +1,8 @@
 /** The package's entry point: exposes the lab to TypeScript tests. */
 import type * as Api from './api-types.ts'
 import type { Lab } from './lab/lab.ts'
-import { quote, quoteIfNeeded } from './lab/language/tokens.ts'
-import { openLabFor } from './lab/open.ts'
+import { quote, quoteIfNeeded } from './lab/language/parser/tokenizer.ts'
+import { openLabFor } from './lab/open-lab.ts'
 
 export class LabFailure extends Error implements Api.LabFailure {
   // The bundle is minified, so the class name is set explicitly.

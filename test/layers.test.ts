@@ -67,16 +67,16 @@ describe('rooms', () => {
     ].join('\n')
     expect(upward(importsOf('client/mole.ts', source))).toEqual([
       'client/mole.ts imports lab/run.ts',
-      'client/mole.ts imports cluster/types.ts',
+      'client/mole.ts imports cluster/options-and-events.ts',
       'client/mole.ts imports cellar/wine.ts',
-      'client/mole.ts imports check/models.ts',
+      'client/mole.ts imports checkers/history-files/models.ts',
     ])
   })
 
   it('nothing reaches out of src, and only the command line measures', () => {
     expect(imports.filter(({ to }) => to.startsWith('..'))).toEqual([])
     const measuring = imports.filter(({ from, to }) => roomOf(to) === 'bench' && roomOf(from) !== 'bench')
-    expect(measuring.map(({ from, to }) => `${from} imports ${to}`)).toEqual(['cli/built-rooms.ts imports bench/bench.ts'])
+    expect(measuring.map(({ from, to }) => `${from} imports ${to}`)).toEqual(['cli/lazy-modules.ts imports bench/bench-command.ts'])
   })
 
   it('the grammar knows only itself, the rooms below and the types of an answer', () => {

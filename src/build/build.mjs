@@ -1,9 +1,9 @@
 // Bundles the product with esbuild, one file per entry point, so that a node process loads only the code that it runs.
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { build } from 'esbuild'
-import { mendInk } from './mend-ink.mjs'
-import { draftFolder, publish } from './publish.mjs'
+import { mendInk } from './ink-patches.mjs'
+import { draftFolder, publish } from './install-build.mjs'
 
 // All paths below are relative to the project root.
 process.chdir(join(import.meta.dirname, '../..'))
@@ -60,19 +60,19 @@ const common = {
 }
 
 const programs = {
-  load: 'src/client/load-worker.ts',
-  check: 'src/check/worker.ts',
-  'check-file': 'src/check/child.ts',
-  report: 'src/report/page/worker.ts',
-  sim: 'src/sim/worker.ts',
-  tasks: 'src/host/tasks/thread.ts',
-  'task-process': 'src/host/tasks/task-process.ts',
-  'import-hooks': 'src/host/tasks/import-hooks.ts',
-  marking: 'src/lab/marking/run-process.ts',
-  bench: 'src/bench/relay-worker.ts',
-  bare: 'src/bench/bare.ts',
-  puts: 'src/bench/put-clients.ts',
-  etcd: 'src/bench/etcd-clients.ts',
+  load: 'src/workload/load/worker.ts',
+  check: 'src/checkers/checker-worker.ts',
+  'check-file': 'src/checkers/history-files/subprocess-main.ts',
+  report: 'src/report/page/render-worker.ts',
+  sim: 'src/sim/runner/seed-worker.ts',
+  tasks: 'src/modes/jobs/task-runner/task-thread.ts',
+  'task-process': 'src/modes/jobs/task-runner/task-process.ts',
+  'import-hooks': 'src/modes/jobs/task-runner/import-hooks.ts',
+  marking: 'src/course/marking/runs/runner-main.ts',
+  bench: 'src/bench/relay/relay-worker.ts',
+  bare: 'src/bench/baseline/baseline-main.ts',
+  puts: 'src/bench/kv-load/client-worker.ts',
+  etcd: 'src/bench/etcd/etcd-client-worker.ts',
 }
 
 /** Returns the name, version and licence text of every bundled package. */
@@ -107,8 +107,12 @@ const inParts = {
 
 /** The bundles on the critical path of a lab's start. */
 const awaited = {
-  shim: 'src/net/worker.ts',
-  ...Object.fromEntries(readdirSync('src/host/programs').map((file) => [`node-${basename(file, '.ts')}`, `src/host/programs/${file}`])),
+  shim: 'src/network/udp/relay-worker.ts',
+  ...Object.fromEntries(
+    readdirSync('src/modes').flatMap((mode) =>
+      existsSync(`src/modes/${mode}/process-main.ts`) ? [[`node-${mode}`, `src/modes/${mode}/process-main.ts`]] : [],
+    ),
+  ),
 }
 
 /** Marks Node's built-in modules as free of side effects, so that unused imports of them are dropped. */

@@ -2,13 +2,13 @@
 
 import type { Readable } from 'node:stream'
 import type { ReadStream, WriteStream } from 'node:tty'
-import { EnvironmentFailure } from '../host/failure.ts'
-import { printable } from '../lab/execute/text-width.ts'
-import { exit } from '../report/outcome.ts'
-import { withoutWorkflowCommands } from '../report/workflow-commands.ts'
-import { wrapShellCommands } from '../ui/command-lines.ts'
-import type { CliModules } from './rooms.ts'
-import type { StopSignal } from './signals.ts'
+import { exit } from '../report/exit-codes.ts'
+import { withoutWorkflowCommands } from '../report/formats/workflow-command-escaping.ts'
+import { wrapShellCommands } from '../tui/session/shell-command-wrap.ts'
+import { EnvironmentFailure } from '../util/io/errors.ts'
+import { printable } from '../util/text-width.ts'
+import type { CliModules } from './module-interfaces.ts'
+import type { StopSignal } from './stop-signals.ts'
 
 export interface TextOutput {
   write(text: string): unknown

@@ -2,16 +2,17 @@
  * Line mode: reads one command per line from standard input and waits for each unless it ends in `&`. Answers start in column 0, events
  * start with `#`, and errors go to standard error with the line number.
  */
-import { EnvironmentFailure } from '../host/failure.ts'
-import { printable } from '../lab/execute/text-width.ts'
-import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../lab/language/which-command.ts'
-import type { Answer, LabEvent } from '../lab/types.ts'
-import { combineExitCodes, exit, exitOfError } from '../report/outcome.ts'
-import type { Scene } from '../stream/scene.ts'
-import { answerText, eventText, isBackgroundCommand, isCommandEcho } from '../ui/answer-text.ts'
-import { isUsageError, type LabPort } from '../ui/lab-port.ts'
-import { exitSummaryOf, newSessionCounts } from '../ui/prompt-summary.ts'
-import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../ui/typed.ts'
+
+import type { Scene } from '../events/scene/scene.ts'
+import type { Answer, LabEvent } from '../lab/answer-types.ts'
+import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../lab/language/command-classification.ts'
+import { combineExitCodes, exit, exitOfError } from '../report/exit-codes.ts'
+import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../tui/prompt/input-line.ts'
+import { exitSummaryOf, newSessionCounts } from '../tui/session/exit-summary.ts'
+import { isUsageError, type LabPort } from '../tui/session/lab-port.ts'
+import { answerText, eventText, isBackgroundCommand, isCommandEcho } from '../tui/transcript/answer-text.ts'
+import { EnvironmentFailure } from '../util/io/errors.ts'
+import { printable } from '../util/text-width.ts'
 import { type CliContext, fitToTerminal, printLine, printLines } from './context.ts'
 
 /** Maximum number of concurrent `&` commands. At the limit, the next line waits for one to finish. */

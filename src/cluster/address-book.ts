@@ -1,8 +1,8 @@
 /** The virtual ports of all endpoints. Each is opened only once, even by concurrent callers. */
 
-import { EnvironmentFailure, messageOf } from '../host/failure.ts'
-import type { EndpointId } from '../machine/contract.ts'
-import type { Shim } from '../net/types.ts'
+import type { Shim } from '../network/types.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import { EnvironmentFailure, messageOf } from '../util/io/errors.ts'
 
 export class AddressBook {
   readonly #shim: Shim

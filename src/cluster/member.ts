@@ -1,14 +1,14 @@
 /** The state of a cluster member that outlives its process: its folder, incarnation number, and disk and clock faults. */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { EnvironmentFailure, messageOf } from '../host/failure.ts'
-import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../host/ipc.ts'
-import { makeFolder } from '../host/make-folder.ts'
-import type { EndpointId } from '../machine/contract.ts'
-import type { NodeView } from '../modes/mode.ts'
-import { type IncarnationRecord, saveIncarnationRecord } from './life-record.ts'
-import type { NodeExit } from './node-exit.ts'
-import type { NodeProcess } from './node-process.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { NodeView } from '../protocol/mode.ts'
+import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../runtime/process/ipc-messages.ts'
+import { EnvironmentFailure, messageOf } from '../util/io/errors.ts'
+import { makeFolder } from '../util/io/make-folder.ts'
+import { type IncarnationRecord, saveIncarnationRecord } from './incarnation-record.ts'
+import type { NodeExit } from './process/node-exit.ts'
+import type { NodeProcess } from './process/node-process.ts'
 
 /** A `helper` is a process beside the nodes, such as a monitor or balancer (`Mode.helperKinds`). */
 export type MemberRole = 'node' | 'helper'

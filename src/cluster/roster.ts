@@ -1,8 +1,9 @@
 /** The current members of a cluster: its nodes and helpers. */
-import type { EndpointId } from '../machine/contract.ts'
-import { compareIds, isNode } from '../machine/ids.ts'
-import type { NodeView } from '../modes/mode.ts'
-import type { IncarnationRecord } from './life-record.ts'
+
+import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { NodeView } from '../protocol/mode.ts'
+import type { IncarnationRecord } from './incarnation-record.ts'
 import { Member, type MemberRole } from './member.ts'
 
 export interface RosterOptions {

@@ -4,14 +4,14 @@
  */
 
 import type { ReadStream, WriteStream } from 'node:tty'
-import { printable } from '../lab/execute/text-width.ts'
-import { commandHint } from '../to-type.ts'
-import { BackgroundQuery } from '../ui/ground-question.ts'
-import type { TerminalTheme } from '../ui/look.ts'
-import { DashboardScreen } from './board.ts'
-import type { LabTarget } from './finding.ts'
-import { LabWatcher, type WatcherView } from './follower.ts'
-import { formatNodeCount, observedHealth } from './panes/title.ts'
+import type { TerminalTheme } from '../tui/style/theme.ts'
+import { BackgroundQuery } from '../tui/terminal/background-query.ts'
+import { commandHint } from '../util/io/command-hint.ts'
+import { printable } from '../util/text-width.ts'
+import type { LabTarget } from './connection/lab-discovery.ts'
+import { LabWatcher, type WatcherView } from './connection/lab-watcher.ts'
+import { DashboardScreen } from './dashboard-screen.ts'
+import { formatNodeCount, observedHealth } from './panes/title-bar.ts'
 
 export interface DashboardOptions {
   readonly input: ReadStream

@@ -1,4 +1,4 @@
-import { assert } from '../machine/assert.ts'
+import { assert } from '../protocol/assert.ts'
 
 const INITIAL_TEXT_BYTES = 16_384
 /** Offsets into a block's text are stored as Uint32. */

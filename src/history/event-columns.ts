@@ -1,8 +1,8 @@
-import { assert } from '../machine/assert.ts'
-import type { ResultFacts, VersionLineage } from '../machine/contract.ts'
+import { assert } from '../protocol/assert.ts'
+import type { ResultFacts, VersionLineage } from '../protocol/machine.ts'
+import { StringInterner } from '../util/string-interner.ts'
 import { EventBlock } from './event-block.ts'
-import type { HistoryEvent } from './types.ts'
-import { StringInterner } from './words.ts'
+import type { HistoryEvent } from './event-types.ts'
 
 type EventType = HistoryEvent['type']
 

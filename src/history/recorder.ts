@@ -1,10 +1,10 @@
-import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import { EARLIER_RUN_CLIENT, type EarlierWrite } from './earlier-writes.ts'
-import { completionEvent, invokeEvent } from './entries.ts'
+import type { EndpointId, OperationResult } from '../protocol/machine.ts'
+import { EARLIER_RUN_CLIENT, type EarlierWrite } from './earlier-run-writes.ts'
 import { EventColumns } from './event-columns.ts'
-import { type HistoryOperation, pairOperations } from './operations.ts'
-import { ProcessNumbering } from './processes.ts'
-import type { FaultEvent, HistoryEvent, OperationRequest } from './types.ts'
+import type { FaultEvent, HistoryEvent, OperationRequest } from './event-types.ts'
+import { completionEvent, invokeEvent } from './operation-events.ts'
+import { type HistoryOperation, pairOperations } from './operation-pairing.ts'
+import { ProcessNumbering } from './process-numbering.ts'
 
 /** The destination of history lines, which are passed without a newline. */
 export interface HistorySink {

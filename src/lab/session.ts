@@ -1,7 +1,8 @@
 /** The state of a user's or lab file's session: variables, marks, pending commands and the transcript. It outlives a `reset`. */
-import type { EndpointId } from '../machine/contract.ts'
-import { DEFAULT_LEADER_LABELS } from '../modes/lead-words.ts'
-import type { Answer, LabEvent } from './types.ts'
+
+import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { Answer, LabEvent } from './answer-types.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
 

@@ -1,11 +1,12 @@
 /** The registry of built-in modes. */
-import { withClockBugs } from './clock-bugs.ts'
-import { dynamo } from './dynamo/dynamo.ts'
-import { jobs } from './jobs/jobs.ts'
-import type { Mode } from './mode.ts'
-import { primary } from './primary/primary.ts'
-import { raft } from './raft/raft.ts'
-import { sharded } from './sharded/sharded.ts'
+
+import type { Mode } from '../protocol/mode.ts'
+import { dynamo } from './dynamo/mode.ts'
+import { jobs } from './jobs/mode.ts'
+import { primary } from './primary/mode.ts'
+import { raft } from './raft/mode.ts'
+import { sharded } from './sharded/mode.ts'
+import { withClockBugs } from './shared/logical-clock-variants.ts'
 
 export const modes: ReadonlyMap<string, Mode> = new Map(
   [raft, dynamo, primary, sharded, jobs].map((mode) => [mode.name, withClockBugs(mode)]),

@@ -1,5 +1,5 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
-import { combineExitCodes, exit, exitCodeLabel, exitOfSuite } from './outcome.ts'
+import { combineExitCodes, exit, exitCodeLabel, exitOfSuite } from './exit-codes.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 
 export interface VerdictTable {

@@ -1,13 +1,13 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
-import { AssertionFailed } from '../machine/assert.ts'
-import type { Mode } from '../modes/mode.ts'
-import { Violation } from './monitor.ts'
-import { ImpureCall, withPureGlobals } from './purity.ts'
-import type { SimRecording } from './recording.ts'
-import { SimRun } from './run.ts'
-import type { ScenarioChanges } from './scenario.ts'
-import { SimTrace } from './trace.ts'
-import { drawSimTest } from './trials.ts'
+import { AssertionFailed } from '../protocol/assert.ts'
+import type { Mode } from '../protocol/mode.ts'
+import { ImpureCall, withPureGlobals } from './invariants/determinism-guard.ts'
+import { Violation } from './invariants/invariant-checker.ts'
+import type { ScenarioChanges } from './runner/scenario.ts'
+import { SimRun } from './runner/sim-run.ts'
+import type { SimRecording } from './shrinking/recording.ts'
+import { drawSimTest } from './sim-test-registry.ts'
+import { SimTrace } from './world/trace.ts'
 
 export interface SimOptions {
   readonly mode: Mode

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import { afterEach, expect, it } from 'vitest'
-import { ETCD_METHOD_PATHS, encodeEtcdRequest } from '../../src/bench/etcd-protocol.ts'
-import { GrpcConnection, methodHeaders } from '../../src/bench/grpc-connection.ts'
+import { ETCD_METHOD_PATHS, encodeEtcdRequest } from '../../src/bench/etcd/etcd-messages.ts'
+import { GrpcConnection, methodHeaders } from '../../src/bench/etcd/grpc-connection.ts'
 
 const closers: (() => void)[] = []
 afterEach(() => {

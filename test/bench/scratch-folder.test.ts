@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { createScratchFolder } from '../../src/bench/scratch-folder.ts'
+import { createScratchFolder } from '../../src/bench/measurement/scratch-folder.ts'
 
 test('what a bench wrote goes with the process, if nobody removed it before', () => {
   const before = process.listeners('exit')

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import type { CliModules } from '../../src/cli/rooms.ts'
-import type { MarkRow } from '../../src/lab/marking/types.ts'
+import type { CliModules } from '../../src/cli/module-interfaces.ts'
+import type { MarkRow } from '../../src/course/marking/mark-row.ts'
 import { runLabs } from '../../src/lab/suites/run-labs.ts'
-import { raft } from '../../src/modes/raft/raft.ts'
+import { raft } from '../../src/modes/raft/mode.ts'
 import { indexPage } from '../../src/report/page/index-page.ts'
-import { runSimCommand } from '../../src/sim/command.ts'
-import { testContext } from './context.ts'
+import { runSimCommand } from '../../src/sim/cli/sim-command.ts'
+import { testContext } from './fake-context.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-join-'))
 let count = 0

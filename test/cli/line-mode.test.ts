@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { runLineMode } from '../../src/cli/line-mode.ts'
-import { FakeLab, ok } from '../ui/fake-lab.ts'
-import { testContext } from './context.ts'
+import { FakeLab, ok } from '../tui/fake-lab.ts'
+import { testContext } from './fake-context.ts'
 
 function start(lines: readonly string[], lab: FakeLab, deaf = new AbortController().signal, attended = false) {
   async function* input() {

@@ -2,16 +2,16 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { lazyModules } from '../../src/cli/built-rooms.ts'
+import { lazyModules } from '../../src/cli/lazy-modules.ts'
 import { main } from '../../src/cli/main.ts'
+import type { CliModules, OpenLabRequest, RunCommandRequest } from '../../src/cli/module-interfaces.ts'
 import { subcommands } from '../../src/cli/program.ts'
-import type { CliModules, OpenLabRequest, RunCommandRequest } from '../../src/cli/rooms.ts'
 import { modes as allModes } from '../../src/modes/registry.ts'
 import type { RunResult } from '../../src/report/result.ts'
-import { failedBlock, run, suite } from '../report/example.ts'
-import { parseXml } from '../report/xml.ts'
-import { FakeLab, ok } from '../ui/fake-lab.ts'
-import { testContext } from './context.ts'
+import { failedBlock, run, suite } from '../report/result-fixtures.ts'
+import { parseXml } from '../report/xml-validator.ts'
+import { FakeLab, ok } from '../tui/fake-lab.ts'
+import { testContext } from './fake-context.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-cli-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

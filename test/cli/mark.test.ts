@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import type { CliModules } from '../../src/cli/rooms.ts'
-import type { MarkResult, StudentMarked } from '../../src/lab/marking/mark-labs.ts'
-import type { MarkRow } from '../../src/lab/marking/types.ts'
-import { testContext } from './context.ts'
+import type { CliModules } from '../../src/cli/module-interfaces.ts'
+import type { MarkResult, StudentMarked } from '../../src/course/marking/mark-labs.ts'
+import type { MarkRow } from '../../src/course/marking/mark-row.ts'
+import { testContext } from './fake-context.ts'
 
 const row: MarkRow = {
   student: 'ada',

@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Cluster } from '../../src/cluster/cluster.ts'
-import { EnvironmentFailure, NodeDidNotStart } from '../../src/host/failure.ts'
-import { processStat } from '../../src/host/proc.ts'
-import { fakeShim, livesOf, openToy, scratchDir, TOY_MODE } from './toy.ts'
-import { isAlive, until } from './until.ts'
+import { EnvironmentFailure, NodeDidNotStart } from '../../src/util/io/errors.ts'
+import { processStat } from '../../src/util/io/procfs.ts'
+import { fakeShim, livesOf, openToy, scratchDir, TOY_MODE } from './stub-cluster.ts'
+import { isAlive, until } from './wait-until.ts'
 
 interface ToyStatus {
   readonly lives: number

@@ -1,12 +1,12 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { cutPower, flipBit, NothingSynced, survivingLength } from '../../src/cluster/disk-faults.ts'
-import { crc32 } from '../../src/host/crc32.ts'
-import { listSegmentFiles, markPath, segmentPath } from '../../src/host/segment-files.ts'
-import { seededRandom } from '../../src/machine/random.ts'
-import { encodeBatch, encodeSyncMark } from '../../src/node/log-format.ts'
-import { DamagedStream, recoverStream } from '../../src/node/recovery.ts'
-import { scratchDir } from './toy.ts'
+import { seededRandom } from '../../src/protocol/random.ts'
+import { encodeBatch, encodeSyncMark } from '../../src/runtime/node/wal/format.ts'
+import { DamagedStream, recoverStream } from '../../src/runtime/node/wal/recovery.ts'
+import { listSegmentFiles, markPath, segmentPath } from '../../src/runtime/process/disk/segment-files.ts'
+import { crc32 } from '../../src/util/io/native-crc32.ts'
+import { scratchDir } from './stub-cluster.ts'
 
 const SEEDS = Array.from({ length: 200 }, (_, i) => i)
 

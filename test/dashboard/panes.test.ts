@@ -1,15 +1,15 @@
 /** The dashboard's panes as text, from pictures. */
 import { describe, expect, it } from 'vitest'
-import { fitTitle } from '../../src/dashboard/chart.ts'
+import { toBlessedText } from '../../src/dashboard/blessed-text.ts'
+import { fitTitle } from '../../src/dashboard/charts/line-chart.ts'
+import { ResourceHistory } from '../../src/dashboard/charts/resource-history.ts'
+import { roundAxisMax, throughputSeries } from '../../src/dashboard/charts/time-series.ts'
 import { type DashboardLayout, dashboardLayout, type Rect } from '../../src/dashboard/layout.ts'
-import { ResourceHistory } from '../../src/dashboard/machine-history.ts'
-import { toBlessedText } from '../../src/dashboard/paint.ts'
-import { activeFaultRows, faultLogRows, messageRateRows, ruledRows } from '../../src/dashboard/panes/lists.ts'
-import { nodeTableRows } from '../../src/dashboard/panes/nodes.ts'
-import { titleRows } from '../../src/dashboard/panes/title.ts'
-import { roundAxisMax, throughputSeries } from '../../src/dashboard/series.ts'
-import { rowWidth, type Style, type StyledRow, span } from '../../src/ui/style.ts'
-import { node, picture, tempo } from './scenes.ts'
+import { activeFaultRows, faultLogRows, messageRateRows, ruledRows } from '../../src/dashboard/panes/list-panes.ts'
+import { nodeTableRows } from '../../src/dashboard/panes/node-table.ts'
+import { titleRows } from '../../src/dashboard/panes/title-bar.ts'
+import { rowWidth, type Style, type StyledRow, span } from '../../src/tui/style/styled-text.ts'
+import { node, picture, tempo } from './scene-fixtures.ts'
 
 const style: Style = { colour: true, ascii: false }
 const ascii: Style = { colour: false, ascii: true }

@@ -1,8 +1,8 @@
 /** What of a scene is sent, and that it always fits. */
 import { describe, expect, it } from 'vitest'
-import { MAX_SNAPSHOT_BYTES, parseAttachMessage } from '../../src/lab/attach/protocol.ts'
-import { dashboardSceneOf, snapshotLine } from '../../src/lab/attach/snapshot.ts'
-import { fullScene, node, picture, scene, tempo } from './scenes.ts'
+import { MAX_SNAPSHOT_BYTES, parseAttachMessage } from '../../src/lab/attach/attach-protocol.ts'
+import { dashboardSceneOf, snapshotLine } from '../../src/lab/attach/scene-snapshot.ts'
+import { fullScene, node, picture, scene, tempo } from './scene-fixtures.ts'
 
 const about = { seq: 4, folder: '/runs/a', nowNs: 0 }
 

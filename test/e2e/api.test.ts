@@ -1,7 +1,7 @@
 /** The lab from a program, against the built package. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { freshFolder, ROOT } from './run-built.ts'
+import { freshFolder, ROOT } from './built-cli-runner.ts'
 
 test('expect throws what was expected, what was so, and where the run is', async () => {
   const { LabFailure, openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../src/api-types.ts')

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { LabHandle } from '../../src/api-types.ts'
-import { freshFolder, ROOT } from './run-built.ts'
+import { freshFolder, ROOT } from './built-cli-runner.ts'
 
 async function open(): Promise<LabHandle> {
   const { openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../src/api-types.ts')

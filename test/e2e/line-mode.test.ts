@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { answers, runBuilt } from './run-built.ts'
+import { answers, runBuilt } from './built-cli-runner.ts'
 
 test('five real processes keep a write through the death of their leader', async () => {
   const ran = await runBuilt([], 'put city Oslo\nget city\nkill leader\nput city Bergen timeout=5s\nget city\ncheck\n')

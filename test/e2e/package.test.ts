@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { freshFolder, ROOT } from './run-built.ts'
+import { freshFolder, ROOT } from './built-cli-runner.ts'
 
 /** Rejects with what the command said when it fails. */
 const run = execa({ stripFinalNewline: false })

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { freshFolder, runBuilt } from './run-built.ts'
-import { loadPty, openSession, processesOf } from './terminal.ts'
+import { freshFolder, runBuilt } from './built-cli-runner.ts'
+import { loadPty, openSession, processesOf } from './pseudo-terminal.ts'
 
 const spawner = await loadPty()
 const folder = freshFolder()

@@ -2,8 +2,8 @@
 import { copyFileSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
-import { freshFolder, ROOT, runBuilt } from './run-built.ts'
-import { loadPty, openSession, type Session } from './terminal.ts'
+import { freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
+import { loadPty, openSession, type Session } from './pseudo-terminal.ts'
 
 const spawner = await loadPty()
 const open: Session[] = []
@@ -16,7 +16,7 @@ function recorded(): string {
   const folder = freshFolder()
   const run = join(folder, '.splitbrain', 'runs', 'r1')
   mkdirSync(run, { recursive: true })
-  copyFileSync(join(ROOT, 'test/ui/replay/stale-read.jsonl'), join(run, 'events.jsonl'))
+  copyFileSync(join(ROOT, 'test/tui/replay/stale-read.jsonl'), join(run, 'events.jsonl'))
   return folder
 }
 

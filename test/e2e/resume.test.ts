@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { start } from '../start.ts'
-import { answers, COMMAND, freshFolder, ROOT, runBuilt } from './run-built.ts'
+import { answers, COMMAND, freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
 
 const FIRST = join(ROOT, 'test', 'fixtures', 'format-1')
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { IPty } from '@lydell/node-pty'
 import { afterEach, expect, it, vi } from 'vitest'
-import { Cells } from '../ui/screen.ts'
-import { COMMAND } from './run-built.ts'
-import { loadPty } from './terminal.ts'
+import { Cells } from '../tui/emulated-terminal.ts'
+import { COMMAND } from './built-cli-runner.ts'
+import { loadPty } from './pseudo-terminal.ts'
 
 const spawner = await loadPty()
 const size = { columns: 80, rows: 24 }

@@ -2,8 +2,8 @@
 import { rmSync } from 'node:fs'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { run } from '../start.ts'
-import { COMMAND, freshFolder } from './run-built.ts'
-import { processesOf } from './terminal.ts'
+import { COMMAND, freshFolder } from './built-cli-runner.ts'
+import { processesOf } from './pseudo-terminal.ts'
 
 const missing = run('tmux', ['-V']).exitCode !== 0
 // Where every change is tested it must not go unseen.

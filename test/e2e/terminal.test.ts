@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { freshFolder } from './run-built.ts'
-import { loadPty, openSession, processesOf, type Session } from './terminal.ts'
+import { freshFolder } from './built-cli-runner.ts'
+import { loadPty, openSession, processesOf, type Session } from './pseudo-terminal.ts'
 
 const spawner = await loadPty()
 const open: Session[] = []

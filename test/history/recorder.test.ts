@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import type { HistoryEvent, OperationRequest } from '../../src/history/event-types.ts'
 import { HistoryRecorder, type RecorderOptions } from '../../src/history/recorder.ts'
-import type { HistoryEvent, OperationRequest } from '../../src/history/types.ts'
-import type { OperationResult } from '../../src/machine/contract.ts'
+import type { OperationResult } from '../../src/protocol/machine.ts'
 
 const MS = 1_000_000
 const PUT: OperationRequest = { f: 'put', key: 'city', value: 'Oslo', timeoutMs: 1_000 }

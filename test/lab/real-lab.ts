@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll } from 'vitest'
+import type { LabEvent } from '../../src/lab/answer-types.ts'
 import type { Lab } from '../../src/lab/lab.ts'
-import { formatAnswer } from '../../src/lab/language/answers.ts'
-import { type LabRequest, openLabFor } from '../../src/lab/open.ts'
-import type { LabEvent } from '../../src/lab/types.ts'
+import { formatAnswer } from '../../src/lab/language/answers/answer-format.ts'
+import { type LabRequest, openLabFor } from '../../src/lab/open-lab.ts'
 
 export function freshFolder(): string {
   return mkdtempSync(join(tmpdir(), 'splitbrain-lab-'))

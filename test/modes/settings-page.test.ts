@@ -1,9 +1,9 @@
 /** docs/settings.md: a row for each setting, with its usual value and how it changes. Sharded and jobs mode have their own on their own pages. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { generalSettings } from '../../src/lab/language/settings.ts'
-import type { SettingSpec } from '../../src/modes/mode.ts'
+import { generalSettings } from '../../src/lab/language/setting-parser.ts'
 import { modes } from '../../src/modes/registry.ts'
+import type { SettingSpec } from '../../src/protocol/mode.ts'
 
 const page = readFileSync('docs/settings.md', 'utf8')
 const raft = modes.get('raft')

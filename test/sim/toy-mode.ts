@@ -1,8 +1,8 @@
 /** The smallest store the simulator can judge: n1 keeps everything, the others stand by. Each bug breaks one promise. */
-import { decode, encode } from '../../src/machine/codec.ts'
-import { emptyOutput, type Input, type Machine, type Operation, type Output, type StepInput } from '../../src/machine/contract.ts'
-import { MS } from '../../src/machine/time.ts'
-import type { ClientMachineOptions, Mode, NodeMachineOptions } from '../../src/modes/mode.ts'
+import { decode, encode } from '../../src/protocol/codec.ts'
+import { emptyOutput, type Input, type Machine, type Operation, type Output, type StepInput } from '../../src/protocol/machine.ts'
+import type { ClientMachineOptions, Mode, NodeMachineOptions } from '../../src/protocol/mode.ts'
+import { MS } from '../../src/protocol/time.ts'
 
 type Value = Operation['value']
 interface Ask {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { formatPolicyResults, measureJobs, type PolicyResult } from '../../src/bench/jobs.ts'
-import { balancerConfigs, generateJobs } from '../../src/bench/jobs-work.ts'
-import { mean } from '../../src/bench/same-order.ts'
+import { formatPolicyResults, measureJobs, type PolicyResult } from '../../src/bench/load-balancing/policy-comparison.ts'
+import { mean } from '../../src/bench/load-balancing/rank-agreement.ts'
+import { balancerConfigs, generateJobs } from '../../src/bench/load-balancing/workload.ts'
 
 it('every job is done in processes and in virtual time, and whoever knows the queues keeps them short', async () => {
   const plan = { jobs: 400, meanMs: 100, seed: 3, runs: 2, atOnce: 3 }

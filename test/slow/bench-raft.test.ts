@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { findEtcd } from '../../src/bench/etcd-cluster.ts'
-import { measureRaft } from '../../src/bench/raft.ts'
-import type { ThroughputRow } from '../../src/bench/sides.ts'
+import { findEtcd } from '../../src/bench/etcd/etcd-cluster.ts'
+import type { ThroughputRow } from '../../src/bench/measurement/throughput-comparison.ts'
+import { measureRaft } from '../../src/bench/raft-throughput.ts'
 import { UsageError } from '../../src/lab/usage-error.ts'
 
 it('puts and reads are answered on every side, also by etcd where it is installed', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { measureSharded } from '../../src/bench/sharded.ts'
-import type { ThroughputRow } from '../../src/bench/sides.ts'
+import type { ThroughputRow } from '../../src/bench/measurement/throughput-comparison.ts'
+import { measureSharded } from '../../src/bench/sharded-throughput.ts'
 
 it('puts are answered in both modes', async () => {
   const rows: ThroughputRow[] = []

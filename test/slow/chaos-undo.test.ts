@@ -1,8 +1,8 @@
 /** What `chaos stop` says of its own faults is true, and it undoes no others. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { Lab } from '../../src/lab/lab.ts'
-import type { LabRequest } from '../../src/lab/open.ts'
-import { until } from '../cluster/until.ts'
+import type { LabRequest } from '../../src/lab/open-lab.ts'
+import { until } from '../cluster/wait-until.ts'
 import { must, openSmall, say } from '../lab/real-lab.ts'
 
 async function open(request: LabRequest = {}): Promise<Lab> {

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { COMMAND } from '../e2e/run-built.ts'
-import { loadPty, openSession, processesOf, type Session } from '../e2e/terminal.ts'
+import { COMMAND } from '../e2e/built-cli-runner.ts'
+import { loadPty, openSession, processesOf, type Session } from '../e2e/pseudo-terminal.ts'
 import { run, type Started, start } from '../start.ts'
 
 const SEEN_WITHIN = { timeout: 30_000, interval: 50 }

@@ -1,8 +1,8 @@
 /** The shipped Dynamo under the one shared fault mix: honest, it survives; with any one rule broken, it is caught. */
 import { describe, expect, test } from 'vitest'
-import { dynamo } from '../../src/modes/dynamo/dynamo.ts'
+import { dynamo } from '../../src/modes/dynamo/mode.ts'
 import { simulate } from '../../src/sim/simulate.ts'
-import { firstBreach } from '../sim/first-seed.ts'
+import { firstBreach } from '../sim/first-failing-seed.ts'
 
 /** The seeds below reach their situations under the random fault mix alone. */
 const UNAIMED = { aimedShare: 0 }
@@ -32,7 +32,7 @@ describe('the shipped Dynamo', () => {
   })
 })
 
-describe('known-bad variants are caught soon; test/slow/mutants.test.ts has all of them', () => {
+describe('known-bad variants are caught soon; test/slow/known-bad-variants-sim.test.ts has all of them', () => {
   test.each([
     ['no-incarnation', /^counters never go back/],
     ['hide-hints', /^hints are served/],

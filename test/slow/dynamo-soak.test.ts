@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LabHandle } from '../../src/api-types.ts'
-import { leftAfter, mark } from './marked.ts'
+import { leftAfter, mark } from './process-finder.ts'
 import { acknowledged, KINDS, metricRow, must, openBuilt, watchEvents } from './soak.ts'
 
 const MINUTES = Number(process.env.SPLITBRAIN_SOAK_MINUTES ?? 10)

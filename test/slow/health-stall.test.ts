@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { HealthEvent } from '../../src/cluster/health.ts'
-import { openReal, watch } from '../cluster/real.ts'
-import { until } from '../cluster/until.ts'
+import type { HealthEvent } from '../../src/cluster/health/health-monitor.ts'
+import { openReal, watch } from '../cluster/real-cluster.ts'
+import { until } from '../cluster/wait-until.ts'
 
 test('a lab that stood still for three seconds does not call its cluster unhealthy', async () => {
   const real = await openReal(3)

@@ -3,15 +3,15 @@
  * The node is alone, so nobody else can make up for what its disk lacks.
  */
 import { expect, test } from 'vitest'
-import type { Stream } from '../../src/machine/contract.ts'
-import { seededRandom } from '../../src/machine/random.ts'
-import type { Mode } from '../../src/modes/mode.ts'
 import { findMode } from '../../src/modes/registry.ts'
-import type { NodeCore } from '../../src/node/core.ts'
-import type { Datagram, DiskWrite, StoredStream } from '../../src/node/types.ts'
-import { SimDisk } from '../../src/sim/disk.ts'
-import { defaultSettings } from '../../src/sim/scenario.ts'
-import { makeCore } from '../node/support.ts'
+import type { Stream } from '../../src/protocol/machine.ts'
+import type { Mode } from '../../src/protocol/mode.ts'
+import { seededRandom } from '../../src/protocol/random.ts'
+import type { Datagram, DiskWrite, StoredStream } from '../../src/runtime/node/host-interface.ts'
+import type { NodeCore } from '../../src/runtime/node/node-core.ts'
+import { defaultSettings } from '../../src/sim/runner/scenario.ts'
+import { SimDisk } from '../../src/sim/world/disk.ts'
+import { makeCore } from '../runtime/node/support.ts'
 
 const KEYS = ['k1', 'k2', 'k3']
 const STEP_US = 200

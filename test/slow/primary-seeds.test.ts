@@ -1,14 +1,14 @@
 /** The shipped primary mode under the one shared fault mix: honest, it survives; with any one rule broken, it is caught. */
 import { describe, expect, test } from 'vitest'
-import { primary } from '../../src/modes/primary/primary.ts'
+import { primary } from '../../src/modes/primary/mode.ts'
 import { simulate } from '../../src/sim/simulate.ts'
-import { firstBreach } from '../sim/first-seed.ts'
+import { firstBreach } from '../sim/first-failing-seed.ts'
 
 test('the same seed gives the same trace, byte for byte', () => {
   expect(simulate({ mode: primary, seed: 12 })).toEqual(simulate({ mode: primary, seed: 12 }))
 })
 
-describe('known-bad variants are caught soon; test/slow/mutants.test.ts has all of them', () => {
+describe('known-bad variants are caught soon; test/slow/known-bad-variants-sim.test.ts has all of them', () => {
   test.each([
     ['no-sessions', /^exactly once/],
     ['ack-by-position', /^candidates are whole|^replicated before answered/],

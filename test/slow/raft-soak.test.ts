@@ -1,7 +1,7 @@
 /** Raft mode under load with everything on: every fault of `chaos`, lost disks, members that come and go, snapshots, and both kinds of reads. */
 import { expect, test } from 'vitest'
 import type { LabHandle } from '../../src/api-types.ts'
-import { SEGMENT_BYTES } from '../../src/node/segments.ts'
+import { SEGMENT_BYTES } from '../../src/runtime/node/wal/segment-index.ts'
 import { acknowledged, KINDS, metricRow, must, nodeColumn, openBuilt, watchEvents } from './soak.ts'
 import { REPAIRS, type Repair } from './soak-repairs.ts'
 

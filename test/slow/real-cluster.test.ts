@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { startLoad } from '../../src/client/load.ts'
-import type { LoadReport } from '../../src/client/types.ts'
-import type { HistoryEvent } from '../../src/history/types.ts'
-import { get, leading, openReal, put, RUN_ID } from '../cluster/real.ts'
-import { until } from '../cluster/until.ts'
+import type { HistoryEvent } from '../../src/history/event-types.ts'
+import { startLoad } from '../../src/workload/load/load-generator.ts'
+import type { LoadReport } from '../../src/workload/types.ts'
+import { get, leading, openReal, put, RUN_ID } from '../cluster/real-cluster.ts'
+import { until } from '../cluster/wait-until.ts'
 
 test('a put and a get go through real processes and the shim', async () => {
   const real = await openReal(3)

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { HealthEvent } from '../../src/cluster/health.ts'
-import { OPEN_LINK } from '../../src/net/types.ts'
-import { leading, openReal, watch } from '../cluster/real.ts'
-import { until } from '../cluster/until.ts'
+import type { HealthEvent } from '../../src/cluster/health/health-monitor.ts'
+import { OPEN_LINK } from '../../src/network/types.ts'
+import { leading, openReal, watch } from '../cluster/real-cluster.ts'
+import { until } from '../cluster/wait-until.ts'
 
 test('observed health follows one death, then two, then a return; predicted agrees', async () => {
   const real = await openReal(3)

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { raft } from '../../src/modes/raft/raft.ts'
-import { parseSeeds, runSimCommand, simExitCode } from '../../src/sim/command.ts'
-import { runSeeds } from '../../src/sim/runner.ts'
+import { raft } from '../../src/modes/raft/mode.ts'
+import { parseSeeds, runSimCommand, simExitCode } from '../../src/sim/cli/sim-command.ts'
+import { runSeeds } from '../../src/sim/runner/seed-pool.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-sim-'))
@@ -13,7 +13,7 @@ const workerFile = join(folder, 'sim.mjs')
 
 beforeAll(async () => {
   const banner = { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" }
-  const entryPoints = ['src/sim/worker.ts']
+  const entryPoints = ['src/sim/runner/seed-worker.ts']
   await build({ entryPoints, outfile: workerFile, bundle: true, platform: 'node', format: 'esm', banner, logLevel: 'error' })
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { LabEvent, LabHandle, OpenLabOptions } from '../../src/api-types.ts'
 import { typeOfNodeEvent } from '../../src/lab/session.ts'
-import { freshFolder, ROOT } from '../e2e/run-built.ts'
+import { freshFolder, ROOT } from '../e2e/built-cli-runner.ts'
 
 /** A lab of the built package, in a folder of its own, closed when the test ends. */
 export async function openBuilt(options: OpenLabOptions): Promise<LabHandle> {

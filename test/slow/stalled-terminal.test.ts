@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { freshFolder } from '../e2e/run-built.ts'
-import { loadPty, openSession, processesOf, type Session } from '../e2e/terminal.ts'
+import { freshFolder } from '../e2e/built-cli-runner.ts'
+import { loadPty, openSession, processesOf, type Session } from '../e2e/pseudo-terminal.ts'
 
 const spawner = await loadPty()
 const open: Session[] = []

@@ -1,8 +1,8 @@
 /** Tables under concurrent updates while servers die and parts move: a row is torn only by a write that is unknown, and the repair loses nothing. */
 import { expect, test } from 'vitest'
-import { MS } from '../../src/machine/time.ts'
-import { fragmentationsOf } from '../../src/modes/sharded/tables/lecture.ts'
-import { ClusterTrial } from '../modes/sharded/tables/cluster-trial.ts'
+import { fragmentationsOf } from '../../src/modes/sharded/tables/schema/built-in-tables.ts'
+import { MS } from '../../src/protocol/time.ts'
+import { ClusterTrial } from '../modes/sharded/tables/table-sim-test.ts'
 
 const SEEDS = [1, 2, 3]
 

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openLabFor } from '../../src/lab/open.ts'
-import { folderWith } from '../host/tasks/run-job.ts'
+import { openLabFor } from '../../src/lab/open-lab.ts'
 import { say } from '../lab/real-lab.ts'
+import { folderWith } from '../modes/jobs/task-runner/run-job.ts'
 
 const REDUCE = 'export const reduce = (key, values) => values.length\n'
 

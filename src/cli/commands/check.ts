@@ -1,10 +1,11 @@
 /** `splitbrain check HISTORY --model NAME`: checks a recorded history against a consistency model. */
-import { formatMeasurements } from '../../check/explain.ts'
-import type { Verdict } from '../../check/types.ts'
+
+import type { Verdict } from '../../checkers/checker.ts'
+import { formatMeasurements } from '../../checkers/explain/verdict-format.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { exit } from '../../report/outcome.ts'
+import { exit } from '../../report/exit-codes.ts'
 import { type CliContext, printLine, requireModule } from '../context.ts'
-import { unknownWordMessage } from '../suggest.ts'
+import { unknownWordMessage } from '../spelling-suggestions.ts'
 
 const EXIT_CODES: Readonly<Record<Verdict['verdict'], number>> = { valid: exit.passed, invalid: exit.failed, unknown: exit.unknown }
 

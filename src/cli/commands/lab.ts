@@ -1,19 +1,19 @@
 /** `splitbrain [--mode M] [--nodes N] [--NAME VALUE]…`: opens the interactive lab, full-screen or in line mode. */
 import type { Command } from 'commander'
-import type { ModeSyntax } from '../../lab/language/context.ts'
-import { allSettings } from '../../lab/language/settings.ts'
-import { nodeIds } from '../../machine/ids.ts'
-import { exit } from '../../report/outcome.ts'
-import { emptyScene } from '../../stream/scene.ts'
-import type { LabPort } from '../../ui/lab-port.ts'
-import { withTheme } from '../../ui/look.ts'
+import { emptyScene } from '../../events/scene/scene.ts'
+import type { ModeSyntax } from '../../lab/language/language-context.ts'
+import { allSettings } from '../../lab/language/setting-parser.ts'
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
+import { exit } from '../../report/exit-codes.ts'
+import type { LabPort } from '../../tui/session/lab-port.ts'
+import { withTheme } from '../../tui/style/theme.ts'
 import { type CliContext, printLine, requireModule, usesScreenReader } from '../context.ts'
-import { addFolderFlag, baseDirOption, type FolderFlag, parseNonEmptyPath } from '../folder-flag.ts'
-import { readLines } from '../lines.ts'
-import { parseNodeCount, parseSeedFlag } from '../numbers.ts'
-import type { OpenLabRequest, ResumedCluster } from '../rooms.ts'
-import { flushAfterScreen } from '../standard-streams.ts'
-import { addThemeFlag, type ThemeFlag } from '../theme-flag.ts'
+import { addFolderFlag, baseDirOption, type FolderFlag, parseNonEmptyPath } from '../flags/folder-flag.ts'
+import { parseNodeCount, parseSeedFlag } from '../flags/number-parsers.ts'
+import { addThemeFlag, type ThemeFlag } from '../flags/theme-flag.ts'
+import { readLines } from '../input-lines.ts'
+import type { OpenLabRequest, ResumedCluster } from '../module-interfaces.ts'
+import { flushAfterScreen } from '../output/standard-streams.ts'
 
 interface LabFlags extends FolderFlag, ThemeFlag {
   readonly mode: string
@@ -73,7 +73,7 @@ export async function openLabCommand(
   const open = (): Promise<LabPort> => requireModule(context, 'openLab')(request)
   const locals = new Map([['labs', async () => (await import('./labs.ts')).bundledLabLines(context)]])
   if (context.terminal !== null && flags.plain !== true && !usesScreenReader(context.env)) {
-    const { runInteractiveSession: runSession } = await import('../../ui/session.ts')
+    const { runInteractiveSession: runSession } = await import('../../tui/session/interactive-session.ts')
     const starting = emptyScene(request.mode, resumed?.servers ?? nodeIds(request.nodes ?? defaultNodeCount(mode)), mode?.banner ?? null)
     const { code, lesson } = await runSession(open, { ...context.terminal, env: withTheme(context.env, flags.theme), locals, starting })
     if (lesson === null) return flushAfterScreen(context, context.terminal.output, code)

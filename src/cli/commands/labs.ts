@@ -1,9 +1,9 @@
 /** `splitbrain labs`: lists the bundled labs. */
 import { resolve } from 'node:path'
-import { bundledLabName, labsFolder } from '../../lab/suites/shipped-labs.ts'
-import { commandHint } from '../../to-type.ts'
+import { bundledLabName, labsFolder } from '../../lab/suites/bundled-labs.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
 import { type CliContext, printLine, requireModule } from '../context.ts'
-import type { LabInfo } from '../rooms.ts'
+import type { LabInfo } from '../module-interfaces.ts'
 
 export function formatLabList(labs: readonly LabInfo[]): readonly string[] {
   const width = Math.max(0, ...labs.map((lab) => lab.file.length))

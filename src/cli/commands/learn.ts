@@ -1,5 +1,5 @@
 /** `splitbrain learn`: lists the lessons with the user's progress, and suggests the next one. */
-import { learnAbout, learnLines } from '../../lab/play/learn.ts'
+import { learnAbout, learnLines } from '../../course/lessons/learn-command.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { type CliContext, printLine } from '../context.ts'
 

@@ -1,8 +1,8 @@
 /** `splitbrain new FILE`: writes a runnable lab template. */
 import { writeFileSync } from 'node:fs'
-import { EnvironmentFailure } from '../../host/failure.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { commandHint, shellQuote } from '../../to-type.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { type CliContext, printLine } from '../context.ts'
 
 const TEMPLATE = `---

@@ -1,15 +1,15 @@
 /** `splitbrain play FILE`: steps through a lesson next to the live cluster. */
 import { UsageError } from '../../lab/usage-error.ts'
-import { commandHint, shellQuote } from '../../to-type.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { type CliContext, usesScreenReader } from '../context.ts'
-import type { PlayFlags } from './play-flags.ts'
+import type { PlayFlags } from '../flags/play-flags.ts'
 
 /** Fails before loading the TUI if there is no suitable terminal. */
 export async function playCommand(context: CliContext, file: string | undefined, flags: PlayFlags): Promise<number> {
   if (file === undefined) throw new UsageError(`which lesson? ${commandHint('splitbrain learn')} lists them, and says which comes next`)
   const { terminal } = context
   if (terminal === null || flags.plain === true || usesScreenReader(context.env)) {
-    const { lessonLoadError: whyNoLesson } = await import('../../lab/play/lessons.ts')
+    const { lessonLoadError: whyNoLesson } = await import('../../course/lessons/catalogue.ts')
     throw new UsageError(
       whyNoLesson(file) ??
         `play needs a terminal that shows pictures; here the same lab runs with: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`,

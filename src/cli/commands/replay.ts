@@ -1,20 +1,20 @@
 /** `splitbrain replay [RUN]`: replays a recorded run in the TUI, where the arrow keys move through time, or prints one frame as text. */
 import { basename, join } from 'node:path'
-import { EnvironmentFailure } from '../../host/failure.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { exit } from '../../report/outcome.ts'
-import { commandHint, shellQuote } from '../../to-type.ts'
-import { styleFromEnvironment, TerminalTheme, withTheme } from '../../ui/look.ts'
-import { timeBeforeFirstFailure } from '../../ui/replay/landmarks.ts'
-import { openRecording, type Recording } from '../../ui/replay/recording.ts'
-import { formatRunTime } from '../../ui/screen/draw/time.ts'
-import type { Area } from '../../ui/screen/types.ts'
-import { views } from '../../ui/screen/views/index.ts'
-import { withoutEscapes } from '../../ui/style.ts'
+import { exit } from '../../report/exit-codes.ts'
+import { formatRunTime } from '../../tui/draw/time-format.ts'
+import { timeBeforeFirstFailure } from '../../tui/replay/landmarks.ts'
+import { openRecording, type Recording } from '../../tui/replay/recording.ts'
+import type { Area } from '../../tui/screen/types.ts'
+import { withoutEscapes } from '../../tui/style/styled-text.ts'
+import { styleFromEnvironment, TerminalTheme, withTheme } from '../../tui/style/theme.ts'
+import { views } from '../../tui/views/registry.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, requireModule } from '../context.ts'
-import { flushAfterScreen } from '../standard-streams.ts'
-import { formatReplayPosition, parseReplayPosition, type ReplayPosition } from './replay-at.ts'
-import type { ReplayFlags } from './replay-flags.ts'
+import type { ReplayFlags } from '../flags/replay-flags.ts'
+import { formatReplayPosition, parseReplayPosition, type ReplayPosition } from '../flags/replay-position.ts'
+import { flushAfterScreen } from '../output/standard-streams.ts'
 
 /** Loading shows a progress indicator for event files of at least this size. */
 const SHOW_PROGRESS_BYTES = 20_000_000
@@ -37,11 +37,11 @@ export async function replayCommand(context: CliContext, run: string, flags: Rep
     const atNs = resolvePositionNs(recording, at)
     const style = { ...styleFromEnvironment(env), ...(flags.ascii === true && { ascii: true }) }
     if (terminal === null || screenless || flags.once === true) {
-      const { replayFrameText: frameText } = await import('../../ui/replay/print-frame.ts')
+      const { replayFrameText: frameText } = await import('../../tui/replay/frame-text.ts')
       printLine(context.stdout, frameText(recording, atNs, size, withoutEscapes(style), view))
       return exit.passed
     }
-    const { runReplay } = await import('../../ui/replay/replay-session.ts')
+    const { runReplay } = await import('../../tui/replay/replay-session.ts')
     const look = new TerminalTheme(withTheme(env, flags.theme), terminal.output, { ascii: style.ascii })
     const { code, cursorNs } = await runReplay({ ...terminal, recording, atNs, look, notice: omissionNotice(recording) })
     const resumeCommand = commandHint(

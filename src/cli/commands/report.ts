@@ -1,9 +1,9 @@
 /** `splitbrain report [RUN]`: regenerates a run's HTML page. The same run folder always yields the same bytes. */
 import { statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { EnvironmentFailure } from '../../host/failure.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { exit } from '../../report/outcome.ts'
+import { exit } from '../../report/exit-codes.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { type CliContext, printLine, requireModule } from '../context.ts'
 
 export async function reportCommand(context: CliContext, run: string, out: string | null): Promise<number> {

@@ -6,9 +6,9 @@ import { randomBytes } from 'node:crypto'
 import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { EnvironmentFailure, systemReasonOf } from '../../host/failure.ts'
-import { makeFolder } from '../../host/make-folder.ts'
-import { ownerMark, ownerStateOf } from '../../host/process-identity.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
+import { makeFolder } from '../../util/io/make-folder.ts'
+import { ownerMark, ownerStateOf } from '../../util/io/process-identity.ts'
 
 const PREFIX = 'copy-'
 /** The file that identifies the process making the copy. It exists only in the staging folder. */

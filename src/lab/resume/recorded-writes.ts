@@ -1,9 +1,9 @@
 /** Streams the writes of a recorded history of any length, in one pass. */
 import { createReadStream } from 'node:fs'
-import { BadHistory } from '../../history/bad-history.ts'
-import { parseHistoryLine } from '../../history/read.ts'
-import type { HistoryEvent } from '../../history/types.ts'
-import { ByteLineSplitter } from '../../stream/byte-lines.ts'
+import { BadHistory } from '../../history/bad-history-error.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { parseHistoryLine } from '../../history/history-loader.ts'
+import { ByteLineSplitter } from '../../util/io/byte-line-splitter.ts'
 
 export interface RecordedWrite {
   readonly invoke: HistoryEvent

@@ -1,5 +1,5 @@
 /** Adapts a run to `ClusterPort`, the read-only view that a mode's commands, key subjects and live checks use. */
-import type { ClusterInspector } from '../../modes/mode.ts'
+import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { Run } from './run.ts'
 
 export function clusterPortOf(run: Run): ClusterInspector {

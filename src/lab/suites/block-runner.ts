@@ -1,14 +1,15 @@
 /** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
-import { EnvironmentFailure } from '../../host/failure.ts'
+
 import type { CaseResult, CommandResult } from '../../report/result.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Lab } from '../lab.ts'
-import { formatAnswer } from '../language/answers.ts'
-import type { LabStep } from '../language/lab-types.ts'
-import { innermostCommand } from '../language/which-command.ts'
-import { LinkedAbortSignal } from '../leash.ts'
-import { emitSample } from '../run/told.ts'
+import { formatAnswer } from '../language/answers/answer-format.ts'
+import { innermostCommand } from '../language/command-classification.ts'
+import type { LabStep } from '../language/lab-file/lab-file-types.ts'
+import { emitSample } from '../run/recording/event-emitters.ts'
 import type { CountBaseline } from '../session.ts'
-import type { BlockState } from './block.ts'
+import type { BlockState } from './block-state.ts'
 
 export interface BlockRunnerOptions {
   readonly lab: Lab

@@ -1,13 +1,13 @@
 /** Builds the `SuiteResult` of a lab that was run or played. */
-import { countSyntheticEvents } from '../../history/earlier-writes.ts'
+import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
 import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
-import { shellQuote } from '../../to-type.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
 import type { Lab } from '../lab.ts'
-import type { LabRun } from '../language/lab-types.ts'
-import type { RunOptions } from '../run-options.ts'
-import type { BlockState } from './block.ts'
-import type { LabSource } from './lab-files.ts'
-import type { IncidentCollector } from './witness.ts'
+import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import type { RunOptions } from '../run/run-options.ts'
+import type { BlockState } from './block-state.ts'
+import type { IncidentCollector } from './incident-collector.ts'
+import type { LabSource } from './lab-loader.ts'
 
 export interface SuiteResultInput {
   readonly source: LabSource

@@ -1,5 +1,5 @@
 /** Known-bad variants of Dynamo. Each breaks one rule on purpose, to show that a checker or an invariant detects it. */
-import type { BugSpec } from '../mode.ts'
+import type { BugSpec } from '../../protocol/mode.ts'
 
 export type DynamoBug =
   | 'none'

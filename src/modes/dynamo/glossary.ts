@@ -1,5 +1,5 @@
 /** Definitions of the Dynamo terms that appear on screen. */
-import type { GlossaryEntry } from '../mode.ts'
+import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
   { word: 'ring', means: 'the keys laid on a circle by their hash and cut into partitions; each partition has its nodes' },

@@ -1,5 +1,5 @@
 /** The rare situations that a Dynamo node reports when it reaches them, for simulator coverage and targeted faults. */
-import { declareSituations } from '../../machine/situations.ts'
+import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('dynamo', {
   requestForwarded: 'a node forwarded a request to a coordinator',

@@ -1,6 +1,7 @@
 /** Known-bad variants of jobs mode: each leaves out one rule, and one check must catch it. */
-import { type MapReduceBug as TaskBug, bugs as taskBugs } from '../mapreduce/bugs.ts'
-import type { BugSpec } from '../mode.ts'
+
+import type { BugSpec } from '../../protocol/mode.ts'
+import { type MapReduceBug as TaskBug, bugs as taskBugs } from './mapreduce/bugs.ts'
 
 export type JobsBug = 'none' | 'count-leaks' | 'retry-all' | 'no-bound' | 'forget-repeats' | 'answer-early' | 'sure-of-silence' | TaskBug
 

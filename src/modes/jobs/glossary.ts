@@ -1,5 +1,5 @@
 /** The glossary of jobs mode, in learning order. */
-import type { GlossaryEntry } from '../mode.ts'
+import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
   { word: 'job', means: 'something that keeps a server busy for a while; each job is done by one server' },

@@ -1,6 +1,6 @@
 /** The `settled` check on a live cluster: once the load has stopped, no server has a job and no balancer counts one as open. */
-import type { ClusterInspector, LiveCheckSpec } from '../mode.ts'
-import { balancerIds } from './balancer-ids.ts'
+import type { ClusterInspector, LiveCheckSpec } from '../../protocol/mode.ts'
+import { balancerIds } from './balancer/balancer-ids.ts'
 import { parseJobsOptions } from './settings.ts'
 import { asBalancerStatus, asJobServerStatus, totalOpenJobs } from './view.ts'
 

@@ -1,5 +1,5 @@
 /** Coverage points for the rare situations that servers, balancers and their clients handle. */
-import { declareSituations } from '../../machine/situations.ts'
+import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('jobs', {
   queueFull: 'a server refused a job because its queue was full',

@@ -1,11 +1,12 @@
 /** Presents servers and balancers to the lab: `expect` subjects, the cluster summary and status rows. */
-import type { EndpointId } from '../../machine/contract.ts'
-import { abbreviateIds, isNode } from '../../machine/ids.ts'
-import type { NodeStatusRow } from '../face.ts'
-import { coordinatorStatusRow } from '../mapreduce/view.ts'
-import type { ClusterSummary, HealthConcern, NodeView, StatusFact, SubjectSpec } from '../mode.ts'
-import type { BalancerStatus } from './balancer.ts'
-import type { JobServerStatus } from './server.ts'
+
+import type { NodeStatusRow } from '../../protocol/display-types.ts'
+import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { ClusterSummary, HealthConcern, NodeView, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
+import type { BalancerStatus } from './balancer/load-balancer.ts'
+import { coordinatorStatusRow } from './mapreduce/view.ts'
+import type { JobServerStatus } from './node.ts'
 
 /** A status older than this is left out of the summary. */
 const MAX_STATUS_AGE_MS = 1_500

@@ -1,5 +1,5 @@
 /** Known-bad variants of primary mode: each leaves out one rule, and one check must catch it. */
-import type { BugSpec } from '../mode.ts'
+import type { BugSpec } from '../../protocol/mode.ts'
 
 export type PrimaryBug =
   | 'none'

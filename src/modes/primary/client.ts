@@ -2,13 +2,13 @@
  * The client of primary mode. It sends requests to the primary as a Raft client does to the leader, and reads from other servers if the
  * `reads` setting allows it.
  */
-import type { EndpointId, OperationResult, Output, StepInput } from '../../machine/contract.ts'
-import { LeaderClient } from '../led/client.ts'
-import type { PendingOperation } from '../led/client-job.ts'
-import type { ClientProfile } from '../led/manner.ts'
-import { type NodeReply, parseNodeReply, type SeenPosition } from '../led/messages.ts'
-import type { ClientMachineOptions, Settings } from '../mode.ts'
-import { monitorIds } from './monitor-ids.ts'
+import type { EndpointId, OperationResult, Output, StepInput } from '../../protocol/machine.ts'
+import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
+import type { ClientProfile } from '../shared/client/client-profile.ts'
+import { LeaderClient } from '../shared/client/leader-client.ts'
+import { type NodeReply, parseNodeReply, type SeenPosition } from '../shared/client/messages.ts'
+import type { PendingOperation } from '../shared/client/pending-operation.ts'
+import { monitorIds } from './failover/monitor-ids.ts'
 import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
 
 export const PRIMARY_ADMIN_OPERATIONS = ['promote'] as const

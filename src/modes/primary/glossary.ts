@@ -1,5 +1,5 @@
 /** The glossary of primary mode, in learning order. */
-import type { GlossaryEntry } from '../mode.ts'
+import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
   { word: 'primary', means: 'the one server that takes writes; it sends them to the backups in the order in which it took them' },

@@ -1,13 +1,13 @@
 /** Answers the read-only queries of screens, health checks, `expect` and invariants. Each answer is plain data of at most 64 KB. */
-import { unreachable } from '../../machine/assert.ts'
-import type { EndpointId, InspectQuery } from '../../machine/contract.ts'
-import { EMPTY_DIGEST, extendDigest, formatDigest } from '../led/digest.ts'
-import { utf8Length } from '../limits.ts'
-import { canServe } from './lease.ts'
-import type { LogChecksum } from './log.ts'
-import type { PrimaryLogEntry } from './record.ts'
+import { unreachable } from '../../protocol/assert.ts'
+import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
+import { utf8Length } from '../../protocol/size-limits.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../shared/replication/hash-chain.ts'
 import type { RoleMap } from './role-map.ts'
-import type { ServerState } from './state.ts'
+import type { ServerState } from './server-state.ts'
+import { canServe } from './serving/lease.ts'
+import type { LogChecksum } from './storage/server-log.ts'
+import type { PrimaryLogEntry } from './storage/wal-records.ts'
 
 export type PrimaryRole = 'primary' | 'backup' | 'joining' | 'replica' | 'waiting'
 

@@ -1,6 +1,6 @@
 /** Messages between the servers and the monitor, and their parser. Any datagram may be lost, delayed, duplicated or reordered. */
-import type { EndpointId } from '../../machine/contract.ts'
-import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage } from '../led/messages.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage } from '../shared/client/messages.ts'
 import {
   booleanField,
   bytesField,
@@ -11,9 +11,9 @@ import {
   messageParser,
   nodeIdField,
   optional,
-} from '../led/shapes.ts'
-import { isSnapshotMetadata, type SnapshotMetadata } from './record.ts'
+} from '../shared/message-schema.ts'
 import { isRoleMap, type RoleMap } from './role-map.ts'
+import { isSnapshotMetadata, type SnapshotMetadata } from './storage/wal-records.ts'
 
 export type ServerIncarnation = readonly [id: EndpointId, life: number]
 

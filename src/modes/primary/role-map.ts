@@ -2,9 +2,10 @@
  * The role map: which server is the primary and which are backups in an epoch. The monitor publishes it, and every process follows the
  * newest one that it knows.
  */
-import type { EndpointId } from '../../machine/contract.ts'
-import { compareIds, isNode } from '../../machine/ids.ts'
-import { isCount } from '../led/shapes.ts'
+
+import { compareIds, isNode } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { isCount } from '../shared/message-schema.ts'
 
 export interface RoleMap {
   /** Increases with every change; 0 means that there is no map yet. */

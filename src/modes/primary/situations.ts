@@ -1,5 +1,5 @@
 /** The rare situations that primary mode handles. The simulator counts them and aims faults at them. */
-import { declareSituations } from '../../machine/situations.ts'
+import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('primary', {
   failoverBegun: 'the monitor removed a primary that was silent or had lost its disk',

@@ -1,9 +1,10 @@
 /** Presents primary mode to the lab: `expect` subjects, the cluster summary, status rows and event descriptions. */
-import type { EndpointId } from '../../machine/contract.ts'
-import { abbreviateIds, isNode } from '../../machine/ids.ts'
-import type { LogStrip, NodeStatusRow, RoleClass } from '../face.ts'
-import type { ClusterSummary, DeadEnd, FaultView, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../mode.ts'
-import type { MonitorStatus } from './appointing.ts'
+
+import type { LogStrip, NodeStatusRow, RoleClass } from '../../protocol/display-types.ts'
+import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { ClusterSummary, DeadEnd, FaultView, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
+import type { MonitorStatus } from './failover/failover-controller.ts'
 import type { PrimaryNodeStatus, PrimaryRole } from './inspect.ts'
 import { parsePrimaryOptions } from './settings.ts'
 

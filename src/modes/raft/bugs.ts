@@ -1,5 +1,5 @@
 /** Raft's known-bad variants. Each breaks one rule on purpose, to show that a checker or an invariant catches it. */
-import type { BugSpec } from '../mode.ts'
+import type { BugSpec } from '../../protocol/mode.ts'
 
 export type RaftBug =
   | 'none'

@@ -1,8 +1,8 @@
 /** The Raft client: the shared leader-based client with Raft's timeouts and wording. */
 
-import { LeaderClient } from '../led/client.ts'
-import type { ClientProfile } from '../led/manner.ts'
-import type { ClientMachineOptions, Settings } from '../mode.ts'
+import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
+import type { ClientProfile } from '../shared/client/client-profile.ts'
+import { LeaderClient } from '../shared/client/leader-client.ts'
 import { MEMBERSHIP_OPERATIONS } from './messages.ts'
 import { parseRaftOptions } from './settings.ts'
 

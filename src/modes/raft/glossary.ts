@@ -1,5 +1,5 @@
 /** Definitions of the Raft terms that appear on screen, for beginners. */
-import type { GlossaryEntry } from '../mode.ts'
+import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
   { word: 'leader', means: 'the one server that takes writes and tells the others; elected by a majority' },

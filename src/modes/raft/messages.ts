@@ -2,7 +2,7 @@
  * Raft's messages and their schemas. Each is a one-way datagram that may be lost, delayed, duplicated or reordered, so replies repeat what
  * they respond to.
  */
-import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../led/messages.ts'
+import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../shared/client/messages.ts'
 import {
   booleanField,
   bytesField,
@@ -14,8 +14,8 @@ import {
   nullable,
   oneOf,
   optional,
-} from '../led/shapes.ts'
-import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot.ts'
+} from '../shared/message-schema.ts'
+import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot/snapshot-format.ts'
 
 /**
  * Messages between nodes. In replies, `life` is the sender's incarnation, and `lost` means that it lost its disk and must not be counted.

@@ -1,28 +1,35 @@
 /** The Raft node as a `Machine`. Each step handles its inputs in order, and then commits, applies and replicates once for all of them. */
 
-import { assert, unreachable } from '../../machine/assert.ts'
-import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../machine/contract.ts'
-import { reached } from '../../machine/situations.ts'
-import type { ShardOwnerFactory } from '../led/stores/stores.ts'
-import type { NodeMachineOptions, Settings } from '../mode.ts'
-import { campaign, countOwnVote, requestVotes } from './election.ts'
-import { inspectRaft } from './inspect.ts'
-import { honourOldPromises } from './lease.ts'
-import { advanceMembership } from './members.ts'
-import { assignReadsToRound, broadcastSlowReadRound, confirmReads, retryReadIndex, serveFollowerReads, startReadRound } from './reads.ts'
-import { dispatchMessage } from './receive.ts'
-import { recoverFromWal } from './recovery.ts'
-import { notifyRefusedClients } from './refusal.ts'
-import { advanceCommit, replicate, sendHeartbeats } from './replication.ts'
-import { applyCommitted } from './requests.ts'
-import { becomeFollower, canCampaign, checkQuorumDeadlineUs, resetElectionTimer } from './roles.ts'
+import type { ShardOwnerFactory } from '../../models/composite-store.ts'
+import { assert, unreachable } from '../../protocol/assert.ts'
+import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
+import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
+import { reached } from '../../protocol/situations.ts'
+import { campaign, countOwnVote, requestVotes } from './election/election.ts'
+import { advanceTransfer } from './election/leadership-transfer.ts'
+import { becomeFollower, canCampaign, checkQuorumDeadlineUs, resetElectionTimer } from './election/role-transitions.ts'
+import { advanceMembership } from './membership/reconfiguration.ts'
+import { dispatchMessage } from './message-dispatch.ts'
+import { RaftState } from './node-state.ts'
+import { honourOldPromises } from './reads/leader-lease.ts'
+import {
+  assignReadsToRound,
+  broadcastSlowReadRound,
+  confirmReads,
+  retryReadIndex,
+  serveFollowerReads,
+  startReadRound,
+} from './reads/read-index.ts'
+import { notifyRefusedClients } from './replication/client-refusals.ts'
+import { applyCommitted } from './replication/client-writes.ts'
+import { advanceCommit, replicate, sendHeartbeats } from './replication/log-replication.ts'
 import { parseRaftOptions, settings } from './settings.ts'
 import { situations } from './situations.ts'
-import { installCompleteSnapshot } from './snapshot-receiving.ts'
-import { writeSnapshot } from './snapshot-taking.ts'
-import { compactIfDurable } from './snapshots.ts'
-import { RaftState } from './state.ts'
-import { advanceTransfer } from './transfer.ts'
+import { installCompleteSnapshot } from './snapshot/snapshot-receiver.ts'
+import { compactIfDurable } from './snapshot/snapshot-state.ts'
+import { writeSnapshot } from './snapshot/snapshot-writer.ts'
+import { recoverFromWal } from './storage/recovery.ts'
+import { inspectRaft } from './view/inspect.ts'
 
 /** A short first election timeout, so that a new cluster gets a leader quickly. */
 const FIRST_TIMEOUT_US = [20_000, 150_000] as const

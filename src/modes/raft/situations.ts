@@ -2,7 +2,7 @@
  * Rare situations in the Raft code, and the starting points of its multi-step procedures. The simulator counts them and targets faults at
  * them.
  */
-import { declareSituations } from '../../machine/situations.ts'
+import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('raft', {
   electionRetried: 'an election timed out without a winner',

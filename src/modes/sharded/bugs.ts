@@ -1,5 +1,5 @@
 /** Known-bad variants of sharded mode: each leaves out one rule of shard migration or of tables, and one check must catch it. */
-import type { BugSpec } from '../mode.ts'
+import type { BugSpec } from '../../protocol/mode.ts'
 
 export const bugs: readonly BugSpec[] = [
   { name: 'serve-while-frozen', breaks: 'a group goes on to serve a part while it gives it away', caughtBy: 'nothing-lost, linearizable' },

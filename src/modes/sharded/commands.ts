@@ -1,13 +1,13 @@
 /** The commands of sharded mode, which show or change the shard map. */
-import type { EndpointId } from '../../machine/contract.ts'
-import { nameField as isName } from '../led/shapes.ts'
-import type { ClusterCommandSpec, ClusterInspector, Settings, ViewCommandResult, ViewCommandSpec } from '../mode.ts'
-import type { ShardControllerStatus } from './controller.ts'
-import { controllerIds } from './controller-ids.ts'
-import { isDirectoryPlacement, keyPosition } from './placement.ts'
-import { formatRecoveryWait } from './recovery.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { ClusterCommandSpec, ClusterInspector, Settings, ViewCommandResult, ViewCommandSpec } from '../../protocol/mode.ts'
+import { nameField as isName } from '../shared/message-schema.ts'
+import { controllerIds } from './controller/controller-ids.ts'
+import { formatRecoveryWait } from './controller/map-recovery.ts'
+import type { ShardControllerStatus } from './controller/shard-controller.ts'
 import { parseShardOptions } from './settings.ts'
-import { groupsOf, serversOf, shardAt } from './shard-map.ts'
+import { isDirectoryPlacement, keyPosition } from './shard-map/placement.ts'
+import { groupsOf, serversOf, shardAt } from './shard-map/shard-map.ts'
 import { asShardControllerStatus } from './view.ts'
 
 /** Returns the status of the controller with the newest map, or null if none replies. */

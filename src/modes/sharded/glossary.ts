@@ -1,5 +1,5 @@
 /** The glossary of sharded mode, in learning order. */
-import type { GlossaryEntry } from '../mode.ts'
+import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { glossary as raftGlossary } from '../raft/glossary.ts'
 
 /** Each group runs Raft, so a server's status row has Raft's roles and columns. */

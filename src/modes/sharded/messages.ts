@@ -1,7 +1,7 @@
 /** Messages between clients and the shard controller. Clients talk to the groups with the ordinary Raft client messages. */
-import type { ChangeProgress } from '../led/messages.ts'
-import { isCount, type MessageSchema, messageParser, nameField, optional, textField } from '../led/shapes.ts'
-import { isShardMap, type ShardMap } from './shard-map.ts'
+import type { ChangeProgress } from '../shared/client/messages.ts'
+import { isCount, type MessageSchema, messageParser, nameField, optional, textField } from '../shared/message-schema.ts'
+import { isShardMap, type ShardMap } from './shard-map/shard-map.ts'
 
 export const MAP_CHANGE_OPERATIONS = ['move', 'grow', 'drain', 'split', 'merge'] as const
 export type MapChangeOperation = (typeof MAP_CHANGE_OPERATIONS)[number]

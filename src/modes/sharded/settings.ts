@@ -1,9 +1,9 @@
 /** The settings of sharded mode: its own, and those of the Raft groups. */
 
-import type { SettingSpec, Settings } from '../mode.ts'
+import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { settings as raftSettings } from '../raft/settings.ts'
-import { parseChoiceSetting, parseCountSetting } from '../setting-values.ts'
-import { PLACEMENTS, type Placement } from './placement.ts'
+import { parseChoiceSetting, parseCountSetting } from '../shared/setting-parsers.ts'
+import { PLACEMENTS, type Placement } from './shard-map/placement.ts'
 import { tableSettings } from './tables/settings.ts'
 
 const shardSettings: readonly SettingSpec[] = [

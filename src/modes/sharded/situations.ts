@@ -1,5 +1,5 @@
 /** Coverage points for the rare situations of sharded mode. The simulator reports those of a group, once per committed entry. */
-import { declareSituations } from '../../machine/situations.ts'
+import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('sharded', {
   // Situations of the controller.

@@ -1,15 +1,16 @@
 /** Presents sharded mode to the lab: each group as a Raft cluster, and the controller with its shard map. */
-import type { EndpointId } from '../../machine/contract.ts'
-import { isNode } from '../../machine/ids.ts'
-import type { NodeStatusRow, ShardLayout } from '../face.ts'
-import type { ClusterSummary, FaultView, HealthConcern, NodeView, PredictedHealth, Settings, SubjectSpec } from '../mode.ts'
-import { raftStatusRow as raftFace } from '../raft/face.ts'
-import { predictRaftHealth as predictGroup } from '../raft/predict.ts'
-import { describeRaftEvent as describeRaft, findRaftLeader, summarizeRaft as summarizeGroup } from '../raft/view.ts'
-import type { ShardControllerStatus } from './controller.ts'
-import { controllerIds } from './controller-ids.ts'
+
+import type { NodeStatusRow, ShardLayout } from '../../protocol/display-types.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { ClusterSummary, FaultView, HealthConcern, NodeView, PredictedHealth, Settings, SubjectSpec } from '../../protocol/mode.ts'
+import { describeRaftEvent as describeRaft, findRaftLeader, summarizeRaft as summarizeGroup } from '../raft/view/cluster-view.ts'
+import { predictRaftHealth as predictGroup } from '../raft/view/health-prediction.ts'
+import { raftStatusRow as raftFace } from '../raft/view/status-row.ts'
+import { controllerIds } from './controller/controller-ids.ts'
+import type { ShardControllerStatus } from './controller/shard-controller.ts'
 import { parseShardOptions } from './settings.ts'
-import { groupOf, groupsOf } from './shard-map.ts'
+import { groupOf, groupsOf } from './shard-map/shard-map.ts'
 
 export function asShardControllerStatus(status: unknown): ShardControllerStatus | null {
   return typeof status === 'object' && status !== null && 'moving' in status ? (status as ShardControllerStatus) : null

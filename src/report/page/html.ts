@@ -1,5 +1,5 @@
 /** A tagged template for HTML that escapes every interpolated value unless it is already `Html`. The output is also well-formed XML. */
-import { escapeControls, escapeJsonControls } from '../../machine/control-characters.ts'
+import { escapeControls, escapeJsonControls } from '../../util/control-characters.ts'
 
 export class Html {
   readonly source: string

@@ -1,10 +1,10 @@
 /** Renders the index page of a multi-lab report, with one row and link per suite. */
-import { plural } from '../../check/words.ts'
-import { formatHealthTimeline, formatReportDuration } from '../format.ts'
-import { exitCodeLabel, exitOfRun, exitOfSuite } from '../outcome.ts'
+import { plural } from '../../checkers/explain/value-format.ts'
+import { exitCodeLabel, exitOfRun, exitOfSuite } from '../exit-codes.ts'
+import { formatHealthTimeline, formatReportDuration } from '../formats/shared-text.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { html } from './html.ts'
-import { badgeToneOf, statusBadge } from './signs.ts'
+import { badgeToneOf, statusBadge } from './status-badge.ts'
 import { PAGE_STYLES } from './styles.ts'
 
 export interface SuitePage {

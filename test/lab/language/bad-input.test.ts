@@ -1,6 +1,6 @@
 /** Everything a person may type wrong: one line that says what, where, and the nearest right thing. */
 import { describe, expect, it } from 'vitest'
-import { parsed, refused } from './words.ts'
+import { parsed, refused } from './mode-syntax-fixtures.ts'
 
 describe('bad input', () => {
   it.each([

@@ -2,10 +2,11 @@
  * A second mode without a protocol of its own: Raft's nodes, and a client that answers what a store with versions and changing members
  * would. It shows that the lab takes everything from the mode and nothing from Raft.
  */
-import type { Input, Machine, Operation, OperationResult, Output, StepInput } from '../../../src/machine/contract.ts'
-import { emptyOutput } from '../../../src/machine/contract.ts'
-import type { ClusterInspector, Mode } from '../../../src/modes/mode.ts'
-import { raft } from '../../../src/modes/raft/raft.ts'
+
+import { raft } from '../../../src/modes/raft/mode.ts'
+import type { Input, Machine, Operation, OperationResult, Output, StepInput } from '../../../src/protocol/machine.ts'
+import { emptyOutput } from '../../../src/protocol/machine.ts'
+import type { ClusterInspector, Mode } from '../../../src/protocol/mode.ts'
 
 type Invoke = Extract<Input, { kind: 'control' }>
 

@@ -1,7 +1,8 @@
 /** Raft under other words: people say primary, backup and epoch, and `promote n2` hands over. What the lab says has to come from here. */
-import type { Input, Machine, Output, StepInput } from '../../../src/machine/contract.ts'
-import type { Mode, SubjectSpec } from '../../../src/modes/mode.ts'
-import { raft } from '../../../src/modes/raft/raft.ts'
+
+import { raft } from '../../../src/modes/raft/mode.ts'
+import type { Input, Machine, Output, StepInput } from '../../../src/protocol/machine.ts'
+import type { Mode, SubjectSpec } from '../../../src/protocol/mode.ts'
 
 /** Raft's client, which knows the operation as `transfer`. */
 class PrimaryClient implements Machine {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { PROBE_KEY } from '../../../src/machine/ids.ts'
-import { planOperation } from '../../../src/modes/dynamo/client-plan.ts'
-import { dynamo } from '../../../src/modes/dynamo/dynamo.ts'
+import { planOperation } from '../../../src/modes/dynamo/client/operation-parser.ts'
+import { dynamo } from '../../../src/modes/dynamo/mode.ts'
 import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
 import { findMode } from '../../../src/modes/registry.ts'
-import { DynamoCluster } from './harness.ts'
+import { PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
+import { DynamoCluster } from './support/cluster-harness.ts'
 
 const DEFAULTS = Object.fromEntries(dynamo.settings.map(({ name, defaultValue: fallback }) => [name, fallback]))
 const VALUES: Readonly<Record<string, string | null>> = { put: 'v', append: 'v' }

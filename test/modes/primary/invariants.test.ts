@@ -1,9 +1,9 @@
 /** Each step-by-step rule of the simulator trips on a server status that breaks it. */
 import { expect, test } from 'vitest'
-import { emptyOutput } from '../../../src/machine/contract.ts'
 import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
-import { PrimaryInvariantChecker } from '../../../src/sim/primary-invariants.ts'
-import { Cluster } from './cluster.ts'
+import { PrimaryInvariantChecker } from '../../../src/modes/primary/sim/invariants.ts'
+import { emptyOutput } from '../../../src/protocol/machine.ts'
+import { Cluster } from './simulated-cluster.ts'
 
 const cluster = new Cluster({ nodes: 2 })
 cluster.sendAndWait('c1', 'put', 'city', 'Oslo')

@@ -1,8 +1,8 @@
 /** A server that lost its disk counts for nothing until the monitor knows of the loss, whatever messages come late. */
 import { expect, test } from 'vitest'
-import { primary } from '../../../src/modes/primary/primary.ts'
+import { primary } from '../../../src/modes/primary/mode.ts'
 import { asMonitorStatus } from '../../../src/modes/primary/view.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster } from './simulated-cluster.ts'
 
 test('a late word of the monitor to its former life does not make it whole', () => {
   const cluster = new Cluster({ nodes: 2 })

@@ -1,9 +1,9 @@
 /** Each answer of promote is true, and a refusal names the command that helps. So does the dead end that recover reports. */
 import { expect, test } from 'vitest'
-import { controllerDeadEnd } from '../../../src/modes/council/dead-end.ts'
-import type { NodeView } from '../../../src/modes/mode.ts'
 import { deadEnd } from '../../../src/modes/primary/view.ts'
-import { Cluster } from './cluster.ts'
+import { controllerDeadEnd } from '../../../src/modes/shared/controller/majority-loss.ts'
+import type { NodeView } from '../../../src/protocol/mode.ts'
+import { Cluster } from './simulated-cluster.ts'
 
 function written(settings: Readonly<Record<string, string>> = {}): Cluster {
   const cluster = new Cluster({ settings })

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeReply } from '../../../src/modes/led/messages.ts'
-import { encodeHardState } from '../../../src/modes/raft/entry.ts'
 import type { RaftPeerMessage } from '../../../src/modes/raft/messages.ts'
-import { raft } from '../../../src/modes/raft/raft.ts'
-import { Cluster } from './harness.ts'
-import { disk, entry, snapshotOf } from './made.ts'
-import { MEMBER_BITES } from './member-bugs.ts'
-import { ack, Solo, said } from './solo.ts'
+import { raft } from '../../../src/modes/raft/mode.ts'
+import { encodeHardState } from '../../../src/modes/raft/storage/wal-records.ts'
+import type { NodeReply } from '../../../src/modes/shared/client/messages.ts'
+import { Cluster } from './support/cluster-harness.ts'
+import { MEMBER_BITES } from './support/membership-bug-scenarios.ts'
+import { disk, entry, snapshotOf } from './support/record-fixtures.ts'
+import { ack, Solo, said } from './support/single-node-harness.ts'
 
 type Reply = Extract<NodeReply, { type: 'reply' }>
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { seededRandom } from '../../../src/machine/random.ts'
-import { PendingOperation } from '../../../src/modes/led/client-job.ts'
-import { LeaderRouter } from '../../../src/modes/led/route.ts'
 import { raftClientProfile } from '../../../src/modes/raft/client.ts'
-import { Cluster } from './harness.ts'
-import { Solo, said } from './solo.ts'
+import { LeaderRouter } from '../../../src/modes/shared/client/leader-router.ts'
+import { PendingOperation } from '../../../src/modes/shared/client/pending-operation.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { Cluster } from './support/cluster-harness.ts'
+import { Solo, said } from './support/single-node-harness.ts'
 
 describe('why a write certainly did not happen', () => {
   const late = (asked: string | null, leader: string | null, reached: readonly string[], via?: string): string | undefined => {

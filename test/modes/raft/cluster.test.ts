@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { Cluster } from './harness.ts'
+import { Cluster } from './support/cluster-harness.ts'
 
 describe('a cluster without faults', () => {
   for (const nodes of [1, 2, 3, 4, 5, 7]) {

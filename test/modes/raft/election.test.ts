@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { decodeRaftRecord, encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
-import { Cluster } from './harness.ts'
-import { ack, Solo, said } from './solo.ts'
+import { decodeRaftRecord, encodeEntry, encodeHardState } from '../../../src/modes/raft/storage/wal-records.ts'
+import { Cluster } from './support/cluster-harness.ts'
+import { ack, Solo, said } from './support/single-node-harness.ts'
 
 const PAPER = { 'pre-vote': 'off', 'check-quorum': 'off', 'lease-refusal': 'off' }
 

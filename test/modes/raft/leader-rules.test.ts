@@ -1,12 +1,12 @@
 /** One rule of a leader's lease, transfers and membership changes per test. n1 leads, and the test plays everybody else. */
 import { describe, expect, test } from 'vitest'
-import type { EndpointId, Output } from '../../../src/machine/contract.ts'
-import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
-import { Membership, type MembershipFields } from '../../../src/modes/raft/membership.ts'
+import { Membership, type MembershipFields } from '../../../src/modes/raft/membership/membership.ts'
 import type { MembershipOperation, RaftMessage, RaftPeerMessage } from '../../../src/modes/raft/messages.ts'
-import { MAX_PENDING_READS } from '../../../src/modes/raft/read-queues.ts'
-import { disk } from './made.ts'
-import { ack, Solo, type SoloOptions, said } from './solo.ts'
+import { MAX_PENDING_READS } from '../../../src/modes/raft/reads/read-queues.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/storage/wal-records.ts'
+import type { EndpointId, Output } from '../../../src/protocol/machine.ts'
+import { disk } from './support/record-fixtures.ts'
+import { ack, Solo, type SoloOptions, said } from './support/single-node-harness.ts'
 
 const LEASE = { reads: 'lease' }
 

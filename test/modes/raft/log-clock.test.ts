@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { seededRandom } from '../../../src/machine/random.ts'
-import { LogClock } from '../../../src/modes/raft/log-clock.ts'
+import { LogClock } from '../../../src/modes/raft/replication/log-clock.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
 
 const MS = 1_000
 

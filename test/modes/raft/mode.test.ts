@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
-import { seededRandom } from '../../../src/machine/random.ts'
-import type { FaultView, NodeView, Settings } from '../../../src/modes/mode.ts'
 import { parseRaftMessage, type RaftMessage } from '../../../src/modes/raft/messages.ts'
-import { raft } from '../../../src/modes/raft/raft.ts'
+import { raft } from '../../../src/modes/raft/mode.ts'
 import { parseRaftOptions } from '../../../src/modes/raft/settings.ts'
 import { findMode, modes } from '../../../src/modes/registry.ts'
-import { Cluster } from './harness.ts'
-import { Solo } from './solo.ts'
+import type { FaultView, NodeView, Settings } from '../../../src/protocol/mode.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { Cluster } from './support/cluster-harness.ts'
+import { Solo } from './support/single-node-harness.ts'
 
 describe('the registry', () => {
   test('knows raft, and null for others', () => {

@@ -1,9 +1,9 @@
 /** Snapshots (§7), by the numbers of the known bugs: S1 to S9. */
 import { describe, expect, test } from 'vitest'
-import type { EndpointId, Output } from '../../../src/machine/contract.ts'
-import { Cluster } from './harness.ts'
-import { disk, entry, snapshotOf } from './made.ts'
-import { ack, Solo, said } from './solo.ts'
+import type { EndpointId, Output } from '../../../src/protocol/machine.ts'
+import { Cluster } from './support/cluster-harness.ts'
+import { disk, entry, snapshotOf } from './support/record-fixtures.ts'
+import { ack, Solo, said } from './support/single-node-harness.ts'
 
 const PAPER = { 'pre-vote': 'off', 'check-quorum': 'off', 'lease-refusal': 'off' }
 const OFTEN = { 'snapshot-after': '5', 'keep-tail': '0' }

@@ -7,7 +7,7 @@ import {
   PLACEMENTS,
   type Placement,
   shardContains,
-} from '../../../src/modes/sharded/placement.ts'
+} from '../../../src/modes/sharded/shard-map/placement.ts'
 
 const KEYS = Array.from({ length: 1_000 }, (_, i) => `k${i}`)
 const TWO = ['g1', 'g2']

@@ -1,5 +1,5 @@
 /** The types of the consistent-hashing ring and of membership changes. Equal histories give equal rings on every node and client. */
-import type { EndpointId } from '../../../machine/contract.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
 
 /** A join or a leave, which only an explicit command causes (Dynamo §4.8.1). */
 export interface RingChange {

@@ -1,10 +1,10 @@
 /** Protects the keys that hold table rows from `put` and the other key-value commands. */
-import type { Operation } from '../../../machine/contract.ts'
-import type { Settings } from '../../mode.ts'
-import { isDirectoryPlacement } from '../placement.ts'
+import type { Operation } from '../../../protocol/machine.ts'
+import type { Settings } from '../../../protocol/mode.ts'
 import { parseShardOptions } from '../settings.ts'
-import { fragmentScanKey, isFragmentScanKey, shardNumberInKey } from './keys.ts'
-import { findTable } from './known.ts'
+import { isDirectoryPlacement } from '../shard-map/placement.ts'
+import { fragmentScanKey, isFragmentScanKey, shardNumberInKey } from './rows/row-keys.ts'
+import { findTable } from './schema/catalog.ts'
 
 /** Returns the table that stores a row under this key, or null for an ordinary key, even one like `bob@p1/x`. */
 export function tableOfKey(key: string, settings: Settings): string | null {

@@ -1,7 +1,7 @@
 /** The settings that define user tables and choose the fragmentation of the built-in ones. */
-import type { SettingSpec, Settings } from '../../mode.ts'
-import { parseChoiceSetting } from '../../setting-values.ts'
-import { BUILT_IN_TABLE_NAMES, fragmentationsOf } from './lecture.ts'
+import type { SettingSpec, Settings } from '../../../protocol/mode.ts'
+import { parseChoiceSetting } from '../../shared/setting-parsers.ts'
+import { BUILT_IN_TABLE_NAMES, fragmentationsOf } from './schema/built-in-tables.ts'
 
 export const TABLES_SETTING = 'tables'
 export const NO_TABLES = 'none'

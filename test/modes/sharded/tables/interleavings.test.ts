@@ -1,10 +1,10 @@
 /** Clients that work on one row at the same time, under a scheduler that reorders, loses and delays their single reads and writes. */
 import { expect, test } from 'vitest'
-import { type Random, seededRandom } from '../../../../src/machine/random.ts'
-import { parseFragmentScan } from '../../../../src/modes/sharded/tables/rows.ts'
-import type { TableOperation } from '../../../../src/modes/sharded/tables/schema.ts'
-import type { FragmentRequest, StatementResult } from '../../../../src/modes/sharded/tables/work.ts'
-import { Groups } from './groups.ts'
+import { parseFragmentScan } from '../../../../src/modes/sharded/tables/rows/table-row.ts'
+import type { TableOperation } from '../../../../src/modes/sharded/tables/schema/table-schema.ts'
+import type { FragmentRequest, StatementResult } from '../../../../src/modes/sharded/tables/statements/statement-steps.ts'
+import { type Random, seededRandom } from '../../../../src/protocol/random.ts'
+import { Groups } from './in-memory-groups.ts'
 import { TableHistory } from './table-history.ts'
 
 const COLUMNS = ['fname', 'lname', 'city', 'country'] as const

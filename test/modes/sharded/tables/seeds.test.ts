@@ -1,7 +1,7 @@
 /** A short run of the trials in test/slow/tables-seeds.test.ts. */
 import { expect, test } from 'vitest'
-import { MS } from '../../../../src/machine/time.ts'
-import { ClusterTrial } from './cluster-trial.ts'
+import { MS } from '../../../../src/protocol/time.ts'
+import { ClusterTrial } from './table-sim-test.ts'
 
 test.each(['account', 'columns'])('cut by %s, concurrent updates and their repairs leave a valid table', (cut) => {
   const trial = new ClusterTrial(1, { cut, timeoutUs: 120 * MS, turns: 30 })

@@ -1,9 +1,9 @@
 /** A history of operations on one table, written event by event, and the verdict of the check `tables` on it. */
-import { modeStoreChecker } from '../../../../src/check/own-store.ts'
-import { completionEvent, invokeEvent } from '../../../../src/history/entries.ts'
-import type { HistoryEvent } from '../../../../src/history/types.ts'
-import { tables } from '../../../../src/modes/sharded/tables/judge.ts'
-import type { StatementResult } from '../../../../src/modes/sharded/tables/work.ts'
+import { modeStoreChecker } from '../../../../src/checkers/mode-store-adapter.ts'
+import type { HistoryEvent } from '../../../../src/history/event-types.ts'
+import { completionEvent, invokeEvent } from '../../../../src/history/operation-events.ts'
+import { tables } from '../../../../src/modes/sharded/tables/checker/table-checker.ts'
+import type { StatementResult } from '../../../../src/modes/sharded/tables/statements/statement-steps.ts'
 
 const LIMITS = { timeMs: 60_000, configurations: 100_000 }
 

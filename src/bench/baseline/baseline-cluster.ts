@@ -1,0 +1,77 @@
+/**
+ * The baseline of the benchmarks: a minimal replicated store that only sends the messages and does the fsyncs that any such store needs.
+ * Its processes use the same flags and the same shim as real nodes.
+ *
+ * A put goes from the client to a coordinator or leader and on to the replicas. Each appends it and calls fdatasync, and the client gets
+ * its reply once a quorum is durable. As in a real node, frames share datagrams and appends share a sync. There are no checksums, encoding,
+ * vector clocks, data store, hints, failure detection, gossip, retries or history, so a mode's overhead is its distance from this baseline.
+ */
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { Worker } from 'node:worker_threads'
+import { nodeFlags } from '../../cluster/process/launcher.ts'
+import { processStarter, type StartedProcess } from '../../cluster/process/process-starter.ts'
+import type { Run } from '../../lab/run/run.ts'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import { createScratchFolder } from '../measurement/scratch-folder.ts'
+import type { BaselineClientsRequest, BaselineNodeConfig, BaselineResult, PutProfile } from './baseline-protocol.ts'
+
+export interface BaselineCluster {
+  readonly pids: readonly number[]
+  run(clients: number, ms: number): Promise<BaselineResult>
+  close(): Promise<void>
+}
+
+/** Starts baseline nodes `f1…` and clients `g1…` on the run's shim, with the V8 flags of the run's mode. */
+export async function openBaselineCluster(
+  { mode, shim }: Pick<Run, 'mode' | 'shim'>,
+  put: PutProfile,
+  clients: number,
+): Promise<BaselineCluster> {
+  const start = await processStarter()
+  const folder = createScratchFolder()
+  const processes: StartedProcess[] = []
+  const thread = new Worker(bundlePath('bare.js'), { name: 'bare-clients', execArgv: [] })
+  const close = async (): Promise<void> => {
+    for (const child of processes) child.kill('SIGKILL')
+    await thread.terminate()
+    folder.remove()
+  }
+  try {
+    const ports = await Promise.all(Array.from({ length: put.nodes }, (_, i) => shim.open(`f${i + 1}`)))
+    await Promise.all(
+      ports.map(async (_, i) => {
+        const replicas = Array.from({ length: put.replicas }, (_, step) => ports[(i + 1 + step) % put.nodes] ?? 0)
+        const config: BaselineNodeConfig = { file: join(folder.path, `f${i + 1}`), put, replicas }
+        const child = start([process.execPath, ...nodeFlags(mode), bundlePath('bare.js'), JSON.stringify(config)], {
+          // Use one session per process, like the lab's nodes. Linux shares a busy machine among sessions, so this affects the result.
+          detached: true,
+          stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+          env: process.env,
+        })
+        processes.push(child)
+        const [{ port }] = (await once(child, 'message')) as [{ readonly port: number }]
+        await shim.attach(`f${i + 1}`, port)
+      }),
+    )
+    const realPorts = await callWorker<number[]>(thread, { type: 'open', clients, put })
+    for (const [i, port] of realPorts.entries()) {
+      await shim.open(`g${i + 1}`)
+      await shim.attach(`g${i + 1}`, port)
+    }
+    const entryPorts = ports.slice(0, put.entrances)
+    const pids = processes.flatMap(({ pid }) => pid ?? [])
+    return { pids, run: (count, ms) => callWorker<BaselineResult>(thread, { type: 'run', nodes: entryPorts, clients: count, ms }), close }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}
+
+/** Sends one request to the worker and awaits the reply. Rejects if the worker fails. Calls must not overlap. */
+async function callWorker<T>(worker: Worker, message: BaselineClientsRequest): Promise<T> {
+  const replied = once(worker, 'message')
+  worker.postMessage(message)
+  const [reply] = await replied
+  return reply as T
+}

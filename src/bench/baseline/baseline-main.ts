@@ -1,0 +1,154 @@
+/** Entry point of the baseline store: runs a node when started as a process, and the clients when started as a worker thread. */
+import { fdatasync, openSync, writeSync } from 'node:fs'
+import { performance } from 'node:perf_hooks'
+import { isMainThread, parentPort } from 'node:worker_threads'
+import { assert } from '../../protocol/assert.ts'
+import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
+import {
+  type BaselineClientsRequest,
+  type BaselineNodeConfig,
+  type BaselineResult,
+  FrameBatcher,
+  type PutProfile,
+  readFrames,
+} from './baseline-protocol.ts'
+
+const RETRY_AFTER_MS = 1_000
+
+/** An append-only file with group commit: appends that arrive during an fsync share the next one. */
+class BaselineLog {
+  readonly #fd: number
+  readonly #recordBytes: number
+  #waiting: ((last: boolean) => void)[] = []
+  #syncing = false
+
+  constructor({ file, put }: BaselineNodeConfig) {
+    this.#recordBytes = put.recordBytes
+    this.#fd = openSync(file, 'a')
+  }
+
+  /** Calls `onDurable` after the fsync, with whether this record was the last of its batch. */
+  append(onDurable: (last: boolean) => void): void {
+    this.#waiting.push(onDurable)
+    if (!this.#syncing) setImmediate(() => this.#sync())
+  }
+
+  #sync(): void {
+    if (this.#syncing || this.#waiting.length === 0) return
+    this.#syncing = true
+    const batch = this.#waiting
+    this.#waiting = []
+    writeSync(this.#fd, Buffer.alloc(batch.length * this.#recordBytes))
+    fdatasync(this.#fd, (error) => {
+      if (error !== null) throw error
+      this.#syncing = false
+      batch.forEach((onDurable, i) => {
+        onDurable(i === batch.length - 1)
+      })
+      this.#sync()
+    })
+  }
+}
+
+async function runNode(config: BaselineNodeConfig): Promise<void> {
+  const { put: profile, replicas } = config
+  const socket = await openSocket()
+  const batcher = new FrameBatcher(profile, (bytes, port) => socket.send(bytes, port, LOOPBACK))
+  const log = new BaselineLog(config)
+  const puts = new Map<number, { readonly client: number; readonly id: number; copies: number }>()
+  let last = 0
+  const countDurableCopy = (putId: number): void => {
+    const put = puts.get(putId)
+    if (put === undefined || ++put.copies < profile.quorum) return
+    puts.delete(putId)
+    batcher.add(put.client, 'done', put.id)
+  }
+  /** The highest put that each replica has acknowledged, for cumulative acknowledgements. */
+  const ackedUpTo = new Map<number, number>()
+  const onAck = (port: number, upTo: number): void => {
+    for (let putId = profile.inOrder ? (ackedUpTo.get(port) ?? 0) + 1 : upTo; putId <= upTo; putId++) countDurableCopy(putId)
+    ackedUpTo.set(port, upTo)
+  }
+  socket.on('message', (bytes, { port }) =>
+    readFrames(bytes, (kind, id) => {
+      if (kind === 'put') {
+        const putId = ++last
+        puts.set(putId, { client: port, id, copies: 0 })
+        for (const replica of replicas) batcher.add(replica, 'replicate', putId)
+        log.append(() => countDurableCopy(putId))
+      }
+      if (kind === 'replicate') {
+        log.append((last) => {
+          if (last || !profile.inOrder) batcher.add(port, 'ack', id)
+        })
+      }
+      if (kind === 'ack') onAck(port, id)
+    }),
+  )
+  process.on('disconnect', () => process.exit(0))
+  process.send?.({ port: socket.address().port })
+}
+
+class BaselineClients {
+  #sockets: Awaited<ReturnType<typeof openSocket>>[] = []
+  #put: PutProfile | null = null
+  #onReply: (client: number, id: number) => void = () => {}
+
+  async open({ clients, put }: Extract<BaselineClientsRequest, { type: 'open' }>): Promise<number[]> {
+    this.#put = put
+    this.#sockets = await Promise.all(Array.from({ length: clients }, () => openSocket()))
+    this.#sockets.forEach((socket, client) => {
+      socket.on('message', (bytes) => readFrames(bytes, (_kind, id) => this.#onReply(client, id)))
+    })
+    return this.#sockets.map((socket) => socket.address().port)
+  }
+
+  /** A closed loop: each client puts to a random node and waits for the answer. */
+  async run({ nodes, clients, ms }: Extract<BaselineClientsRequest, { type: 'run' }>): Promise<BaselineResult> {
+    const put = this.#put
+    assert(put !== null, 'opened before the first run')
+    const batchers = this.#sockets.map((socket) => new FrameBatcher(put, (bytes, port) => socket.send(bytes, port, LOOPBACK)))
+    const latencies: number[] = []
+    const inFlight = new Map<number, { readonly id: number; readonly atMs: number }>()
+    let last = Math.floor(Math.random() * 2 ** 31)
+    const next = (): number => {
+      last = (last + 1) % 2 ** 32
+      return last
+    }
+    const begin = (client: number): void => {
+      const id = next()
+      inFlight.set(client, { id, atMs: performance.now() })
+      batchers[client]?.add(nodes[Math.floor(Math.random() * nodes.length)] ?? 0, 'put', id)
+    }
+    this.#onReply = (client, id) => {
+      const put = inFlight.get(client)
+      if (put?.id !== id) return
+      latencies.push(performance.now() - put.atMs)
+      begin(client)
+    }
+    const startMs = performance.now()
+    const retryTimer = setInterval(() => {
+      for (const [client, { atMs }] of inFlight) {
+        if (performance.now() - atMs >= RETRY_AFTER_MS) begin(client)
+      }
+    }, RETRY_AFTER_MS / 4)
+    for (let client = 0; client < clients; client++) begin(client)
+    await new Promise((resolve) => setTimeout(resolve, ms))
+    clearInterval(retryTimer)
+    this.#onReply = () => {}
+    const sorted = Float64Array.from(latencies).sort()
+    const seconds = (performance.now() - startMs) / 1000
+    return { puts: sorted.length, seconds, p50Ms: sorted[sorted.length >> 1] ?? Number.NaN }
+  }
+}
+
+if (isMainThread) {
+  await runNode(JSON.parse(process.argv[2] ?? '') as BaselineNodeConfig)
+} else {
+  assert(parentPort !== null, 'the bare clients run in a worker thread')
+  const port = parentPort
+  const clients = new BaselineClients()
+  port.on('message', async (request: BaselineClientsRequest) => {
+    port.postMessage(request.type === 'open' ? await clients.open(request) : await clients.run(request))
+  })
+}

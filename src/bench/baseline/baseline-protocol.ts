@@ -1,0 +1,115 @@
+/** The wire format of the baseline store. A datagram holds several frames, each `length u16 · kind u8 · id u32 · padding`. */
+import { MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
+
+export type FrameKind = 'put' | 'replicate' | 'ack' | 'done'
+
+/**
+ * The minimum work of a put in one mode. Sizes are the means of that mode's messages and log records, so the baseline moves as many bytes.
+ */
+export interface PutProfile {
+  readonly nodes: number
+  /** Number of nodes that accept puts from clients, counted from the first node. */
+  readonly entrances: number
+  /** Number of other nodes that receive a copy. */
+  readonly replicas: number
+  /** Number of durable copies that a put waits for, including the coordinator's. */
+  readonly quorum: number
+  /** Whether acknowledgements are cumulative, one per fsync, as in a replicated log. Otherwise each copy is acknowledged separately. */
+  readonly inOrder: boolean
+  readonly frameBytes: Readonly<Record<FrameKind, number>>
+  readonly recordBytes: number
+}
+
+/** Dynamo with N=3 and W=2. A put moves 739 bytes in total. */
+export const DYNAMO_PUT: PutProfile = {
+  nodes: 5,
+  entrances: 5,
+  replicas: 2,
+  quorum: 2,
+  inOrder: false,
+  frameBytes: { put: 125, replicate: 180, ack: 65, done: 125 },
+  recordBytes: 175,
+}
+
+/** Raft with five members and 64-byte values. With 32 clients a put moves 740 bytes in total. */
+export const RAFT_PUT: PutProfile = {
+  nodes: 5,
+  entrances: 1,
+  replicas: 4,
+  quorum: 3,
+  inOrder: true,
+  frameBytes: { put: 180, replicate: 100, ack: 100, done: 110 },
+  recordBytes: 100,
+}
+
+const KINDS: readonly FrameKind[] = ['put', 'replicate', 'ack', 'done']
+
+/** The configuration of a baseline node process, passed as a JSON argument. */
+export interface BaselineNodeConfig {
+  readonly file: string
+  readonly put: PutProfile
+  /** Virtual ports of the nodes that this node replicates to. */
+  readonly replicas: readonly number[]
+}
+
+export type BaselineClientsRequest =
+  | { readonly type: 'open'; readonly clients: number; readonly put: PutProfile }
+  | { readonly type: 'run'; readonly nodes: readonly number[]; readonly clients: number; readonly ms: number }
+
+export interface BaselineResult {
+  readonly puts: number
+  readonly seconds: number
+  readonly p50Ms: number
+}
+
+/** Batches the frames of one event-loop turn by destination, into as few datagrams as possible. */
+export class FrameBatcher {
+  readonly #sizes: PutProfile['frameBytes']
+  readonly #send: (bytes: Uint8Array, port: number) => void
+  readonly #pending = new Map<number, Uint8Array[]>()
+  #scheduled = false
+
+  constructor({ frameBytes }: PutProfile, send: (bytes: Uint8Array, port: number) => void) {
+    this.#sizes = frameBytes
+    this.#send = send
+  }
+
+  add(port: number, kind: FrameKind, id: number): void {
+    const frame = Buffer.alloc(this.#sizes[kind])
+    frame.writeUInt16LE(frame.length, 0)
+    frame[2] = KINDS.indexOf(kind)
+    frame.writeUInt32LE(id, 3)
+    const frames = this.#pending.get(port)
+    if (frames === undefined) this.#pending.set(port, [frame])
+    else frames.push(frame)
+    if (this.#scheduled) return
+    this.#scheduled = true
+    setImmediate(() => this.#flush())
+  }
+
+  #flush(): void {
+    this.#scheduled = false
+    for (const [port, frames] of this.#pending) {
+      let batch: Uint8Array[] = []
+      let size = 0
+      for (const frame of frames) {
+        if (size + frame.length > MAX_DATAGRAM_BYTES) {
+          this.#send(Buffer.concat(batch), port)
+          batch = []
+          size = 0
+        }
+        batch.push(frame)
+        size += frame.length
+      }
+      this.#send(Buffer.concat(batch), port)
+    }
+    this.#pending.clear()
+  }
+}
+
+export function readFrames(bytes: Buffer, onFrame: (kind: FrameKind, id: number) => void): void {
+  for (let at = 0; at + 7 <= bytes.length; at += Math.max(7, bytes.readUInt16LE(at))) {
+    const kind = KINDS[bytes[at + 2] ?? 0]
+    if (kind !== undefined) onFrame(kind, bytes.readUInt32LE(at + 3))
+  }
+}

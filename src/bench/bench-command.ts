@@ -1,0 +1,54 @@
+/**
+ * The command `splitbrain bench start|failover|shim|floor|raft|dynamo|sharded|jobs|nodes|screen`. It prints measurements and enforces no
+ * thresholds.
+ */
+import { UsageError } from '../lab/usage-error.ts'
+import { benchDynamo } from './dynamo-throughput.ts'
+import { benchFailover } from './failover-time.ts'
+import { benchNodes } from './large-cluster.ts'
+import { benchJobs } from './load-balancing/policy-comparison.ts'
+import { benchRaft } from './raft-throughput.ts'
+import { benchShim } from './relay/shim-overhead.ts'
+import { benchSharded } from './sharded-throughput.ts'
+import { benchStart } from './start-time.ts'
+import { benchRendering } from './terminal/rendering-latency.ts'
+import { benchScreen } from './terminal/tui-overhead.ts'
+import { benchWriteThroughput } from './write-throughput.ts'
+
+type Print = (line: string) => void
+
+const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
+  start: benchStart,
+  failover: benchFailover,
+  shim: async (print) => {
+    const shim = await benchShim()
+    print(
+      `shim      with rules against a bare relay: ${formatRatio(shim.againstBare)} (rounds ${shim.againstBareRounds.map(formatRatio).join(' ')})`,
+    )
+    print(`          ${Math.round(shim.shimRoundTripsPerSecond)} against ${Math.round(shim.bareRoundTripsPerSecond)} round trips a second`)
+    const drawing = await benchRendering()
+    print(
+      `          p99 with the full screen against --plain: ${formatRatio(drawing.ratio)} (rounds ${drawing.ratios.map(formatRatio).join(' ')})`,
+    )
+    print(`          ${formatRatio(drawing.drawnP99Ms)} against ${formatRatio(drawing.plainP99Ms)} ms, in a lab under load`)
+  },
+  floor: benchWriteThroughput,
+  raft: benchRaft,
+  dynamo: benchDynamo,
+  sharded: benchSharded,
+  jobs: benchJobs,
+  nodes: benchNodes,
+  screen: (print) => benchScreen(print),
+}
+
+const formatRatio = (ratio: number): string => ratio.toFixed(2)
+
+/** Runs the named benchmarks, or all if none is named, and returns the exit code. Rejects with UsageError for an unknown name. */
+export async function runBench(names: readonly string[], print: Print): Promise<number> {
+  const unknown = names.find((name) => !(name in BENCHES))
+  if (unknown !== undefined) {
+    throw new UsageError(`there is no bench ${unknown}; there are ${Object.keys(BENCHES).join(', ')}`)
+  }
+  for (const name of names.length === 0 ? Object.keys(BENCHES) : names) await BENCHES[name]?.(print)
+  return 0
+}

@@ -1,0 +1,144 @@
+/** Finds an installed etcd and runs a local cluster of it, for comparison with Raft mode. */
+import { once } from 'node:events'
+import { openSync, readFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { execaSync } from 'execa'
+import { OrphanWatchdog } from '../../cluster/process/orphan-watchdog.ts'
+import { processStarter, type StartedProcess } from '../../cluster/process/process-starter.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { LOOPBACK } from '../../util/io/udp-socket.ts'
+import { createScratchFolder } from '../measurement/scratch-folder.ts'
+
+export interface EtcdBinary {
+  readonly program: string
+  readonly version: string
+}
+
+export interface EtcdCluster {
+  readonly pids: readonly number[]
+  /** Waits for a leader and returns its client port. Rejects after a timeout. */
+  leader(): Promise<number>
+  close(): Promise<void>
+}
+
+const ETCD_ENV_VAR = 'SPLITBRAIN_ETCD'
+const LEADER_TIMEOUT_MS = 30_000
+const POLL_MS = 100
+
+/** Returns null if etcd is not installed. Throws UsageError if SPLITBRAIN_ETCD names a program that is not etcd. */
+export function findEtcd(env: NodeJS.ProcessEnv = process.env): EtcdBinary | null {
+  const configured = env[ETCD_ENV_VAR]
+  const program = configured ?? 'etcd'
+  const { failed, stdout } = execaSync(program, ['--version'], { reject: false, env: { PATH: env.PATH }, extendEnv: false })
+  const version = failed ? undefined : /^etcd Version: (\S+)/m.exec(stdout)?.[1]
+  if (version !== undefined) return { program, version }
+  if (configured !== undefined) throw new UsageError(`${ETCD_ENV_VAR}=${configured} is no etcd that starts`)
+  return null
+}
+
+/** Starts etcd with its default settings, except for paths and addresses. Rejects with EnvironmentFailure if it does not come up. */
+export async function startEtcd({ program }: EtcdBinary, members: number): Promise<EtcdCluster> {
+  const start = await processStarter()
+  const folder = createScratchFolder()
+  const watchdog = new OrphanWatchdog(start, () => {})
+  const running = new Map<number, StartedProcess>()
+  // On exit, kill the members by pid before their folder is removed, so that none outlives an interrupted benchmark.
+  const kill = (): void => {
+    for (const member of running.values()) member.kill('SIGKILL')
+  }
+  process.prependOnceListener('exit', kill)
+  const close = async (): Promise<void> => {
+    kill()
+    await Promise.all(running.values())
+    process.off('exit', kill)
+    await watchdog.close()
+    folder.remove()
+  }
+  try {
+    const urls = (await freePorts(2 * members)).map((port) => ({ port, url: `http://${LOOPBACK}:${port}` }))
+    const all = Array.from({ length: members }, (_, i) => ({ name: `e${i + 1}`, client: urls[2 * i], peer: urls[2 * i + 1] }))
+    const cluster = all.map(({ name, peer }) => `${name}=${peer?.url}`).join()
+    for (const { name, client, peer } of all) {
+      const options = {
+        name,
+        'data-dir': join(folder.path, name),
+        'listen-client-urls': client?.url,
+        'advertise-client-urls': client?.url,
+        'listen-peer-urls': peer?.url,
+        'initial-advertise-peer-urls': peer?.url,
+        'initial-cluster': cluster,
+        logger: 'zap',
+        'log-level': 'error',
+      }
+      const child = start([program, ...Object.entries(options).map(([option, value]) => `--${option}=${value}`)], {
+        cwd: folder.path,
+        // Use one session per process, like the lab's nodes: Linux shares a busy machine among sessions.
+        detached: true,
+        stdio: ['ignore', 'ignore', openSync(join(folder.path, `${name}.log`), 'a')],
+        // Do not inherit the user's ETCD_* variables. On an untested architecture etcd starts only with ETCD_UNSUPPORTED_ARCH.
+        env: { PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch },
+      })
+      const { pid } = child
+      if (pid === undefined) throw new EnvironmentFailure(`${program} did not start`, (await child).cause)
+      running.set(pid, child)
+      watchdog.add(pid)
+      child.once('exit', () => {
+        running.delete(pid)
+        watchdog.remove(pid)
+      })
+    }
+    const leader = async (): Promise<number> => {
+      for (const untilMs = performance.now() + LEADER_TIMEOUT_MS; performance.now() < untilMs; ) {
+        if (running.size < members) {
+          const logs = all.map(({ name }) => readFileSync(join(folder.path, `${name}.log`), 'utf8').trim())
+          throw new EnvironmentFailure(`a member of etcd ended: ${logs.find((log) => log !== '') ?? 'it said nothing'}`)
+        }
+        for (const { client } of all) if (client !== undefined && (await isLeader(client.url))) return client.port
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+      }
+      throw new EnvironmentFailure(`etcd had no leader in ${LEADER_TIMEOUT_MS / 1000} s`)
+    }
+    await leader()
+    return { pids: [...running.keys()], leader, close }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}
+
+/** Returns distinct free ports: all are bound at the same time before any is released. */
+async function freePorts(count: number): Promise<number[]> {
+  const servers = await Promise.all(
+    Array.from({ length: count }, async () => {
+      const server = createServer().listen(0, LOOPBACK)
+      await once(server, 'listening')
+      return server
+    }),
+  )
+  return Promise.all(
+    servers.map(async (server) => {
+      const address = server.address()
+      server.close()
+      await once(server, 'close')
+      return typeof address === 'object' && address !== null ? address.port : 0
+    }),
+  )
+}
+
+interface EtcdStatus {
+  readonly leader?: string
+  readonly header?: { readonly member_id?: string }
+}
+
+/** Queries a member through etcd's JSON gateway. Returns false if the member is not up yet. */
+async function isLeader(url: string): Promise<boolean> {
+  try {
+    const response = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' })
+    const { leader, header } = (await response.json()) as EtcdStatus
+    return leader !== undefined && leader === header?.member_id
+  } catch {
+    return false
+  }
+}

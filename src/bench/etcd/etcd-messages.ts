@@ -1,0 +1,34 @@
+/** Messages to and from the etcd client worker, and the protobuf encoding of etcd's put and range requests. */
+import { assert } from '../../protocol/assert.ts'
+import type { BenchOperation } from '../kv-load/worker-messages.ts'
+import type { ClosedLoopResult } from '../measurement/closed-loop.ts'
+
+export interface EtcdClientsData {
+  readonly clients: number
+  /** Number of keys per client. */
+  readonly keys: number
+  readonly valueBytes: number
+}
+
+export interface ToEtcdClients {
+  readonly f: BenchOperation
+  readonly clients: number
+  readonly ms: number
+  /** Client port of the current leader. */
+  readonly port: number
+}
+
+export type FromEtcdClients = ClosedLoopResult
+
+export const ETCD_METHOD_PATHS: Readonly<Record<BenchOperation, string>> = { put: '/etcdserverpb.KV/Put', get: '/etcdserverpb.KV/Range' }
+
+/** `PutRequest` has the key as field 1 and the value as field 2; `RangeRequest` with a key alone is a linearizable read of it. */
+export function encodeEtcdRequest(key: string, value: string | null): Uint8Array {
+  return Buffer.concat([encodeField(1, key), value === null ? new Uint8Array() : encodeField(2, value)])
+}
+
+function encodeField(number: number, value: string): Uint8Array {
+  const bytes = Buffer.from(value)
+  assert(bytes.length < 128, 'one byte holds the length')
+  return Buffer.concat([Buffer.from([(number << 3) | 2, bytes.length]), bytes])
+}

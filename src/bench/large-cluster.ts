@@ -1,0 +1,86 @@
+/**
+ * `bench nodes`: starts 100 Dynamo processes and measures the time until they run, agree on the ring and serve requests. Also reports
+ * memory per node, leftover processes, and CPU time, which depends less on other load than wall time.
+ */
+import { performance } from 'node:perf_hooks'
+import { setTimeout as pause } from 'node:timers/promises'
+import { Lab } from '../lab/lab.ts'
+import { runOptionsOf } from '../lab/open-lab.ts'
+import { nodeIds } from '../protocol/endpoint-ids.ts'
+import type { NodeView } from '../protocol/mode.ts'
+import { processExists } from '../util/io/process-identity.ts'
+import { cpuSeconds, memoryMb } from './measurement/process-usage.ts'
+import { quantile } from './measurement/quantiles.ts'
+import { createScratchFolder } from './measurement/scratch-folder.ts'
+
+const NODES = 100
+const CLIENTS = 10
+const POLL_MS = 100
+/** A hundred processes on a few shared cores sometimes stall for a second, which must not look like a failure. */
+const LONG_TIMEOUTS = { 'detector-timeout': '2s', 'forward-timeout': '1s' }
+const WAIT_LIMIT_MS = 120_000
+
+export async function benchNodes(print: (line: string) => void, nodes = NODES): Promise<void> {
+  const folder = createScratchFolder()
+  const startedMs = performance.now()
+  // Start two separate halves that share one seed node, so that gossip has to merge them.
+  const ids = nodeIds(nodes)
+  const founders = [ids.slice(0, nodes / 2), ids.slice(nodes / 2)].map((half) => half.join(',')).join('/')
+  const settings = { founders, seeds: 'n1', ...LONG_TIMEOUTS }
+  const lab = await Lab.open(runOptionsOf({ mode: 'dynamo', nodes, settings, baseDir: folder.path }))
+  const pids = [...lab.run.cluster.pids().values()]
+  const formatElapsed = (): string => {
+    const wall = (performance.now() - startedMs) / 1000
+    return `${wall.toFixed(1)} s (processor ${cpuSeconds(pids).toFixed(1)} s by nodes, ${cpuSeconds([process.pid]).toFixed(1)} s by the lab)`
+  }
+  try {
+    const timeouts = Object.entries(LONG_TIMEOUTS).map(([name, value]) => `${name}=${value}`)
+    print(`nodes     ${nodes} processes started: ${formatElapsed()}; ${timeouts.join(' ')}`)
+    await waitUntil('one map on every node', async () => {
+      await lab.run.refresh()
+      return haveSameRing(lab.run.views())
+    })
+    print(`          one map on every node: ${formatElapsed()}`)
+    await waitUntil('every node serves', () => allNodesServe(lab, nodes))
+    print(`          a write through each node, read through another: ${formatElapsed()}`)
+    for (const [name, field] of [
+      ['resident', 'Rss'],
+      ['its own share', 'Pss'],
+    ] as const) {
+      const mb = pids.map((pid) => memoryMb(pid, field)).filter(Number.isFinite)
+      if (mb.length > 0)
+        print(`          memory of a node, ${name}: median ${quantile(mb, 0.5).toFixed(0)} MB, most ${Math.max(...mb).toFixed(0)} MB`)
+    }
+  } finally {
+    await lab.close()
+    const survivors = pids.filter(processExists)
+    print(`          processes left behind: ${survivors.length === 0 ? 'none' : survivors.join(' ')}`)
+    folder.remove()
+  }
+}
+
+function haveSameRing(views: readonly NodeView[]): boolean {
+  const maps = views.map(({ status }) => (typeof status === 'object' && status !== null ? (status as Record<string, unknown>) : {}))
+  const complete = maps.every(({ members }) => Array.isArray(members) && members.length === views.length)
+  return complete && new Set(maps.map(({ mapDigest }) => mapDigest)).size === 1
+}
+
+async function allNodesServe({ run }: Lab, nodes: number): Promise<boolean> {
+  const results = nodeIds(nodes).map(async (via, i) => {
+    const client = `c${i % CLIENTS}`
+    const key = `bench${i}`
+    const put = await run.operate(client, { f: 'put', key, value: via, timeoutMs: 10_000, via })
+    const got = await run.operate(client, { f: 'get', key, value: null, timeoutMs: 10_000, via: `n${((i + 1) % nodes) + 1}` })
+    // The put was acknowledged and R + W > N, so the read must return its value.
+    return put.outcome === 'ok' && got.value === via
+  })
+  return (await Promise.all(results)).every((right) => right)
+}
+
+async function waitUntil(what: string, condition: () => Promise<boolean>): Promise<void> {
+  const end = performance.now() + WAIT_LIMIT_MS
+  while (!(await condition())) {
+    if (performance.now() > end) throw new Error(`waited ${WAIT_LIMIT_MS / 1000} s in vain: ${what}`)
+    await pause(POLL_MS)
+  }
+}

@@ -1,0 +1,121 @@
+/** `bench jobs`: compares the response times of load-balancing policies, in the simulator and on real processes, with the same jobs. */
+import { setImmediate as othersTurn } from 'node:timers/promises'
+import { alignColumns } from '../../util/aligned-columns.ts'
+import { median } from '../measurement/interleaved-rounds.ts'
+import { quantile } from '../measurement/quantiles.ts'
+import { createScratchFolder } from '../measurement/scratch-folder.ts'
+import { compareRankings, mean, type RankedPair, standardDeviation } from './rank-agreement.ts'
+import { JobsLab, type JobTimes } from './real-cluster.ts'
+import { simulateJobs } from './simulated-cluster.ts'
+import { type BalancerConfig, type BenchJob, balancerConfigs, generateJobs, type JobWorkloadSize } from './workload.ts'
+
+type Print = (line: string) => void
+/** The response time of each job, in units of the mean job duration. */
+type ResponseTimes = readonly number[]
+
+const STATISTICS: readonly { readonly name: string; of(times: ResponseTimes): number }[] = [
+  { name: 'mean', of: mean },
+  { name: '99 % below', of: (times) => quantile(times, 0.99) },
+]
+
+export interface PolicyResult {
+  readonly name: string
+  /** Response times of several simulated runs, each with a different seed. */
+  readonly simulated: readonly ResponseTimes[]
+  readonly real: ResponseTimes
+  /** Time that each job of the real run spent outside its server. */
+  readonly awayMs: readonly number[]
+}
+
+export interface JobsBenchPlan extends JobWorkloadSize {
+  /** Number of simulated runs per policy. */
+  readonly runs: number
+  /**
+   * Number of real clusters that run concurrently, and so see the same machine noise. Even a mostly idle cluster takes a tenth of a core.
+   */
+  readonly atOnce: number
+}
+
+/** The mean job duration is long compared with scheduling delays of a few milliseconds. */
+const PLAN: JobsBenchPlan = { jobs: 1_000, meanMs: 400, seed: 1, runs: 10, atOnce: 5 }
+
+export async function measureJobs(plan: JobsBenchPlan, configs: readonly BalancerConfig[], print: Print): Promise<readonly PolicyResult[]> {
+  const { meanMs, seed, runs, atOnce } = plan
+  const jobs = generateJobs(plan)
+  print(`in virtual time: ${runs} runs of each`)
+  const virtual: ResponseTimes[][] = []
+  for (const config of configs) virtual.push(await simulatedRuns(config, jobs, plan))
+  const real: (readonly JobTimes[])[] = []
+  for (let from = 0; from < configs.length; from += atOnce) {
+    const batch = configs.slice(from, from + atOnce)
+    print(`in real processes: ${batch.map(({ name }) => name).join(', ')}`)
+    real.push(...(await runConcurrently(batch, jobs, seed)))
+  }
+  return configs.map(({ name }, index) => {
+    const times = real[index] ?? []
+    const awayMs = times.map((time) => time.awayMs)
+    return { name, simulated: virtual[index] ?? [], real: times.map(({ tookMs }) => tookMs / meanMs), awayMs }
+  })
+}
+
+async function simulatedRuns(
+  config: BalancerConfig,
+  jobs: readonly BenchJob[],
+  { runs, meanMs, seed }: JobsBenchPlan,
+): Promise<ResponseTimes[]> {
+  const all: ResponseTimes[] = []
+  for (let run = 0; run < runs; run++) {
+    all.push(simulateJobs(config, jobs, seed + run).map((ms) => ms / meanMs))
+    // Yield to the event loop between runs, so that SIGINT is handled.
+    await othersTurn()
+  }
+  return all
+}
+
+async function runConcurrently(
+  configs: readonly BalancerConfig[],
+  jobs: readonly BenchJob[],
+  seed: number,
+): Promise<readonly (readonly JobTimes[])[]> {
+  const folder = createScratchFolder()
+  const labs: JobsLab[] = []
+  try {
+    for (const config of configs) labs.push(await JobsLab.open(config, seed, folder.path))
+    return await Promise.all(labs.map((lab) => lab.run(jobs)))
+  } finally {
+    for (const lab of labs) await lab.close()
+    folder.remove()
+  }
+}
+
+export async function benchJobs(print: Print): Promise<void> {
+  print(
+    `jobs      four servers at 85 % load, ${PLAN.jobs} jobs of ${PLAN.meanMs} ms on average; the same jobs in virtual time and in real processes`,
+  )
+  const indented = (text: string): void => print(`          ${text}`)
+  for (const text of formatPolicyResults(await measureJobs(PLAN, balancerConfigs(PLAN), indented))) indented(text)
+}
+
+/** Formats the result table, and says whether the real runs rank the policies as the simulation does. */
+export function formatPolicyResults(rows: readonly PolicyResult[]): readonly string[] {
+  const head = ['from question to answer, in mean jobs', ...STATISTICS.flatMap(({ name }) => [`${name}: simulated`, 'real'])]
+  const cells = rows.map(({ name, real, simulated: runs }) => [
+    name,
+    ...STATISTICS.flatMap(({ of }) => [
+      `${mean(runs.map(of)).toFixed(2)} ± ${standardDeviation(runs.map(of)).toFixed(2)}`,
+      of(real).toFixed(2),
+    ]),
+  ])
+  const orders = STATISTICS.map(({ name: figure, of }) => {
+    const compared = rows.map(({ name, real, simulated: runs }) => ({ name, simulated: runs.map(of), measured: of(real) }))
+    const { swapped, equal } = compareRankings(compared)
+    const verdict = swapped.length === 0 ? 'the same order' : `not the same order: ${formatPairs(swapped)} changed places`
+    return `${figure}: ${verdict}${equal.length === 0 ? '' : `; equal within the margin: ${formatPairs(equal)}`}`
+  })
+  // Take the median over the policies: those that queue jobs at the balancer have a much larger value.
+  const awayMs = median(rows.map((row) => median(row.awayMs)))
+  const overheadNote = `a job spent ${awayMs.toFixed(1)} ms elsewhere than at its server (median); on a busy machine that is more`
+  return [...alignColumns([head, ...cells], (column) => column > 0), ...orders, overheadNote]
+}
+
+const formatPairs = (pairs: readonly RankedPair[]): string => pairs.map((pair) => pair.join(' and ')).join(', ')

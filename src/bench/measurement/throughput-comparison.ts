@@ -1,0 +1,96 @@
+/** Applies the same load to several clusters in interleaved slices, and formats the comparison as a table row. */
+
+import type { BenchOperation } from '../kv-load/worker-messages.ts'
+import type { ClosedLoopResult } from './closed-loop.ts'
+import { measureInterleaved, median, ratios } from './interleaved-rounds.ts'
+import { cpuSeconds } from './process-usage.ts'
+
+export interface SystemResult {
+  readonly name: string
+  /** Median throughput over the rounds. */
+  readonly perSecond: number
+  readonly p50Ms: number
+  /** CPU time per operation, of the cluster's processes and this one (relay and clients). NaN where /proc is missing. */
+  readonly cpuUs: number
+  readonly notOk: number
+  /** The first system's throughput divided by this one's, per round. */
+  readonly ratios: readonly number[]
+}
+
+export interface ThroughputRow {
+  readonly f: BenchOperation
+  readonly clients: number
+  /** The results per system. All others are compared with the first. */
+  readonly sides: readonly SystemResult[]
+}
+
+export interface BenchedSystem {
+  readonly name: string
+  readonly pids: readonly number[]
+  run(clients: number, ms: number, f: BenchOperation): Promise<Omit<ClosedLoopResult, 'notOk'> & { readonly notOk?: number }>
+}
+
+export interface RoundPlan {
+  readonly rounds: number
+  readonly slices: number
+  /** Duration of one time slice. */
+  readonly ms: number
+}
+
+export async function measureThroughputRow(
+  systems: readonly BenchedSystem[],
+  f: BenchOperation,
+  clients: number,
+  { rounds, slices, ms }: RoundPlan,
+): Promise<ThroughputRow> {
+  const tallies = systems.map(() => ({ p50Ms: [] as number[], answered: 0, cpu: 0, notOk: 0 }))
+  const measured = await measureInterleaved(
+    rounds,
+    systems.map(({ pids, run }, i) => async () => {
+      const before = totalCpuSeconds(pids)
+      const result = await run(clients, ms, f)
+      const tally = tallies[i]
+      if (tally !== undefined) {
+        tally.cpu += totalCpuSeconds(pids) - before
+        tally.answered += result.answered
+        tally.notOk += result.notOk ?? 0
+        tally.p50Ms.push(result.p50Ms)
+      }
+      return throughputOf(result)
+    }),
+    slices,
+  )
+  const results = systems.map(({ name }, i): SystemResult => {
+    const { p50Ms = [], answered = 0, cpu = 0, notOk = 0 } = tallies[i] ?? {}
+    const rates = measured[i] ?? []
+    return {
+      name,
+      perSecond: median(rates),
+      p50Ms: median(p50Ms),
+      cpuUs: (cpu / answered) * 1e6,
+      notOk,
+      ratios: ratios(measured[0] ?? [], rates),
+    }
+  })
+  return { f, clients, sides: results }
+}
+
+export const throughputOf = ({ answered, seconds }: Pick<ClosedLoopResult, 'answered' | 'seconds'>): number => answered / seconds
+
+/** Returns the CPU time used so far by `pids` and this process. */
+function totalCpuSeconds(pids: readonly number[]): number {
+  const { user, system } = process.cpuUsage()
+  return cpuSeconds(pids) + (user + system) / 1e6
+}
+
+export function formatThroughputRow({ f, clients, sides: systems }: ThroughputRow): string[] {
+  return systems.map(({ name, perSecond: rate, p50Ms, cpuUs, notOk, ratios: all }, i) => {
+    const head = i === 0 ? `${f}s, ${clients} ${clients === 1 ? 'client' : 'clients'}` : ''
+    const cpu = Number.isNaN(cpuUs) ? '' : `, processor ${cpuUs.toFixed(0)} µs each`
+    const times = i === 0 ? '' : `; ${systems[0]?.name} has ${formatFixed(median(all))} times as many (${all.map(formatFixed).join(' ')})`
+    const bad = notOk === 0 ? '' : `; ${notOk} not answered ok`
+    return `${head.padEnd(18)} ${name.padEnd(14)} ${rate.toFixed(0).padStart(6)}/s, p50 ${formatFixed(p50Ms)} ms${cpu}${times}${bad}`
+  })
+}
+
+const formatFixed = (value: number): string => value.toFixed(2)

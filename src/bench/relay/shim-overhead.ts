@@ -1,0 +1,71 @@
+/** Measures the shim's throughput, with rules on every link, against a relay without rules. */
+
+import { OPEN_LINK, type Shim } from '../../network/types.ts'
+import { startShim } from '../../network/udp/shim.ts'
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
+import { CleanupStack } from '../../util/cleanup-stack.ts'
+import { compareInterleaved, median, SLICES } from '../measurement/interleaved-rounds.ts'
+import { openBaselineRelay, openRelayTraffic } from './worker-handles.ts'
+
+export interface ShimBench {
+  /** Median over the rounds of the shim's throughput divided by the baseline relay's. 1 means no overhead. */
+  readonly againstBare: number
+  readonly againstBareRounds: readonly number[]
+  readonly shimRoundTripsPerSecond: number
+  readonly bareRoundTripsPerSecond: number
+}
+
+export interface ShimBenchOptions {
+  readonly rounds?: number
+  /** Time for which each relay is measured in a round. */
+  readonly ms?: number
+}
+
+const ENDPOINTS = 5
+/** With this probability every rule is evaluated, but none changes the traffic. */
+const NEGLIGIBLE_PROBABILITY = 1e-12
+
+/** Each round measures both relays, so that machine noise affects both. Takes about 10 s with the defaults. */
+export async function benchShim({ rounds = 5, ms = 1_000 }: ShimBenchOptions = {}): Promise<ShimBench> {
+  const closers = new CleanupStack()
+  try {
+    const shim = startShim({ seed: 'bench', startNs: process.hrtime.bigint() })
+    closers.push(() => shim.close())
+    const traffic = await openRelayTraffic(ENDPOINTS)
+    closers.push(() => traffic.close())
+    const baseline = await openBaselineRelay(traffic.realPorts)
+    closers.push(() => baseline.close())
+    const shimPorts = await openWithRules(shim, traffic.realPorts)
+    // Warm up the JIT compiler for both relays.
+    for (const ports of [shimPorts, baseline.virtualPorts]) await traffic.run(ports, 0, ms / 2)
+    const speed = await compareInterleaved(
+      rounds,
+      () => traffic.run(shimPorts, 0, ms / SLICES),
+      () => traffic.run(baseline.virtualPorts, 0, ms / SLICES),
+      (result) => result.roundTripsPerSecond,
+    )
+    return {
+      againstBare: median(speed.ratios),
+      againstBareRounds: speed.ratios,
+      shimRoundTripsPerSecond: median(speed.first),
+      bareRoundTripsPerSecond: median(speed.second),
+    }
+  } finally {
+    await closers.close()
+  }
+}
+
+async function openWithRules(shim: Shim, realPorts: readonly number[]): Promise<number[]> {
+  const ids = nodeIds(realPorts.length)
+  const ports = await Promise.all(ids.map((id) => shim.open(id)))
+  await Promise.all(ids.map((id, i) => shim.attach(id, realPorts[i] ?? 0)))
+  const rules = {
+    ...OPEN_LINK,
+    loss: NEGLIGIBLE_PROBABILITY,
+    corrupt: NEGLIGIBLE_PROBABILITY,
+    duplicate: NEGLIGIBLE_PROBABILITY,
+    reorder: NEGLIGIBLE_PROBABILITY,
+  }
+  await shim.apply(ids.flatMap((from) => ids.map((to) => ({ from, to, rules }))))
+  return ports
+}

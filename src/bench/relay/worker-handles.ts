@@ -1,0 +1,40 @@
+/** The main thread's handles on the two workers of the shim benchmark: the traffic generator and the baseline relay. */
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } from './worker-messages.ts'
+
+/** Endpoints in a worker thread that ping each other through a relay. */
+export interface RelayTraffic {
+  readonly realPorts: readonly number[]
+  /** `virtualPorts` has the order of `realPorts`. `perSecond` is the total ping rate, or 0 for a closed loop. Runs must not overlap. */
+  run(virtualPorts: readonly number[], perSecond: number, ms: number): Promise<TrafficResult>
+  close(): Promise<unknown>
+}
+
+export async function openRelayTraffic(endpoints: number): Promise<RelayTraffic> {
+  const worker = startWorker('traffic')
+  return {
+    realPorts: await callWorker<number[]>(worker, { type: 'open', endpoints }),
+    run: (virtualPorts, perSecond, ms) => callWorker<TrafficResult>(worker, { type: 'run', virtualPorts, ms, perSecond }),
+    close: () => worker.terminate(),
+  }
+}
+
+/** Starts a relay that only forwards, with no link rules. */
+export async function openBaselineRelay(realPorts: readonly number[]) {
+  const worker = startWorker('bare-relay')
+  return { virtualPorts: await callWorker<number[]>(worker, { realPorts }), close: (): Promise<unknown> => worker.terminate() }
+}
+
+function startWorker(role: RelayWorkerRole): Worker {
+  return new Worker(bundlePath('bench.js'), { workerData: role, name: role, execArgv: [] })
+}
+
+/** Sends one request to the worker and awaits the reply. Rejects if the worker fails. Calls must not overlap. */
+async function callWorker<T>(worker: Worker, message: ForwardRequest | TrafficRequest): Promise<T> {
+  const replied = once(worker, 'message')
+  worker.postMessage(message)
+  const [reply] = await replied
+  return reply as T
+}

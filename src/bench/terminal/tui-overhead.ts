@@ -1,0 +1,197 @@
+/**
+ * `bench screen`: measures the TUI's terminal output, screen clears, CPU, memory, start time and key echo latency. Line mode (`--plain`) is
+ * the baseline.
+ */
+import { join } from 'node:path'
+import { performance } from 'node:perf_hooks'
+import { setTimeout as pause } from 'node:timers/promises'
+import { processStarter } from '../../cluster/process/process-starter.ts'
+import { median } from '../measurement/interleaved-rounds.ts'
+import { cpuSeconds, memoryMb } from '../measurement/process-usage.ts'
+import { quantile } from '../measurement/quantiles.ts'
+import { createScratchFolder } from '../measurement/scratch-folder.ts'
+import { hasScript, TerminalLab, type TerminalSize } from './terminal-lab.ts'
+
+export interface ScreenBenchOptions {
+  /** Duration of one measurement window. */
+  readonly ms?: number
+  readonly starts?: number
+  readonly letters?: number
+  /** The program that creates the pseudo-terminal. */
+  readonly script?: string
+}
+
+interface OutputRates {
+  readonly bytesPerSecond: number
+  readonly framesPerSecond: number
+  readonly bytesPerFrame: number
+  /** CPU usage as a fraction of one core. */
+  readonly cpu: number
+}
+
+const SMALL: TerminalSize = { columns: 120, rows: 40 }
+const LARGE: TerminalSize = { columns: 200, rows: 50 }
+const RATE = 200
+/** Time for JIT warm-up and the first frames of a new state, which is not measured. */
+const WARM_UP_MS = 3_000
+/** A word that is no prefix of a command, so that the prompt shows no completion hint for it. */
+const WORD = 'overlappingquorums'
+
+type Print = (line: string) => void
+
+export async function benchScreen(print: Print, options: ScreenBenchOptions = {}): Promise<void> {
+  const { ms = 10_000, starts = 7, letters = 200, script } = options
+  if (!hasScript(script)) return print('screen    skipped: script of util-linux is not on this machine')
+  const scratch = createScratchFolder()
+  let folders = 0
+  const folder = (): string => join(scratch.path, String(folders++))
+  try {
+    const startTimes: StartTimes[] = []
+    for (let i = 0; i < starts; i++) startTimes.push(await withLab(SMALL, folder(), [], measureStart))
+    print(`screen    ${starts} starts, 5 nodes: first frame ${formatRange(startTimes.map((start) => start.firstFrameMs))}`)
+    print(`          healthy on the screen ${formatRange(startTimes.map((start) => start.healthyMs))}`)
+    await withLab(SMALL, folder(), [], (lab) => measureTui(lab, SMALL, { ms, letters, print }))
+    await withLab(LARGE, folder(), [], (lab) => measureTui(lab, LARGE, { ms, letters: 0, print }))
+    await withLab(SMALL, folder(), ['--plain'], (lab) => measureLineMode(lab, ms, print))
+  } finally {
+    scratch.remove()
+  }
+}
+
+async function withLab<T>(size: TerminalSize, folder: string, args: readonly string[], work: (lab: TerminalLab) => Promise<T>): Promise<T> {
+  const lab = new TerminalLab({ start: await processStarter(), size, folder, args })
+  try {
+    const result = await work(lab)
+    await lab.quit()
+    return result
+  } finally {
+    await lab.close()
+  }
+}
+
+interface StartTimes {
+  readonly firstFrameMs: number
+  readonly healthyMs: number
+}
+
+async function measureStart(lab: TerminalLab): Promise<StartTimes> {
+  const firstMs = await lab.until('a frame', () => lab.counts.frames > 0)
+  const healthyMs = await lab.until('healthy', isHealthy)
+  return { firstFrameMs: firstMs - lab.execMs, healthyMs: healthyMs - lab.execMs }
+}
+
+const isHealthy = (text: string): boolean => /^ ● healthy/m.test(text)
+
+interface TuiRunOptions {
+  readonly ms: number
+  /** Number of letters to type under load. 0 skips the echo measurement. */
+  readonly letters: number
+  readonly print: Print
+}
+
+async function measureTui(lab: TerminalLab, { columns, rows }: TerminalSize, { ms, letters, print }: TuiRunOptions): Promise<void> {
+  await lab.until('healthy', isHealthy)
+  await pause(WARM_UP_MS)
+  const memory = [memoryMb(lab.pid, 'Rss')]
+  const fromMs = performance.now()
+  const quiet = await measureOutput(lab, ms)
+  const load = await startLoad(lab)
+  await pause(WARM_UP_MS)
+  const loaded = await measureOutput(lab, ms)
+  const echo = letters === 0 ? [] : await measureKeyEcho(lab, letters)
+  const perSecond = await load.stop()
+  memory.push(memoryMb(lab.pid, 'Rss'))
+  const seconds = (performance.now() - fromMs) / 1000
+  const name = `${columns}x${rows}`
+  print(`          ${name}, quiet: ${formatRates(quiet)}`)
+  print(`          ${name}, ${perSecond.toFixed(0)} operations a second: ${formatRates(loaded)}`)
+  const { clears, frames, largestFrame } = lab.counts
+  print(`          ${name}: ${clears} clears after the first of ${frames} frames; the largest frame ${kb(largestFrame)} kB`)
+  print(`          ${name}: resident memory ${memory.map((mb) => mb.toFixed(0)).join(' MB, then ')} MB after ${seconds.toFixed(0)} s`)
+  if (echo.length > 0) {
+    const ms = (q: number): string => quantile(echo, q).toFixed(1)
+    print(`          ${name}: key echo under that load: n=${echo.length} p50 ${ms(0.5)} p99 ${ms(0.99)} max ${ms(1)} ms`)
+  }
+}
+
+async function measureLineMode(lab: TerminalLab, ms: number, print: Print): Promise<void> {
+  lab.enter('expect healthy within 20s')
+  await lab.until('healthy', (text) => /^ok/m.test(text))
+  await pause(WARM_UP_MS)
+  const quiet = await measureOutput(lab, ms)
+  const load = await startLoad(lab)
+  await pause(WARM_UP_MS)
+  const loaded = await measureOutput(lab, ms)
+  const perSecond = await load.stop()
+  print(`          --plain, quiet: ${kb(quiet.bytesPerSecond)} kB/s, processor ${quiet.cpu.toFixed(3)} of a core`)
+  print(
+    `          --plain, ${perSecond.toFixed(0)} operations a second: ${kb(loaded.bytesPerSecond)} kB/s, processor ${loaded.cpu.toFixed(3)} of a core`,
+  )
+}
+
+async function measureOutput(lab: TerminalLab, ms: number): Promise<OutputRates> {
+  const before = { bytes: lab.bytes, ...lab.counts, cpu: cpuSeconds([lab.pid]), ms: performance.now() }
+  await pause(ms)
+  const seconds = (performance.now() - before.ms) / 1000
+  const { frames, frameBytes } = lab.counts
+  return {
+    bytesPerSecond: (lab.bytes - before.bytes) / seconds,
+    framesPerSecond: (frames - before.frames) / seconds,
+    bytesPerFrame: (frameBytes - before.frameBytes) / (frames - before.frames),
+    cpu: (cpuSeconds([lab.pid]) - before.cpu) / seconds,
+  }
+}
+
+/** Starts the load generator. `stop` returns the achieved operations per second, parsed from the output of `load stop`. */
+async function startLoad(lab: TerminalLab): Promise<{ stop(): Promise<number> }> {
+  lab.enter(`load start rate=${RATE}/s`)
+  const fromMs = await lab.until('the load', (text) => text.includes('undo: load stop'))
+  return {
+    stop: async () => {
+      lab.enter('load stop')
+      let operations = 0
+      const toMs = await lab.until('the end of the load', (text) => {
+        const counted = /ok (\d+) ok, (\d+) fail, (\d+) unknown/.exec(text)
+        if (counted === null) return false
+        operations = counted.slice(1).reduce((sum, count) => sum + Number(count), 0)
+        return true
+      })
+      return operations / ((toMs - fromMs) / 1000)
+    },
+  }
+}
+
+/** Returns the latency from each keystroke to the frame that shows it on the prompt. */
+async function measureKeyEcho(lab: TerminalLab, letters: number): Promise<number[]> {
+  const samples: number[] = []
+  let typed = ''
+  for (let i = 0; i < letters; i++) {
+    if (typed === WORD) {
+      lab.type('\x15')
+      await lab.until('an empty prompt', (text) => !promptOf(text).startsWith(`❯ ${WORD[0]}`))
+      typed = ''
+    }
+    // Vary the delay, so that keystrokes do not synchronize with the repaint interval.
+    await pause(20 + ((i * 37) % 90))
+    typed += WORD[typed.length]
+    const sentMs = performance.now()
+    lab.type(typed.slice(-1))
+    samples.push((await lab.until(`the prompt with ${typed}`, (text) => promptOf(text).startsWith(`❯ ${typed}`))) - sentMs)
+  }
+  return samples
+}
+
+/** Returns the last row that starts with the prompt character. Earlier ones are commands already entered. */
+function promptOf(text: string): string {
+  return text.slice(text.lastIndexOf('\n❯ ') + 1).split('\n', 1)[0] ?? ''
+}
+
+function formatRates({ bytesPerSecond, framesPerSecond, bytesPerFrame, cpu }: OutputRates): string {
+  return `${kb(bytesPerSecond)} kB/s, ${framesPerSecond.toFixed(1)} frames a second of ${bytesPerFrame.toFixed(0)} bytes, processor ${cpu.toFixed(3)} of a core`
+}
+
+const kb = (bytes: number): string => (bytes / 1000).toFixed(2)
+
+function formatRange(samples: readonly number[]): string {
+  return `median ${median(samples).toFixed(0)} ms (${Math.min(...samples).toFixed(0)} to ${Math.max(...samples).toFixed(0)})`
+}

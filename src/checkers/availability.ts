@@ -1,0 +1,171 @@
+/** Availability checkers: a report of how many requests were served after each fault, and a check that all were served in time. */
+import { isEarlierWrite } from '../history/earlier-run-writes.ts'
+import type { FaultEvent, HistoryEvent } from '../history/event-types.ts'
+import type { HistoryOperation } from '../history/operation-pairing.ts'
+import type { Checker, Verdict } from './checker.ts'
+import {
+  clientNameOf,
+  eventsOfOperations,
+  formatCountAndPercent,
+  formatHistoryTime,
+  formatPercentOf,
+  nameOfOperation,
+} from './explain/value-format.ts'
+import { clientOperations } from './operation-helpers.ts'
+
+const NS_PER_MS = 1e6
+/** The report has one phase per fault, and shows only the last ones if there are more than this. */
+const MAX_PHASES = 12
+/** Clients with the same network conditions share a row if there are more than this many. */
+const MAX_UNGROUPED_CLIENTS = 3
+
+/** Statistics of the operations that one group of clients invoked in one time interval. */
+export interface AvailabilityCell {
+  readonly group: string
+  readonly sinceNs: number
+  readonly asked: number
+  /** Operations that completed `ok`, including not-found. */
+  readonly ok: number
+  /** Reads that found no value. */
+  readonly notFound: number
+  readonly failed: number
+  readonly unknown: number
+  /** Time from the start of the interval to its first `ok` completion; null if there was none. */
+  readonly firstOkNs: number | null
+}
+
+/**
+ * `starts` holds the intervals' start times in ascending order, the first at or before all operations. `groupOf` names an operation's
+ * client group.
+ */
+export function availabilityOf(
+  operations: readonly HistoryOperation[],
+  starts: readonly number[],
+  groupOf: (operation: HistoryOperation) => string = ({ invoke }) => clientNameOf(invoke),
+): AvailabilityCell[] {
+  const cells = new Map<string, AvailabilityCell>()
+  for (const operation of operations) {
+    const { time } = operation.invoke
+    const sinceNs = starts.findLast((start) => start <= time) ?? 0
+    const group = groupOf(operation)
+    const id = `${sinceNs} ${group}`
+    const cell = cells.get(id) ?? { group, sinceNs, asked: 0, ok: 0, notFound: 0, failed: 0, unknown: 0, firstOkNs: null }
+    cells.set(id, addOperation(cell, operation))
+  }
+  return [...cells.values()].sort((a, b) => a.sinceNs - b.sinceNs || (a.group < b.group ? -1 : 1))
+}
+
+export function oneSecondIntervals(operations: readonly HistoryOperation[]): number[] {
+  const last = operations.reduce((latest, { invoke }) => Math.max(latest, invoke.time), 0)
+  return Array.from({ length: Math.floor(last / 1e9) + 1 }, (_, second) => second * 1e9)
+}
+
+function addOperation(cell: AvailabilityCell, { f, outcome, completion, invoke }: HistoryOperation): AvailabilityCell {
+  const ok = outcome === 'ok'
+  const untilNs = ok && completion !== null ? completion.time - cell.sinceNs : null
+  const first = cell.firstOkNs === null || (untilNs !== null && untilNs < cell.firstOkNs) ? untilNs : cell.firstOkNs
+  // A cas that failed on a value mismatch was still served.
+  const differs = outcome === 'fail' && completion?.error === 'differs'
+  return {
+    ...cell,
+    asked: cell.asked + 1,
+    ok: cell.ok + (ok || differs ? 1 : 0),
+    notFound: cell.notFound + (ok && f === 'get' && invoke.key !== null && completion?.value === null ? 1 : 0),
+    failed: cell.failed + (outcome === 'fail' && !differs ? 1 : 0),
+    unknown: cell.unknown + (outcome === 'info' ? 1 : 0),
+    firstOkNs: first,
+  }
+}
+
+/** A report only: it has no threshold, so its verdict is never `invalid`. */
+export const availabilityChecker: Checker = {
+  name: 'availability',
+  help: 'a report: how many requests got an answer after each fault, and how soon; not-found has a count of its own',
+  check: (history, _limits, faults = []) => report(history, faults),
+}
+
+/** Availability as in the CAP theorem: every request gets a response. */
+export const availableChecker: Checker = {
+  name: 'available',
+  wantsScene: true,
+  help: 'every operation was answered, within a second; not-found is an answer',
+  check: (history, _limits, _faults, scene) => checkAvailable(history, scene?.atNs ?? Number.POSITIVE_INFINITY),
+}
+
+const RESPONSE_DEADLINE_NS = 1e9
+
+function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[]): Verdict {
+  const { operations, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
+  if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked', witness: [], ...counts }
+  return { verdict: 'valid', why: summary(operations), witness: [], rows: rows(operations, faults), ...counts }
+}
+
+/** In a running history, a pending operation counts as late only after its deadline has passed. */
+function checkAvailable(history: readonly HistoryEvent[], atNs: number): Verdict {
+  const { operations: all, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
+  const operations = all.filter(({ completion, invoke }) => completion !== null || atNs - invoke.time > RESPONSE_DEADLINE_NS)
+  if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked', witness: [], ...counts }
+  const [first, ...others] = operations.filter((operation) => !isAnsweredInTime(operation))
+  if (first === undefined) return { verdict: 'valid', why: `${summary(operations)}, each within a second`, witness: [], ...counts }
+  const more = others.length === 0 ? '' : `, and ${others.length} more were not`
+  const why = `${nameOfOperation(first)}, asked at ${formatHistoryTime(first.invoke.time)}, was not answered within a second${more}: ${summary(operations)}`
+  return { verdict: 'invalid', why, witness: eventsOfOperations([first]), ...counts }
+}
+
+function isAnsweredInTime({ outcome, completion, invoke }: HistoryOperation): boolean {
+  const isAnswered = outcome === 'ok' || (outcome === 'fail' && completion?.error === 'differs')
+  return isAnswered && completion !== null && completion.time - invoke.time <= RESPONSE_DEADLINE_NS
+}
+
+function summary(operations: readonly HistoryOperation[]): string {
+  const [all] = availabilityOf(operations, [0], () => 'all')
+  if (all === undefined) return 'nothing was asked'
+  const parts = [`${formatCountAndPercent(all.ok, all.asked)} answered`]
+  if (all.notFound > 0) parts.push(`${all.notFound} of them not-found`)
+  if (all.failed > 0) parts.push(`${all.failed} refused`)
+  if (all.unknown > 0) parts.push(`${all.unknown} never answered`)
+  return parts.join(', ')
+}
+
+function rows(operations: readonly HistoryOperation[], faults: readonly FaultEvent[]): string[][] {
+  const phases = [{ time: 0, text: 'at first' }, ...faults].slice(-MAX_PHASES)
+  const starts = [...new Set(phases.map(({ time }) => time))].sort((a, b) => a - b)
+  const cells = availabilityOf(operations, [0, ...starts], clientGrouping(operations, faults))
+  const nameOf = (sinceNs: number) => phases.findLast(({ time }) => time === sinceNs)?.text ?? 'before'
+  const head = ['since', 'who', 'asked', 'ok', 'not-found', 'refused', 'unknown', 'first ok after']
+  return [head, ...cells.map((cell) => rowOf(cell, nameOf(cell.sinceNs)))]
+}
+
+/** Groups clients by their name's prefix (`l1` to `l4`). A client that is named in a fault gets its own group. */
+function clientGrouping(operations: readonly HistoryOperation[], faults: readonly FaultEvent[]): (operation: HistoryOperation) => string {
+  const named = new Set(faults.flatMap(({ text }) => text.match(/\b[a-z]\d+\b/g) ?? []))
+  const kinds = new Map<string, Set<string>>()
+  const kindOf = (client: string) => client.replace(/\d+$/, '')
+  for (const { invoke } of operations) {
+    const client = clientNameOf(invoke)
+    if (named.has(client)) continue
+    const members = kinds.get(kindOf(client)) ?? new Set()
+    kinds.set(kindOf(client), members.add(client))
+  }
+  return ({ invoke }) => {
+    const client = clientNameOf(invoke)
+    const members = kinds.get(kindOf(client))
+    return named.has(client) || members === undefined || members.size <= MAX_UNGROUPED_CLIENTS
+      ? client
+      : `${members.size} ${kindOf(client)} clients`
+  }
+}
+
+function rowOf({ sinceNs, group, asked, ok, notFound, failed, unknown, firstOkNs }: AvailabilityCell, name: string): string[] {
+  const first = firstOkNs === null ? 'never' : `${Math.round(firstOkNs / NS_PER_MS)} ms`
+  return [
+    `${formatHistoryTime(sinceNs)} ${name}`,
+    group,
+    `${asked}`,
+    formatPercentOf(ok, asked),
+    `${notFound}`,
+    `${failed}`,
+    `${unknown}`,
+    first,
+  ]
+}

@@ -1,0 +1,34 @@
+/** Worker thread that runs a checker on a history file, so that a long check does not block the lab. */
+import { on } from 'node:events'
+import { parentPort } from 'node:worker_threads'
+import { loadHistory } from '../history/history-loader.ts'
+import { assert } from '../protocol/assert.ts'
+import type { CheckContext, CheckLimits, Verdict } from './checker.ts'
+import { checkers } from './registry.ts'
+
+export interface CheckRequest {
+  /** The path of history.jsonl. */
+  readonly path: string
+  /** Number of bytes to read from a file that is still growing, at least 1. Defaults to the whole file. */
+  readonly bytes?: number
+  readonly checker: string
+  readonly limits: CheckLimits
+  readonly scene?: CheckContext
+}
+
+/** The worker replies to each request with `begun`, and then with the verdict. */
+export type CheckWorkerMessage = 'begun' | Verdict
+
+assert(parentPort !== null, 'the check worker runs in a thread')
+const port = parentPort
+const post = (message: CheckWorkerMessage): void => port.postMessage(message)
+
+// Handle requests one at a time. An exception ends the thread and reaches the parent as an error event.
+for await (const [request] of on(port, 'message')) {
+  const { path, bytes, checker: name, limits, scene } = request as CheckRequest
+  const checker = checkers.get(name)
+  assert(checker !== undefined, `a check for an unknown checker ${name}`)
+  post('begun')
+  const { events, faults } = await loadHistory(path, bytes)
+  post(checker.check(events, limits, faults, scene))
+}

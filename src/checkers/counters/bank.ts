@@ -1,0 +1,47 @@
+import Big from 'big.js'
+import { BadHistory } from '../../history/bad-history-error.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker } from '../checker.ts'
+import { plural } from '../explain/value-format.ts'
+import { describeClientAndTime } from '../explain/violation-phrases.ts'
+import { completionLine, dataOperations, parseBig, witnessOf } from '../operation-helpers.ts'
+
+/** The bank workload: every read must show the same accounts and total as the first read, and no negative balance. */
+export const bankChecker: Checker = {
+  name: 'bank',
+  help: 'transfer and read of all accounts: the total never changes, no account is in debt',
+  check(history) {
+    const { operations, counts } = dataOperations(history)
+    const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').toSorted((a, b) => a.end - b.end)
+    const first = reads[0]
+    if (first === undefined) return { verdict: 'unknown', why: 'the accounts were never read', witness: [], ...counts }
+    const expected = balancesOf(first)
+    const total = sum(expected)
+    for (const read of reads) {
+      const why = findBalanceError(balancesOf(read), expected, total)
+      if (why !== null)
+        return { verdict: 'invalid', why: `${why} ${describeClientAndTime(read)}`, witness: witnessOf([first, read]), ...counts }
+    }
+    return { verdict: 'valid', why: `${plural(reads.length, 'read totals', 'reads all total')} ${total.toFixed()}`, witness: [], ...counts }
+  },
+}
+
+function findBalanceError(balances: ReadonlyMap<string, Big>, expected: ReadonlyMap<string, Big>, total: Big): string | null {
+  if (balances.size !== expected.size || [...expected.keys()].some((name) => !balances.has(name)))
+    return 'a read shows other accounts than the first'
+  const debtor = [...balances].find(([, balance]) => balance.lt(0))
+  if (debtor !== undefined) return `a read shows account ${debtor[0]} at ${debtor[1].toFixed()}`
+  const actual = sum(balances)
+  return actual.eq(total) ? null : `a read totals ${actual.toFixed()}, the first one ${total.toFixed()}`
+}
+
+function balancesOf(read: HistoryOperation): Map<string, Big> {
+  const value = read.completion?.value
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new BadHistory(completionLine(read), 'a read of a bank must answer {account: balance}')
+  return new Map(Object.entries(value).map(([name, balance]) => [name, parseBig(balance, `account ${name}`, completionLine(read))]))
+}
+
+function sum(balances: ReadonlyMap<string, Big>): Big {
+  return [...balances.values()].reduce((total, balance) => total.plus(balance), new Big(0))
+}

@@ -1,0 +1,102 @@
+import Big from 'big.js'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { isFinalRead } from '../../history/final-reads.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker, Verdict } from '../checker.ts'
+import { unsequencedSendsOf } from '../explain/duplicate-writes.ts'
+import { plural } from '../explain/value-format.ts'
+import { describeClientAndTime } from '../explain/violation-phrases.ts'
+import { dataOperations, witnessOf } from '../operation-helpers.ts'
+import { type CounterHistory, counterHistoriesOf } from './counter-history.ts'
+
+/**
+ * Checks a grow-only counter: a read must lie between the sum of adds acknowledged before its invocation and the sum of adds invoked before
+ * its completion. An add without a sequence number may be applied twice, which removes the upper bound. The verdict is `unknown` if an
+ * amount is negative. In the key-value store each key is a counter, and a read followed by a put counts as an add of the difference.
+ */
+export const counterChecker: Checker = {
+  name: 'counter',
+  wantsReads: 'every-key',
+  help: 'add (never negative) and read, or get, add one, put: no read below the acknowledged adds or above the attempted ones',
+  check: checkCounter,
+}
+
+function checkCounter(history: readonly HistoryEvent[]): Verdict {
+  const { operations, counts } = dataOperations(history)
+  const all = counterHistoriesOf(operations)
+  const counters = all.filter(({ additions }) => additions.every(({ amount }) => amount.gte(0)))
+  const violations = counters.flatMap((counter) => findOutOfBoundsRead(counter) ?? [])
+  // Prefer other violations to a final read that is too low, which may only have missed a replica.
+  const violation = violations.find(({ missed }) => !missed) ?? violations[0]
+  if (violation !== undefined) {
+    const { counter, read, value, least, most, missed } = violation
+    const why = `${keyPrefix(counter)}a read ${describeClientAndTime(read)} answered ${value.toFixed()}, where the adds allow ${least.toFixed()} to ${most.toFixed()}`
+    const details = { ...(missed ? { missed } : {}), ...(counter.key === '' ? {} : { key: counter.key }) }
+    return { verdict: 'invalid', why, witness: witnessOf([read]), ...details, ...counts }
+  }
+  const unknown = (why: string): Verdict => ({ verdict: 'unknown', why, witness: [], ...counts })
+  const decreased = all.find((counter) => !counters.includes(counter))
+  if (decreased !== undefined) return unknown(`${keyPrefix(decreased)}the counter was also decreased`)
+  if (all.length === 0) return unknown('no key is a counter: a number that is only added to')
+  const [reads, adds] = [counters.flatMap((counter) => counter.reads).length, counters.flatMap((counter) => counter.additions).length]
+  if (reads === 0) return unknown('the counter was never read')
+  return {
+    verdict: 'valid',
+    why: `${plural(reads, 'read lies', 'reads lie')} within what ${plural(adds, 'add allows', 'adds allow')}${describeUnsequencedAdds(counters)}`,
+    witness: [],
+    ...counts,
+  }
+}
+
+function describeUnsequencedAdds(counters: readonly CounterHistory[]): string {
+  const unsequenced = counters.flatMap(({ additions }) => additions.filter(({ operation }) => unsequencedSendsOf(operation) > 0)).length
+  return unsequenced === 0 ? '' : `; ${unsequenced} of them had no number, and may have counted more than once`
+}
+
+function keyPrefix({ key }: CounterHistory): string {
+  return key === '' ? '' : `${key}: `
+}
+
+interface BoundsViolation {
+  readonly counter: CounterHistory
+  readonly read: HistoryOperation
+  readonly value: Big
+  readonly least: Big
+  readonly most: Big
+  readonly missed: boolean
+}
+
+/** Returns the first read outside its bounds. A final read that is too low is returned only if there is no other. */
+function findOutOfBoundsRead(counter: CounterHistory): BoundsViolation | null {
+  const low = prefixSums(counter.additions.map(({ operation, amount }) => ({ at: operation.end, amount })))
+  const high = prefixSums(counter.additions.map(({ operation, amount }) => ({ at: operation.begin, amount })))
+  const repeatedFrom =
+    counter.additions.find(({ operation }) => unsequencedSendsOf(operation) > 0)?.operation.begin ?? Number.POSITIVE_INFINITY
+  let missing: BoundsViolation | null = null
+  for (const { operation: read, value } of counter.reads) {
+    const [least, most] = [low(read.begin), high(read.end)]
+    if (value.gte(least) && (read.end > repeatedFrom || value.lte(most))) continue
+    const missed = value.lt(least) && isFinalRead(read.invoke)
+    const violation = { counter, read, value, least, most, missed }
+    if (!missed) return violation
+    missing ??= violation
+  }
+  return missing
+}
+
+/** Returns a function that sums the amounts before a history position, by binary search. */
+function prefixSums(items: readonly { readonly at: number; readonly amount: Big }[]): (position: number) => Big {
+  const sorted = items.toSorted((a, b) => a.at - b.at)
+  const sums = [new Big(0)]
+  for (const { amount } of sorted) sums.push(amount.plus(sums.at(-1) ?? 0))
+  return (position) => {
+    let low = 0
+    let high = sorted.length
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if ((sorted[middle]?.at ?? 0) < position) low = middle + 1
+      else high = middle
+    }
+    return sums[low] ?? new Big(0)
+  }
+}

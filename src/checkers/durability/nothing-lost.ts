@@ -1,0 +1,126 @@
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker, CheckLimits, Verdict } from '../checker.ts'
+import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
+import { describeUnreadKeys, eventsOfSteps, plural } from '../explain/value-format.ts'
+import { describeLostWrite, describeResult, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
+import { BUILT_IN_KV, type KvOperation, type RegisterValue, stepsByKey } from '../linearizability/register-model.ts'
+import type { KeyViolation } from '../linearizability/write-clusters.ts'
+import { dataOperations } from '../operation-helpers.ts'
+import { hasLineage } from '../versions/version-graph.ts'
+import { checkVersions } from '../versions/versions-checker.ts'
+import { findLostIncrement } from './lost-increments.ts'
+
+/**
+ * Checks durability: the final read of each key must reflect every acknowledged write, or one that may have followed it. This is weaker
+ * than linearizability, since stale reads and duplicated writes pass.
+ *
+ * The verdict is `unknown` if a key has no read after its last acknowledged write. If the history has version lineage, that decides which
+ * write supersedes which, instead of real-time order.
+ */
+export const nothingLostChecker: Checker = {
+  name: 'nothing-lost',
+  wantsReads: 'every-key',
+  help: 'the last read of each key shows every acknowledged write, or one that may have replaced it',
+  check: checkNothingLost,
+}
+
+function checkNothingLost(history: readonly HistoryEvent[], _limits: CheckLimits): Verdict {
+  if (hasLineage(history)) return checkVersions(history, 'losses')
+  const { operations, counts } = dataOperations(history)
+  const keys = stepsByKey(operations, BUILT_IN_KV)
+  let acknowledged = 0
+  const unread: string[] = []
+  for (const [key, steps] of keys) {
+    const writes = steps.filter((operation) => !operation.open && isMutation(operation))
+    acknowledged += writes.length
+    const last = lastRead(steps)
+    if (last !== null) {
+      const loss = findLostWrite(key, writes, steps, last) ?? findLostIncrement(key, writes, steps, last)
+      if (loss !== null) {
+        const why = `${loss.why}${explainDuplicateWrite(loss.witness, operationsOf(steps))}`
+        return { verdict: 'invalid', why, witness: eventsOfSteps(loss.witness), key, ...counts }
+      }
+    }
+    if (writes.some(({ end }) => last === null || end > last.begin)) unread.push(key)
+  }
+  if (acknowledged === 0) return { verdict: 'unknown', why: 'no write was acknowledged, so none could be lost', witness: [], ...counts }
+  if (unread.length > 0) return { verdict: 'unknown', why: describeUnreadKeys(unread), witness: [], ...counts }
+  return {
+    verdict: 'valid',
+    why: `${plural(acknowledged, 'acknowledged write')} on ${plural(keys.size, 'key')}, all there or replaced`,
+    witness: [],
+    ...counts,
+  }
+}
+
+function operationsOf(steps: readonly KvOperation[]): readonly HistoryOperation[] {
+  return steps.map(({ operation }) => operation)
+}
+
+function isMutation({ step }: KvOperation): boolean {
+  return step.kind === 'write' || step.kind === 'swap' || step.kind === 'change'
+}
+
+function lastRead(steps: readonly KvOperation[]): KvOperation | null {
+  let last: KvOperation | null = null
+  for (const operation of steps)
+    if (operation.step.kind === 'see' && operation.operation.f !== 'cas' && operation.begin > (last?.begin ?? -1)) last = operation
+  return last
+}
+
+/**
+ * A write is lost if it was invoked after every possible producer of the final value had completed. A value with no producer is reported as
+ * a phantom.
+ */
+function findLostWrite(key: string, writes: readonly KvOperation[], steps: readonly KvOperation[], last: KvOperation): KeyViolation | null {
+  if (last.step.kind !== 'see') return null
+  const { value } = last.step
+  const producers = steps.filter((operation) => operation.begin < last.end && isMutation(operation) && canProduce(operation, value))
+  const latestEnd = producers.reduce((latest, { end }) => Math.max(latest, end), -1)
+  if (producers.length === 0 && value !== BUILT_IN_KV.initial) {
+    // An add or append that was applied twice produces a value that no response reports.
+    if (steps.some(({ step }) => step.kind === 'change')) return null
+    return {
+      why: withViolationTitle(
+        'nobody',
+        key,
+        `${describeResult(last)} at ${operationTimeFormatter([last.operation])(last.operation)}, but nobody ever wrote it`,
+      ),
+      witness: [last],
+    }
+  }
+  const lost = writes
+    .filter(({ begin, end }) => begin > latestEnd && end < last.begin)
+    .reduce<KvOperation | null>((latest, write) => (latest === null || write.end > latest.end ? write : latest), null)
+  if (lost === null) return null
+  const source = producers.find(({ end }) => end === latestEnd)
+  const read = firstReadMissing(lost, steps, last)
+  return {
+    why: withViolationTitle('lost', key, describeLostWrite(lost.operation, read, read !== last)),
+    witness: [...(source === undefined ? [] : [source]), lost, read],
+  }
+}
+
+/** Returns the earliest read after the lost write from which all reads return the final value. */
+function firstReadMissing(lost: KvOperation, steps: readonly KvOperation[], last: KvOperation): KvOperation {
+  const reads = steps.filter(({ step, operation, begin }) => step.kind === 'see' && operation.f !== 'cas' && begin > lost.end)
+  const other = reads.findLastIndex(({ step }) => step.kind === 'see' && last.step.kind === 'see' && step.value !== last.step.value)
+  return reads[other + 1] ?? last
+}
+
+/** Whether the operation may have produced `value`. Errs towards true, which keeps the checker sound. */
+function canProduce({ step }: KvOperation, value: RegisterValue): boolean {
+  switch (step.kind) {
+    case 'write':
+      return step.value === value
+    case 'swap':
+      return step.to === value
+    case 'change':
+      if (value === null) return false
+      if (step.by === 'append') return step.result === undefined ? value.endsWith(step.operand) : step.result === value
+      return step.result === undefined || step.result === value
+    default:
+      return false
+  }
+}

@@ -1,0 +1,25 @@
+/** Explains violations caused by writes without a sequence number. Servers cannot deduplicate them, so each retry is applied again. */
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { sentCopiesOf } from '../../modes/shared/rpc-semantics.ts'
+import type { KvOperation } from '../linearizability/register-model.ts'
+import { describeOperation } from './violation-phrases.ts'
+
+/** Returns how often a write without a sequence number was sent, or 0 for any other operation. */
+export function unsequencedSendsOf({ completion }: HistoryOperation): number {
+  return sentCopiesOf(completion?.facts) ?? 0
+}
+
+/** Returns a sentence to append to a violation that names a write which may have been applied twice. Empty if there is none. */
+export function explainDuplicateWrite(witness: readonly KvOperation[], all: readonly HistoryOperation[]): string {
+  const operation = mostOftenSent(witness.map(({ operation }) => operation)) ?? mostOftenSent(all)
+  if (operation === null) return ''
+  const sends = unsequencedSendsOf(operation)
+  return `. ${describeOperation(operation)} was sent ${sends === 1 ? 'once' : `${sends} times`} and without a number: such a write counts each time that it arrives`
+}
+
+function mostOftenSent(operations: readonly HistoryOperation[]): HistoryOperation | null {
+  return operations.reduce<HistoryOperation | null>(
+    (best, operation) => (unsequencedSendsOf(operation) > (best === null ? 0 : unsequencedSendsOf(best)) ? operation : best),
+    null,
+  )
+}

@@ -1,0 +1,82 @@
+/** Formats values, times and counts for the checkers' explanations, and collects the events of a witness. */
+
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { CANONICAL_MARKER } from '../../history/formats/syntax/edn-values.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { processLabel } from '../../history/process-label.ts'
+import type { KvOperation } from '../linearizability/register-model.ts'
+
+const MAX_TEXT_CHARS = 40
+/** Structured values get a higher limit, because they often share a long prefix. */
+const MAX_STRUCTURE_CHARS = 120
+
+/** Formats a value: `none` if absent, quoted if it is empty or has spaces, and truncated if long. */
+export function formatHistoryValue(value: unknown): string {
+  if (value === null || value === undefined) return 'none'
+  if (typeof value === 'string' && value.startsWith(CANONICAL_MARKER))
+    return value.length > MAX_STRUCTURE_CHARS + 1 ? `${value.slice(1, MAX_STRUCTURE_CHARS + 1)}…` : value.slice(1)
+  const text = typeof value === 'string' ? value : JSON.stringify(value)
+  const truncated = text.length > MAX_TEXT_CHARS ? `${text.slice(0, MAX_TEXT_CHARS)}…` : text
+  return truncated === '' || /[\s"]/.test(truncated) ? JSON.stringify(truncated) : truncated
+}
+
+export function formatSiblingValues(values: readonly unknown[]): string {
+  return values.map(formatHistoryValue).join(' | ')
+}
+
+export function formatReadResult(value: unknown): string {
+  return Array.isArray(value) ? formatSiblingValues(value) : formatHistoryValue(value)
+}
+
+/** Formats nanoseconds as seconds: `1.204s`. */
+export function formatHistoryTime(timeNs: number): string {
+  return `${(timeNs / 1e9).toFixed(3)}s`
+}
+
+export function clientNameOf(event: HistoryEvent): string {
+  return event.client ?? processLabel(event.process)
+}
+
+export function eventsOfSteps(operations: readonly KvOperation[]): HistoryEvent[] {
+  return eventsOfOperations(operations.map(({ operation }) => operation))
+}
+
+/** Returns the invocations and completions of these operations, without duplicates and in history order. */
+export function eventsOfOperations(operations: readonly HistoryOperation[]): HistoryEvent[] {
+  const lines: { readonly at: number; readonly event: HistoryEvent }[] = []
+  for (const operation of new Set(operations)) {
+    lines.push({ at: operation.begin, event: operation.invoke })
+    if (operation.completion !== null) lines.push({ at: Math.min(operation.end, Number.MAX_SAFE_INTEGER), event: operation.completion })
+  }
+  return lines.sort((a, b) => a.at - b.at || a.event.time - b.event.time).map(({ event }) => event)
+}
+
+/** Names an operation: `c1's put of Oslo`, `c3's get`. */
+export function nameOfOperation({ f, invoke }: HistoryOperation): string {
+  const { value } = invoke
+  const wrote = f === 'del' || value === null || value === undefined ? '' : ` of ${formatHistoryValue(value)}`
+  return `${clientNameOf(invoke)}'s ${f}${wrote}`
+}
+
+export function plural(count: number, singular: string, pluralForm = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : pluralForm}`
+}
+
+/** Returns text such as `3 of 812 (0.4 %)`. */
+export function formatCountAndPercent(part: number, whole: number): string {
+  return `${part} of ${whole} (${formatPercentOf(part, whole)})`
+}
+
+/** Returns text such as `71 %` or `0.4 %`. A value below 100 % is never rounded up to it. */
+export function formatPercentOf(part: number, whole: number): string {
+  const share = whole === 0 ? 0 : (100 * part) / whole
+  if (share > 99 && share < 100) return `${Math.floor(share * 10) / 10} %`
+  return `${share === 0 || share >= 10 ? Math.round(share) : Number(share.toPrecision(1))} %`
+}
+
+/** Returns text such as `x, y were never read after the last acknowledged write`. */
+export function describeUnreadKeys(keys: readonly string[]): string {
+  const shown = keys.slice(0, 5).map(formatHistoryValue).join(', ')
+  const more = keys.length > 5 ? ` and ${keys.length - 5} more` : ''
+  return `${shown}${more} ${keys.length === 1 ? 'was' : 'were'} never read after the last acknowledged write`
+}

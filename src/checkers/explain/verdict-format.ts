@@ -1,0 +1,70 @@
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { alignColumns } from '../../util/aligned-columns.ts'
+import type { Verdict } from '../checker.ts'
+import { storeOfOperation } from '../history-filter.ts'
+import { clientNameOf, formatHistoryValue, formatReadResult } from './value-format.ts'
+
+/** Formats a verdict for the terminal: its explanation, its measurements, and its witness as a table. */
+export function formatVerdict(verdict: Verdict): string[] {
+  return [`${verdict.verdict}: ${verdict.why}`, ...formatMeasurements(verdict), ...witnessTable(verdict.witness)]
+}
+
+/** Formats the operations of a witness as a table. Returns no lines for an empty witness. */
+export function witnessTable(witness: readonly HistoryEvent[]): string[] {
+  if (witness.length === 0) return []
+  const rows = [['who', 'asked', 'from ms', 'to ms', 'answer'], ...rowsOf(witness)]
+  return alignColumns(rows, (column) => column === 2 || column === 3).map((line) => `  ${line}`)
+}
+
+export function formatMeasurements({ rows = [] }: Verdict): string[] {
+  return alignColumns(rows, (column) => column > 0).map((line) => `  ${line}`)
+}
+
+/** Returns one row per operation: client, request, start, end and result. */
+function rowsOf(witness: readonly HistoryEvent[]): readonly (readonly string[])[] {
+  const rows: string[][] = []
+  const pending = new Map<number, string[]>()
+  for (const event of witness) {
+    if (event.type === 'invoke') {
+      const row = [clientNameOf(event), formatInvocation(event), formatMs(event.time), '…', 'no answer']
+      rows.push(row)
+      pending.set(event.process, row)
+      continue
+    }
+    pending.get(event.process)?.splice(3, 2, event.type === 'info' ? '…' : formatMs(event.time), formatCompletion(event))
+    pending.delete(event.process)
+  }
+  return rows
+}
+
+/** Formats an invocation as a command: `put city Oslo`. */
+export function formatInvocation({ f, key, value }: HistoryEvent): string {
+  const parts = [f, ...(key === null ? [] : [formatHistoryValue(key)])]
+  if (Array.isArray(value)) parts.push(...value.map(formatHistoryValue))
+  else if (value !== null && value !== undefined) parts.push(formatHistoryValue(value))
+  return parts.join(' ')
+}
+
+/** Formats a completion: `ok`, a value, or `unknown timeout`. */
+export function formatCompletion({ type, f, value, error, was, facts, about }: HistoryEvent): string {
+  switch (type) {
+    case 'fail':
+      return was === undefined ? `fail ${error ?? ''}` : `fail ${error ?? 'differs'}: it was ${formatHistoryValue(was)}`
+    case 'info':
+      return `unknown ${error ?? ''}`
+    default:
+      if (about === 'cluster' || ['put', 'del', 'cas', 'write'].includes(f)) return 'ok'
+      // Outside the key-value store the result is a message such as `token 1`, which may have many lines.
+      if (facts !== undefined && storeOfOperation(f) !== 'keys') return typeof value === 'string' ? firstLine(value) : 'ok'
+      return f === 'get' ? formatReadResult(value) : formatHistoryValue(value)
+  }
+}
+
+function firstLine(text: string): string {
+  const [line = ''] = text.split('\n')
+  return line.length > 40 ? `${line.slice(0, 39)}…` : line
+}
+
+function formatMs(timeNs: number): string {
+  return (timeNs / 1e6).toFixed(1)
+}

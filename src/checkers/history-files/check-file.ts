@@ -1,0 +1,50 @@
+/** Checks a history file or stream against a named model. */
+import type { Readable } from 'node:stream'
+import { BadHistory } from '../../history/bad-history-error.ts'
+import { importHistory } from '../../history/formats/format-detection.ts'
+import { readHistoryBytes } from '../../history/history-loader.ts'
+import type { CheckLimits, Verdict } from '../checker.ts'
+import { historyFileModels } from './models.ts'
+import { rejectUnsupportedOperations } from './supported-operations.ts'
+import { normalizeValues } from './value-normalization.ts'
+
+/** One minute and four million search configurations (about 1 GB). */
+const DEFAULT_LIMITS: CheckLimits = { timeMs: 60_000, configurations: 4_000_000 }
+
+/** Thrown for an unknown model name. The message lists the available models. */
+export class UnknownModel extends Error {
+  static override readonly name = 'UnknownModel'
+  readonly code = 'unknown-model'
+}
+
+/** Checks a history file. Rejects with UnknownModel, or with BadHistory, which names the file and line. */
+export function checkHistoryFile(path: string, model: string, limits: CheckLimits = DEFAULT_LIMITS): Promise<Verdict> {
+  return checkHistoryBytes(readHistoryBytes(path), path, model, limits)
+}
+
+export function checkHistoryStream(input: Readable, model: string, limits: CheckLimits = DEFAULT_LIMITS): Promise<Verdict> {
+  return checkHistoryBytes(input, 'standard input', model, limits)
+}
+
+/** `file` is the history's name in error messages. */
+export async function checkHistoryBytes(
+  bytes: AsyncIterable<Buffer | string>,
+  file: string,
+  model: string,
+  limits: CheckLimits = DEFAULT_LIMITS,
+): Promise<Verdict> {
+  const checker = historyFileModels.get(model)
+  if (checker === undefined) throw new UnknownModel(`no model ${model}; there are ${[...historyFileModels.keys()].join(', ')}`)
+  const { events: drafts, faults, lines, notes: parseNotes } = await importHistory(bytes, file)
+  try {
+    const { events, notes: valueNotes, asWritten } = normalizeValues(drafts, checker.values ?? 'fixed')
+    rejectUnsupportedOperations(events, model)
+    const result = checker.check(events, limits, faults)
+    const verdict = { ...result, witness: result.witness.map(asWritten) }
+    const notes = [...parseNotes, ...valueNotes]
+    return notes.length === 0 ? verdict : { ...verdict, notes: [...notes, ...(verdict.notes ?? [])] }
+  } catch (error) {
+    if (error instanceof BadHistory) throw new BadHistory(lines[error.line - 1] ?? error.line, error.why, file)
+    throw error
+  }
+}

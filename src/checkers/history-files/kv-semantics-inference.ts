@@ -1,0 +1,61 @@
+/**
+ * Infers the conventions of a key-value history from another tool, and reports them in the verdict's notes. The lab's store returns the new
+ * value from an append or add, and null for a missing key. Other stores often echo the argument, and return "" for a missing key.
+ */
+
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { isProcessLabel } from '../../history/process-label.ts'
+import type { CheckLimits, Verdict } from '../checker.ts'
+import { checkLinearizable } from '../linearizability/checker.ts'
+import { BUILT_IN_KV, type KvSemantics } from '../linearizability/register-model.ts'
+
+const UPDATES: ReadonlySet<string> = new Set(['append', 'add', 'mul'])
+const READS: ReadonlySet<string> = new Set(['get', 'read'])
+const ECHO_NOTE = 'append, add and mul answer only what was asked here, so their answers say nothing of the new value'
+
+export function checkInferredKv(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
+  const semantics: KvSemantics = absentReadsAsEmptyString(history) ? { ...BUILT_IN_KV, initial: '' } : BUILT_IN_KV
+  const notes = semantics === BUILT_IN_KV ? [] : ['a key that nobody wrote reads as "" here']
+  const verdict = checkLinearizable(history, limits, semantics)
+  const withNotes = (result: Verdict, more: readonly string[] = []): Verdict =>
+    notes.length + more.length === 0 ? result : { ...result, notes: [...notes, ...more] }
+  if (verdict.verdict !== 'invalid' || !updatesEchoArguments(history)) return withNotes(verdict)
+  const ignoringResults = checkLinearizable(history, limits, { ...semantics, answers: false })
+  if (ignoringResults.verdict !== 'valid' || readsShowUpdatedValues(history)) return withNotes(ignoringResults, [ECHO_NOTE])
+  const why = `${ECHO_NOTE}, and no read shows whether they took effect; if they should answer the new value: ${verdict.why}`
+  return withNotes({ ...ignoringResults, verdict: 'unknown', why })
+}
+
+/** Whether some read returned "" that was never written, and no read returned null. */
+function absentReadsAsEmptyString(history: readonly HistoryEvent[]): boolean {
+  const reads = history.filter(({ type, f }) => type === 'ok' && READS.has(f))
+  if (!reads.some(({ value }) => value === '') || reads.some(({ value }) => value === null)) return false
+  return !history.some(
+    ({ type, f, value }) => type === 'invoke' && !READS.has(f) && (value === '' || (Array.isArray(value) && value.includes(''))),
+  )
+}
+
+/** Whether every append, add and mul returns its own argument. Always false for the lab's histories, which have client names. */
+function updatesEchoArguments(history: readonly HistoryEvent[]): boolean {
+  const invokedValues = new Map<number, unknown>()
+  let completions = 0
+  for (const { process, type, f, value, client } of history) {
+    if (client !== undefined && !isProcessLabel(client)) return false
+    if (type === 'invoke') invokedValues.set(process, value)
+    else if (type === 'ok' && UPDATES.has(f)) {
+      if (value !== null && String(value) !== String(invokedValues.get(process))) return false
+      completions += 1
+    }
+  }
+  return completions > 0
+}
+
+/** Whether a read returns a value that was never written or returned by an update, which shows that updates took effect. */
+function readsShowUpdatedValues(history: readonly HistoryEvent[]): boolean {
+  const mentioned = new Set<string>()
+  for (const { f, key, value } of history) if (!READS.has(f)) for (const item of [value].flat()) mentioned.add(`${key}\n${String(item)}`)
+  return history.some(
+    ({ type, f, key, value }) =>
+      type === 'ok' && READS.has(f) && value !== null && value !== '' && !mentioned.has(`${key}\n${String(value)}`),
+  )
+}

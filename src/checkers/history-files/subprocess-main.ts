@@ -1,0 +1,23 @@
+/** Entry point of the subprocess that checks a history on its standard input. The arguments are the model and the history's name. */
+import { BadHistory } from '../../history/bad-history-error.ts'
+import type { Verdict } from '../checker.ts'
+import { checkHistoryBytes } from './check-file.ts'
+
+export type CheckSubprocessResult =
+  | { readonly verdict: Verdict }
+  | { readonly badHistory: Pick<BadHistory, 'line' | 'why' | 'file'> }
+  | { readonly error: string }
+
+const [model = '', name = ''] = process.argv.slice(2)
+process.on('disconnect', () => process.exit(0))
+
+async function runCheck(): Promise<CheckSubprocessResult> {
+  try {
+    return { verdict: await checkHistoryBytes(process.stdin, name, model) }
+  } catch (error) {
+    if (error instanceof BadHistory) return { badHistory: { line: error.line, why: error.why, file: error.file } }
+    return { error: error instanceof Error ? error.message : String(error) }
+  }
+}
+
+process.send?.(await runCheck(), () => process.exit(0))

@@ -1,0 +1,82 @@
+/**
+ * Checks a history file in a subprocess, so that running out of memory yields the verdict `unknown`. V8 aborts a process whose heap is
+ * full, and a worker thread can abort its whole process.
+ */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { open } from 'node:fs/promises'
+import type { Readable } from 'node:stream'
+import { getHeapStatistics } from 'node:v8'
+import { BadHistory, unreadableHistoryError } from '../../history/bad-history-error.ts'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import type { Verdict } from '../checker.ts'
+import type { CheckSubprocessResult } from './subprocess-main.ts'
+
+/** Matches V8's out-of-memory messages and the RangeErrors of collections at their size limits. */
+const OUT_OF_MEMORY =
+  /out of memory|allocation failed|invalid (?:table|array|string) (?:size|length)|invalid size error|(?:Map|Set) maximum size/i
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+/** `history` is a path or a stream. Rejects with BadHistory. */
+export async function checkInSubprocess(history: string | Readable, model: string): Promise<Verdict> {
+  if (typeof history !== 'string') {
+    const child = spawnChecker('pipe', 'standard input', model)
+    // Ignore EPIPE: the child stops reading at the first malformed line.
+    if (child.stdin !== null) history.pipe(child.stdin).on('error', () => {})
+    return verdictOf(child, history)
+  }
+  // Open the file in the parent, because a path such as /dev/fd/63 means something else in the child.
+  const file = await open(history).catch((cause) => Promise.reject(unreadableHistoryError(history, cause)))
+  try {
+    return await verdictOf(spawnChecker(file.fd, history, model))
+  } finally {
+    await file.close()
+  }
+}
+
+function spawnChecker(input: number | 'pipe', name: string, model: string): ChildProcess {
+  const heapFlags = process.execArgv.filter((flag) => /^--max[-_]/.test(flag))
+  // Nearly all of the parser's allocations survive, so a small young generation would be copied many times.
+  return spawn(process.execPath, ['--min-semi-space-size=16', ...heapFlags, bundlePath('check-file.js'), model, name], {
+    stdio: [input, 'ignore', 'pipe', 'ipc'],
+  })
+}
+
+async function verdictOf(child: ChildProcess, input?: Readable): Promise<Verdict> {
+  let result = null as CheckSubprocessResult | null
+  let stderr = ''
+  child.on('message', (message) => (result = message as CheckSubprocessResult))
+  child.stderr?.on('data', (chunk) => (stderr += chunk))
+  // Kill the child on a signal: a synchronous search would not notice that its parent has exited.
+  const stop = (signal: NodeJS.Signals): void => {
+    child.kill('SIGKILL')
+    process.kill(process.pid, signal)
+  }
+  for (const signal of STOP_SIGNALS) process.once(signal, stop)
+  input?.once('error', (error) => child.emit('error', error))
+  try {
+    const [code, signal] = await once(child, 'close')
+    if (result !== null && 'verdict' in result) return result.verdict
+    if (result !== null && 'badHistory' in result)
+      throw new BadHistory(result.badHistory.line, result.badHistory.why, result.badHistory.file)
+    if (OUT_OF_MEMORY.test(result?.error ?? stderr)) return unknownVerdict(outOfMemoryMessage())
+    if (signal === 'SIGKILL')
+      return unknownVerdict('the check was killed, most likely because the machine ran out of memory. Check fewer operations at a time')
+    throw new Error(result?.error ?? `the check ended without a verdict (${signal ?? `exit code ${code}`}) ${stderr}`.trim())
+  } finally {
+    for (const signal of STOP_SIGNALS) process.off(signal, stop)
+    child.kill('SIGKILL')
+  }
+}
+
+function outOfMemoryMessage(): string {
+  const limitMb = Math.round(getHeapStatistics().heap_size_limit / 2 ** 20)
+  return (
+    `the check ran out of memory at about ${limitMb} MB. Check fewer operations at a time, or allow more: ` +
+    `NODE_OPTIONS=--max-old-space-size=${2 ** Math.ceil(Math.log2(limitMb * 1.5))}`
+  )
+}
+
+function unknownVerdict(why: string): Verdict {
+  return { verdict: 'unknown', why, witness: [], operations: 0, open: 0 }
+}

@@ -1,0 +1,68 @@
+/** The operations that each model supports. A history with any other operation is rejected, because its effect is unknown. */
+import { BadHistory } from '../../history/bad-history-error.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { isProcessLabel } from '../../history/process-label.ts'
+import { modeStoreOf } from '../../modes/store-registry.ts'
+import { storeOfOperation } from '../history-filter.ts'
+
+const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
+const KEY_VALUE_OPERATIONS = [...STORE_OPERATIONS, 'read', 'write']
+
+/**
+ * `asks` lists the workload's own operations. `stored` lists those allowed when it runs on the key-value store, in a history without
+ * `read`.
+ */
+const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly string[]; readonly stored?: readonly string[] }>> = {
+  set: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
+  'set-full': { asks: ['add', 'read'], stored: STORE_OPERATIONS },
+  counter: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
+  queue: { asks: ['enqueue', 'dequeue'] },
+  bank: { asks: ['transfer', 'read'] },
+  mutex: { asks: ['acquire', 'release'] },
+}
+/** These models look only at whether an operation completed. */
+const ACCEPT_ANY_OPERATION: ReadonlySet<string> = new Set(['availability', 'available'])
+
+/** Throws BadHistory at the first operation that the model does not support. */
+export function rejectUnsupportedOperations(history: readonly HistoryEvent[], model: string): void {
+  if (ACCEPT_ANY_OPERATION.has(model)) return
+  const { asks, stored } = OPERATIONS_BY_MODEL[model] ?? { asks: KEY_VALUE_OPERATIONS }
+  const supported = new Set(stored !== undefined && !history.some(({ f }) => f === 'read') ? [...asks, ...stored] : asks)
+  // Other systems also have operations such as `insert`, so the name alone does not identify a mode's own store.
+  const usesModeStore = history.some((event) => !supported.has(event.f) && modeStoreOf(event.f)?.matches(event) === true)
+  const isKeyValueOperation = (f: string): boolean => storeOfOperation(f) === 'keys' || (modeStoreOf(f) !== null && !usesModeStore)
+  const at = history.findIndex(({ f, about }) => about === undefined && !supported.has(f) && isKeyValueOperation(f))
+  if (at === -1) {
+    if (OPERATIONS_BY_MODEL[model] === undefined) rejectListAppends(history)
+    return
+  }
+  const f = history[at]?.f
+  const why =
+    f === 'txn'
+      ? 'no model here judges transactions (txn): Elle does'
+      : `${model} does not know the operation ${f}: it judges ${asks.join(' ')}`
+  const help = f === 'txn' ? '' : '. Choose another model, or rename the operation'
+  throw new BadHistory(at + 1, `${why}${help}`)
+}
+
+/**
+ * Rejects list-append histories of other tools. The models treat `append` as string concatenation and would mistake a returned list for
+ * siblings. The lab's own histories are recognized by their client names.
+ */
+function rejectListAppends(history: readonly HistoryEvent[]): void {
+  if (history.some(({ client }) => client !== undefined && !isProcessLabel(client))) return
+  const appended = new Set(history.filter(({ f }) => f === 'append').map(({ key, value }) => `${key}\n${String(value)}`))
+  if (appended.size === 0) return
+  const at = history.findIndex(
+    ({ type, f, key, value }) =>
+      type === 'ok' &&
+      f !== 'append' &&
+      Array.isArray(value) &&
+      value.length > 1 &&
+      value.every((element) => appended.has(`${key}\n${String(element)}`)),
+  )
+  if (at === -1) return
+  const why =
+    'this read answers a list of what was appended, and the model judges appends to text. Rename append to add, and choose --model set-full'
+  throw new BadHistory(at + 1, why)
+}

@@ -1,0 +1,21 @@
+import type { CheckLimits } from '../checker.ts'
+
+/** The resource limits of one check. All keys share the time limit; the limit on configurations applies per key. */
+export class SearchBudget {
+  readonly #limits: CheckLimits
+  readonly #endMs: number
+  readonly #nowMs: () => number
+
+  constructor(limits: CheckLimits, nowMs: () => number = () => performance.now()) {
+    this.#limits = limits
+    this.#nowMs = nowMs
+    this.#endMs = nowMs() + limits.timeMs
+  }
+
+  /** Returns the reason why the check must stop, or null if it may continue. */
+  exceeded(configurations = 0): string | null {
+    if (configurations > this.#limits.configurations) return `more than ${this.#limits.configurations} configurations to consider`
+    if (this.#nowMs() >= this.#endMs) return `no answer within ${this.#limits.timeMs} ms`
+    return null
+  }
+}

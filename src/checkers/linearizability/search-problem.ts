@@ -1,0 +1,143 @@
+/** Precomputes the tables that the linearizability search uses for one key. */
+import type { KvOperation, RegisterValue } from './register-model.ts'
+import { ValueTable } from './value-table.ts'
+
+/** An operation compiled for the search. */
+export interface SearchAction {
+  readonly source: KvOperation
+  readonly kind: 'observe' | 'overwrite' | 'update'
+  apply(state: number): number
+  /** The operation's bit in the search's bit sets, reused after it returns. -1 for an indeterminate operation. */
+  readonly slot: number
+}
+
+/** Indeterminate operations with the same effect. Only the number that took effect matters to the search. */
+export interface IndeterminateClass {
+  readonly action: SearchAction
+  /** The index of the first return after each member's invocation, ascending. The member can take effect from there on. */
+  readonly from: readonly number[]
+}
+
+/** The operations of one key, indexed by the order of their returns. */
+export interface SearchProblem {
+  readonly values: ValueTable
+  readonly initial: number
+  /** The completed operations, in return order. */
+  readonly returns: readonly SearchAction[]
+  /**
+   * The operations pending at return r, including r itself, are `pending[pendingFrom[r]] … pending[pendingFrom[r + 1] - 1]`, as indices
+   * into `returns`.
+   */
+  readonly pending: Int32Array
+  readonly pendingFrom: Int32Array
+  readonly indeterminate: readonly IndeterminateClass[]
+  /** Returns the last return that could observe an interned value; Infinity if an indeterminate operation could. */
+  observableUntil(value: number): number
+  readonly slots: number
+}
+
+export function buildSearchProblem(operations: readonly KvOperation[], initial: RegisterValue): SearchProblem {
+  const values = new ValueTable()
+  const completed = operations.filter(({ open }) => !open).sort((a, b) => a.end - b.end)
+  const { slots, slotOf } = assignSlots(completed)
+  const returns = completed.map((source, at) => actionOf(source, values, slotOf[at] ?? 0))
+  return {
+    values,
+    initial: values.intern(initial),
+    returns,
+    ...pendingAtReturns(completed),
+    indeterminate: indeterminateClassesOf(operations, completed, values),
+    observableUntil: lastObserverIndex(operations, completed, values),
+    slots,
+  }
+}
+
+function actionOf(source: KvOperation, values: ValueTable, slot: number): SearchAction {
+  const { step } = source
+  const kind = step.kind === 'write' ? 'overwrite' : step.kind === 'swap' || step.kind === 'change' ? 'update' : 'observe'
+  return { source, kind, apply: values.compile(step), slot }
+}
+
+/** Assigns each operation a free slot at its invocation, so the number of slots equals the maximum concurrency. */
+function assignSlots(completed: readonly KvOperation[]): { slots: number; slotOf: number[] } {
+  const byBegin = completed.map((_, at) => at).sort((a, b) => (completed[a]?.begin ?? 0) - (completed[b]?.begin ?? 0))
+  const slotOf: number[] = new Array(completed.length).fill(0)
+  const free: number[] = []
+  let slots = 0
+  let returned = 0
+  for (const at of byBegin) {
+    const begin = completed[at]?.begin ?? 0
+    while (returned < completed.length && (completed[returned]?.end ?? 0) < begin) free.push(slotOf[returned++] ?? 0)
+    slotOf[at] = free.pop() ?? slots++
+  }
+  return { slots, slotOf }
+}
+
+function pendingAtReturns(completed: readonly KvOperation[]): { pending: Int32Array; pendingFrom: Int32Array } {
+  const byBegin = completed.map((_, at) => at).sort((a, b) => (completed[a]?.begin ?? 0) - (completed[b]?.begin ?? 0))
+  const flat: number[] = []
+  const pendingFrom = new Int32Array(completed.length + 1)
+  let now: number[] = []
+  let begun = 0
+  for (const [at, { end }] of completed.entries()) {
+    pendingFrom[at] = flat.length
+    for (let next = byBegin[begun]; next !== undefined && (completed[next]?.begin ?? 0) < end; next = byBegin[++begun]) now.push(next)
+    for (const other of now) flat.push(other)
+    now = now.filter((other) => other !== at)
+  }
+  pendingFrom[completed.length] = flat.length
+  return { pending: Int32Array.from(flat), pendingFrom }
+}
+
+function indeterminateClassesOf(
+  operations: readonly KvOperation[],
+  completed: readonly KvOperation[],
+  values: ValueTable,
+): IndeterminateClass[] {
+  const classes = new Map<string, { action: SearchAction; from: number[] }>()
+  for (const source of operations) {
+    if (!source.open || source.step.kind === 'see' || source.step.kind === 'see-not') continue
+    const from = firstReturnAfter(completed, source.begin)
+    if (from === completed.length) continue
+    const effect = JSON.stringify(source.step)
+    const existing = classes.get(effect)
+    if (existing !== undefined) existing.from.push(from)
+    else classes.set(effect, { action: actionOf(source, values, -1), from: [from] })
+  }
+  for (const { from } of classes.values()) from.sort((a, b) => a - b)
+  return [...classes.values()]
+}
+
+function firstReturnAfter(completed: readonly KvOperation[], begin: number): number {
+  let low = 0
+  let high = completed.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((completed[middle]?.end ?? 0) > begin) high = middle
+    else low = middle + 1
+  }
+  return low
+}
+
+/** Builds `observableUntil`. A read or cas observes one specific value; add, mul, append and a cas mismatch can observe almost any. */
+function lastObserverIndex(
+  operations: readonly KvOperation[],
+  completed: readonly KvOperation[],
+  values: ValueTable,
+): (value: number) => number {
+  const until: number[] = []
+  let anyValueUntil = -1
+  const note = (value: RegisterValue, at: number) => {
+    const number = values.intern(value)
+    until[number] = Math.max(until[number] ?? -1, at)
+  }
+  const returnOf = new Map(completed.map((operation, at) => [operation, at]))
+  for (const operation of operations) {
+    const at = returnOf.get(operation) ?? Number.POSITIVE_INFINITY
+    const { step } = operation
+    if (step.kind === 'see') note(step.value, at)
+    else if (step.kind === 'swap') note(step.from, at)
+    else if (step.kind === 'change' || step.kind === 'see-not') anyValueUntil = Math.max(anyValueUntil, at)
+  }
+  return (value) => Math.max(until[value] ?? -1, anyValueUntil)
+}

@@ -1,0 +1,126 @@
+/** Groups each uniquely valued write with the reads of its value: the clusters of Gibbons and Korach's zone test. */
+import type { KvOperation, RegisterValue } from './register-model.ts'
+
+/** A write of a unique value and all operations that observed it. Positions are indices into the history. */
+export interface WriteCluster {
+  readonly value: RegisterValue
+  /** The write that produced the value; null for the initial value. */
+  readonly writer: KvOperation | null
+  /** The earliest completion in the cluster, by which the value had been written. -1 for the initial value. */
+  firstEnd: number
+  firstEnded: KvOperation | null
+  /** The latest invocation in the cluster, at which the value had not yet been overwritten. */
+  lastBegin: number
+  lastBegun: KvOperation | null
+  /** The neighbouring clusters in a chain of cas operations. */
+  previous: WriteCluster | null
+  next: WriteCluster | null
+  /** The first observer of the value, which proves that an indeterminate write took effect. */
+  seenBy: KvOperation | null
+}
+
+/** A consistency violation, with the operations that demonstrate it. */
+export interface KeyViolation {
+  readonly why: string
+  readonly witness: readonly KvOperation[]
+}
+
+export interface UniqueWrites {
+  readonly writers: ReadonlyMap<RegisterValue, KvOperation>
+  readonly observations: readonly KvOperation[]
+  /** Deletes that no read observed. Each is treated as the write of a distinct value. */
+  readonly deletes: readonly KvOperation[]
+}
+
+/**
+ * Returns null unless the key has only gets, puts and cas operations, and every value is written at most once. A failed cas must report the
+ * value that it found. Deletes all write the same value, so they are allowed only if absence was never observed.
+ */
+export function findUniqueWrites(operations: readonly KvOperation[], initial: RegisterValue): UniqueWrites | null {
+  const writers = new Map<RegisterValue, KvOperation>()
+  const observations: KvOperation[] = []
+  const deletes: KvOperation[] = []
+  let absenceSeen = false
+  for (const operation of operations) {
+    const { step } = operation
+    switch (step.kind) {
+      case 'see':
+        observations.push(operation)
+        absenceSeen ||= step.value === null
+        break
+      case 'write':
+      case 'swap': {
+        const value = step.kind === 'write' ? step.value : step.to
+        if (step.kind === 'swap') absenceSeen ||= step.from === null
+        if (step.kind === 'write' && value === null) {
+          if (!operation.open) deletes.push(operation)
+          break
+        }
+        if (value === null || value === initial || writers.has(value)) return null
+        writers.set(value, operation)
+        break
+      }
+      default:
+        return null
+    }
+  }
+  const openDelete = operations.some(({ open, step }) => open && step.kind === 'write' && step.value === null)
+  if (absenceSeen && (deletes.length > 0 || openDelete)) return null
+  return { writers, observations, deletes }
+}
+
+/** Returns the writes that took effect. An indeterminate write counts only if its value was read, or consumed by an effective cas. */
+export function effectiveWrites({ writers, observations }: UniqueWrites): Iterable<KvOperation> {
+  const all = [...writers.values()]
+  if (!all.some(({ open }) => open)) return all
+  const effective = new Set<KvOperation>()
+  const needed: RegisterValue[] = []
+  const markEffective = (operation: KvOperation | undefined) => {
+    if (operation === undefined || effective.has(operation)) return
+    effective.add(operation)
+    if (operation.step.kind === 'swap') needed.push(operation.step.from)
+  }
+  for (const { step } of observations) if (step.kind === 'see') needed.push(step.value)
+  for (const operation of all) if (!operation.open) markEffective(operation)
+  for (let value = needed.pop(); value !== undefined; value = needed.pop()) markEffective(writers.get(value))
+  return effective
+}
+
+export function createWriteCluster(value: RegisterValue, writer: KvOperation | null): WriteCluster {
+  return {
+    value,
+    writer,
+    firstEnd: writer?.end ?? -1,
+    firstEnded: writer,
+    lastBegin: writer?.begin ?? -1,
+    lastBegun: writer,
+    previous: null,
+    next: null,
+    seenBy: null,
+  }
+}
+
+export function addObservation(cluster: WriteCluster, observation: KvOperation): void {
+  cluster.seenBy ??= observation
+  if (observation.end < cluster.firstEnd) {
+    cluster.firstEnd = observation.end
+    cluster.firstEnded = observation
+  }
+  if (observation.begin > cluster.lastBegin) {
+    cluster.lastBegin = observation.begin
+    cluster.lastBegun = observation
+  }
+}
+
+/** Extends a witness with an observer of each indeterminate write in it, as proof that the write took effect. */
+export function withEvidence(clusters: ReadonlyMap<RegisterValue, WriteCluster>, witness: readonly KvOperation[]): KvOperation[] {
+  const all = new Set(witness)
+  for (const operation of all) {
+    const { step, open } = operation
+    if (!open || (step.kind !== 'write' && step.kind !== 'swap')) continue
+    const cluster = clusters.get(step.kind === 'write' ? step.value : step.to)
+    const proof = cluster?.seenBy ?? cluster?.next?.writer
+    if (proof != null) all.add(proof)
+  }
+  return [...all]
+}

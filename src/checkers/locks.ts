@@ -1,0 +1,155 @@
+import type { HistoryOperation } from '../history/operation-pairing.ts'
+import { groupBy } from '../util/group-by.ts'
+import type { Checker, Verdict } from './checker.ts'
+import { plural } from './explain/value-format.ts'
+import { describeClient } from './explain/violation-phrases.ts'
+import { dataOperations, witnessOf } from './operation-helpers.ts'
+
+/**
+ * Checks a lock service: fencing tokens increase, leases of different clients do not overlap, and no write succeeds with a superseded
+ * token. Lease times are those that the service reported, not the clients' clocks.
+ */
+export const locksChecker: Checker = {
+  name: 'locks',
+  of: 'locks',
+  help: 'a lock has one holder at a time, its tokens grow, and no write under an old token happens',
+  check(history) {
+    const { operations, counts } = dataOperations(history)
+    return { ...checkLocks(tokenObservationsOf(operations), operations), ...counts }
+  },
+}
+
+/** A response that carried a fencing token. */
+interface TokenObservation {
+  readonly lock: string
+  readonly token: number
+  /** `given`: the token was newly granted. `seen`: it was reported as the latest. `used`: a write with it succeeded. */
+  readonly kind: 'given' | 'seen' | 'used'
+  readonly operation: HistoryOperation
+}
+
+type LockVerdict = Pick<Verdict, 'verdict' | 'why' | 'witness'>
+
+function checkLocks(observations: readonly TokenObservation[], operations: readonly HistoryOperation[]): LockVerdict {
+  const byLock = groupBy(observations, ({ lock }) => lock)
+  const indeterminate = operations.filter(({ f, outcome }) => outcome === 'info' && LEASE_OPERATIONS.includes(f))
+  const indeterminateByLock = groupBy(indeterminate, ({ key }) => key)
+  for (const [name, related] of byLock) {
+    const violation = findStaleToken(name, related) ?? findOverlappingLeases(name, leasesOf(related, indeterminateByLock.get(name) ?? []))
+    if (violation !== null) return violation
+  }
+  const given = observations.filter(({ kind }) => kind === 'given').length
+  if (given === 0) return { verdict: 'unknown', why: 'no lock was given out, so nothing can be judged', witness: [] }
+  const used = observations.filter(({ kind }) => kind === 'used').length
+  const fenced = used === 0 ? '' : `; ${plural(used, 'write')} under the newest token`
+  const times = `given out ${given === 1 ? 'once' : `${given} times`}`
+  return { verdict: 'valid', why: `${[...byLock.keys()].join(', ')}: ${times}, to one client at a time${fenced}`, witness: [] }
+}
+
+function tokenObservationsOf(operations: readonly HistoryOperation[]): TokenObservation[] {
+  return operations.flatMap((operation): TokenObservation[] => {
+    const { f, key, outcome, completion } = operation
+    const { lock = key, token } = completion?.facts ?? {}
+    if (typeof lock !== 'string' || typeof token !== 'number') return []
+    if (['lock', 'renew', 'unlock', 'holder'].includes(f)) {
+      return [{ lock, token, kind: f === 'lock' && outcome === 'ok' ? 'given' : 'seen', operation }]
+    }
+    // Ignore a rejected write: it reports its own token, not the latest.
+    return outcome === 'ok' && completion?.facts?.lock !== undefined ? [{ lock, token, kind: 'used', operation }] : []
+  })
+}
+
+/** An operation must see a token at least as new as any returned before its invocation, and no token may be granted twice. */
+function findStaleToken(lock: string, observations: readonly TokenObservation[]): LockVerdict | null {
+  const byEnd = observations.toSorted((a, b) => a.operation.end - b.operation.end)
+  let ended = 0
+  let newest: TokenObservation | null = null
+  for (const observation of observations.toSorted((a, b) => a.operation.begin - b.operation.begin)) {
+    for (let next = byEnd[ended]; next !== undefined && next.operation.end < observation.operation.begin; next = byEnd[ended]) {
+      if (next.token > (newest?.token ?? -1)) newest = next
+      ended++
+    }
+    if (newest === null || observation.token > newest.token || (observation.token === newest.token && observation.kind !== 'given'))
+      continue
+    return invalid(`${describeObservation(lock, observation)}, after ${describeObservation(lock, newest)}`, [
+      newest.operation,
+      observation.operation,
+    ])
+  }
+  const given = new Map<number, TokenObservation>()
+  for (const observation of observations) {
+    if (observation.kind !== 'given') continue
+    const other = given.get(observation.token)
+    if (other !== undefined) {
+      const why = `${lock} gave token ${observation.token} to ${describeClient(other.operation.invoke)} and to ${describeClient(observation.operation.invoke)}`
+      return invalid(why, [other.operation, observation.operation])
+    }
+    given.set(observation.token, observation)
+  }
+  return null
+}
+
+function describeObservation(lock: string, { token, kind, operation }: TokenObservation): string {
+  const name = describeClient(operation.invoke)
+  if (kind === 'used') return `${name}'s ${operation.f} of ${operation.key} happened under token ${token} of ${lock}`
+  if (token === 0) return `${lock} told ${name} that it had never given out a token`
+  return kind === 'given' ? `${lock} gave token ${token} to ${name}` : `${lock} told ${name} of token ${token}`
+}
+
+const LEASE_OPERATIONS: readonly string[] = ['lock', 'renew', 'unlock']
+
+/** The interval for which a token was held, on the service's clock. */
+interface Lease {
+  readonly token: number
+  readonly holder: string
+  readonly fromMs: number
+  /** When the lease ended; null if an indeterminate operation may have ended it earlier. */
+  readonly untilMs: number | null
+  readonly operations: readonly HistoryOperation[]
+}
+
+/** `indeterminate` holds this lock's operations with unknown outcome, in invocation order. */
+function leasesOf(observations: readonly TokenObservation[], indeterminate: readonly HistoryOperation[]): Lease[] {
+  const lastIndeterminate = new Map(indeterminate.map(({ invoke, begin }) => [invoke.client, begin]))
+  const tokens = groupBy(
+    observations.filter(({ operation }) => operation.outcome === 'ok' && LEASE_OPERATIONS.includes(operation.f)),
+    ({ token }) => token,
+  )
+  const given = observations.filter(({ kind }) => kind === 'given').toSorted((a, b) => a.token - b.token)
+  return given.map(({ token, operation }) => {
+    const holder = operation.invoke.client ?? ''
+    const related = tokens.get(token) ?? []
+    const answers = related
+      .map((observation) => ({ ...timesOf(observation.operation), operation: observation.operation }))
+      .toSorted((a, b) => a.atMs - b.atMs)
+    const maybeOver = (lastIndeterminate.get(holder) ?? -1) > operation.begin
+    return {
+      token,
+      holder,
+      fromMs: answers[0]?.atMs ?? 0,
+      untilMs: maybeOver ? null : (answers.at(-1)?.untilMs ?? 0),
+      operations: answers.map((answer) => answer.operation),
+    }
+  })
+}
+
+/** Returns when an operation ran and the lease expiry that it set. An unlock ends the lease at once, and a renewal may shorten it. */
+function timesOf({ f, completion }: HistoryOperation): { readonly atMs: number; readonly untilMs: number } {
+  const { atMs, untilMs } = completion?.facts ?? {}
+  return { atMs: Number(atMs), untilMs: Number(f === 'unlock' ? atMs : untilMs) }
+}
+
+function findOverlappingLeases(lock: string, leases: readonly Lease[]): LockVerdict | null {
+  for (const [at, next] of leases.entries()) {
+    const before = leases[at - 1]
+    if (before === undefined || before.untilMs === null || before.holder === next.holder || next.fromMs >= before.untilMs) continue
+    const early = before.untilMs - next.fromMs
+    const why = `${lock} was given to ${next.holder} ${early} ms before the lease of ${before.holder} was over`
+    return invalid(why, [...before.operations, ...next.operations.slice(0, 1)])
+  }
+  return null
+}
+
+function invalid(why: string, operations: readonly HistoryOperation[]): LockVerdict {
+  return { verdict: 'invalid', why, witness: witnessOf(operations) }
+}

@@ -1,0 +1,76 @@
+/** Helpers that the checkers share to select a history's operations and read their values. */
+import Big from 'big.js'
+import { BadHistory } from '../history/bad-history-error.ts'
+import type { HistoryEvent } from '../history/event-types.ts'
+import { isFinalRead } from '../history/final-reads.ts'
+import { canonicalText } from '../history/formats/syntax/edn-values.ts'
+import { type HistoryOperation, pairOperations } from '../history/operation-pairing.ts'
+import { parseDecimal } from '../util/decimal.ts'
+import type { Verdict } from './checker.ts'
+import { eventsOfOperations, formatHistoryValue } from './explain/value-format.ts'
+
+/** Pairs events into operations, drops cluster administration, and computes the counts for a verdict. */
+export function dataOperations(history: readonly HistoryEvent[]): {
+  operations: HistoryOperation[]
+  counts: Pick<Verdict, 'operations' | 'open'>
+} {
+  const operations = pairOperations(history).filter(({ invoke }) => invoke.about === undefined)
+  return { operations, counts: countsOf(operations) }
+}
+
+/** Like `dataOperations`, but without the lab's final reads, which say nothing about how clients were served. */
+export function clientOperations(history: readonly HistoryEvent[]): ReturnType<typeof dataOperations> {
+  const { operations: all } = dataOperations(history)
+  const operations = all.filter(({ invoke }) => !isFinalRead(invoke))
+  return { operations, counts: countsOf(operations) }
+}
+
+function countsOf(operations: readonly HistoryOperation[]): Pick<Verdict, 'operations' | 'open'> {
+  return { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
+}
+
+/** Converts an element to text. `normalizeValues` has already marked strings that look like other values. */
+export function elementOf(value: unknown): string {
+  return typeof value === 'string' ? value : canonicalText(value)
+}
+
+export function elementsOf(read: HistoryOperation): string[] {
+  const value = read.completion?.value
+  if (!Array.isArray(value)) throw new BadHistory(completionLine(read), 'a read of a set must answer a list')
+  return value.map(elementOf)
+}
+
+/** Parses the invocation's value as a number. Quoted digits are accepted, as needed beyond 2^53. */
+export function invokedNumber(operation: HistoryOperation): Big {
+  return parseBig(operation.invoke.value, operation.f, operation.begin + 1)
+}
+
+export function returnedNumber(operation: HistoryOperation): Big {
+  return parseBig(operation.completion?.value, operation.f, completionLine(operation))
+}
+
+export function parseBig(value: unknown, description: string, line: number): Big {
+  const number = typeof value === 'number' ? new Big(value) : typeof value === 'string' ? parseDecimal(value) : null
+  if (number === null) throw new BadHistory(line, `a value of ${description} must be a number`)
+  return number
+}
+
+/** Returns the line number of the completion, or of the invocation if the outcome is unknown. */
+export function completionLine({ begin, end }: HistoryOperation): number {
+  return (Number.isFinite(end) ? end : begin) + 1
+}
+
+/** Returns a string or number as text, and null for any other value. */
+export function valueTextOf(value: unknown): string | null {
+  return typeof value === 'string' ? value : typeof value === 'number' ? String(value) : null
+}
+
+/** Formats up to five elements and counts the rest: `1, 2, 3, 4, 5 and 7 more`. */
+export function formatElementList(elements: readonly string[]): string {
+  const shown = elements.slice(0, 5).map(formatHistoryValue).join(', ')
+  return elements.length > 5 ? `${shown} and ${elements.length - 5} more` : shown
+}
+
+export function witnessOf(operations: readonly (HistoryOperation | null | undefined)[]): HistoryEvent[] {
+  return eventsOfOperations(operations.filter((operation) => operation != null))
+}

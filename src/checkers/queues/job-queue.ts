@@ -1,0 +1,198 @@
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { parseReceipt } from '../../models/operations.ts'
+import type { Checker, Verdict } from '../checker.ts'
+import { formatHistoryValue, plural } from '../explain/value-format.ts'
+import { describeClient } from '../explain/violation-phrases.ts'
+import { dataOperations, witnessOf } from '../operation-helpers.ts'
+
+/**
+ * Checks at-least-once delivery of the built-in job queue. An acknowledged job must be delivered until it is marked done, never during
+ * another worker's lease, and never after it is done. Times are those that the queue reported.
+ */
+export const jobQueueChecker: Checker = {
+  name: 'queue',
+  help: 'push, take and done: every confirmed job comes out until it is done, and never to two workers at once',
+  check(history) {
+    const { operations, counts } = dataOperations(history)
+    return { ...checkJobs(operations, [...jobHistoriesOf(operations).values()]), ...counts }
+  },
+}
+
+const NO_JOB = 'no job was put in, so none could be lost'
+
+/** Whether the verdict is for a queue that was only inspected. */
+export function isUnusedQueue({ why }: Verdict): boolean {
+  return why === NO_JOB
+}
+
+interface Delivery {
+  readonly operation: HistoryOperation
+  /** The job's delivery count, from the receipt. */
+  readonly time: number
+  readonly text: unknown
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+interface JobHistory {
+  readonly id: number
+  put: HistoryOperation | null
+  readonly taken: Delivery[]
+  /** Acknowledged and indeterminate `done` operations. */
+  readonly done: HistoryOperation[]
+}
+
+type JobVerdict = Pick<Verdict, 'verdict' | 'why' | 'witness'>
+
+function checkJobs(operations: readonly HistoryOperation[], all: readonly JobHistory[]): JobVerdict {
+  for (const job of all) {
+    const violation = findPhantomJob(job, operations) ?? findEarlyRedelivery(job) ?? findDeliveryAfterDone(job)
+    if (violation !== null) return violation
+  }
+  const lost = findLostJob(operations, all) ?? findShortQueue(operations)
+  if (lost !== null) return lost
+  const put = all.filter((job) => job.put !== null).length
+  const delivered = all.filter(({ taken }) => taken.length > 0).length
+  if (put + delivered === 0) return { verdict: 'unknown', why: NO_JOB, witness: [] }
+  // The delivered jobs came from an earlier run or from indeterminate pushes.
+  if (put === 0)
+    return {
+      verdict: 'valid',
+      why: `${plural(delivered, 'job')} came out, never to two workers at once; no push was confirmed in this run`,
+      witness: [],
+    }
+  const done = all.filter((job) => job.done.some(({ outcome }) => outcome === 'ok')).length
+  const redelivered = all.filter(({ taken }) => taken.length > 1).length
+  const repeated = redelivered === 0 ? '' : `; ${redelivered} came more than once, in its time`
+  return { verdict: 'valid', why: `${plural(put, 'job')} put in, ${done} done, none lost${repeated}`, witness: [] }
+}
+
+function jobHistoriesOf(operations: readonly HistoryOperation[]): Map<number, JobHistory> {
+  const found = new Map<number, JobHistory>()
+  const jobOf = (id: unknown): JobHistory => {
+    const job = found.get(Number(id)) ?? { id: Number(id), put: null, taken: [], done: [] }
+    found.set(job.id, job)
+    return job
+  }
+  for (const operation of operations) {
+    const { f, outcome, invoke, completion } = operation
+    const { job, receipt, text, atMs, untilMs } = completion?.facts ?? {}
+    if (f === 'done' && outcome !== 'fail') jobOf(parseReceipt(invoke.value)?.id).done.push(operation)
+    if (outcome !== 'ok' || job === undefined) continue
+    if (f === 'push') jobOf(job).put = operation
+    if (f === 'take') {
+      const time = parseReceipt(receipt)?.taken ?? 0
+      jobOf(job).taken.push({ operation, time, text, fromMs: Number(atMs), untilMs: Number(untilMs) })
+    }
+  }
+  for (const { taken } of found.values()) taken.sort((a, b) => a.time - b.time)
+  return found
+}
+
+function findPhantomJob({ id, put, taken }: JobHistory, operations: readonly HistoryOperation[]): JobVerdict | null {
+  for (const { operation, text } of taken) {
+    const source = put ?? operations.find(({ f, outcome, invoke }) => f === 'push' && outcome === 'info' && invoke.value === text)
+    if (source !== undefined && source.invoke.value === text && source.begin < operation.end) continue
+    const why = `${describeClient(operation.invoke)} got job ${id}, ${formatHistoryValue(text)}, which nobody had put in`
+    return invalid(why, source === undefined ? [operation] : [source, operation])
+  }
+  return null
+}
+
+function findEarlyRedelivery({ id, taken }: JobHistory): JobVerdict | null {
+  for (const [at, next] of taken.entries()) {
+    const before = taken[at - 1]
+    if (before === undefined || (next.time > before.time && next.fromMs >= before.untilMs)) continue
+    const [first, second] = [describeClient(before.operation.invoke), describeClient(next.operation.invoke)]
+    const early = before.untilMs - next.fromMs
+    const why =
+      next.time === before.time
+        ? `${second} got job ${id} with the receipt of ${first}`
+        : `${second} got job ${id} ${early} ms too early: ${first} still had it`
+    return invalid(why, [before.operation, next.operation])
+  }
+  return null
+}
+
+function findDeliveryAfterDone({ id, taken, done }: JobHistory): JobVerdict | null {
+  for (const end of done) {
+    const late = taken.find(({ operation }) => end.outcome === 'ok' && operation.begin > end.end)
+    if (late === undefined) continue
+    return invalid(`${describeClient(late.operation.invoke)} got job ${id} again after ${describeClient(end.invoke)} had finished it`, [
+      end,
+      late.operation,
+    ])
+  }
+  return null
+}
+
+/** Finds a take that found the queue empty although an acknowledged job was available. */
+function findLostJob(operations: readonly HistoryOperation[], all: readonly JobHistory[]): JobVerdict | null {
+  const empty = operations.filter(({ f, outcome, completion }) => f === 'take' && outcome === 'ok' && completion?.facts?.job === undefined)
+  const emptyTakeBefore = lastBefore(empty)
+  const found = all.flatMap((job) => {
+    const { put, taken, done } = job
+    if (put === null) return []
+    const freeMs = taken.at(-1)?.untilMs ?? Number(put.completion?.facts?.atMs)
+    const lastCompletion = Math.max(put.end, ...taken.map(({ operation }) => operation.end))
+    const finished = Math.min(...done.map(({ begin }) => begin))
+    const look = emptyTakeBefore(finished)
+    return look !== undefined && look.begin > lastCompletion && Number(look.completion?.facts?.atMs) >= freeMs ? [{ job, put, look }] : []
+  })
+  const [first] = found
+  if (first === undefined) return null
+  // An indeterminate take may hold the job's lease. A later `queue` operation shows whether the job still exists.
+  const indeterminateTakes = operations.filter(({ f, outcome, begin }) => f === 'take' && outcome === 'info' && begin < first.look.end)
+  const isInspectedLater = operations.some(({ f, outcome, begin }) => f === 'queue' && outcome === 'ok' && begin > first.look.end)
+  if (found.length <= indeterminateTakes.length && isInspectedLater) return null
+  const name = `job ${first.job.id}, ${formatHistoryValue(first.put.invoke.value)},`
+  if (found.length <= indeterminateTakes.length)
+    return { verdict: 'unknown', why: `${name} is missing, but a take of unknown outcome may have it`, witness: [] }
+  const why = `${name} was confirmed and is not done, but ${describeClient(first.look.invoke)} found nothing to take`
+  return invalid(why, [first.put, ...first.job.taken.map(({ operation }) => operation), first.look])
+}
+
+/** A queue's reported length must be at least the acknowledged pushes minus the jobs that may be done. */
+function findShortQueue(operations: readonly HistoryOperation[]): JobVerdict | null {
+  const puts = countBefore(operations.filter(({ f, outcome }) => f === 'push' && outcome === 'ok').map(({ end }) => end))
+  const dones = countBefore(operations.filter(({ f, outcome }) => f === 'done' && outcome !== 'fail').map(({ begin }) => begin))
+  for (const look of operations) {
+    const left = look.completion?.facts?.jobs
+    if (look.f !== 'queue' || typeof left !== 'number') continue
+    const [put, done] = [puts(look.begin), dones(look.end)]
+    if (left >= put - done) continue
+    return invalid(`${put} jobs were confirmed and at most ${done} done, but ${describeClient(look.invoke)} saw ${left} left`, [look])
+  }
+  return null
+}
+
+/** Returns a function that counts the given positions below its argument. */
+function countBefore(positions: readonly number[]): (position: number) => number {
+  const sorted = Float64Array.from(positions).sort()
+  return (position) => {
+    let low = 0
+    let high = sorted.length
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if ((sorted[middle] ?? 0) < position) low = middle + 1
+      else high = middle
+    }
+    return low
+  }
+}
+
+/** Returns a function that finds the last-invoked operation among those completed before a position. */
+function lastBefore(operations: readonly HistoryOperation[]): (position: number) => HistoryOperation | undefined {
+  const ended = operations.toSorted((a, b) => a.end - b.end)
+  const count = countBefore(ended.map(({ end }) => end))
+  const latest: HistoryOperation[] = []
+  for (const operation of ended) {
+    const before = latest.at(-1)
+    latest.push(before === undefined || operation.begin > before.begin ? operation : before)
+  }
+  return (position) => latest[count(position) - 1]
+}
+
+function invalid(why: string, operations: readonly HistoryOperation[]): JobVerdict {
+  return { verdict: 'invalid', why, witness: witnessOf(operations) }
+}

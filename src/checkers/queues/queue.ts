@@ -1,0 +1,125 @@
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker, Verdict } from '../checker.ts'
+import { plural } from '../explain/value-format.ts'
+import { checkSubhistory, storeOfOperation } from '../history-filter.ts'
+import { perKey } from '../independent-keys.ts'
+import { dataOperations, elementOf, formatElementList, witnessOf } from '../operation-helpers.ts'
+import { isUnusedQueue, jobQueueChecker } from './job-queue.ts'
+
+/**
+ * Checks that every enqueued element is dequeued exactly once, in any order. An element counts as lost only if a later dequeue found the
+ * queue empty, so the history must end by draining it. Histories of the built-in job queue go to `jobQueueChecker`.
+ *
+ * An element may be dequeued as soon as its enqueue is invoked. An indeterminate enqueue may have happened, and each indeterminate dequeue
+ * excuses one missing element.
+ */
+export const queueChecker: Checker = {
+  name: 'queue',
+  of: 'queues',
+  wantsReads: 'every-queue',
+  help: 'every job that was put in comes out until it is done, and not to two workers at once; enqueue and dequeue: once',
+  check(history, ...rest) {
+    const jobPositions = [...history.keys()].filter((at) => storeOfOperation(history[at]?.f ?? '') === 'queues')
+    return jobPositions.length === 0
+      ? checkExactlyOnce(history)
+      : checkSubhistory(perKey(jobQueueChecker, isUnusedQueue), history, jobPositions, ...rest)
+  },
+}
+
+function checkExactlyOnce(history: readonly HistoryEvent[]): Verdict {
+  const { operations, counts } = dataOperations(history)
+  const elements = elementsIn(operations)
+  return { ...checkElements(operations, elements), ...counts }
+}
+
+interface QueueElement {
+  readonly name: string
+  readonly enqueues: HistoryOperation[]
+  readonly dequeues: HistoryOperation[]
+}
+
+function checkElements(
+  operations: readonly HistoryOperation[],
+  elements: readonly QueueElement[],
+): Pick<Verdict, 'verdict' | 'why' | 'witness'> {
+  const invalid = (what: string, found: readonly QueueElement[], rest: readonly HistoryOperation[] = [], shown = 1) => {
+    const witness = found.slice(0, shown).flatMap(({ enqueues, dequeues }) => [...enqueues, ...dequeues])
+    return {
+      verdict: 'invalid',
+      why: `${formatElementList(found.map(({ name }) => name))} ${what}`,
+      witness: witnessOf([...witness, ...rest]),
+    } as const
+  }
+  const unknown = (why: string) => ({ verdict: 'unknown', why, witness: [] }) as const
+  const phantoms = elements.filter(({ enqueues }) => enqueues.length === 0)
+  if (phantoms.length > 0) return invalid('came out, but nobody put it in', phantoms)
+  const duplicated = elements.filter(({ enqueues, dequeues }) => dequeues.length > enqueues.length)
+  if (duplicated.length > 0) return invalid('came out more often than it was put in', duplicated)
+  const early = elements.filter(({ enqueues, dequeues }) => countMatched(enqueues, dequeues) < dequeues.length)
+  if (early.length > 0) return invalid('came out before anybody asked to put it in', early)
+
+  const dequeues = operations.filter(({ f }) => f === 'dequeue')
+  const lastEmpty = dequeues.reduce((latest, dequeue) => (foundQueueEmpty(dequeue) ? Math.max(latest, dequeue.begin) : latest), -1)
+  const missing = elements.flatMap((element) => {
+    const due = element.enqueues.filter(({ outcome, end }) => outcome === 'ok' && end < lastEmpty)
+    const count = due.length - countMatched(due, element.dequeues)
+    return count > 0 ? [{ element, count }] : []
+  })
+  const lost = missing.reduce((sum, { count }) => sum + count, 0)
+  const indeterminate = dequeues.filter(({ outcome }) => outcome === 'info')
+  const names = missing.map(({ element }) => element)
+  const evidence = dequeues.filter((operation) => operation.begin === lastEmpty || operation.outcome === 'info')
+  if (lost > indeterminate.length) return invalid('was acknowledged, but never came out', names, evidence, indeterminate.length + 1)
+  if (lost > 0)
+    return unknown(`${formatElementList(names.map(({ name }) => name))} never came out, but a dequeue of unknown outcome may have taken it`)
+  const dequeued = elements.filter(({ dequeues }) => dequeues.length > 0)
+  if (dequeued.length === 0) return unknown('nothing ever came out')
+  const late = elements.filter(({ enqueues, dequeues }) => {
+    const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok')
+    return countMatched(acknowledged, dequeues) < acknowledged.length
+  })
+  if (late.length > 0)
+    return unknown(
+      `${formatElementList(late.map(({ name }) => name))} did not come out, but no dequeue found the queue empty after that was put in`,
+    )
+  return { verdict: 'valid', why: `${plural(dequeued.length, 'element')} came out, each as often as it was put in`, witness: [] }
+}
+
+/**
+ * Matches errors that mean an empty queue (`:exhausted`, `queue.Empty`, `no more messages`), but not `no such host` or `empty reply from
+ * server`.
+ */
+const EMPTY_QUEUE_ERROR =
+  /empty(?!\s(?:reply|response|body))|\bno[-_ ]?(?:such[-_ ]?)?(?:more|messages?|elements?|items?|jobs?|tasks?|values?)|^\W*(?:(?:exhausted|drained|nothing (?:to|in|there))\b|(?:nothing|none|nil|null|redis: nil)\W*$)/i
+
+/** Whether a dequeue returned nothing or failed because the queue was empty. Other failures, such as a lost connection, do not count. */
+function foundQueueEmpty({ outcome, completion }: HistoryOperation): boolean {
+  const error = completion?.error?.trim() ?? ''
+  if (outcome === 'fail') return error === '' || EMPTY_QUEUE_ERROR.test(error)
+  return outcome === 'ok' && completion?.value == null
+}
+
+/** Returns how many dequeues can be matched with a distinct enqueue that was invoked before they completed. */
+function countMatched(enqueues: readonly HistoryOperation[], dequeues: readonly HistoryOperation[]): number {
+  const begins = enqueues.map(({ begin }) => begin).sort((a, b) => a - b)
+  let paired = 0
+  for (const { end } of dequeues.toSorted((a, b) => a.end - b.end)) if ((begins[paired] ?? Number.POSITIVE_INFINITY) < end) paired += 1
+  return paired
+}
+
+function elementsIn(operations: readonly HistoryOperation[]): QueueElement[] {
+  const elements = new Map<string, QueueElement>()
+  const elementFor = (value: unknown): QueueElement => {
+    const name = elementOf(value)
+    const element = elements.get(name) ?? { name, enqueues: [], dequeues: [] }
+    elements.set(name, element)
+    return element
+  }
+  for (const operation of operations) {
+    const { f, outcome, invoke, completion } = operation
+    if (f === 'enqueue' && outcome !== 'fail') elementFor(invoke.value).enqueues.push(operation)
+    if (f === 'dequeue' && outcome === 'ok' && completion?.value != null) elementFor(completion.value).dequeues.push(operation)
+  }
+  return [...elements.values()]
+}

@@ -1,0 +1,35 @@
+import { modeStores } from '../modes/store-registry.ts'
+import { availabilityChecker, availableChecker } from './availability.ts'
+import type { Checker } from './checker.ts'
+import { counterChecker } from './counters/counter.ts'
+import { nothingLostChecker } from './durability/nothing-lost.ts'
+import { keyValueOnly } from './history-filter.ts'
+import { linearizabilityChecker } from './linearizability/checker.ts'
+import { locksChecker } from './locks.ts'
+import { modeStoreChecker } from './mode-store-adapter.ts'
+import { queueChecker } from './queues/queue.ts'
+import { setChecker } from './sets/set.ts'
+import { setFullChecker } from './sets/set-full.ts'
+import { pbsChecker } from './staleness/pbs-checker.ts'
+import { stalenessChecker } from './staleness/staleness-report.ts'
+import { sessionsChecker } from './versions/session-guarantees.ts'
+import { versionsChecker } from './versions/versions-checker.ts'
+
+/** The checkers that a lab can name, as in `expect linearizable` or `check nothing-lost`. Register a new checker here. */
+export const checkers: ReadonlyMap<string, Checker> = new Map(
+  [
+    ...[
+      linearizabilityChecker,
+      nothingLostChecker,
+      versionsChecker,
+      sessionsChecker,
+      setChecker,
+      setFullChecker,
+      counterChecker,
+      stalenessChecker,
+      pbsChecker,
+    ].map(keyValueOnly),
+    ...[availabilityChecker, availableChecker, locksChecker, queueChecker],
+    ...modeStores.map(modeStoreChecker),
+  ].map((checker) => [checker.name, checker]),
+)

@@ -1,0 +1,179 @@
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker, Verdict } from '../checker.ts'
+import { formatPercentOf, plural } from '../explain/value-format.ts'
+import { describeClientAndTime } from '../explain/violation-phrases.ts'
+import { dataOperations, formatElementList, witnessOf } from '../operation-helpers.ts'
+import { describeUnexpectedElements, type SetAddition, type SetHistory, type SetRead, setHistoriesOf } from './set-history.ts'
+
+interface ElementTimeline {
+  readonly name: string
+  /** The additions of this element, in invocation order. */
+  readonly additions: readonly SetAddition[]
+  /** The position at which the element was first known to exist: its acknowledgement, or the first read that returned it. */
+  known: number
+  knownNs: number
+  /** The first-completed read that returned the element. `lastPresent` and `lastAbsent` go by invocation order. */
+  firstPresent: HistoryOperation | null
+  lastPresent: HistoryOperation | null
+  lastAbsent: HistoryOperation | null
+  /** Whether a removal may explain `lastAbsent`. */
+  removed: boolean
+}
+
+/**
+ * Jepsen's `set-full` checker, for a set that is read while elements are added. An element is lost if the last read without it began after
+ * it was known and after the last read with it, and no write may have removed it. Stale reads are only reported, as the time until an
+ * element became stable. The verdict is `unknown` if none did.
+ */
+export const setFullChecker: Checker = {
+  name: 'set-full',
+  wantsReads: 'every-key',
+  help: 'elements added, and many reads: once known, none is missing for good, none is there twice, none that nobody added',
+  check: checkSetFull,
+}
+
+const REPORTED_SLOWEST = 8
+
+function checkSetFull(history: readonly HistoryEvent[]): Verdict {
+  const { operations, counts } = dataOperations(history)
+  const sets = setHistoriesOf(operations).filter(({ refused }) => refused === null)
+  const all: ElementTimeline[] = []
+  const lost: { readonly collection: SetHistory; readonly element: ElementTimeline; readonly since: HistoryOperation }[] = []
+  for (const set of sets) {
+    const unexpected = findImpossibleRead(set)
+    if (unexpected !== null)
+      return { verdict: 'invalid', why: withKeyPrefix(set, unexpected.why), witness: witnessOf([unexpected.read]), ...counts }
+    const elements = buildTimelines(set)
+    all.push(...elements)
+    for (const element of elements) {
+      const since = lostSince(set, element)
+      if (since !== null) lost.push({ collection: set, element, since })
+    }
+  }
+  const [first] = lost
+  if (first !== undefined) {
+    const { lastPresent, lastAbsent } = first.element
+    const names = formatElementList(lost.map(({ element }) => element.name))
+    const rate = `${lost.length} of ${all.length} elements lost, ${formatPercentOf(lost.length, all.length)}`
+    const why = withKeyPrefix(first.collection, `${names} ${lost.length === 1 ? 'was' : 'were'} there, and then gone for good; ${rate}`)
+    const witness = witnessOf([first.since, lastPresent, lastAbsent])
+    return { verdict: 'invalid', why, witness, missed: true, ...counts }
+  }
+  const stable = all.filter(isStable)
+  if (stable.length === 0) return { verdict: 'unknown', why: 'no element was read after it was known', witness: [], ...counts }
+  return { verdict: 'valid', why: summary(all, stable), witness: [], rows: latencyRows(stable), ...counts }
+}
+
+function withKeyPrefix({ key }: SetHistory, why: string): string {
+  return key === '' ? why : `${key}: ${why}`
+}
+
+/** Finds a read that returns an element before its add was invoked, or more often than it was added. */
+function findImpossibleRead(set: SetHistory): { readonly why: string; readonly read: HistoryOperation } | null {
+  const { additions, reads } = set
+  const begins = new Map<string, number[]>()
+  for (const { element, operation } of additions) {
+    const positions = begins.get(element)
+    if (positions === undefined) begins.set(element, [operation.begin])
+    else positions.push(operation.begin)
+  }
+  for (const { operation, elements, repeated } of reads) {
+    const unexpected = [...elements].filter((element) => (begins.get(element)?.[0] ?? Number.POSITIVE_INFINITY) > operation.end)
+    if (unexpected.length > 0)
+      return { why: `a read ${describeClientAndTime(operation)} shows ${describeUnexpectedElements(set, unexpected)}`, read: operation }
+    for (const [element, count] of repeated) {
+      const added = (begins.get(element) ?? []).filter((begin) => begin < operation.end).length
+      if (count <= added) continue
+      const times = added === 1 ? 'more than once' : `${count} times, but it was added ${added} times`
+      return { why: `a read ${describeClientAndTime(operation)} shows ${formatElementList([element])} ${times}`, read: operation }
+    }
+  }
+  return null
+}
+
+/** Scans the reads backwards in time linear in their size: once an element's last absence is found, it leaves `neverAbsent`. */
+function buildTimelines(set: SetHistory): ElementTimeline[] {
+  const elements = new Map<string, ElementTimeline & { readonly additions: SetAddition[] }>()
+  for (const addition of set.additions) {
+    const name = addition.element
+    let element = elements.get(name)
+    if (element === undefined) {
+      const seen = { firstPresent: null, lastPresent: null, lastAbsent: null }
+      element = { name, additions: [], known: Number.POSITIVE_INFINITY, knownNs: 0, ...seen, removed: false }
+      elements.set(name, element)
+    }
+    element.additions.push(addition)
+    const { outcome, end, completion } = addition.operation
+    if (outcome === 'ok' && completion !== null && end < element.known) [element.known, element.knownNs] = [end, completion.time]
+  }
+  const neverAbsent = new Set(elements.values())
+  for (const { operation, elements: shown } of set.reads.toReversed()) {
+    for (const element of neverAbsent) {
+      if (shown.has(element.name)) continue
+      element.lastAbsent = operation
+      neverAbsent.delete(element)
+    }
+    for (const name of shown) recordPresence(elements.get(name), operation)
+  }
+  for (const element of elements.values()) {
+    const { lastAbsent, known } = element
+    if (lastAbsent === null || lastAbsent.begin < known) continue
+    element.removed = element.additions.some((addition) => set.mayBeRemoved(addition, lastAbsent.end))
+  }
+  return [...elements.values()]
+}
+
+function recordPresence(element: ElementTimeline | undefined, read: SetRead['operation']): void {
+  if (element === undefined) return
+  element.lastPresent ??= read
+  if (read.end < (element.firstPresent?.end ?? Number.POSITIVE_INFINITY)) element.firstPresent = read
+  if (read.end >= element.known) return
+  element.known = read.end
+  element.knownNs = read.completion?.time ?? element.knownNs
+}
+
+/** Returns the addition that the last read without the element should have reflected, or null if the element is not lost. */
+function lostSince(set: SetHistory, { additions, firstPresent, lastPresent, lastAbsent }: ElementTimeline): HistoryOperation | null {
+  if (lastAbsent === null || lastAbsent.begin < (lastPresent?.begin ?? -1)) return null
+  const isPermanent = (addition: SetAddition) => !set.mayBeRemoved(addition, lastAbsent.end)
+  const acknowledged = additions.find((addition) => addition.operation.end < lastAbsent.begin && isPermanent(addition))
+  if (acknowledged !== undefined) return acknowledged.operation
+  // The first read may have seen any of these additions, so the element is lost only if none can have been removed.
+  if (firstPresent === null || firstPresent.end > lastAbsent.begin) return null
+  const shown = additions.filter(({ operation }) => operation.begin < firstPresent.end)
+  return shown.every(isPermanent) ? (shown[0]?.operation ?? null) : null
+}
+
+function isStable({ lastPresent, lastAbsent }: ElementTimeline): boolean {
+  return lastPresent !== null && lastPresent.begin > (lastAbsent?.begin ?? -1)
+}
+
+function summary(all: readonly ElementTimeline[], stable: readonly ElementTimeline[]): string {
+  const stale = stable.filter((element) => stableLatencyMs(element) > 0).length
+  const unseen = all.filter(({ lastPresent, lastAbsent }) => lastPresent === null && lastAbsent === null).length
+  const parts = [`${stable.length} of ${all.length} elements were seen to stay, none was lost`]
+  if (stale > 0) parts.push(`${plural(stale, 'was', 'were')} missed by a read after they were known`)
+  if (unseen > 0) parts.push(`${unseen} never looked for`)
+  return parts.join('; ')
+}
+
+/** Returns the time from when the element was known to the last read that missed it. 0 if none did, or if it may have been removed. */
+function stableLatencyMs({ known, knownNs, lastAbsent, removed }: ElementTimeline): number {
+  return lastAbsent === null || removed || lastAbsent.begin < known ? 0 : (lastAbsent.invoke.time - knownNs) / 1e6
+}
+
+function latencyRows(stable: readonly ElementTimeline[]): string[][] {
+  const sorted = stable.toSorted((a, b) => stableLatencyMs(a) - stableLatencyMs(b))
+  const at = (q: number) =>
+    sorted
+      .slice(Math.min(sorted.length - 1, Math.floor(q * sorted.length)))
+      .slice(0, 1)
+      .map(stableLatencyMs)[0] ?? 0
+  const quantiles = [0, 0.5, 0.95, 0.99, 1].map((q): string[] => [`stays after, quantile ${q}`, `${at(q).toFixed(1)} ms`])
+  const worst = sorted.filter((element) => stableLatencyMs(element) > 0).slice(-REPORTED_SLOWEST)
+  return [
+    ...quantiles,
+    ...worst.reverse().map((element): string[] => [`missed longest: ${element.name}`, `${stableLatencyMs(element).toFixed(1)} ms`]),
+  ]
+}

@@ -1,0 +1,154 @@
+/**
+ * Interprets a history as operations on sets. It accepts Jepsen's `add` and `read`, and lists stored as text in the key-value store
+ * (`append cart ,eggs` and `get cart`), where the set is the union of all siblings.
+ */
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { nameOfOperation } from '../explain/value-format.ts'
+import { elementOf, elementsOf, formatElementList, valueTextOf } from '../operation-helpers.ts'
+import { searchAncestors, type VersionGraph, versionGraphs } from '../versions/version-graph.ts'
+
+export interface SetAddition {
+  readonly element: string
+  readonly operation: HistoryOperation
+}
+
+export interface SetRead {
+  readonly operation: HistoryOperation
+  /** The distinct elements of all siblings. */
+  readonly elements: ReadonlySet<string>
+  /** The count of each duplicated element. Empty if merging siblings could have caused the duplicates. */
+  readonly repeated: ReadonlyMap<string, number>
+}
+
+export interface SetHistory {
+  /** The set's key; empty if the history has no keys. */
+  readonly key: string
+  readonly additions: readonly SetAddition[]
+  /** Successful reads, in invocation order. */
+  readonly reads: readonly SetRead[]
+  /** Whether a write invoked before position `before` may have seen this addition and removed its element. */
+  mayBeRemoved(addition: SetAddition, before?: number): boolean
+  /** The reason why this key cannot be interpreted as a set, or null. */
+  readonly refused: string | null
+}
+
+const SEPARATORS = /[\s,;]+/
+const NUMERIC_OPERATIONS: ReadonlySet<string> = new Set(['add', 'mul'])
+
+export function setHistoriesOf(operations: readonly HistoryOperation[]): SetHistory[] {
+  if (operations.some(({ f }) => f === 'read')) return [fromAddAndRead(operations)]
+  const graphs = versionGraphs(operations)
+  const byKey = new Map<string, HistoryOperation[]>()
+  for (const operation of operations) {
+    const key = operation.key ?? ''
+    const list = byKey.get(key)
+    if (list === undefined) byKey.set(key, [operation])
+    else list.push(operation)
+  }
+  return [...byKey].flatMap(([key, keyOperations]) =>
+    keyOperations.some(({ f }) => NUMERIC_OPERATIONS.has(f)) ? [] : [fromTextValues(key, keyOperations, graphs.get(key))],
+  )
+}
+
+function fromAddAndRead(operations: readonly HistoryOperation[]): SetHistory {
+  const adds = operations.filter(({ f, outcome }) => f === 'add' && outcome !== 'fail')
+  return {
+    key: '',
+    additions: adds.map((operation) => ({ element: elementOf(operation.invoke.value), operation })),
+    reads: operations.flatMap((operation) =>
+      operation.f === 'read' && operation.outcome === 'ok' ? [readOf(operation, [elementsOf(operation)], false)] : [],
+    ),
+    mayBeRemoved: () => false,
+    refused: null,
+  }
+}
+
+function fromTextValues(key: string, operations: readonly HistoryOperation[], graph: VersionGraph | undefined): SetHistory {
+  const writes = operations.filter(({ f, outcome }) => outcome !== 'fail' && WRITES.has(f))
+  const hasSiblings = (graph?.versions.size ?? 0) > 0
+  const unseparated = writes.find((operation) => operation.f === 'append' && !hasSeparator(writtenText(operation)))
+  return {
+    key,
+    additions: writes.flatMap((operation) => splitElements(writtenText(operation)).map((element) => ({ element, operation }))),
+    reads: operations.flatMap((operation) =>
+      operation.f === 'get' && operation.outcome === 'ok' ? [readOf(operation, textsOf(operation).map(splitElements), hasSiblings)] : [],
+    ),
+    mayBeRemoved: removalTest(writes, graph),
+    refused:
+      unseparated === undefined
+        ? null
+        : `${nameOfOperation(unseparated)} has no comma, semicolon or space to part its element from the others`,
+  }
+}
+
+/** Builds `mayBeRemoved`. The scan starts right after the addition, where a removing write is most likely. */
+function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | undefined): SetHistory['mayBeRemoved'] {
+  const replacing: { readonly operation: HistoryOperation; readonly kept: ReadonlySet<string> }[] = []
+  const next = new Map<HistoryOperation, number>()
+  for (const operation of writes) {
+    const kept = elementsKeptBy(operation)
+    if (kept !== null) replacing.push({ operation, kept })
+    next.set(operation, replacing.length)
+  }
+  return ({ element, operation }, before = Number.POSITIVE_INFINITY) => {
+    const from = next.get(operation) ?? 0
+    for (let step = 0; step < replacing.length; step++) {
+      const other = replacing[(from + step) % replacing.length]
+      if (other === undefined || other.operation === operation || other.operation.begin > before || other.kept.has(element)) continue
+      if (mayFollow(graph, other.operation, operation)) return true
+    }
+    return false
+  }
+}
+
+/** Returns `a, which nobody added` or `a before anybody asked to add it`. */
+export function describeUnexpectedElements({ additions }: SetHistory, elements: readonly string[]): string {
+  const later = elements.every((element) => additions.some((addition) => addition.element === element))
+  return `${formatElementList(elements)}${later ? ' before anybody asked to add it' : ', which nobody added'}`
+}
+
+const WRITES: ReadonlySet<string> = new Set(['put', 'append', 'resolve', 'cas', 'del'])
+
+function readOf(operation: HistoryOperation, lists: readonly (readonly string[])[], hasSiblings: boolean): SetRead {
+  const all = lists.flat()
+  const elements = new Set(all)
+  return { operation, elements, repeated: hasSiblings || elements.size === all.length ? new Map() : duplicatesIn(all) }
+}
+
+function duplicatesIn(list: readonly string[]): Map<string, number> {
+  const counts = new Map<string, number>()
+  for (const element of list) counts.set(element, (counts.get(element) ?? 0) + 1)
+  return new Map([...counts].filter(([, count]) => count > 1))
+}
+
+function splitElements(text: string | null): string[] {
+  return text === null ? [] : text.split(SEPARATORS).filter((part) => part !== '')
+}
+
+function hasSeparator(text: string | null): boolean {
+  return text === null || /^[\s,;]|[\s,;]$/.test(text)
+}
+
+function textsOf({ completion }: HistoryOperation): (string | null)[] {
+  const value = completion?.value
+  return (Array.isArray(value) ? value : [value]).map(valueTextOf)
+}
+
+function writtenText({ f, invoke }: HistoryOperation): string | null {
+  const value = f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value
+  return valueTextOf(value)
+}
+
+/** Returns the elements that an overwriting write keeps. Returns null for an append or a merge of siblings, which remove nothing. */
+function elementsKeptBy(operation: HistoryOperation): ReadonlySet<string> | null {
+  if (operation.f === 'append' || (operation.f === 'resolve' && operation.invoke.value === null)) return null
+  return new Set(splitElements(writtenText(operation)))
+}
+
+/** Whether `later` may have overwritten `earlier`. Uses version lineage if there is any, and real-time order otherwise. */
+function mayFollow(graph: VersionGraph | undefined, later: HistoryOperation, earlier: HistoryOperation): boolean {
+  const [made, older] = [later, earlier].map(({ completion }) => completion?.lineage?.made)
+  if (graph === undefined || made === undefined || older === undefined) return later.end > earlier.begin
+  const { found, vague } = searchAncestors(graph, [made], [older])
+  return vague || found.has(older)
+}

@@ -1,0 +1,221 @@
+/**
+ * Compares measured read freshness with the prediction of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). A mismatch means
+ * that something other than message delays affects staleness.
+ */
+import { seededRandom } from '../../protocol/random.ts'
+import type { CheckContext, Checker, Verdict } from '../checker.ts'
+import { eventsOfOperations } from '../explain/value-format.ts'
+import { clientOperations } from '../operation-helpers.ts'
+import { hasLineage } from '../versions/version-graph.ts'
+import { empiricalDelay, type FreshnessPrediction, predictFreshness, type WarsQuorum } from './pbs-wars.ts'
+import { type FreshnessSample, freshnessSamplesOf } from './staleness-report.ts'
+import { wilsonInterval } from './wilson-interval.ts'
+
+const TRIALS = 40_000
+/** With smaller samples than these the verdict is `unknown`. */
+const MIN_READS = 500
+const MIN_IMMEDIATE_READS = 400
+const MIN_DELAY_SAMPLES = 300
+/** A read is immediate if it starts within this fraction of the mean message delay after the write. */
+const IMMEDIATE_FRACTION = 1 / 3
+/**
+ * Allowed difference between measured and predicted P(fresh) for immediate reads. The next constant bounds the relative error of the time
+ * scale.
+ */
+const PROBABILITY_TOLERANCE = 0.05
+const TIME_SCALE_TOLERANCE = 0.25
+/** Limit on unmeasured CPU waits, as a fraction of the mean message delay. Beyond it the prediction does not apply. */
+const MAX_CPU_WAIT_FRACTION = 0.1
+/** The time scales tried are 2^(i/SCALE_STEPS), from 1/4 to 4. */
+const SCALE_STEPS = 16
+/** Probabilities are clamped this far from 0 and 1, so that one outlier cannot dominate the likelihood. */
+const MIN_PROBABILITY = 0.002
+const TARGET_FRESHNESS = 0.9
+const WITNESS_READS = 3
+/** The table's bucket boundaries, in mean message delays after the write's acknowledgement. */
+const BUCKET_EDGES = [0, IMMEDIATE_FRACTION, 2 / 3, 1, 1.5, 2, 3, 5]
+
+export interface PredictedRead {
+  /** Time from the write's completion to the read's invocation, at the clients. */
+  readonly askedMs: number
+  /** Time from the write's completion to the start of the read, at the coordinators. */
+  readonly tMs: number
+  readonly fresh: boolean
+  /** The predicted probability that a read is fresh `tMs` after the write. */
+  readonly likely: (tMs: number) => number
+}
+
+export interface PbsComparison {
+  /** Measured and predicted freshness of the immediate reads. */
+  readonly atOnce: { readonly reads: number; readonly measured: number; readonly predicted: number }
+  /** The factor on the predicted curve's time axis that best fits all reads. */
+  readonly stretch: number
+}
+
+export const pbsChecker: Checker = {
+  name: 'pbs',
+  wantsScene: true,
+  help: 'reads are as fresh as the delays between nodes predict: at once within 0.05, and the time until 90 % are within 25 %',
+  check: (history, _limits, _faults, context) => {
+    const { operations, counts } = clientOperations(history)
+    const verdict = (result: Verdict['verdict'], why: string): Verdict => ({ verdict: result, why, witness: [], ...counts })
+    if (context === undefined) return verdict('unknown', 'the history alone does not tell the delays between nodes')
+    if (!hasLineage(history)) return verdict('unknown', 'no answer tells which versions it is about')
+    const quorum = quorumOf(context)
+    if (quorum === null) return verdict('unknown', 'the mode has no n, r and w')
+    const { sinceMs, samplesMs } = context.delays
+    if (samplesMs.length < MIN_DELAY_SAMPLES)
+      return verdict('unknown', `${samplesMs.length} delays between nodes are too few, ${MIN_DELAY_SAMPLES} are enough`)
+    const probes = freshnessSamplesOf(operations).filter(({ write }) => write.invoke.time >= sinceMs * 1e6)
+    if (probes.length < MIN_READS)
+      return verdict('unknown', `${probes.length} reads since the links are as they are: too few, ${MIN_READS} are enough`)
+    return { ...checkAgainstPrediction(probes, samplesMs, quorum), ...counts }
+  },
+}
+
+function checkAgainstPrediction(
+  probes: readonly FreshnessSample[],
+  samplesMs: readonly number[],
+  quorum: WarsQuorum,
+): Omit<Verdict, 'operations' | 'open'> {
+  const meanMs = samplesMs.reduce((sum, item) => sum + item, 0) / samplesMs.length
+  const reads = predictReads(probes, samplesMs, quorum)
+  const { atOnce, stretch } = compareWithPrediction(reads, meanMs)
+  const predictedT90Ms = timeToTargetFreshness(reads, meanMs)
+  const rows = rowsOf(reads, meanMs)
+  const summary =
+    `at once ${atOnce.measured.toFixed(3)} of ${atOnce.reads} reads were fresh, predicted ${atOnce.predicted.toFixed(3)}; ` +
+    `90 % after ${(stretch * predictedT90Ms).toFixed(0)} ms, predicted ${predictedT90Ms.toFixed(0)} ms (a message takes ${meanMs.toFixed(1)} ms in the mean)`
+  if (atOnce.reads < MIN_IMMEDIATE_READS)
+    return {
+      verdict: 'unknown',
+      why: `${atOnce.reads} reads asked at once are too few, ${MIN_IMMEDIATE_READS} are enough; ${summary}`,
+      witness: [],
+      rows,
+    }
+  const isWithinTolerance =
+    Math.abs(atOnce.measured - atOnce.predicted) <= PROBABILITY_TOLERANCE && Math.abs(stretch - 1) <= TIME_SCALE_TOLERANCE
+  if (isWithinTolerance) return { verdict: 'valid', why: summary, witness: [], rows }
+  const waitedMs = estimateCpuWaitMs(probes, quorum)
+  if (waitedMs <= MAX_CPU_WAIT_FRACTION * meanMs)
+    return { verdict: 'invalid', why: summary, witness: leastLikelyReads(probes, reads), rows }
+  const busy = `a read that needs no other server waited ${waitedMs.toFixed(0)} ms in the mean. Your computer may be busy: try longer delays. Or the links of the clients have jitter: take it away`
+  return { verdict: 'unknown', why: `${summary}; but ${busy}`, witness: [], rows }
+}
+
+/**
+ * Estimates scheduling delay, which the measured network delays omit. With R=1 the coordinator answers alone, so on an idle machine every
+ * read takes about as long as the fastest.
+ */
+function estimateCpuWaitMs(probes: readonly FreshnessSample[], { r }: WarsQuorum): number {
+  if (r !== 1) return 0
+  const latenciesMs = probes.map(({ read }) => 2 * halfLatencyMs(read))
+  return mean(latenciesMs) - latenciesMs.reduce((least, item) => Math.min(least, item))
+}
+
+/** No single read proves a statistical mismatch, so the witness is the least likely reads: late but stale, or early but fresh. */
+function leastLikelyReads(probes: readonly FreshnessSample[], reads: readonly PredictedRead[]): Verdict['witness'] {
+  const chance = reads.map(({ tMs, fresh, likely }) => (fresh ? likely(tMs) : 1 - likely(tMs)))
+  const byLikelihood = probes.map((_, at) => at).sort((a, b) => (chance[a] ?? 1) - (chance[b] ?? 1) || a - b)
+  return eventsOfOperations(
+    byLikelihood
+      .slice(0, WITNESS_READS)
+      .flatMap((at) => probes[at] ?? [])
+      .flatMap(({ write, read }) => [write, read]),
+  )
+}
+
+/** Attaches a freshness prediction to each read, depending on whether the write and the read had the same coordinator. */
+export function predictReads(
+  probes: readonly FreshnessSample[],
+  samplesMs: readonly number[],
+  quorum: WarsQuorum,
+): readonly PredictedRead[] {
+  const delay = empiricalDelay(samplesMs)
+  const wars = { w: delay, a: delay, r: delay, s: delay }
+  const predicted = (coordinators: 'same' | 'different'): FreshnessPrediction =>
+    predictFreshness(wars, { ...quorum, coordinators }, TRIALS, seededRandom(`pbs/${coordinators}`))
+  const [same, different] = [predicted('same'), predicted('different')]
+  return probes.map((probe): PredictedRead => {
+    // The model predicts only the arrival of the newest write, so ignore missing siblings.
+    const { read, write, showsNewest: fresh } = probe
+    const tMs = probe.tMs + clientTransitMs(probe, quorum)
+    const { fresh: likely } = read.completion?.node === write.completion?.node ? same : different
+    return { askedMs: probe.tMs, tMs, fresh, likely }
+  })
+}
+
+/**
+ * Estimates the transit time of the write's response and the read's request between client and coordinator. With a quorum of 1, each is
+ * half the operation's latency.
+ */
+function clientTransitMs({ read, write }: FreshnessSample, { r, w }: WarsQuorum): number {
+  return (r === 1 ? halfLatencyMs(read) : 0) + (w === 1 ? halfLatencyMs(write) : 0)
+}
+
+function halfLatencyMs({ invoke, completion }: FreshnessSample['read']): number {
+  return completion === null ? 0 : (completion.time - invoke.time) / 2e6
+}
+
+export function compareWithPrediction(reads: readonly PredictedRead[], meanMs: number): PbsComparison {
+  const early = reads.filter(({ askedMs }) => askedMs < IMMEDIATE_FRACTION * meanMs)
+  return { atOnce: { reads: early.length, measured: freshFraction(early), predicted: meanPredicted(early) }, stretch: fitTimeScale(reads) }
+}
+
+/** Fits by maximum likelihood, which uses all reads. Ties go to the scale nearest to 1. */
+function fitTimeScale(reads: readonly PredictedRead[]): number {
+  const tried = Array.from({ length: 4 * SCALE_STEPS + 1 }, (_, i) => 2 ** ((i % 2 === 0 ? i : -i - 1) / 2 / SCALE_STEPS))
+  let best = { stretch: 1, likelihood: Number.NEGATIVE_INFINITY }
+  for (const stretch of tried) {
+    const likelihood = reads.reduce((sum, { tMs, fresh, likely }) => {
+      const p = Math.min(1 - MIN_PROBABILITY, Math.max(MIN_PROBABILITY, likely(tMs / stretch)))
+      return sum + Math.log(fresh ? p : 1 - p)
+    }, 0)
+    if (likelihood > best.likelihood) best = { stretch, likelihood }
+  }
+  return best.stretch
+}
+
+/** Returns the predicted time after which 90 % of these reads would be fresh. Searches up to 100 mean delays, in steps of 1/100. */
+function timeToTargetFreshness(reads: readonly PredictedRead[], meanMs: number): number {
+  const curves = new Map<PredictedRead['likely'], number>()
+  for (const { likely } of reads) curves.set(likely, (curves.get(likely) ?? 0) + 1)
+  const fresh = (tMs: number): number => [...curves].reduce((sum, [likely, reads]) => sum + reads * likely(tMs), 0)
+  for (let step = 0; step <= 10_000; step++)
+    if (fresh((step * meanMs) / 100) >= TARGET_FRESHNESS * reads.length) return (step * meanMs) / 100
+  return Number.POSITIVE_INFINITY
+}
+
+function rowsOf(reads: readonly PredictedRead[], meanMs: number): string[][] {
+  const rows = BUCKET_EDGES.flatMap((edge, at) => {
+    const [fromMs, toMs] = [edge * meanMs, (BUCKET_EDGES[at + 1] ?? Number.POSITIVE_INFINITY) * meanMs]
+    const inside = reads.filter(({ askedMs }) => askedMs >= fromMs && askedMs < toMs)
+    if (inside.length === 0) return []
+    const fresh = inside.filter((item) => item.fresh).length
+    const [low, high] = wilsonInterval(fresh, inside.length)
+    const share = fresh / inside.length
+    const predicted = meanPredicted(inside)
+    return [
+      [`${fromMs.toFixed(0)} ms`, `${inside.length}`, share.toFixed(3), `${low.toFixed(3)} to ${high.toFixed(3)}`, predicted.toFixed(3)],
+    ]
+  })
+  return [['asked after', 'reads', 'P(fresh)', 'with 95 %', 'predicted'], ...rows]
+}
+
+function freshFraction(reads: readonly PredictedRead[]): number {
+  return mean(reads.map(({ fresh }) => (fresh ? 1 : 0)))
+}
+
+function meanPredicted(reads: readonly PredictedRead[]): number {
+  return mean(reads.map(({ tMs, likely }) => likely(tMs)))
+}
+
+function mean(numbers: readonly number[]): number {
+  return numbers.length === 0 ? 0 : numbers.reduce((sum, item) => sum + item, 0) / numbers.length
+}
+
+function quorumOf({ settings }: CheckContext): WarsQuorum | null {
+  const [n, r, w] = [settings.n, settings.r, settings.w].map(Number)
+  if (n === undefined || r === undefined || w === undefined) return null
+  return [n, r, w].every((item) => Number.isInteger(item) && item >= 1) && r <= n && w <= n ? { n, r, w } : null
+}

@@ -1,0 +1,96 @@
+/**
+ * The WARS model of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). It predicts read freshness from four delays between
+ * coordinator and replica: the write (W), its acknowledgement (A), the read request (R) and its response (S).
+ */
+import { assert } from '../../protocol/assert.ts'
+import type { Random } from '../../protocol/random.ts'
+
+/** Draws one message delay, in milliseconds. */
+export type DelayDistribution = (random: Random) => number
+
+export interface WarsDelays {
+  readonly w: DelayDistribution
+  readonly a: DelayDistribution
+  readonly r: DelayDistribution
+  readonly s: DelayDistribution
+}
+
+export interface WarsQuorum {
+  readonly n: number
+  readonly r: number
+  readonly w: number
+  /**
+   * The coordinators' location. `outside`: on no replica, as in the paper. `same`: both on one replica. `different`: on two different
+   * replicas. A replica's messages to itself take no time.
+   */
+  readonly coordinators?: 'outside' | 'same' | 'different'
+}
+
+export interface FreshnessPrediction {
+  /** Returns the probability that a read is fresh if it starts `tMs` after the write's acknowledgement. */
+  fresh(tMs: number): number
+  /** Returns the milliseconds after which a read is fresh with this probability; Infinity if never. */
+  timeForProbability(probability: number): number
+}
+
+/** Returns a distribution that draws uniformly from measured delays. */
+export function empiricalDelay(samplesMs: readonly number[]): DelayDistribution {
+  assert(samplesMs.length > 0, 'a delay is drawn from what was measured')
+  return (random) => random.pick(samplesMs)
+}
+
+/** Estimates freshness by Monte Carlo simulation of `trials` pairs of a write and a read. */
+export function predictFreshness(wars: WarsDelays, quorum: WarsQuorum, trials: number, random: Random): FreshnessPrediction {
+  const { n, r, w } = quorum
+  assert(r >= 1 && r <= n && w >= 1 && w <= n, `R=${r} and W=${w} are of N=${n}`)
+  const freshFrom = Float64Array.from({ length: trials }, () => sampleVisibilityMs(wars, quorum, random)).sort()
+  return {
+    fresh: (tMs) => countUpTo(freshFrom, tMs) / trials,
+    timeForProbability: (probability) =>
+      Math.max(0, freshFrom[Math.max(0, Math.ceil(probability * trials) - 1)] ?? Number.POSITIVE_INFINITY),
+  }
+}
+
+/**
+ * Runs one trial. Returns how long after the write's acknowledgement the read must start to see it; at most 0 if an immediate read does.
+ */
+function sampleVisibilityMs({ w, a, r, s }: WarsDelays, quorum: WarsQuorum, random: Random): number {
+  const { n, coordinators = 'outside' } = quorum
+  const writesAt = coordinators === 'outside' ? -1 : 0
+  const readsAt = coordinators === 'outside' ? -1 : coordinators === 'same' ? 0 : 1 % n
+  const replicas = Array.from({ length: n }, (_, at) => {
+    const written = at === writesAt ? 0 : w(random)
+    const asked = at === readsAt ? 0 : r(random)
+    return {
+      written,
+      acknowledged: at === writesAt ? 0 : written + a(random),
+      asked,
+      answered: at === readsAt ? 0 : asked + s(random),
+    }
+  })
+  const acknowledged = replicas.map((replica) => replica.acknowledged).sort((x, y) => x - y)[quorum.w - 1] ?? 0
+  const first = replicas.sort((x, y) => x.answered - y.answered).slice(0, quorum.r)
+  return Math.min(...first.map(({ written, asked }) => written - asked)) - acknowledged
+}
+
+function countUpTo(sorted: Float64Array, limit: number): number {
+  let low = 0
+  let high = sorted.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((sorted[middle] ?? 0) <= limit) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Returns the probability that a read misses the last k versions, if each reached only W replicas: (C(N-W,R)/C(N,R))^k. */
+export function kStalenessProbability({ n, r, w }: WarsQuorum, k: number): number {
+  return (binomial(n - w, r) / binomial(n, r)) ** k
+}
+
+function binomial(from: number, count: number): number {
+  let ways = 1
+  for (let i = 0; i < count; i++) ways = (ways * Math.max(0, from - i)) / (i + 1)
+  return ways
+}

@@ -1,0 +1,146 @@
+/** Reports t-visibility: the probability that a read is fresh, by the time since the latest write was acknowledged. */
+
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker, Verdict } from '../checker.ts'
+import { formatPercentOf, plural } from '../explain/value-format.ts'
+import { clientOperations } from '../operation-helpers.ts'
+import { withLogIndexLineage } from '../versions/log-index-lineage.ts'
+import {
+  hasLineage,
+  searchAncestors,
+  type VersionGraph,
+  type VersionRead,
+  versionGraphs,
+  type WrittenVersion,
+} from '../versions/version-graph.ts'
+import { wilsonInterval } from './wilson-interval.ts'
+
+/** Bucket boundaries, as time since the write's acknowledgement. */
+const BUCKET_EDGES_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000]
+const MAX_MISSED = 100
+
+/** A read of a key that has an acknowledged write. */
+export interface FreshnessSample {
+  readonly read: HistoryOperation
+  /** The latest write acknowledged before the read. */
+  readonly write: HistoryOperation
+  /** Time from that write's acknowledgement to the read's invocation. */
+  readonly tMs: number
+  readonly fresh: boolean
+  /** Whether the read reflects the latest write, even if it misses concurrent siblings. */
+  readonly showsNewest: boolean
+  /** Number of acknowledged versions that the read missed. */
+  readonly missed: number
+}
+
+export interface FreshnessBucket {
+  readonly fromMs: number
+  readonly reads: number
+  readonly fresh: number
+  /** The 95 % confidence interval of P(fresh). */
+  readonly interval: readonly [low: number, high: number]
+  /** Mean number of missed versions over all reads in the bucket. */
+  readonly meanMissed: number
+}
+
+export function freshnessSamplesOf(operations: readonly HistoryOperation[]): FreshnessSample[] {
+  return [...versionGraphs(operations).values()].flatMap(samplesOfKey)
+}
+
+/** Groups the samples by time since the write, omitting empty buckets. */
+export function freshnessBuckets(samples: readonly FreshnessSample[], edgesMs: readonly number[] = BUCKET_EDGES_MS): FreshnessBucket[] {
+  return edgesMs.flatMap((fromMs, at) => {
+    const inside = samples.filter(({ tMs }) => tMs >= fromMs && tMs < (edgesMs[at + 1] ?? Number.POSITIVE_INFINITY))
+    if (inside.length === 0) return []
+    const fresh = inside.filter((sample) => sample.fresh).length
+    const missed = inside.reduce((sum, sample) => sum + sample.missed, 0)
+    return [{ fromMs, reads: inside.length, fresh, interval: wilsonInterval(fresh, inside.length), meanMissed: missed / inside.length }]
+  })
+}
+
+export const stalenessChecker: Checker = {
+  name: 'staleness',
+  help: 'a report: how likely a read is fresh so long after a write was acknowledged, and how many versions it misses',
+  check: checkStaleness,
+}
+
+function checkStaleness(recorded: readonly HistoryEvent[]): Verdict {
+  const history = withLogIndexLineage(recorded)
+  const { operations, counts } = clientOperations(history)
+  const unknown = (why: string): Verdict => ({ verdict: 'unknown', why, witness: [], ...counts })
+  if (!hasLineage(history)) return unknown('no answer tells which versions it is about')
+  const samples = freshnessSamplesOf(operations)
+  if (samples.length === 0) return unknown('no key was read after an acknowledged write')
+  const stale = samples.filter(({ fresh }) => !fresh)
+  const maxMissed = stale.reduce((worst, { missed }) => Math.max(worst, missed), 0)
+  const oldest = stale.reduce((longest, { tMs }) => Math.max(longest, tMs), 0)
+  const worst =
+    stale.length === 0 ? '' : `; the last ${oldest.toFixed(1)} ms after the write, and at most ${plural(maxMissed, 'version')} behind`
+  const why = `${stale.length} of ${samples.length} reads were stale (${formatPercentOf(stale.length, samples.length)})${worst}`
+  return { verdict: 'valid', why, witness: [], rows: rowsOf(freshnessBuckets(samples)), ...counts }
+}
+
+function rowsOf(buckets: readonly FreshnessBucket[]): string[][] {
+  const head = ['asked after', 'reads', 'P(fresh)', 'with 95 %', 'versions behind']
+  return [
+    head,
+    ...buckets.map(({ fromMs, reads, fresh, interval: [low, high], meanMissed }) => [
+      `${fromMs} ms`,
+      `${reads}`,
+      (fresh / reads).toFixed(3),
+      `${low.toFixed(3)} to ${high.toFixed(3)}`,
+      meanMissed.toFixed(2),
+    ]),
+  ]
+}
+
+/**
+ * A read reflects a write if it returns that write, a descendant, or a write invoked after its acknowledgement. The last does not count if
+ * a later read shows that the write survived as a sibling.
+ */
+function samplesOfKey(graph: VersionGraph): FreshnessSample[] {
+  const acknowledged = [...graph.versions.values()].filter((version) => version.acknowledged).sort((a, b) => a.write.end - b.write.end)
+  const lastShown = new Map(graph.reads.flatMap(({ operation, seen }) => seen.map((name) => [name, operation.begin] as const)))
+  /** Acknowledged versions that a later read returns. */
+  let stillVisible: WrittenVersion[] = []
+  const samples: FreshnessSample[] = []
+  let before = 0
+  for (const read of graph.reads) {
+    const { begin, invoke } = read.operation
+    for (let next = acknowledged[before]; next !== undefined && next.write.end < begin; next = acknowledged[++before])
+      stillVisible.push(next)
+    stillVisible = stillVisible.filter(({ name }) => (lastShown.get(name) ?? -1) > begin)
+    const newest = acknowledged[before - 1]
+    const acknowledgement = newest?.write.completion
+    if (newest === undefined || acknowledgement == null) continue
+    const newer = newerThan(graph, read, acknowledged.slice(Math.max(0, before - MAX_MISSED), before))
+    const missingSiblings = stillVisible.filter(({ name }) => !read.seen.includes(name)).map(({ name }) => name)
+    const replaced = missingSiblings.length === 0 ? null : searchAncestors(graph, read.seen, missingSiblings)
+    if (newer === null || replaced?.vague === true) continue
+    const missed = new Set([...newer, ...missingSiblings.filter((name) => replaced?.found.has(name) === false)]).size
+    samples.push({
+      read: read.operation,
+      write: newest.write,
+      tMs: (invoke.time - acknowledgement.time) / 1e6,
+      fresh: missed === 0,
+      showsNewest: newer.length === 0,
+      missed,
+    })
+  }
+  return samples
+}
+
+/** Returns the versions that are newer than those read, or null if the read has a version of unknown lineage. */
+function newerThan(graph: VersionGraph, { seen }: VersionRead, versions: readonly WrittenVersion[]): string[] | null {
+  const latest = seen.reduce((begin, name) => Math.max(begin, graph.versions.get(name)?.write.begin ?? -1), -1)
+  const newer: string[] = []
+  for (const { name, write } of versions.toReversed()) {
+    if (seen.includes(name) || latest > write.end) return newer
+    const { found, vague } = searchAncestors(graph, seen, [name])
+    if (vague) return null
+    if (found.has(name)) return newer
+    newer.push(name)
+  }
+  return newer
+}

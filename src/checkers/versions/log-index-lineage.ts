@@ -1,0 +1,81 @@
+/**
+ * Derives version lineage for stores with a single log, where each acknowledged write reports its log position. A read is matched to a
+ * version by its value alone, since a stale or faulty server cannot be trusted to report it.
+ */
+
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
+import type { VersionLineage } from '../../protocol/machine.ts'
+import { parseDecimal } from '../../util/decimal.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { hasLineage } from './version-graph.ts'
+
+interface LoggedWrite {
+  readonly name: string
+  readonly operation: HistoryOperation
+  readonly epoch: number
+  readonly entry: number
+  readonly value: unknown
+}
+
+/** Adds lineage derived from log positions. Returns the history unchanged if it has no positions or already has lineage. */
+export function withLogIndexLineage(history: readonly HistoryEvent[]): readonly HistoryEvent[] {
+  if (hasLineage(history) || !history.some(({ facts }) => facts?.entry !== undefined)) return history
+  const keyed = pairOperations(history).filter(({ invoke, key }) => invoke.about === undefined && key !== null)
+  const keys = groupBy(keyed, ({ key }) => key)
+  const lineages = new Map<HistoryEvent, VersionLineage>()
+  for (const operations of keys.values()) deriveKeyLineage(operations, lineages)
+  return history.map((event) => {
+    const lineage = lineages.get(event)
+    return lineage === undefined ? event : { ...event, lineage }
+  })
+}
+
+function deriveKeyLineage(operations: readonly HistoryOperation[], lineages: Map<HistoryEvent, VersionLineage>): void {
+  const logged = operations.flatMap((operation) => loggedWriteOf(operation) ?? []).sort((a, b) => a.epoch - b.epoch || a.entry - b.entry)
+  for (const [at, { name, operation }] of logged.entries()) {
+    const before = logged[at - 1]
+    if (operation.completion !== null) lineages.set(operation.completion, { made: name, over: before === undefined ? [] : [before.name] })
+  }
+  const positioned = new Set(logged.map(({ operation }) => operation))
+  const unpositioned = operations.filter((write) => write.f !== 'get' && write.outcome !== 'fail' && !positioned.has(write))
+  const byValue = groupBy(
+    logged.toSorted((a, b) => a.operation.begin - b.operation.begin),
+    (write) => write.value,
+  )
+  for (const read of operations) {
+    if (read.f !== 'get' || read.outcome !== 'ok' || read.completion === null) continue
+    const { value } = read.completion
+    // A read with several possible writers gets no lineage, so two candidates are enough to decide.
+    const producers = (byValue.get(value) ?? []).slice(0, 2).filter((write) => write.operation.begin < read.end)
+    const choices = producers.length + (value === null ? 1 : 0)
+    if (choices !== 1 || unpositioned.some((write) => write.begin < read.end && mayProduce(write, value))) continue
+    lineages.set(read.completion, { seen: producers.map(({ name }) => name) })
+  }
+}
+
+function loggedWriteOf(operation: HistoryOperation): LoggedWrite | null {
+  const { completion, outcome, invoke, f } = operation
+  const { epoch, entry } = completion?.facts ?? {}
+  if (outcome !== 'ok' || typeof epoch !== 'number' || typeof entry !== 'number') return null
+  return {
+    name: `${invoke.client}.${epoch}.${entry}`,
+    operation,
+    epoch,
+    entry,
+    value: f === 'cas' ? casNewValue(invoke) : completion?.value,
+  }
+}
+
+function casNewValue({ value }: HistoryEvent): unknown {
+  return Array.isArray(value) ? value[1] : undefined
+}
+
+/** Whether a write with unknown log position may have produced `value`. */
+function mayProduce({ f, invoke }: HistoryOperation, value: unknown): boolean {
+  if (f === 'put') return invoke.value === value
+  if (f === 'cas') return casNewValue(invoke) === value
+  if (f === 'del') return value === null
+  if (typeof value !== 'string') return false
+  return f === 'append' ? value.endsWith(String(invoke.value)) : parseDecimal(value) !== null
+}

@@ -1,0 +1,271 @@
+/**
+ * Checks the four session guarantees of Terry et al. (1994), per client and key. A store that stays available under partitions promises
+ * none of them, so the checker also reports violation rates.
+ */
+
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { isFinalRead } from '../../history/final-reads.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { Checker, CheckLimits, Verdict } from '../checker.ts'
+import { eventsOfOperations, formatCountAndPercent } from '../explain/value-format.ts'
+import { describeOperation, describeRead, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
+import { linearizabilityChecker } from '../linearizability/checker.ts'
+import { clientOperations } from '../operation-helpers.ts'
+import { withLogIndexLineage } from './log-index-lineage.ts'
+import { type SessionStep, sessionStepsOf } from './session-steps.ts'
+import {
+  findAncestors,
+  hasLineage,
+  pathBetween,
+  searchAncestors,
+  type VersionGraph,
+  type VersionRead,
+  versionGraphs,
+  withAncestors,
+} from './version-graph.ts'
+
+const GUARANTEES = ['read-your-writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'] as const
+type Guarantee = (typeof GUARANTEES)[number]
+
+interface GuaranteeViolation {
+  readonly guarantee: Guarantee
+  readonly key: string
+  readonly why: string
+  readonly witness: readonly HistoryOperation[]
+}
+
+interface GuaranteeCount {
+  judged: number
+  broken: number
+}
+
+/** How often each guarantee was tested and violated, and the first violation of each. */
+export interface SessionReport {
+  readonly counts: ReadonlyMap<Guarantee, Readonly<GuaranteeCount>>
+  readonly breaches: readonly GuaranteeViolation[]
+}
+
+/**
+ * A read must reflect the client's previous read and its acknowledged writes since. Any read that returns a write must also reflect that
+ * writer's previous write and previous read.
+ */
+export const sessionsChecker: Checker = {
+  name: 'sessions',
+  help: 'each client reads its own writes and never goes back; its writes come after what it wrote and read before',
+  check: checkSessions,
+}
+
+function checkSessions(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
+  if (hasLineage(history)) return checkWithLineage(history)
+  const verdict = checkViaLinearizability(history, limits)
+  const withLineage = verdict.verdict === 'valid' ? history : withLogIndexLineage(history)
+  return hasLineage(withLineage) ? checkWithLineage(withLineage) : verdict
+}
+
+function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
+  const { operations, counts } = clientOperations(history)
+  const report = sessionReportOf(operations)
+  const rows = [...report.counts].map(([guarantee, { judged, broken }]) => [guarantee, `broken ${formatCountAndPercent(broken, judged)}`])
+  const rates = (filter: (count: GuaranteeCount) => boolean) =>
+    [...report.counts]
+      .flatMap(([guarantee, count]) => (filter(count) ? [`${guarantee} broken ${formatCountAndPercent(count.broken, count.judged)}`] : []))
+      .join(', ')
+  const [first] = report.breaches
+  if (first !== undefined) {
+    const why = `${first.why}; ${rates(({ broken }) => broken > 0)}`
+    return { verdict: 'invalid', why, witness: eventsOfOperations(first.witness), key: first.key, rows, ...counts }
+  }
+  if ([...report.counts.values()].every(({ judged }) => judged === 0))
+    return { verdict: 'unknown', why: 'no client came back to a key it had read or written', witness: [], ...counts }
+  return { verdict: 'valid', why: rates(() => true), witness: [], rows, ...counts }
+}
+
+/** Linearizability implies all session guarantees. Without lineage, a non-linearizable history gives `unknown`. */
+function checkViaLinearizability(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
+  const verdict = linearizabilityChecker.check(
+    history.filter((event) => !isFinalRead(event)),
+    limits,
+  )
+  if (verdict.verdict === 'valid') return { ...verdict, why: `${verdict.why}, and so does every session` }
+  const why = 'no answer tells which versions it is about, and no one order of all operations shows that sessions hold'
+  return { ...verdict, verdict: 'unknown', why, witness: [] }
+}
+
+export function sessionReportOf(operations: readonly HistoryOperation[]): SessionReport {
+  const counts = new Map(GUARANTEES.map((guarantee): [Guarantee, GuaranteeCount] => [guarantee, { judged: 0, broken: 0 }]))
+  const breaches: GuaranteeViolation[] = []
+  for (const graph of versionGraphs(operations).values()) new KeySessionChecker(graph, counts, breaches).check()
+  breaches.sort((a, b) => GUARANTEES.indexOf(a.guarantee) - GUARANTEES.indexOf(b.guarantee))
+  return { counts, breaches }
+}
+
+/** Versions that a client had written or read before one of its writes. */
+interface Dependency {
+  readonly guarantee: Guarantee
+  readonly names: readonly string[]
+  /** The earlier read or write that created the dependency. */
+  readonly source: HistoryOperation
+}
+
+class KeySessionChecker {
+  readonly #graph: VersionGraph
+  readonly #counts: ReadonlyMap<Guarantee, GuaranteeCount>
+  readonly #violations: GuaranteeViolation[]
+  /** The invocation position of the first delete that may have superseded each version. Its tombstone may have been purged since. */
+  readonly #deletedFrom: ReadonlyMap<string, number>
+  /** The versions that a read must also reflect if it returns a given write, by the write's name. */
+  readonly #dependencies = new Map<string, readonly Dependency[]>()
+  readonly #violatingWrites = new Set<string>()
+
+  constructor(graph: VersionGraph, counts: ReadonlyMap<Guarantee, GuaranteeCount>, breaches: GuaranteeViolation[]) {
+    this.#graph = graph
+    this.#counts = counts
+    this.#violations = breaches
+    this.#deletedFrom = deletedFrom(graph)
+  }
+
+  check(): void {
+    for (const step of sessionStepsOf(this.#graph)) {
+      if (step.kind === 'read') this.#checkRead(step)
+      else this.#recordDependencies(step)
+    }
+    for (const read of [...this.#graph.reads, ...this.#graph.readToWrite]) this.#checkDependencies(read)
+  }
+
+  #checkRead({ read, own, previous }: SessionStep & { readonly kind: 'read' }): void {
+    if (own.length > 0) this.#tally('read-your-writes', this.#missing(read, own), read, [])
+    if (previous !== null) this.#tally('monotonic reads', this.#missing(read, previous.seen), read, [previous.operation])
+  }
+
+  #recordDependencies({ version, after, previous }: SessionStep & { readonly kind: 'write' }): void {
+    const { name, over } = version
+    const unseen = (names: readonly string[]) => {
+      const concurrent = names.filter((item) => item !== name && !over.includes(item))
+      if (concurrent.length === 0) return concurrent
+      const older = findAncestors(this.#graph, over, concurrent)
+      return concurrent.filter((item) => !older.has(item))
+    }
+    const dependencies: Dependency[] = []
+    if (after !== null) {
+      this.#count('monotonic writes').judged += 1
+      dependencies.push({ guarantee: 'monotonic writes', names: unseen([after.name]), source: after.write })
+    }
+    if (previous !== null) {
+      this.#count('writes follow reads').judged += 1
+      dependencies.push({ guarantee: 'writes follow reads', names: unseen(previous.seen), source: previous.operation })
+    }
+    const open = dependencies.filter(({ names }) => names.length > 0)
+    if (open.length > 0) this.#dependencies.set(name, open)
+  }
+
+  #checkDependencies(read: VersionRead): void {
+    for (const name of read.seen) {
+      for (const { guarantee, names, source } of this.#dependencies.get(name) ?? []) {
+        const [missing] = this.#missing(read, names)
+        const write = this.#graph.versions.get(name)?.write
+        if (missing === undefined || write === undefined) continue
+        if (!this.#violatingWrites.has(`${guarantee} ${name}`)) this.#count(guarantee).broken += 1
+        this.#violatingWrites.add(`${guarantee} ${name}`)
+        this.#recordViolation(guarantee, missing, read, [write, source])
+      }
+    }
+  }
+
+  #tally(guarantee: Guarantee, [missing]: readonly string[], read: VersionRead, related: readonly HistoryOperation[]): void {
+    const count = this.#count(guarantee)
+    count.judged += 1
+    if (missing === undefined) return
+    count.broken += 1
+    this.#recordViolation(guarantee, missing, read, related)
+  }
+
+  #count(guarantee: Guarantee): GuaranteeCount {
+    return this.#counts.get(guarantee) ?? { judged: 0, broken: 0 }
+  }
+
+  /** Returns the versions that the read neither returns nor supersedes. Returns none if the read has a version of unknown lineage. */
+  #missing({ operation, seen }: VersionRead, names: readonly string[]): string[] {
+    const shown = new Set(seen)
+    const absent = names.filter((name) => !shown.has(name))
+    if (absent.length === 0) return []
+    const newer = searchAncestors(this.#graph, seen, absent)
+    if (newer.vague) return []
+    return absent.filter((name) => !newer.found.has(name) && !this.#mayBePurged(name, operation, seen))
+  }
+
+  /** Whether tombstone purging explains a missing version. A missing delete is excused only if the deleted versions are missing too. */
+  #mayBePurged(name: string, read: HistoryOperation, seen: readonly string[]): boolean {
+    if (this.#graph.versions.get(name)?.deletes === true) return findAncestors(this.#graph, [name], seen).size === 0
+    return (this.#deletedFrom.get(name) ?? Number.POSITIVE_INFINITY) < read.end
+  }
+
+  #recordViolation(guarantee: Guarantee, name: string, read: VersionRead, related: readonly HistoryOperation[]): void {
+    if (this.#violations.some((violation) => violation.guarantee === guarantee)) return
+    const version = this.#graph.versions.get(name)
+    const missed = version?.write
+    const writers = read.seen.flatMap((item) => this.#graph.versions.get(item)?.write ?? [])
+    const why = explainViolation(guarantee, this.#graph.key, read.operation, missed, related[0] ?? null)
+    // For a missed delete, add the path from the delete to the resurrected version to the witness.
+    const [back] = version?.deletes === true ? findAncestors(this.#graph, [name], read.seen) : []
+    const path = back === undefined ? [] : pathBetween(this.#graph, [name], back).map(({ write }) => write)
+    const witness = [...(missed === undefined ? [] : [missed]), ...path, ...writers, ...related, read.operation]
+    this.#violations.push({ guarantee, key: this.#graph.key, why, witness })
+  }
+}
+
+/** `missed` is the write that the read should have reflected. `other` is the previous read, or the write that depends on `missed`. */
+function explainViolation(
+  guarantee: Guarantee,
+  key: string,
+  read: HistoryOperation,
+  missed: HistoryOperation | undefined,
+  other: HistoryOperation | null,
+): string {
+  const at = operationTimeFormatter([read, missed, other].filter((item) => item != null))
+  const what = missed === undefined ? 'a write' : describeOperation(missed)
+  const now = `${describeRead(read)} at ${at(read)}`
+  switch (guarantee) {
+    case 'read-your-writes':
+      return withViolationTitle(
+        'own',
+        key,
+        `${now}, without its own write: ${what}${missed === undefined ? '' : `, confirmed at ${at(missed)}`}`,
+      )
+    case 'monotonic reads':
+      return withViolationTitle(
+        'older',
+        key,
+        `${now}, without ${what}, which it had already read${other === null ? '' : ` at ${at(other)}`}`,
+      )
+    case 'monotonic writes':
+      return withViolationTitle(
+        'order',
+        key,
+        `${now}, with ${other === null ? 'a write' : describeOperation(other)}, but without what that client had written before: ${what}`,
+      )
+    case 'writes follow reads':
+      return withViolationTitle(
+        'order',
+        key,
+        `${now}, with ${other === null ? 'a write' : describeOperation(other)}, but without what that client had read before: ${what}`,
+      )
+  }
+}
+
+function deletedFrom(graph: VersionGraph): Map<string, number> {
+  const from = new Map<string, number>()
+  const deletes = [...graph.versions.values()].filter(({ deletes }) => deletes).sort((a, b) => a.write.begin - b.write.begin)
+  for (const { write, over } of deletes) {
+    const fresh = over.filter((name) => !from.has(name))
+    for (const name of fresh) {
+      if (from.has(name)) continue
+      from.set(name, write.begin)
+      for (const older of graph.versions.get(name)?.over ?? []) fresh.push(older)
+    }
+  }
+  for (const { f, begin } of graph.nameless) {
+    if (f !== 'del') continue
+    for (const name of withAncestors(graph, graph.versions.keys())) from.set(name, Math.min(begin, from.get(name) ?? begin))
+  }
+  return from
+}

@@ -1,0 +1,61 @@
+/** Replays each client's reads and writes on a key, along with what the client had written and read before each. */
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { clientNameOf } from '../explain/value-format.ts'
+import type { VersionGraph, VersionRead, WrittenVersion } from './version-graph.ts'
+
+export type SessionStep =
+  | {
+      readonly kind: 'read'
+      readonly read: VersionRead
+      /** The client's acknowledged writes, except those that it knows to be superseded. */
+      readonly own: readonly string[]
+      /** The client's previous successful read. */
+      readonly previous: VersionRead | null
+    }
+  | {
+      readonly kind: 'write'
+      readonly version: WrittenVersion
+      /** The client's previous acknowledged write. */
+      readonly after: WrittenVersion | null
+      readonly previous: VersionRead | null
+    }
+
+interface ClientSession {
+  own: string[]
+  last: WrittenVersion | null
+  previous: VersionRead | null
+}
+
+/** Yields the steps in invocation order. An operation enters its client's session state only when it completes. */
+export function* sessionStepsOf({ versions, reads, readToWrite }: VersionGraph): Generator<SessionStep> {
+  const readOf = new Map([...reads, ...readToWrite].map((read) => [read.operation, read]))
+  const versionOf = new Map([...versions.values()].map((version) => [version.write, version]))
+  const points = [...new Set([...readOf.keys(), ...versionOf.keys()])].flatMap((operation): [number, HistoryOperation][] => [
+    [operation.begin, operation],
+    [operation.end, operation],
+  ])
+  const sessions = new Map<string, ClientSession>()
+  for (const [at, operation] of points.filter(([when]) => Number.isFinite(when)).sort((a, b) => a[0] - b[0])) {
+    const client = clientNameOf(operation.invoke)
+    const session = sessions.get(client) ?? { own: [], last: null, previous: null }
+    sessions.set(client, session)
+    const read = readOf.get(operation)
+    const version = versionOf.get(operation)
+    if (at === operation.begin) {
+      const { own, last: after, previous } = session
+      if (read !== undefined) yield { kind: 'read', read, own, previous }
+      if (version !== undefined) yield { kind: 'write', version, after, previous }
+      continue
+    }
+    if (read !== undefined) {
+      // Count a missed write only once. If a later read goes back further, that violates monotonic reads instead.
+      session.own = session.own.filter((name) => read.seen.includes(name))
+      session.previous = read
+    }
+    if (version !== undefined) {
+      const over = new Set(version.over)
+      session.own = [...session.own.filter((name) => !over.has(name)), version.name]
+      session.last = version
+    }
+  }
+}

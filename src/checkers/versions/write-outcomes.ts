@@ -1,0 +1,150 @@
+/** Classifies the writes of a key as kept, lost or resurrected, from its version graph and its final read. */
+import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import {
+  findAncestors,
+  mayHaveMade,
+  type VersionGraph,
+  type VersionRead,
+  valueOfVersion,
+  type WrittenVersion,
+  withAncestors,
+} from './version-graph.ts'
+
+/** A version that the final read returns although another returned version supersedes it. */
+export interface SupersededSibling {
+  readonly version: WrittenVersion
+  /** Whether the superseding write was a delete. */
+  readonly deleted: boolean
+}
+
+/** A version in a read that no write can account for. */
+export interface PhantomVersion {
+  readonly read: VersionRead
+  readonly why: 'nobody' | 'refused' | 'later' | 'other-value'
+  readonly name: string
+}
+
+export interface WriteOutcomes {
+  readonly graph: VersionGraph
+  /** The last-invoked read; null if there was none. */
+  readonly last: VersionRead | null
+  /** Acknowledged writes, including deletes. */
+  readonly acknowledged: readonly WrittenVersion[]
+  /** Writes acknowledged before the final read that it neither returns nor supersedes. */
+  readonly lost: readonly WrittenVersion[]
+  /** Acknowledged deletes whose tombstone is missing while the deleted value has reappeared. */
+  readonly undone: readonly WrittenVersion[]
+  readonly leftovers: readonly SupersededSibling[]
+  readonly phantoms: readonly PhantomVersion[]
+  /** Whether some acknowledged write was not followed by a read. */
+  readonly unread: boolean
+  /** A write with unknown context that may have superseded the missing versions. */
+  readonly vague: HistoryOperation | null
+}
+
+/**
+ * A put is lost unless the final read returns it or a descendant, or a delete superseded it. Tombstones are garbage-collected, so a delete
+ * counts as lost only if the deleted value reappears.
+ */
+export function classifyWrites(graph: VersionGraph, failedWrites: ReadonlyMap<string, HistoryOperation>): WriteOutcomes {
+  const last = graph.reads.at(-1) ?? null
+  const acknowledged = [...graph.versions.values()].filter((version) => version.acknowledged)
+  const older = hadEarlierRun(graph)
+  const phantoms = graph.reads.flatMap((read) => phantomsOf(graph, read, failedWrites, older))
+  const base = { graph, last, acknowledged, phantoms }
+  if (last === null) return { ...base, lost: [], undone: [], leftovers: [], unread: acknowledged.length > 0, vague: null }
+  const { begin, end } = last.operation
+  const ackedBeforeRead = acknowledged.filter(({ write }) => write.end < begin)
+  const covered = withAncestors(graph, last.seen)
+  const deletes = [...graph.versions.values()].filter((version) => version.deletes && version.write.begin < end)
+  const accountedFor = withAncestors(graph, [...last.seen, ...deletes.map(({ name }) => name)])
+  const missing = ackedBeforeRead.filter((version) => !version.deletes && !accountedFor.has(version.name))
+  const descendants = descendantsOf(graph, last.seen)
+  const undone = ackedBeforeRead.filter((version) => version.deletes && !covered.has(version.name) && descendants.has(version.name))
+  const vague = missing.length + undone.length === 0 ? null : findPossibleSuperseder(graph, last, accountedFor)
+  return {
+    ...base,
+    lost: vague === null ? missing : [],
+    undone: vague === null ? undone : [],
+    leftovers: supersededSiblingsOf(graph, last.seen, covered),
+    unread: ackedBeforeRead.length < acknowledged.length,
+    vague,
+  }
+}
+
+function findPossibleSuperseder(graph: VersionGraph, last: VersionRead, accountedFor: ReadonlySet<string>): HistoryOperation | null {
+  const deleted = graph.nameless.find(({ f, begin }) => f === 'del' && begin < last.operation.end)
+  if (deleted !== undefined) return deleted
+  const unknown = [...accountedFor].find((name) => !graph.versions.has(name) && mayHaveMade(graph, name))
+  return unknown === undefined ? null : (graph.nameless[0] ?? null)
+}
+
+/** Returns all versions that transitively supersede one of `names`. */
+function descendantsOf({ versions }: VersionGraph, names: readonly string[]): Set<string> {
+  const by = new Map<string, string[]>()
+  for (const { name, over } of versions.values()) {
+    for (const older of over) {
+      const newer = by.get(older)
+      if (newer === undefined) by.set(older, [name])
+      else newer.push(name)
+    }
+  }
+  const found = new Set(names.flatMap((name) => by.get(name) ?? []))
+  for (const name of found) for (const newer of by.get(name) ?? []) found.add(newer)
+  return found
+}
+
+/** Returns the versions in `seen` that another version in `seen` supersedes. */
+function supersededSiblingsOf(graph: VersionGraph, seen: readonly string[], covered: ReadonlySet<string>): SupersededSibling[] {
+  const over = seen.length < 2 ? new Set<string>() : findAncestors(graph, seen, seen)
+  if (over.size === 0) return []
+  const deleted = new Set([...covered].flatMap((name) => deletedBy(graph.versions.get(name))))
+  return [...over].flatMap((name) => {
+    const version = graph.versions.get(name)
+    return version === undefined || version.deletes ? [] : [{ version, deleted: deleted.has(name) }]
+  })
+}
+
+function deletedBy(version: WrittenVersion | undefined): readonly string[] {
+  return version?.deletes === true ? version.over : []
+}
+
+/** If `older` is true, the run resumed an earlier one, so versions unknown to this history are not phantoms. */
+function phantomsOf(
+  graph: VersionGraph,
+  read: VersionRead,
+  failedWrites: ReadonlyMap<string, HistoryOperation>,
+  older: boolean,
+): PhantomVersion[] {
+  const phantoms: PhantomVersion[] = []
+  for (const name of read.seen) {
+    const version = graph.versions.get(name)
+    if (version !== undefined) {
+      if (version.write.begin > read.operation.end) phantoms.push({ read, why: 'later', name })
+    } else if (!mayHaveMade(graph, name)) {
+      if (failedWrites.has(name)) phantoms.push({ read, why: 'refused', name })
+      else if (!older) phantoms.push({ read, why: 'nobody', name })
+    }
+  }
+  const mismatched = findValueMismatch(graph, read)
+  if (mismatched !== null) phantoms.push({ read, why: 'other-value', name: mismatched })
+  return phantoms
+}
+
+/** Whether the key has data from an earlier run. A lagging replica may then return versions that predate the history. */
+function hadEarlierRun({ versions, nameless }: VersionGraph): boolean {
+  return [...[...versions.values()].map(({ write }) => write), ...nameless].some(({ invoke }) => isEarlierWrite(invoke))
+}
+
+/** Returns a version that the read lists without returning its value, or null. */
+function findValueMismatch(graph: VersionGraph, { operation, seen }: VersionRead): string | null {
+  const value = operation.completion?.value
+  const shown = new Set(Array.isArray(value) ? value : value === null || value === undefined ? [] : [value])
+  for (const name of seen) {
+    const version = graph.versions.get(name)
+    const wrote = version === undefined ? undefined : valueOfVersion(version)
+    if (wrote !== undefined && wrote !== null && !shown.has(wrote)) return name
+  }
+  return null
+}

@@ -1,0 +1,36 @@
+/** Flags of `splitbrain mark`. They are separate from the command so that help and argument parsing do not load the marking code. */
+import { type Command, Option } from 'commander'
+import type { CiSlice } from '../../util/ci-slice.ts'
+import { addFolderFlag, type FolderFlag } from './folder-flag.ts'
+import { parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from './number-parsers.ts'
+
+export interface MarkFlags extends FolderFlag {
+  readonly key?: string
+  readonly csv?: string
+  readonly excel?: boolean
+  readonly separator?: 'comma' | 'semicolon' | 'tab'
+  readonly seedFrom?: 'name'
+  readonly seeds?: number
+  readonly shard?: CiSlice
+  readonly jobs?: number
+  readonly patience: number
+  readonly blank?: string
+}
+
+export function addMarkFlags(command: Command): void {
+  command
+    .argument('[solutions...]', "students' files, and folders of them")
+    .option('--key <lab>', "the teacher's lab: all but the lab todo blocks is taken from it")
+    .option('--csv <file>', 'where the marks go; a file that is there is continued; - is standard output')
+    .option('--excel', 'write the marks so that Excel opens them as they are')
+    .addOption(
+      new Option('--separator <name>', 'between the cells; with --excel that of your language').choices(['comma', 'semicolon', 'tab']),
+    )
+    .addOption(new Option('--seed-from <what>', 'a seed from the name of each file, the same for ever').choices(['name']))
+    .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', parseSeedCount)
+    .option('--shard <part/of>', 'only this part of the students, such as 2/5, for one of several machines', parseCiSliceFlag)
+    .option('--jobs <count>', 'students at once; by default as many as the machine has room for', parseJobCount)
+    .option('--patience <factor>', 'multiplies within and operation timeouts', parsePatienceFlag, 1)
+    .option('--blank <lab>', 'print the handout of a key: todos empty, predictions open')
+  addFolderFlag(command)
+}

@@ -1,0 +1,47 @@
+/** Parsers for numeric flag values. Each throws commander's InvalidArgumentError for a bad value. */
+import { InvalidArgumentError } from 'commander'
+import { MAX_NODES } from '../../lab/language/setting-parser.ts'
+import { type CiSlice, parseCiSlice } from '../../util/ci-slice.ts'
+
+function integerParser(min: number, max: number): (text: string) => number {
+  return (text) => {
+    const value = Number(text)
+    if (!/^\d+$/.test(text) || value < min || value > max) {
+      throw new InvalidArgumentError(`a whole number from ${min} to ${max} is wanted.`)
+    }
+    return value
+  }
+}
+
+export const parseNodeCount = integerParser(1, MAX_NODES)
+export const parseJobCount = integerParser(1, 64)
+export const parseRepeatCount = integerParser(1, 1_000_000)
+export const parseSeedCount = integerParser(1, 20)
+
+/** Parses a CI slice such as `2/5`, the second of five. */
+export function parseCiSliceFlag(text: string): CiSlice {
+  const slice = parseCiSlice(text)
+  if (slice === null) throw new InvalidArgumentError('a part is written 2/5: the second of five.')
+  return slice
+}
+
+/** Validates a seed but keeps it as text, because the lab parses it like any other setting. */
+export function parseSeedFlag(text: string): string {
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('a whole number from 0 is wanted.')
+  return text
+}
+
+export function parsePatienceFlag(text: string): number {
+  const value = Number(text)
+  if (!/^\d+(\.\d+)?$/.test(text) || value < 1 || value > 100) throw new InvalidArgumentError('a number from 1 to 100 is wanted.')
+  return value
+}
+
+/** Validates a range such as `1..1000`, or a single seed, and returns it as text. */
+export function parseSeedRangeFlag(text: string): string {
+  const match = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text)
+  if (match === null || Number(match[2] ?? match[1]) < Number(match[1])) {
+    throw new InvalidArgumentError('seeds are written A..B, with A at most B.')
+  }
+  return text
+}

@@ -1,0 +1,74 @@
+/** Implements `CliModules` with dynamic imports. Each import path is a literal, so that the bundler puts it in a chunk of its own. */
+
+import { UsageError } from '../lab/usage-error.ts'
+import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
+import type { CliModules } from './module-interfaces.ts'
+import { unknownWordMessage } from './spelling-suggestions.ts'
+
+export const lazyModules: Partial<CliModules> = {
+  modes: async () => [...(await import('../modes/registry.ts')).modes.values()],
+  openLab: async ({ mode, nodes, seed, settings, baseDir, resume }) => {
+    const { openLabFor } = await import('../lab/open-lab.ts')
+    return openLabFor({
+      mode,
+      settings,
+      ...(baseDir === undefined ? {} : { baseDir }),
+      ...(resume === undefined ? {} : { resume }),
+      ...(nodes === null ? {} : { nodes }),
+      ...(seed === null ? {} : { seed: Number(seed) }),
+    })
+  },
+  earlierCluster: async (run, baseDir) => {
+    const { mode, members } = await (await import('../lab/resume/recorded-run.ts')).loadRecordedRun(baseDir, run)
+    return { mode, servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds) }
+  },
+  runLabs: async (request, report, signal) => (await import('../lab/suites/run-labs.ts')).runLabs(request, report, signal),
+  listLabs: async (request) => {
+    const { readLabs } = await import('../lab/suites/lab-loader.ts')
+    return readLabs(request).map(({ file, lab }) => ({
+      file,
+      title: lab.title,
+      modes: lab.runs.map((run) => run.mode),
+      tags: lab.tags,
+      nodes: lab.runs[0]?.nodes ?? 0,
+      steps: (lab.runs[0]?.parts ?? []).reduce((sum, part) => sum + (part.kind === 'lab' ? part.steps.length : 0), 0),
+    }))
+  },
+  findRun: async (run) => (await import('../report/run-lookup.ts')).findRun(process.cwd(), run),
+  writePage: async (folder, file) => (await import('../report/page/page-writer.ts')).writePage(folder, file),
+  indexPage: async (run, pages) => (await import('../report/page/index-page.ts')).indexPage(run, pages),
+  markLabs: async (...all) => (await import('../course/marking/mark-labs.ts')).markLabs(...all),
+  blankLab: async (key) => {
+    const [{ readAnswerKey: readKey }, { makeHandout: blankOf }] = await Promise.all([
+      import('../course/marking/answer-key.ts'),
+      import('../course/marking/handout.ts'),
+    ])
+    return blankOf(readKey(key).source.text)
+  },
+  models: async () => [...(await import('../checkers/history-files/models.ts')).historyFileModels.keys()],
+  checkHistory: async (history, model) => {
+    const [{ checkInSubprocess: checkInChild }, { findHistory }] = await Promise.all([
+      import('../checkers/history-files/subprocess.ts'),
+      import('../report/history-lookup.ts'),
+    ])
+    return checkInChild(typeof history === 'string' ? findHistory(process.cwd(), history) : history, model)
+  },
+  simulate: async ({ mode: name, bug, jobs, ...request }, print, onReport) => {
+    const [{ findMode, modes }, { runSimCommand }] = await Promise.all([
+      import('../modes/registry.ts'),
+      import('../sim/cli/sim-command.ts'),
+    ])
+    const mode = findMode(name)
+    if (mode === null) throw new UsageError(unknownWordMessage('mode', name, [...modes.keys()]))
+    return runSimCommand({
+      ...request,
+      mode,
+      print,
+      ...(bug === 'none' ? {} : { bug }),
+      ...(jobs === null ? {} : { jobs }),
+      ...(onReport === undefined ? {} : { onReport }),
+    })
+  },
+  playTranscript: async (file, print) => (await import('../sim/cli/transcript-command.ts')).runTranscriptCommand(file, print),
+  bench: async (names, print) => (await import('../bench/bench-command.ts')).runBench(names, print),
+}

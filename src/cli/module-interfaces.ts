@@ -1,0 +1,98 @@
+/**
+ * The interface through which the CLI calls the rest of the program. Each module is loaded on first use to keep start-up fast, and tests
+ * substitute fakes.
+ */
+
+import type { Readable } from 'node:stream'
+import type { Verdict } from '../checkers/checker.ts'
+import type { MarkRequest, MarkResult, StudentMarked } from '../course/marking/mark-labs.ts'
+import type { ModeSyntax } from '../lab/language/language-context.ts'
+import type { RunLabsRequest } from '../lab/suites/run-labs.ts'
+import type { SuitePage } from '../report/page/index-page.ts'
+import type { RunEvent, RunResult } from '../report/result.ts'
+import type { SimReport } from '../sim/cli/json-report.ts'
+import type { LabPort } from '../tui/session/lab-port.ts'
+import type { CiSlice } from '../util/ci-slice.ts'
+
+export interface OpenLabRequest {
+  readonly mode: string
+  /** Null selects the mode's default. */
+  readonly nodes: number | null
+  /** Null selects a random seed. */
+  readonly seed: string | null
+  /** Unparsed setting values, including `bug` and `preset`. The lab rejects a bad value with a usage error. */
+  readonly settings: Readonly<Record<string, string>>
+  /** The parent folder of `.splitbrain`. Defaults to the working directory. */
+  readonly baseDir?: string
+  /** The run to resume, as the user typed it. */
+  readonly resume?: string
+}
+
+/** The mode and nodes of a recorded cluster, read before it is resumed. */
+export interface ResumedCluster {
+  readonly mode: string
+  readonly servers: readonly string[]
+}
+
+export type RunCommandRequest = RunLabsRequest
+
+export interface SimRequest {
+  readonly mode: string
+  /** `A..B`, both included, or one seed. */
+  readonly seeds: string
+  /** `none` or a known-bad variant. */
+  readonly bug: string
+  /** Worker threads; null for all cores. */
+  readonly jobs: number | null
+  /** Print every row of a single seed. */
+  readonly trace: boolean
+  /** Shrink a failing seed. */
+  readonly minimise: boolean
+  /** Run every known-bad variant. */
+  readonly mutants: boolean
+  readonly coverage: boolean
+  /** Run only this CI slice of the seeds or variants. */
+  readonly shard?: CiSlice
+}
+
+export interface LabInfo {
+  readonly file: string
+  readonly title: string
+  readonly modes: readonly string[]
+  readonly tags: readonly string[]
+  readonly nodes: number
+  readonly steps: number
+}
+
+export interface CliModules {
+  modes(): Promise<readonly ModeSyntax[]>
+  openLab(request: OpenLabRequest): Promise<LabPort>
+  /** Describes the run named by `--resume`, looking below `baseDir`. Throws UsageError if it cannot be resumed. */
+  earlierCluster(run: string, baseDir: string): Promise<ResumedCluster>
+  /** All files are parsed before any lab starts. A parse error is a UsageError with file and line. */
+  runLabs(request: RunCommandRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
+  /** Parses the labs that `runLabs` would run, without running them. */
+  listLabs(request: Pick<RunCommandRequest, 'paths' | 'stdin' | 'tags' | 'note'>): Promise<readonly LabInfo[]>
+  /** Resolves a run name, or `latest`, to its folder. Throws a UsageError that lists the available runs. */
+  findRun(run: string): Promise<string>
+  /** Returns the size of the page in bytes. */
+  writePage(folder: string, file: string): Promise<number>
+  indexPage(run: RunResult, pages: readonly SuitePage[]): Promise<string>
+  /** A bad key or a missing path is a UsageError before anything starts. A bad submission becomes a row of the result. */
+  markLabs(
+    request: MarkRequest,
+    report: (event: StudentMarked) => void,
+    signal: AbortSignal,
+    onStart?: (student: string, of: number) => void,
+  ): Promise<MarkResult>
+  blankLab(key: string): Promise<string>
+  /** The names that `check --model` accepts. */
+  models(): Promise<readonly string[]>
+  /** `history` is a file, folder or run name, or a stream. An unreadable history is rejected with its file and line. */
+  checkHistory(history: string | Readable, model: string): Promise<Verdict>
+  /** Returns the exit code. */
+  simulate(request: SimRequest, print: (line: string) => void, onReport?: (report: SimReport) => void): Promise<number>
+  /** Runs a simulator transcript and prints where the actual output differs from it. */
+  playTranscript(file: string, print: (line: string) => void): Promise<number>
+  bench(names: readonly string[], print: (line: string) => void): Promise<number>
+}

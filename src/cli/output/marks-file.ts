@@ -1,0 +1,98 @@
+/** Writes marks incrementally to standard output or to a CSV file. An existing file is continued, not replaced. */
+import { appendFileSync, readFileSync, statSync } from 'node:fs'
+import { MarksTable } from '../../course/marking/csv/marks-table.ts'
+import type { CsvDialect } from '../../course/marking/csv/writer.ts'
+import type { MarkRow } from '../../course/marking/mark-row.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { exit } from '../../report/exit-codes.ts'
+import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
+import { messageOf } from '../../util/io/errors.ts'
+import { decodeText, TextDecodingError, withBom } from '../../util/io/text-decoding.ts'
+import { type CliContext, printLine } from '../context.ts'
+import { writeOutput } from './output-files.ts'
+
+export class MarksFile {
+  readonly #context: CliContext
+  /** Null means standard output. */
+  readonly #file: string | null
+  readonly #table: MarksTable
+  /** False for a named pipe, which gets a single write at the end because its reader stops at the first close. */
+  readonly #isIncremental: boolean
+  /** The expected file contents, used to detect changes by another writer. */
+  #written = ''
+  #writeError: string | null = null
+  /** Whether there are new rows or a new CI slice column to write. */
+  #hasChanges = false
+
+  constructor(context: CliContext, file: string | null, dialect: CsvDialect, shard?: CiSlice) {
+    const stats = file === null ? undefined : statSync(file, { throwIfNoEntry: false })
+    this.#context = context
+    this.#file = file
+    this.#isIncremental = file === null || stats === undefined || stats.isFile()
+    const existing = file !== null && stats?.isFile() === true ? readTableText(file) : ''
+    this.#table = new MarksTable(file ?? '-', existing, dialect)
+    if (shard !== undefined && !this.#table.shards.includes(formatCiSlice(shard))) {
+      this.#table.shards = [...this.#table.shards, formatCiSlice(shard)]
+      this.#hasChanges = true
+    }
+    // Excel saves "Unicode text" as UTF-16. Appending UTF-8 rows would corrupt such a file, so it is rewritten.
+    this.#written =
+      this.#table.needsRewrite || (existing !== '' && file !== null && readFileSync(file, 'utf8') !== existing) ? '' : existing
+  }
+
+  /** The `MarkRow.work` hashes of the submissions that the file already has marks for. */
+  get marked(): ReadonlySet<string> {
+    return this.#table.marked
+  }
+
+  add(rows: readonly MarkRow[]): void {
+    this.#hasChanges = true
+    const hasContent = this.#written !== ''
+    const text = this.#table.add(rows)
+    // The first write includes the header and the existing rows.
+    if (this.#isIncremental && this.#writeError === null) this.#write(hasContent ? text : this.#table.text(), hasContent)
+  }
+
+  /**
+   * Rewrites the file in submission order, unless another writer changed it. If writing failed, prints the marks to standard output so that
+   * they are not lost. Returns an exit code.
+   */
+  finish(students: readonly string[]): number {
+    if (!this.#hasChanges && this.marked.size > 0) return exit.passed
+    const text = this.#table.text(students)
+    if (this.#file === null) {
+      if (this.#written === '') this.#context.stdout.write(text)
+      return exit.passed
+    }
+    if (this.#writeError === null && text !== this.#written && (!this.#isIncremental || this.#isUnmodified(this.#file)))
+      this.#write(text, false)
+    if (this.#writeError === null) return exit.passed
+    printLine(this.#context.stderr, `splitbrain: ${this.#file} cannot be written: ${this.#writeError}; the marks follow on standard output`)
+    this.#context.stdout.write(text)
+    return exit.environment
+  }
+
+  #isUnmodified(file: string): boolean {
+    return this.#written === '' || readFileSync(file, 'utf8') === this.#written
+  }
+
+  #write(text: string, append: boolean): void {
+    try {
+      if (this.#file === null) this.#context.stdout.write(text)
+      else if (append) appendFileSync(this.#file, text)
+      else writeOutput(this.#file, text)
+      this.#written = append ? this.#written + text : text
+    } catch (cause) {
+      this.#writeError = messageOf(cause)
+    }
+  }
+}
+
+/** Reads a CSV file and keeps its byte-order mark, which identifies a table made for Excel. Throws UsageError for an ambiguous encoding. */
+export function readTableText(file: string): string {
+  try {
+    return withBom(decodeText(readFileSync(file), 'refuse'))
+  } catch (error) {
+    throw error instanceof TextDecodingError ? new UsageError(error.in(file)) : error
+  }
+}

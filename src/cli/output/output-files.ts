@@ -1,0 +1,40 @@
+/** Writes a command's output files, and checks that they are writable before the work starts. */
+import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { EnvironmentFailure, messageOf } from '../../util/io/errors.ts'
+import { makeFolder } from '../../util/io/make-folder.ts'
+
+export function writeOutput(file: string, text: string): void {
+  makeFolder(dirname(file))
+  writeFileSync(file, text)
+}
+
+/**
+ * Throws EnvironmentFailure for the first unwritable file; `-` is standard output. Probe files are removed, but created folders stay
+ * because a concurrent run may already use them.
+ */
+export function checkWritable(files: Iterable<string>): void {
+  for (const file of files) {
+    try {
+      if (file !== '-') probeOutput(file)
+    } catch (cause) {
+      throw new EnvironmentFailure(`${file} cannot be written: ${messageOf(cause)}`, cause)
+    }
+  }
+}
+
+function probeOutput(file: string): void {
+  const stats = statSync(file, { throwIfNoEntry: false })
+  if (stats?.isDirectory() === true) throw new Error('it is a folder')
+  if (stats !== undefined) {
+    // Do not open the file: the reader of a named pipe would see end-of-file.
+    accessSync(file, constants.W_OK)
+  } else if (lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true) {
+    // Writing to a dangling symlink creates its target, so probe the target.
+    probeOutput(resolve(dirname(file), readlinkSync(file)))
+  } else {
+    makeFolder(dirname(file))
+    closeSync(openSync(file, 'wx'))
+    rmSync(file)
+  }
+}

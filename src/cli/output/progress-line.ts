@@ -1,0 +1,85 @@
+/** A progress line on standard error for terminal users. It is redrawn in place, erased around other output, and removed at the end. */
+import { ellipsize, printable } from '../../util/text-width.ts'
+import { type CliContext, type TextOutput, usesScreenReader } from '../context.ts'
+
+const REDRAW_MS = 1000
+const ERASE = '\r\x1b[2K'
+
+/** An estimate from fewer finished items is unreliable, since the first ones may be short. */
+const MIN_DONE_FOR_ESTIMATE = 3
+
+/** Returns text such as `, about 4 min left`, extrapolated from the finished items, or an empty string if there is no estimate. */
+export function formatTimeLeft(ms: number, done: number, total: number | null): string {
+  if (total === null || done < MIN_DONE_FOR_ESTIMATE || done >= total) return ''
+  const minutes = Math.round(((ms / done) * (total - done)) / 60_000)
+  return minutes === 0 ? ', less than a minute left' : `, about ${minutes} min left`
+}
+
+export class ProgressLine {
+  /** A copy of the context whose output streams erase and redraw the progress line. */
+  readonly context: CliContext
+  readonly #terminal: CliContext['errorTerminal']
+  readonly #stderr: TextOutput
+  readonly #startedMs = performance.now()
+  readonly #running: string[] = []
+  #done = 0
+  #total: number | null = null
+  #timer: NodeJS.Timeout | null = null
+
+  /** The line is disabled when `stdoutIsData` is set, in CI, and for screen readers. */
+  constructor(context: CliContext, stdoutIsData: boolean) {
+    const { env, stdout, stderr, errorTerminal } = context
+    this.#stderr = stderr
+    this.#terminal = stdoutIsData || (env.CI ?? '') !== '' || usesScreenReader(env) ? undefined : errorTerminal
+    this.context =
+      this.#terminal === undefined ? context : { ...context, stdout: this.#wrapOutput(stdout), stderr: this.#wrapOutput(stderr) }
+  }
+
+  /** `total` is the overall number of items, or null if unknown. */
+  begin(name: string, total: number | null): void {
+    this.#running.push(name)
+    this.#total = total
+    if (this.#terminal === undefined) return
+    this.#timer ??= setInterval(() => this.#draw(), REDRAW_MS).unref()
+    this.#draw()
+  }
+
+  /** Does not redraw, because `begin` or `end` follows immediately. */
+  done(name: string): void {
+    const at = this.#running.indexOf(name)
+    if (at >= 0) this.#running.splice(at, 1)
+    this.#done++
+  }
+
+  end(): void {
+    if (this.#timer === null) return
+    clearInterval(this.#timer)
+    this.#timer = null
+    this.#stderr.write(ERASE)
+  }
+
+  #wrapOutput(output: TextOutput): TextOutput {
+    return {
+      write: (text) => {
+        if (this.#timer !== null) this.#stderr.write(ERASE)
+        output.write(text)
+        if (this.#timer !== null && text.endsWith('\n')) this.#draw()
+      },
+    }
+  }
+
+  #draw(): void {
+    const [name = '', ...others] = this.#running
+    const more = others.length === 0 ? '' : ` and ${others.length} more`
+    const ms = performance.now() - this.#startedMs
+    const seconds = Math.floor(ms / 1000)
+    const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+    const counted = this.#total === null ? `${this.#done} done` : `${this.#done} of ${this.#total} done`
+    // Truncate, because a wrapped line cannot be erased. The counts come first, since names may be long.
+    const text = ellipsize(
+      printable(`${counted}, ${time}${formatTimeLeft(ms, this.#done, this.#total)}  ${name}${more}`),
+      Math.max(1, (this.#terminal?.columns ?? 80) - 1),
+    )
+    this.#stderr.write(`${ERASE}${text}`)
+  }
+}

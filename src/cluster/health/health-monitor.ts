@@ -1,0 +1,190 @@
+/** Tracks the cluster's predicted health (what the active faults allow) and its observed health (what the probe sees). */
+import type { RunClock } from '../../history/run-clock.ts'
+import { isHelper } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
+import { HealthProbe, type ProbeOptions, SMALL_CLUSTER_NODES } from './health-probe.ts'
+import {
+  answerWindowMs,
+  classifyHealth,
+  faultView,
+  type NetworkFaults,
+  type ObservedHealth,
+  proxyHelpers,
+  UnexpectedOutageDetector,
+} from './health-rules.ts'
+import { HealthTimeline } from './health-timeline.ts'
+
+/** `time` is in nanoseconds since the run began. */
+export type HealthEvent =
+  | {
+      readonly type: 'health'
+      readonly time: number
+      readonly which: 'observed' | 'predicted'
+      readonly state: HealthState
+      readonly why: string
+      /** When the state actually began, which for an outage is before it was detected. */
+      readonly fromNs: number
+    }
+  /** The cluster is less available than the active faults explain. */
+  | { readonly type: 'finding'; readonly time: number; readonly text: string }
+  /** The probe itself failed, so later observations are meaningless. */
+  | { readonly type: 'probe-failed'; readonly time: number; readonly why: string }
+
+export interface HealthOptions extends ProbeOptions {
+  readonly clock: RunClock
+  readonly network: NetworkFaults
+  /** How long the cluster may be unhealthy against a certain prediction before that is a finding. Defaults to 5 s. */
+  readonly findingAfterMs?: number
+  onEvent(event: HealthEvent): void
+}
+
+const FINDING_AFTER_MS = 5_000
+/** A prediction for a large cluster takes tens of milliseconds, so it is cached for this multiple of its computing time. */
+const PREDICTION_CACHE_FACTOR = 20
+/**
+ * Health is evaluated at least every 250 ms, so a gap this long means that the lab stalled. A server stall this long means that the machine
+ * is overloaded.
+ */
+const STALL_MS = 750
+
+export class HealthMonitor {
+  readonly timeline = new HealthTimeline()
+  readonly #options: HealthOptions
+  readonly #outageDetector: UnexpectedOutageDetector
+  readonly #probe: HealthProbe
+  #hasFirstRound = false
+  #hasReported = false
+  #evaluatedMs = performance.now()
+  #observed: ObservedHealth & { readonly since: number }
+  #predicted: PredictedHealth
+  #cachedPrediction: { readonly predicted: PredictedHealth; readonly untilMs: number } | null = null
+
+  /** Starts probing. Rejects if no socket can be opened. */
+  static async open(options: HealthOptions): Promise<HealthMonitor> {
+    const monitor = new HealthMonitor(options)
+    await monitor.#probe.open()
+    return monitor
+  }
+
+  private constructor(options: HealthOptions) {
+    this.#options = options
+    this.#probe = new HealthProbe(options, {
+      onProgress: () => this.evaluate(),
+      onFailure: (why) => options.onEvent({ type: 'probe-failed', time: options.clock.nowNs(), why }),
+    })
+    this.#outageDetector = new UnexpectedOutageDetector(options.findingAfterMs ?? FINDING_AFTER_MS)
+    this.#observed = { state: 'unhealthy', why: 'no answer yet', since: options.clock.nowNs() }
+    this.#predicted = this.#predict()
+    this.timeline.push('unhealthy', this.#observed.since)
+  }
+
+  /** The observed health. `since` is in nanoseconds since the run began. */
+  get observed(): ObservedHealth & { readonly since: number } {
+    return this.#observed
+  }
+
+  /** The health that the active faults allow. May be briefly cached for a large cluster. */
+  get predicted(): PredictedHealth {
+    return this.#predict()
+  }
+
+  /** The prediction from the last evaluation, at most 250 ms old. Meant for display. */
+  get lastPredicted(): PredictedHealth {
+    return this.#predicted
+  }
+
+  /** Whether the cluster is healthy according to probes sent after the latest fault or repair. */
+  get healthy(): boolean {
+    return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0
+  }
+
+  /** The endpoints that currently serve clients: the proxies if there are any, and the nodes otherwise. */
+  get answering(): readonly EndpointId[] {
+    const { mode, cluster } = this.#options
+    const proxies = proxyHelpers(mode, cluster).map(({ id }) => id)
+    const windowMs = answerWindowMs(cluster.ids.length)
+    return (proxies.length > 0 ? proxies : cluster.ids).filter((id) => this.#probe.isResponsive(id, windowMs))
+  }
+
+  /** Call after a fault or repair, to probe all nodes again at once. */
+  onFaultsChanged(): void {
+    this.#cachedPrediction = null
+    this.#probe.reprobeAll()
+    this.evaluate()
+  }
+
+  /** Call when a server that was not paused has stalled for `ms`. */
+  onNodeStall(ms: number): void {
+    if (ms >= STALL_MS) this.#outageDetector.reset()
+  }
+
+  /** Re-evaluates the health now and emits any changes. */
+  evaluate(): void {
+    const { clock, cluster, mode, onEvent } = this.#options
+    const nowMs = performance.now()
+    this.#discountOwnStall(nowMs)
+    this.#probe.syncTargets()
+    const { watched, answeredMs } = this.#probe
+    // Wait with the first evaluation until every node has replied or failed once. A node that joins later is ignored until it has done so.
+    const probed = this.#probe.probedOnce()
+    this.#hasFirstRound ||= probed.length === watched.length
+    if (!this.#hasFirstRound) return
+    const { concern } = mode.summarize(cluster.views(), this.#options.settings)
+    const previous = this.#observed.state
+    const members = probed.filter((id) => !isHelper(id))
+    const helpers = proxyHelpers(mode, cluster).flatMap(({ id, state }) => {
+      if (state !== 'live') return [{ id, up: false }]
+      return probed.includes(id) ? [{ id, up: true }] : []
+    })
+    const unproven = this.#probe.unproven().filter((id) => members.includes(id))
+    const observed = classifyHealth({ nowMs, members, helpers, answeredMs, unproven, concern, previous })
+    const predicted = this.#predict()
+    const before = { observed: this.#observed, predicted: this.#predicted }
+    const time = clock.nowNs()
+    // The initial `unhealthy` state normally just means startup. Report it only if the faults predict an outage.
+    const firstOutage = !this.#hasReported && (predicted.state === 'unhealthy' || predicted.uncertain)
+    const changed = observed.state !== before.observed.state || firstOutage
+    this.#hasReported ||= changed
+    this.#observed = { ...observed, since: changed ? time : before.observed.since }
+    this.#predicted = predicted
+    if (changed) {
+      const fromNs = observed.state === 'unhealthy' ? this.#silentSinceNs(nowMs, time) : time
+      this.timeline.push(observed.state, fromNs)
+      onEvent({ type: 'health', time, which: 'observed', ...observed, fromNs })
+    }
+    if (predicted.state !== before.predicted.state || predicted.uncertain !== before.predicted.uncertain) {
+      onEvent({ type: 'health', time, which: 'predicted', state: predicted.state, why: predicted.why, fromNs: time })
+    }
+    const text = this.#outageDetector.check(nowMs, observed, predicted)
+    if (text !== null) onEvent({ type: 'finding', time, text })
+  }
+
+  /** Backdates an outage to the last reply. Returns nanoseconds on the run's clock. */
+  #silentSinceNs(nowMs: number, timeNs: number): number {
+    const lastMs = Math.max(...this.#probe.answeredMs.values())
+    return Number.isFinite(lastMs) ? Math.round(timeNs - Math.max(0, nowMs - lastMs) * 1e6) : timeNs
+  }
+
+  /** The lab could not receive replies while it was stalled, so that time does not count against any node. */
+  #discountOwnStall(nowMs: number): void {
+    const gapMs = nowMs - this.#evaluatedMs
+    this.#evaluatedMs = nowMs
+    if (gapMs >= STALL_MS) this.#probe.discountStall(gapMs)
+  }
+
+  close(): Promise<void> {
+    return this.#probe.close()
+  }
+
+  #predict(): PredictedHealth {
+    const fromMs = performance.now()
+    if (this.#cachedPrediction !== null && fromMs < this.#cachedPrediction.untilMs) return this.#cachedPrediction.predicted
+    const { mode, cluster, network, settings } = this.#options
+    const predicted = mode.predictHealth(faultView(cluster, network, settings))
+    const nowMs = performance.now()
+    if (cluster.ids.length > SMALL_CLUSTER_NODES)
+      this.#cachedPrediction = { predicted, untilMs: nowMs + (nowMs - fromMs) * PREDICTION_CACHE_FACTOR }
+    return predicted
+  }
+}

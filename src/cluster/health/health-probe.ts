@@ -1,0 +1,217 @@
+/**
+ * The health probe: reads an unused key through each node in round-robin order, and records when each replied. Probes bypass network
+ * partitions and do not appear in the history.
+ */
+
+import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
+import { ClientEndpoint, type ClientEndpointOptions } from '../../workload/client-endpoint.ts'
+import { MIN_PROBE_INTERVAL_MS, type MonitoredCluster, proxyHelpers } from './health-rules.ts'
+import { ProbeMachine } from './probe-machine.ts'
+
+export interface ProbeOptions {
+  readonly mode: Mode
+  /** The mode's settings, read for each probe because `set` may change them. */
+  readonly settings: Settings
+  readonly seed: string
+  readonly runId: number
+  readonly cluster: MonitoredCluster
+  readonly connect: ClientEndpointOptions['connect']
+}
+
+export interface ProbeListener {
+  /** Called after each probe result and timer tick, so that health can be re-evaluated. */
+  onProgress(): void
+  /** Called if the probe's endpoint fails. No results follow. */
+  onFailure(why: string): void
+}
+
+/**
+ * A round over all nodes takes at most 1.5 s, so that each is probed again within the 2 s reply window. Very large clusters take longer, to
+ * limit the load.
+ */
+const MAX_PROBE_INTERVAL_MS = 250
+const ROUND_MS = 1_500
+/** Up to this many nodes, the cost of probing and predicting is negligible. */
+export const SMALL_CLUSTER_NODES = 16
+/** Number of nodes probed at once after a fault. The others follow one by one. */
+const MAX_PROBE_BURST = SMALL_CLUSTER_NODES
+/**
+ * Limit on concurrent probes of failing nodes. A pending probe makes its coordinator retry, so probing a hundred slow nodes would keep them
+ * slow.
+ */
+const MAX_FAILING_PROBES = 8
+/** Average interval between extra probes of failing or unconfirmed nodes. */
+const URGENT_INTERVAL_MS = 30
+const PROBE_TIMEOUT_MS = 1_500
+/** A healthy node replies to a probe within this time after a fault, unless its links are slow. */
+const GRACE_MS = 500
+
+export class HealthProbe {
+  readonly #options: ProbeOptions
+  readonly #listener: ProbeListener
+  readonly #answeredMs = new Map<EndpointId, number>()
+  /** The send time of the last probe that each node answered. */
+  readonly #answeredProbeSentMs = new Map<EndpointId, number>()
+  readonly #pending = new Map<number, { readonly node: EndpointId; readonly atMs: number }>()
+  readonly #lastSentMs = new Map<EndpointId, number>()
+  /** Nodes whose last probe failed. They get extra probes, so that recovery is detected quickly. */
+  readonly #failing = new Set<EndpointId>()
+  readonly #machine: ProbeMachine
+  #endpoint: ClientEndpoint | null = null
+  #timer: NodeJS.Timeout | null = null
+  #nextId = 1
+  #roundRobinIndex = 0
+  /** The probed endpoints: the cluster's nodes and proxy helpers. */
+  #watched: readonly EndpointId[]
+  #changedMs = Number.NEGATIVE_INFINITY
+
+  constructor(options: ProbeOptions, listener: ProbeListener) {
+    this.#options = options
+    this.#listener = listener
+    const { mode, settings, seed, cluster } = options
+    this.#watched = probeTargetsOf(mode, cluster)
+    this.#machine = new ProbeMachine({ mode, endpoints: this.#watched, settings, seed })
+  }
+
+  /** Opens the endpoint and starts probing. Rejects if no socket can be opened. */
+  async open(): Promise<void> {
+    const { runId, connect } = this.#options
+    this.#endpoint = await ClientEndpoint.open({
+      id: PROBE,
+      runId,
+      connect,
+      machine: this.#machine,
+      onResult: (result) => this.#onResult(result),
+      onFailure: (error) => this.#listener.onFailure(error instanceof Error ? error.message : String(error)),
+    })
+    for (const id of this.#watched.slice(0, MAX_PROBE_BURST)) this.#sendProbe(id)
+    this.#restartTimer()
+  }
+
+  async close(): Promise<void> {
+    if (this.#timer !== null) clearInterval(this.#timer)
+    this.#timer = null
+    await this.#endpoint?.close()
+    this.#endpoint = null
+  }
+
+  get watched(): readonly EndpointId[] {
+    return this.#watched
+  }
+
+  /** The time of each endpoint's last reply (`performance.now()`). */
+  get answeredMs(): ReadonlyMap<EndpointId, number> {
+    return this.#answeredMs
+  }
+
+  /** Returns the endpoints for which at least one probe has succeeded or failed. */
+  probedOnce(): readonly EndpointId[] {
+    return this.#watched.filter((id) => this.#answeredMs.has(id) || this.#failing.has(id))
+  }
+
+  /** Returns the endpoints that have not answered a probe sent after the latest fault or repair. */
+  unproven(): readonly EndpointId[] {
+    return this.#watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)
+  }
+
+  /**
+   * Whether the endpoint recently answered a probe sent after the latest fault. During the grace period an older reply counts, unless a
+   * newer probe failed.
+   */
+  isResponsive(id: EndpointId, windowMs: number): boolean {
+    const nowMs = performance.now()
+    if (nowMs - (this.#answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false
+    const isProven = (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.#changedMs
+    return isProven || (nowMs - this.#changedMs < GRACE_MS && !this.#failing.has(id))
+  }
+
+  /** Invalidates earlier replies after a fault or repair, and probes again. */
+  reprobeAll(): void {
+    this.#changedMs = performance.now()
+    this.syncTargets()
+    for (const id of this.#watched.slice(0, MAX_PROBE_BURST)) this.#sendProbe(id)
+  }
+
+  /** Shifts all reply times by the duration of the lab's own stall, so that it does not count against any node. */
+  discountStall(stallMs: number): void {
+    for (const [node, atMs] of this.#answeredMs) this.#answeredMs.set(node, atMs + stallMs)
+  }
+
+  #restartTimer(): void {
+    if (this.#timer !== null) clearInterval(this.#timer)
+    const intervalMs = Math.max(MIN_PROBE_INTERVAL_MS, ROUND_MS / this.#watched.length)
+    this.#timer = setInterval(() => this.#onTimer(), Math.min(MAX_PROBE_INTERVAL_MS, intervalMs))
+  }
+
+  /** Updates the probed endpoints after nodes have joined or left. */
+  syncTargets(): void {
+    const { mode, cluster } = this.#options
+    const ids = probeTargetsOf(mode, cluster)
+    if (ids.length === this.#watched.length && ids.every((id, i) => id === this.#watched[i])) return
+    const removed = this.#watched.filter((id) => !ids.includes(id))
+    const added = ids.filter((id) => !this.#watched.includes(id))
+    this.#watched = ids
+    this.#machine.watch(ids)
+    for (const [operation, { node }] of this.#pending) if (removed.includes(node)) this.#pending.delete(operation)
+    for (const id of removed) {
+      this.#answeredMs.delete(id)
+      this.#answeredProbeSentMs.delete(id)
+      this.#lastSentMs.delete(id)
+      this.#failing.delete(id)
+    }
+    if (this.#endpoint === null) return
+    this.#restartTimer()
+    for (const id of added) this.#sendProbe(id)
+  }
+
+  #onTimer(): void {
+    this.syncTargets()
+    const ids = this.#watched
+    const nextTarget = ids[this.#roundRobinIndex++ % ids.length]
+    const unproven = this.unproven()
+    const urgent = ids.filter((id) => this.#failing.has(id) || unproven.includes(id))
+    // Rate-limit the extra probes, or a hundred failing nodes would do nothing but answer them.
+    const minGapMs = Math.max(MAX_PROBE_INTERVAL_MS / 2, urgent.length * URGENT_INTERVAL_MS)
+    const nowMs = performance.now()
+    for (const id of urgent) if (nowMs - (this.#lastSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= minGapMs) this.#sendProbe(id)
+    if (nextTarget !== undefined) this.#sendProbe(nextTarget)
+    this.#listener.onProgress()
+  }
+
+  /** Sends a probe unless one to this node is already in flight. */
+  #sendProbe(node: EndpointId): void {
+    const inFlight = [...this.#pending.values()].map((probe) => probe.node)
+    if (this.#endpoint === null || inFlight.includes(node)) return
+    const failing = inFlight.filter((target) => this.#failing.has(target)).length
+    if (this.#watched.length > SMALL_CLUSTER_NODES && this.#failing.has(node) && failing >= MAX_FAILING_PROBES) return
+    const id = this.#nextId++
+    const atMs = performance.now()
+    this.#pending.set(id, { node, atMs })
+    this.#lastSentMs.set(node, atMs)
+    const { mode, settings } = this.#options
+    const key = mode.probeKey?.(id, settings) ?? PROBE_KEY
+    this.#endpoint.invoke({ id, f: 'get', key, value: null, timeoutUs: PROBE_TIMEOUT_MS * 1000, via: node })
+  }
+
+  #onResult({ id, outcome, code }: OperationResult): void {
+    const probe = this.#pending.get(id)
+    if (probe === undefined) return
+    const { node, atMs } = probe
+    this.#pending.delete(id)
+    // A proxy is healthy even if it reports `no-quorum`, because the nodes behind it are probed separately.
+    if (outcome === 'ok' || (isHelper(node) && code === 'no-quorum')) {
+      this.#answeredMs.set(node, performance.now())
+      this.#answeredProbeSentMs.set(node, atMs)
+      this.#failing.delete(node)
+      // This probe predates the latest fault, so send another.
+      if (atMs < this.#changedMs) this.#sendProbe(node)
+    } else this.#failing.add(node)
+    this.#listener.onProgress()
+  }
+}
+
+function probeTargetsOf(mode: Mode, cluster: MonitoredCluster): readonly EndpointId[] {
+  return [...cluster.ids, ...proxyHelpers(mode, cluster).map(({ id }) => id)]
+}

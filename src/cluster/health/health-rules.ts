@@ -1,0 +1,146 @@
+/** Pure rules that derive the cluster's health from probe results and active faults. */
+
+import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
+import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../../protocol/mode.ts'
+
+/** How long a probe reply counts as recent. It is longer than an election, so that a leader change is not an outage. */
+const ANSWER_WINDOW_MS = 2_000
+/** Minimum interval between probes. Each costs about a dozen datagrams, which can overload many nodes on few cores. */
+export const MIN_PROBE_INTERVAL_MS = 40
+/** A reply stays recent for at least this many probe rounds over all nodes. */
+const WINDOW_ROUNDS = 4 / 3
+
+export interface ProbeView {
+  readonly nowMs: number
+  readonly members: readonly EndpointId[]
+  /** The helpers that proxy client requests. */
+  readonly helpers: readonly HelperView[]
+  /** The time of the last reply through each node or helper. Those that never replied are absent. */
+  readonly answeredMs: ReadonlyMap<EndpointId, number>
+  /** Nodes whose last reply was to a probe sent before the latest fault or repair. */
+  readonly unproven?: readonly EndpointId[]
+  /** Problems that the nodes report themselves, from `Mode.summarize`. */
+  readonly concern: HealthConcern
+  readonly previous: HealthState
+}
+
+export interface HelperView {
+  readonly id: EndpointId
+  readonly up: boolean
+}
+
+export interface ObservedHealth {
+  readonly state: HealthState
+  /** The reason, in at most ten words. */
+  readonly why: string
+}
+
+/** Returns how long a probe reply counts as recent in a cluster of this size. */
+export function answerWindowMs(nodes: number): number {
+  return Math.max(ANSWER_WINDOW_MS, WINDOW_ROUNDS * MIN_PROBE_INTERVAL_MS * nodes)
+}
+
+export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven = [], concern, previous }: ProbeView): ObservedHealth {
+  const windowMs = answerWindowMs(members.length)
+  const isSilent = (id: EndpointId): boolean => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs
+  const silent = members.filter(isSilent)
+  if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
+  const unreachable = helpers.filter(({ id, up }) => !up || isSilent(id))
+  const [first] = unreachable
+  if (first !== undefined) {
+    const why = `${first.id} ${first.up ? 'does not answer' : 'is down'}`
+    // Clients can fail over to another proxy.
+    if (unreachable.length < helpers.length) return { state: 'degraded', why }
+    return { state: 'unhealthy', why: `${why}: clients reach nobody` }
+  }
+  if (silent.length > 0) return { state: 'degraded', why: explainSilence(silent, concern) }
+  if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
+  // During an election replies are still recent, but a recovery cannot be confirmed, so do not upgrade to healthy.
+  if (concern.kind === 'unclear' && previous !== 'healthy') return { state: 'degraded', why: concern.why }
+  // A new leader may not have noticed yet that the old one is down. Require a fresh reply from every node before upgrading to healthy.
+  if (previous === 'degraded' && unproven.length > 0) return { state: 'degraded', why: explainSilence(unproven, concern, 'no answer yet') }
+  return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer` }
+}
+
+/** Prefers the mode's own explanation if the silence is not the silent nodes' fault, as during an election. */
+function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, prefix = 'no answer'): string {
+  const message = `${prefix} through ${abbreviateIds(silent)}`
+  if (concern.kind === 'none') return concern.settling ?? message
+  if (concern.kind === 'unclear') return concern.why
+  const { nodes, why } = concern
+  return nodes === undefined || silent.every((id) => nodes.includes(id)) ? message : why
+}
+
+/** The view of a cluster that the probe and the health prediction need. */
+export interface MonitoredCluster {
+  readonly ids: readonly EndpointId[]
+  views(): NodeView[]
+  helperViews(): NodeView[]
+  lostDisk(id: EndpointId): boolean
+  /** Whether any node has a clock or disk fault. */
+  readonly bent: boolean
+}
+
+/** The active network faults, as the fault plan provides them. */
+export interface NetworkFaults {
+  isOpen(from: EndpointId, to: EndpointId): boolean
+  isLinked(a: EndpointId, b: EndpointId): boolean
+  readonly isImpaired: boolean
+}
+
+/** Returns the helpers that proxy client requests. Clients do not directly notice an outage of other helpers. */
+export function proxyHelpers(mode: Pick<Mode, 'helperKinds'>, cluster: Pick<MonitoredCluster, 'helperViews'>): readonly NodeView[] {
+  return cluster.helperViews().filter(({ id }) => helperKindOf(mode, id)?.inRequestPath === true)
+}
+
+export function faultView(cluster: MonitoredCluster, network: NetworkFaults, settings: Settings): FaultView {
+  const nodes = cluster.views()
+  const processes = [...nodes, ...cluster.helperViews()]
+  const up = new Set(processes.flatMap(({ id, state }) => (state === 'live' && !cluster.lostDisk(id) ? [id] : [])))
+  return {
+    members: cluster.ids,
+    settings,
+    nodes,
+    helpersDown: helpersDown(cluster),
+    isUp: (id) => up.has(id),
+    isOpen: (from, to) => network.isOpen(from, to),
+    isLinked: (a, b) => network.isLinked(a, b),
+    isImpaired: network.isImpaired || cluster.bent,
+  }
+}
+
+export function helpersDown(cluster: MonitoredCluster): readonly EndpointId[] {
+  return cluster.helperViews().flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
+}
+
+/** Reports once when the cluster stays unhealthy for longer than a bound, although the active faults certainly allow it to serve. */
+export class UnexpectedOutageDetector {
+  readonly #boundMs: number
+  #sinceMs: number | null = null
+  #reported = false
+
+  constructor(boundMs: number) {
+    this.#boundMs = boundMs
+  }
+
+  /** Restarts the timer after a server stalled for lack of CPU, which is not the protocol's fault. */
+  reset(): void {
+    this.#sinceMs = null
+  }
+
+  /** Returns the finding's text when the bound is first exceeded, and null otherwise. */
+  check(nowMs: number, observed: ObservedHealth, predicted: PredictedHealth): string | null {
+    if (observed.state !== 'unhealthy' || predicted.state === 'unhealthy' || predicted.uncertain) {
+      this.#sinceMs = null
+      this.#reported = false
+      return null
+    }
+    this.#sinceMs ??= nowMs
+    const lastedMs = nowMs - this.#sinceMs
+    if (this.#reported || lastedMs < this.#boundMs) return null
+    this.#reported = true
+    return `unhealthy for ${(lastedMs / 1000).toFixed(1)} s although ${predicted.state} was predicted (${predicted.why})`
+  }
+}

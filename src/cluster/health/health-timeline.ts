@@ -1,0 +1,27 @@
+/** The cluster's health over time. Times are nanoseconds since the run began. */
+
+import {
+  type ClosedHealthInterval,
+  FLICKER_NS,
+  healthIntervalsSince,
+  type OpenHealthInterval,
+  pushHealthInterval,
+} from '../../events/health-intervals.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+
+export class HealthTimeline {
+  #intervals: readonly OpenHealthInterval[] = []
+
+  /** The retained state changes, oldest first. */
+  get all(): readonly OpenHealthInterval[] {
+    return this.#intervals
+  }
+
+  push(state: HealthState, fromNs: number): void {
+    this.#intervals = pushHealthInterval(this.#intervals, state, fromNs)
+  }
+
+  since(sinceNs: number, nowNs: number, flickerNs = FLICKER_NS): ClosedHealthInterval[] {
+    return healthIntervalsSince(this.#intervals, sinceNs, nowNs, flickerNs)
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * The per-process metadata in a run folder (`nodes/n3.json`). A resumed cluster continues from it, so that incarnation numbers are never
+ * reused.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { EndpointId } from '../protocol/machine.ts'
+import { writeFileAtomically } from '../util/io/atomic-write.ts'
+import { messageOf } from '../util/io/errors.ts'
+
+export interface IncarnationRecord {
+  /** The latest incarnation number, from 1. */
+  readonly incarnation: number
+  /** Whether the node joined a running cluster. */
+  readonly joined: boolean
+  /** Whether the node was removed from the cluster. */
+  readonly left: boolean
+  readonly lostDisk: boolean
+  readonly hasFiles: boolean
+}
+
+const SUFFIX = '.json'
+
+export function saveIncarnationRecord(runDir: string, id: EndpointId, record: IncarnationRecord): void {
+  writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
+}
+
+/**
+ * Returns an empty map for a run folder of an older version without these records. Throws RangeError, naming the file, for a malformed
+ * record.
+ */
+export function readIncarnationRecords(runDir: string): Map<EndpointId, IncarnationRecord> {
+  const names = readdirSync(join(runDir, 'nodes')).filter((name) => name.endsWith(SUFFIX))
+  return new Map(names.map((name) => name.slice(0, -SUFFIX.length)).map((id) => [id, readRecord(fileOf(runDir, id))]))
+}
+
+function fileOf(runDir: string, id: EndpointId): string {
+  return join(runDir, 'nodes', `${id}${SUFFIX}`)
+}
+
+function readRecord(file: string): IncarnationRecord {
+  let parsed: Partial<Record<keyof IncarnationRecord, unknown>>
+  try {
+    parsed = JSON.parse(readFileSync(file, 'utf8'))
+  } catch (error) {
+    throw new RangeError(`${file} cannot be read: ${messageOf(error)}`)
+  }
+  const { incarnation, joined, left, lostDisk, hasFiles } = parsed
+  if (typeof incarnation !== 'number' || !Number.isSafeInteger(incarnation) || incarnation < 0)
+    throw new RangeError(`${file} has no number of a life`)
+  return { incarnation, joined: joined === true, left: left === true, lostDisk: lostDisk === true, hasFiles: hasFiles === true }
+}

@@ -1,0 +1,46 @@
+/** The options for opening a cluster, and the events that it emits. */
+import type { RunClock } from '../history/run-clock.ts'
+import type { Shim } from '../network/types.ts'
+import type { EndpointId, MachineEvent } from '../protocol/machine.ts'
+import type { Mode, Settings } from '../protocol/mode.ts'
+import type { SyncMode } from '../runtime/process/ipc-messages.ts'
+import type { IncarnationRecord } from './incarnation-record.ts'
+
+/** `time` is in nanoseconds since the run began. */
+export type ClusterEvent =
+  | { readonly type: 'node'; readonly time: number; readonly node: EndpointId; readonly event: MachineEvent }
+  /** A process exited without being killed by the lab. */
+  | { readonly type: 'exit'; readonly time: number; readonly node: EndpointId; readonly reason: 'halted' | 'crashed'; readonly why: string }
+  /** A node's event loop was blocked for `ms`. */
+  | { readonly type: 'stall'; readonly time: number; readonly node: EndpointId; readonly ms: number }
+  | { readonly type: 'watchdog'; readonly time: number; readonly why: string }
+
+export interface ClusterOptions {
+  readonly mode: Mode
+  readonly nodes: number
+  readonly settings: Settings
+  /** A known-bad variant, or `none` (the default). It applies to `bugNodes`, which defaults to all nodes. */
+  readonly bug?: string
+  readonly bugNodes?: readonly EndpointId[]
+  readonly sync: SyncMode
+  readonly seed: string
+  /** The run folder, created if needed. It holds `data/ID/` and `nodes/ID.log`. */
+  readonly runDir: string
+  /** The records of the run that is being resumed from `runDir`. `nodes` is then that run's initial size. */
+  readonly before?: ReadonlyMap<EndpointId, IncarnationRecord>
+  readonly runId: number
+  readonly clock: RunClock
+  /** The caller owns the shim; the cluster does not close it. */
+  readonly shim: Shim
+  /** Endpoints whose addresses the nodes must know from the start, such as the prompt's client and the probe. */
+  readonly endpoints?: readonly EndpointId[]
+  /** The program and arguments of a node, to which its config is appended. Defaults to the mode's bundle. */
+  readonly command?: readonly string[]
+  onEvent(event: ClusterEvent): void
+}
+
+/** Milliseconds from `open` until all nodes had bound their ports, and until all were released. */
+export interface StartReport {
+  readonly boundMs: number
+  readonly readyMs: number
+}

@@ -1,0 +1,52 @@
+/**
+ * Queues IPC commands for one child process. A paused child reads nothing, so the pipe's buffer would grow without bound; the mailbox keeps
+ * only the latest command of each kind until the child resumes.
+ */
+import type { ToChild } from '../../runtime/process/ipc-messages.ts'
+
+export class CommandMailbox {
+  readonly #send: (message: ToChild) => void
+  readonly #waiting = new Map<string, ToChild>()
+  #holding = false
+
+  constructor(send: (message: ToChild) => void) {
+    this.#send = send
+  }
+
+  /** Sends the message, or queues it while the child is paused. An inspect query is dropped then, because a late reply is useless. */
+  post(message: ToChild): void {
+    if (!this.#holding) {
+      this.#send(message)
+      return
+    }
+    const key = coalescingKeyOf(message)
+    if (key !== null) this.#waiting.set(key, message)
+  }
+
+  hold(): void {
+    this.#holding = true
+  }
+
+  release(): void {
+    this.#holding = false
+    const messages = [...this.#waiting.values()]
+    this.#waiting.clear()
+    for (const message of messages) this.#send(message)
+  }
+}
+
+function coalescingKeyOf(message: ToChild): string | null {
+  switch (message.type) {
+    case 'inspect':
+      return null
+    case 'control':
+      return message.control.type === 'set' ? `set ${message.control.name}` : message.control.type
+    case 'go':
+    case 'addresses':
+    case 'siblings':
+    case 'clock':
+    case 'disk':
+    case 'watch-key':
+      return message.type
+  }
+}

@@ -1,0 +1,161 @@
+/** Starts a node's process: spawns it, waits for its port, attaches the port to the shim, and sends `go`. */
+
+import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
+import { incarnationSeed } from '../../protocol/random.ts'
+import type { NodeConfig } from '../../runtime/process/ipc-messages.ts'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import { NodeDidNotStart } from '../../util/io/errors.ts'
+import type { AddressBook } from '../address-book.ts'
+import { detectLostDisk } from '../disk-faults.ts'
+import type { Member } from '../member.ts'
+import type { ClusterEvent, ClusterOptions } from '../options-and-events.ts'
+import type { NodeExit } from './node-exit.ts'
+import type { NodePriorities } from './node-priorities.ts'
+import { NodeProcess } from './node-process.ts'
+import type { OrphanWatchdog } from './orphan-watchdog.ts'
+import type { StartProcess } from './process-starter.ts'
+
+export interface LauncherOptions {
+  readonly options: ClusterOptions
+  readonly start: StartProcess
+  /** The prefix of a node's command line, from `deathSignalPrefix`. */
+  readonly prefix: readonly string[]
+  /** The initial members. */
+  readonly founders: readonly EndpointId[]
+  nodes(): readonly EndpointId[]
+  readonly watchdog: OrphanWatchdog
+  readonly addresses: AddressBook
+  readonly priorities: NodePriorities
+  emit(event: ClusterEvent): void
+  /** Called when a node's process has exited, for any reason. */
+  onExit(member: Member, exit: NodeExit): void
+}
+
+/** Each node reports its status at most this often. The interval grows with the cluster, to at most 100 reports per second in total. */
+const MIN_STATUS_INTERVAL_MS = 100
+const STATUS_INTERVAL_PER_NODE_MS = 10
+/** A resumed node reports its pause as a stall within this time. */
+const RESUME_GRACE_MS = 1_000
+
+export class Launcher {
+  readonly #context: LauncherOptions
+  #settings: Settings
+  #watchedKey: string | null = null
+
+  constructor(context: LauncherOptions) {
+    this.#context = context
+    this.#settings = context.options.settings
+  }
+
+  /** Changes a setting for processes launched from now on. */
+  set(name: string, value: string): void {
+    this.#settings = { ...this.#settings, [name]: value }
+  }
+
+  watchKey(key: string): void {
+    this.#watchedKey = key
+  }
+
+  /**
+   * Starts a node's next incarnation and attaches it to the network. The node sends nothing until `release`. Rejects with
+   * EnvironmentFailure on a system error, and with NodeDidNotStart if the node fails.
+   */
+  async launch(member: Member, onBound: () => void = () => {}): Promise<NodeProcess> {
+    const { shim, mode, command = defaultCommand(mode) } = this.#context.options
+    if (member.hasFiles && member.dataDir !== null && detectLostDisk(member.dataDir)) member.lostDisk = true
+    member.incarnation++
+    member.lastExit = null
+    const nodeProcess = new NodeProcess({
+      config: this.#config(member),
+      command: [...this.#context.prefix, ...command],
+      logFile: member.logFile,
+      start: this.#context.start,
+      watchdog: this.#context.watchdog,
+      onEvents: (events) => {
+        for (const event of events) this.#forwardEvent(member, nodeProcess, event)
+      },
+      // Detach at once, because another process may reuse the port.
+      onGone: () => void shim.detach(member.id).catch(() => {}),
+      onExit: (exit) => this.#context.onExit(member, exit),
+    })
+    member.nodeProcess = nodeProcess
+    try {
+      const port = await nodeProcess.bound()
+      member.hasFiles = member.dataDir !== null
+      // Persist the incarnation number before the node can send, so that the number is never reused.
+      member.saveRecord()
+      onBound()
+      if (nodeProcess.pid !== undefined && member.role === 'node') this.#context.priorities.add(nodeProcess.pid)
+      await this.#context.addresses.open(member.id)
+      if (nodeProcess.state !== 'dead') await this.#context.addresses.attach(member.id, port)
+      if (nodeProcess.state === 'dead') throw new NodeDidNotStart(member.id, (await nodeProcess.exited).why)
+      return nodeProcess
+    } catch (error) {
+      // Kill an unresponsive process, which would otherwise be left running.
+      await nodeProcess.kill()
+      throw error
+    }
+  }
+
+  /** Allows a launched node to send. */
+  release(member: Member, nodeProcess: NodeProcess): void {
+    nodeProcess.go(this.#context.addresses.all())
+    // Resend the faults, which may have changed while the node was starting.
+    nodeProcess.post({ type: 'clock', clock: member.clock })
+    nodeProcess.post({ type: 'disk', disk: member.disk })
+    if (this.#watchedKey !== null) nodeProcess.post({ type: 'watch-key', key: this.#watchedKey })
+    this.sendNodeList(member)
+  }
+
+  /** Sends the current node list to a helper that tracks it. */
+  sendNodeList(member: Member): void {
+    if (this.#followsNodes(member)) member.nodeProcess?.post({ type: 'control', control: { type: 'nodes', nodes: this.#context.nodes() } })
+  }
+
+  #followsNodes({ id }: Member): boolean {
+    return helperKindOf(this.#context.options.mode, id)?.tracksNodes === true
+  }
+
+  #forwardEvent({ id: node }: Member, nodeProcess: NodeProcess, event: MachineEvent): void {
+    const time = this.#context.options.clock.nowNs()
+    if (event.type !== 'stall' || typeof event.ms !== 'number') this.#context.emit({ type: 'node', time, node, event })
+    // Ignore the stall that a deliberate pause causes.
+    else if (performance.now() - nodeProcess.resumedAtMs > RESUME_GRACE_MS) this.#context.emit({ type: 'stall', time, node, ms: event.ms })
+  }
+
+  #config(member: Member): NodeConfig {
+    const { mode, seed, sync, runId, bug = 'none', bugNodes } = this.#context.options
+    const { founders } = this.#context
+    const initialMembers = member.joined ? founders.filter((id) => id !== member.id) : founders
+    return {
+      mode: mode.name,
+      id: member.id,
+      role: member.role,
+      members: this.#followsNodes(member) ? this.#context.nodes() : initialMembers,
+      settings: this.#settings,
+      bug: bugNodes === undefined || bugNodes.includes(member.id) ? bug : 'none',
+      runId,
+      incarnation: member.incarnation,
+      lostDisk: member.lostDisk,
+      seed: incarnationSeed(seed, member.id, member.incarnation),
+      dataDir: member.dataDir,
+      sync,
+      statusEveryMs: Math.max(MIN_STATUS_INTERVAL_MS, STATUS_INTERVAL_PER_NODE_MS * founders.length),
+      clock: member.clock,
+      disk: member.disk,
+    }
+  }
+}
+
+/**
+ * Returns a node's V8 flags. A small young generation saves 19–26 MB on a busy Raft leader at equal speed; a mode may ask for a larger one.
+ */
+export function nodeFlags({ semiSpaceMb: youngMb = 1 }: Pick<Mode, 'semiSpaceMb'>): readonly string[] {
+  return [`--max-semi-space-size=${youngMb}`]
+}
+
+function defaultCommand(mode: Mode): readonly string[] {
+  return [process.execPath, ...nodeFlags(mode), bundlePath(`node-${mode.name}.cjs`)]
+}

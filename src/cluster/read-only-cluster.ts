@@ -1,0 +1,102 @@
+/** The read-only half of a cluster: the status of its members, and queries to them. */
+
+import type { EndpointId, ProcessQuery } from '../protocol/machine.ts'
+import type { NodeView } from '../protocol/mode.ts'
+import type { ClockFault, DiskFault, HostStatus, WatchedKey } from '../runtime/process/ipc-messages.ts'
+import { readFileTail } from '../util/io/file-tail.ts'
+import type { NodeExit } from './process/node-exit.ts'
+import type { Roster } from './roster.ts'
+
+export const INSPECT_TIMEOUT_MS = 500
+const REFRESH_TIMEOUT_MS = 250
+
+export class ReadOnlyCluster {
+  protected readonly roster: Roster
+
+  protected constructor(roster: Roster) {
+    this.roster = roster
+  }
+
+  /** The ids of the nodes, without helpers. */
+  get ids(): readonly EndpointId[] {
+    return this.roster.ids('node')
+  }
+
+  /** The ids of the helpers (`Mode.helpers`). All faults apply to them too, except disk faults if they have no disk. */
+  get helperIds(): readonly EndpointId[] {
+    return this.roster.ids('helper')
+  }
+
+  /** Returns the nodes' status, in numeric order. */
+  views(): NodeView[] {
+    return this.roster.views('node')
+  }
+
+  helperViews(): NodeView[] {
+    return this.roster.views('helper')
+  }
+
+  lostDisk(id: EndpointId): boolean {
+    return this.roster.get(id).lostDisk
+  }
+
+  /**
+   * Returns a token that changes with each kill, restart, pause or resume, so that a delayed undo can detect later commands. Null for a
+   * removed node.
+   */
+  stateTokenOf(id: EndpointId): string | null {
+    const member = this.roster.all.find((candidate) => candidate.id === id)
+    return member === undefined ? null : `${member.incarnation} ${member.state} ${member.nodeProcess?.resumedAtMs}`
+  }
+
+  clockOf(id: EndpointId): ClockFault {
+    return this.roster.get(id).clock
+  }
+
+  diskOf(id: EndpointId): DiskFault {
+    return this.roster.get(id).disk
+  }
+
+  hasFlippedBit(id: EndpointId): boolean {
+    return this.roster.get(id).hasFlippedBit
+  }
+
+  /** Whether any member has a clock or disk fault. */
+  get bent(): boolean {
+    return this.roster.all.some((member) => member.bent)
+  }
+
+  /** Returns why a node halted or crashed; null if it is running or the lab killed it. */
+  lastExit(id: EndpointId): NodeExit | null {
+    return this.roster.get(id).lastExit
+  }
+
+  hostStatus(id: EndpointId): HostStatus | null {
+    return this.roster.get(id).nodeProcess?.lastReport?.host ?? null
+  }
+
+  /** Returns the node's last reported replica of the watched key, or null. */
+  copyOf(id: EndpointId): WatchedKey | null {
+    return this.roster.get(id).nodeProcess?.lastReport?.copy ?? null
+  }
+
+  /** Returns the pids of all running and paused processes, including helpers. */
+  pids(): Map<EndpointId, number> {
+    return this.roster.pids()
+  }
+
+  /** Returns the tail of a node's stdout and stderr, across incarnations. */
+  stderr(id: EndpointId, limitBytes = 65_536): string {
+    return readFileTail(this.roster.get(id).logFile, limitBytes)
+  }
+
+  /** Queries a node's state machine. Returns null if the node is not running or does not reply in time. */
+  async inspect(id: EndpointId, query: ProcessQuery, timeoutMs = INSPECT_TIMEOUT_MS): Promise<unknown> {
+    return (await this.roster.get(id).nodeProcess?.inspect(query, timeoutMs)) ?? null
+  }
+
+  /** Fetches a node's status now, so that `views` is up to date if the node replies. */
+  async refresh(id: EndpointId): Promise<void> {
+    await this.roster.get(id).nodeProcess?.refresh(REFRESH_TIMEOUT_MS)
+  }
+}

@@ -1,0 +1,236 @@
+/** The catalogue of bundled lessons in course order, with the user's progress, and its text listing. */
+import { existsSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
+import { bundledLabName, labsFolder, resolveLabPath } from '../../lab/suites/bundled-labs.ts'
+import { type LabSource, readLabs } from '../../lab/suites/lab-loader.ts'
+import { type CourseWeek, movedLessons, readCourseWeeks, themeTitles } from '../../lab/suites/lesson-index.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
+import { estimateLessonMs } from './duration-estimates.ts'
+import type { NextLesson } from './player/state.ts'
+import { type LessonProgress, learntOf } from './progress-store.ts'
+
+/** The default terminal width. */
+const COLUMNS = 80
+/** Indents a wrapped line slightly further than the lesson name. */
+const CONTINUATION_INDENT = ' '.repeat(12)
+
+export interface LessonInfo {
+  /** The lesson's path without extension, such as `election/split-vote`. */
+  readonly name: string
+  /** The lesson's folder, or empty for a top-level lesson. */
+  readonly theme: string
+  /** The heading in the course: `Week 2: Elections`. */
+  readonly week: string
+  readonly title: string
+  /** Estimated duration including reading, at least 1. */
+  readonly minutes: number
+  /** Null if the lesson was never played. */
+  readonly progress: LessonProgress | null
+}
+
+/** `progress` is keyed by lesson name. */
+export function lessonList(progress: ReadonlyMap<string, LessonProgress>): readonly LessonInfo[] {
+  const before = new Map<string, LessonProgress[]>()
+  for (const [old, name] of movedLessons()) {
+    const oldProgress = progress.get(old)
+    if (oldProgress !== undefined) before.set(name, [...(before.get(name) ?? []), oldProgress])
+  }
+  return readCourseWeeks().flatMap(({ title: week, lessons }) =>
+    lessons.map(({ name, title, seconds }) => ({
+      name,
+      theme: name.includes('/') ? name.slice(0, name.indexOf('/')) : '',
+      week,
+      title,
+      minutes: Math.max(1, Math.round(estimateLessonMs(readLessonText(name), seconds * 1000) / 60_000)),
+      progress: bestProgress(progress.get(name) ?? null, before.get(name) ?? []),
+    })),
+  )
+}
+
+/** A lesson counts as finished if it was finished under an earlier name. */
+function bestProgress(own: LessonProgress | null, before: readonly LessonProgress[]): LessonProgress | null {
+  return [own, ...before].find((one) => one !== null && isFinished(one)) ?? own ?? before[0] ?? null
+}
+
+function readLessonText(name: string): string {
+  try {
+    return readFileSync(join(labsFolder(), `${name}.md`), 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+/**
+ * Returns the first unfinished lesson following `after`, wrapping around, or else the first with a question still unanswered, or else null.
+ * If `after` is null, a lesson in progress takes priority.
+ */
+export function nextLesson(lessons: readonly LessonInfo[], after: string | null): NextLesson | null {
+  const at = lessons.findIndex(({ name }) => name === after)
+  const rotated = [...lessons.slice(at + 1), ...lessons.slice(0, Math.max(0, at))]
+  const unfinished = rotated.filter(({ progress }) => progress === null || !isFinished(progress))
+  const begun = after === null ? unfinished.find(({ progress }) => progress !== null) : undefined
+  const next = begun ?? unfinished[0] ?? rotated.find(({ progress }) => progress === null || !isLearnt(progress))
+  return next === undefined ? null : { name: next.name, title: next.title }
+}
+
+/** Returns the command that starts a lesson, for the lab prompt or for a shell. */
+export function playLine({ name }: Pick<NextLesson, 'name'>, at: 'prompt' | 'shell'): string {
+  return at === 'prompt' ? `play ${name}` : commandHint(`splitbrain play ${name}`)
+}
+
+export function lessonNames(): readonly string[] {
+  return readCourseWeeks().flatMap(({ lessons }) => lessons.map(({ name }) => name))
+}
+
+/** Suggests a lesson for a name that is misspelled or lacks its theme. */
+export function suggestLesson(name: string): string | undefined {
+  const names = lessonNames()
+  return names.find((one) => one.endsWith(`/${name}`)) ?? nearestWord(name, names)
+}
+
+/** Throws UsageError, with a suggestion, unless `file` names exactly one readable lab. */
+export function readLesson(file: string): LabSource {
+  if (!existsSync(resolveLabPath(file))) {
+    const suggestion = suggestLesson(file)
+    throw new UsageError(
+      suggestion === undefined
+        ? `there is no lesson ${file}; ${commandHint('splitbrain learn')} lists them`
+        : `there is no ${file}. Did you mean ${suggestion}?`,
+    )
+  }
+  const sources = readLabs({ paths: [file], stdin: null, tags: [] })
+  const [source] = sources
+  if (source !== undefined && sources.length === 1) return source
+  const examples = sources.slice(0, 3).map((one) => bundledLabName(resolve(one.file)) ?? one.file)
+  throw new UsageError(
+    `play takes one lab, and ${file} holds ${sources.length}: ${examples.join(' ')}${sources.length > examples.length ? ' …' : ''}`,
+  )
+}
+
+/** Returns why the lesson cannot be played, or null. Lets a caller check before it closes the current lab. */
+export function lessonLoadError(file: string): string | null {
+  try {
+    readLesson(file)
+    return null
+  } catch (error) {
+    if (error instanceof UsageError) return error.message
+    throw error
+  }
+}
+
+/** Formats the whole course by week, with durations, progress, planned lessons and the next lesson. */
+export function lessonLines(lessons: readonly LessonInfo[], course = readCourseWeeks()): readonly string[] {
+  const titles = [...new Set([...course.map(({ title }) => title), ...lessons.map(({ week }) => week)])]
+  const parts = titles.map((title) => weekRows(lessons, title, course)).filter((rows) => rows.length > 0)
+  return [...parts.flatMap((rows, at) => (at === 0 ? rows : ['', ...rows])), '', ...progressSummary(lessons, 'shell')]
+}
+
+/** Formats one week (by number) or one theme; by default the week of the next lesson. Returns null if nothing matches. */
+export function weekOrThemeLines(
+  lessons: readonly LessonInfo[],
+  query: string | null,
+  course = readCourseWeeks(),
+  at: 'prompt' | 'shell' = 'prompt',
+): readonly string[] | null {
+  const next = nextLesson(lessons, null)
+  const rowsOfWeek = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
+  const rows =
+    query === null
+      ? rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
+      : /^\d+$/.test(query)
+        ? rowsOfWeek(lessons.find(({ week }) => week.startsWith(`Week ${Number(query)}:`))?.week)
+        : themeRows(lessons, query)
+  if (rows.length === 0) return null
+  return [
+    ...rows,
+    '',
+    ...wrapPieces('learn 2 shows week 2; learn THEME a theme:', themesOf(lessons).filter(Boolean), '  '),
+    ...progressSummary(lessons, at),
+  ]
+}
+
+export function themesOf(lessons: readonly LessonInfo[]): readonly string[] {
+  return [...new Set(lessons.map(({ theme }) => theme))]
+}
+
+function themeRows(lessons: readonly LessonInfo[], theme: string): readonly string[] {
+  const own = lessons.filter((lesson) => lesson.theme === theme)
+  return own.length === 0 ? [] : [themeTitles().get(theme) ?? theme, ...rowsOf(own)]
+}
+
+function weekRows(lessons: readonly LessonInfo[], title: string, course: readonly CourseWeek[]): readonly string[] {
+  const coming = course.find((week) => week.title === title)?.coming ?? []
+  const rows = [
+    ...rowsOf(lessons.filter(({ week }) => week === title)),
+    ...coming.flatMap((what) => wrapPieces('  coming ', what.split(' '), CONTINUATION_INDENT)),
+  ]
+  return rows.length === 0 ? [] : [title, ...rows]
+}
+
+function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
+  const width = Math.max(0, ...lessons.map(({ name }) => name.length))
+  return lessons.flatMap((lesson) => {
+    const head = `${statusGlyph(lesson)} ${`${lesson.minutes}`.padStart(2)} min  `
+    // Give up column alignment before wrapping a long title.
+    const nameWidth = Math.min(width, COLUMNS - head.length - 2 - lesson.title.length)
+    return wrapPieces(`${head}${lesson.name.padEnd(nameWidth)} `, [lesson.title, ...progressLabel(lesson)], CONTINUATION_INDENT)
+  })
+}
+
+function wrapPieces(first: string, pieces: readonly string[], indent: string): readonly string[] {
+  const lines: string[] = []
+  let line = first
+  for (const piece of pieces) {
+    const fits = line.length + 1 + piece.length <= COLUMNS
+    if (!fits) lines.push(line.trimEnd())
+    line = fits ? `${line} ${piece}` : `${indent}${piece}`
+  }
+  return [...lines, line]
+}
+
+function progressSummary(lessons: readonly LessonInfo[], at: 'prompt' | 'shell'): readonly string[] {
+  const finished = lessons.filter(({ progress }) => progress !== null && isFinished(progress))
+  const learnt = finished.filter(({ progress }) => progress !== null && isLearnt(progress)).length
+  const unfinished = finished.length - learnt
+  const next = nextLesson(lessons, null)
+  const offer = (one: NonNullable<typeof next>): readonly string[] => {
+    const about = `${one.title}, ${lessons.find(({ name }) => name === one.name)?.minutes ?? 0} min`
+    // In a shell the command gets its own line, because it is long in a git clone and the terminal would wrap it mid-word.
+    return at === 'prompt'
+      ? wrapPieces(`next: ${playLine(one, at)}  `, [`(${about})`], '      ')
+      : [`next: ${playLine(one, at)}`, `      ${about}`]
+  }
+  return [
+    `${finished.length} of ${lessons.length} finished${unfinished === 0 ? '' : `, and in ${unfinished} of them a question is still open (○)`}`,
+    ...(unfinished === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered rightly']),
+    ...(next === null ? [`You have been through all of them. ${commandHint('splitbrain new FILE')} begins one of your own.`] : offer(next)),
+  ]
+}
+
+/** Whether the lesson was played to the end with every block passing. */
+function isFinished({ finishedAt, steps, of }: LessonProgress): boolean {
+  return finishedAt !== null && steps === of
+}
+
+/** Whether the lesson is finished and every question was answered correctly, at first or in the closing review. */
+function isLearnt(progress: LessonProgress): boolean {
+  return isFinished(progress) && learntOf(progress) === progress.asked
+}
+
+function statusGlyph({ progress }: LessonInfo): string {
+  if (progress === null) return ' '
+  if (isLearnt(progress)) return '✓'
+  return isFinished(progress) ? '○' : '·'
+}
+
+function progressLabel({ progress }: LessonInfo): readonly string[] {
+  if (progress === null) return []
+  const { steps, of, right, asked } = progress
+  const parts = [
+    isLearnt(progress) ? 'learnt' : isFinished(progress) ? 'run' : `${steps} of ${of} steps`,
+    ...(asked === 0 ? [] : [`${right} of ${asked} predictions right`]),
+  ]
+  return [`(${parts.join(', ')})`]
+}

@@ -1,0 +1,52 @@
+/** Produces the output of `learn`: the lessons and the user's progress. */
+import { modes } from '../../modes/registry.ts'
+import { stateFolder } from '../../util/io/state-folder.ts'
+import { findCourseTerm, NO_LESSON } from '../glossary/course-terms.ts'
+import { allDefinitions } from '../glossary/screen-terms.ts'
+import { type LessonInfo, lessonLines, lessonList, nextLesson, playLine, themesOf, weekOrThemeLines } from './catalogue.ts'
+import { progressFolder, readProgress } from './progress-store.ts'
+
+type Env = Readonly<Record<string, string | undefined>>
+
+/** Lists all lessons, for the shell command. */
+export function learnLines(env: Env): readonly string[] {
+  return lessonLines(loadLessons(env))
+}
+
+/** Lists one week or theme, or defines a glossary term. Returns `why` if nothing matches. */
+export function learnAbout(
+  env: Env,
+  theme: string | null,
+  at: 'prompt' | 'shell' = 'prompt',
+): { readonly lines: readonly string[] } | { readonly why: string } {
+  const lessons = loadLessons(env)
+  const lines = weekOrThemeLines(lessons, resolveTheme(lessons, theme), undefined, at)
+  if (lines !== null) return { lines }
+  const definitions = theme === null ? [] : glossaryLines(theme, at)
+  if (definitions.length > 0) return { lines: definitions }
+  return {
+    why: `there is no week or theme ${theme ?? ''}; there are the weeks 1 to 13, and ${themesOf(lessons).filter(Boolean).join(' ')}`,
+  }
+}
+
+function glossaryLines(query: string, at: 'prompt' | 'shell'): readonly string[] {
+  const course = findCourseTerm(query)
+  if (course === undefined) return allDefinitions([...modes.values()], query)
+  const { word, means, lesson } = course
+  return [`${word}: ${means}`, lesson === null ? NO_LESSON : `a lesson that shows it: ${playLine({ name: lesson }, at)}`]
+}
+
+/** Accepts a plural: `elections` resolves to the theme `election`. */
+function resolveTheme(lessons: readonly LessonInfo[], query: string | null): string | null {
+  if (query === null) return null
+  const word = query.toLowerCase()
+  return themesOf(lessons).find((theme) => theme !== '' && (theme === word || `${theme}s` === word)) ?? query
+}
+
+export function nextToLearn(env: Env): string | null {
+  return nextLesson(loadLessons(env), null)?.name ?? null
+}
+
+function loadLessons(env: Env): readonly LessonInfo[] {
+  return lessonList(readProgress(progressFolder(stateFolder(env))))
+}

@@ -1,0 +1,75 @@
+/** Builds a `Lesson` from a parsed lab, and derives the progress record from the play state. */
+import { resolve } from 'node:path'
+import type { LabRun } from '../../lab/language/lab-file/lab-file-types.ts'
+import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
+import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
+import type { LabSource } from '../../lab/suites/lab-loader.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
+import { estimateBlockMs } from './duration-estimates.ts'
+import { predictionScore } from './player/questions.ts'
+import type { Lesson, PlayState } from './player/state.ts'
+import type { LessonProgress } from './progress-store.ts'
+
+/** A null `mode` selects the file's first mode. Throws UsageError if the file does not support the mode. */
+export function chooseRun({ file, lab }: LabSource, mode: string | null): LabRun {
+  const found = mode === null ? lab.runs[0] : lab.runs.find((run) => run.mode === mode)
+  if (found !== undefined) return found
+  throw new UsageError(`${file} is not for ${mode}; it is for ${lab.runs.map((run) => run.mode).join(', ')}`)
+}
+
+export function createLesson({ file, lab }: LabSource, { mode, parts }: LabRun): Lesson {
+  return {
+    file,
+    title: lab.title,
+    mode,
+    otherModes: lab.runs.map((run) => run.mode).filter((name) => name !== mode),
+    command: playCommand(file, lab.runs[0]?.mode === mode ? null : mode),
+    parts,
+    blockMs: new Map(parts.flatMap((part, at) => (part.kind === 'lab' ? [[at, estimateBlockMs(part)]] : []))),
+  }
+}
+
+/** Returns the shell command that plays the lesson. A null `mode` omits `--mode`. */
+export function playCommand(file: string, mode: string | null): string {
+  return `splitbrain play ${shellQuote(bundledLabName(resolve(file)) ?? file)}${mode === null ? '' : ` --mode ${mode}`}`
+}
+
+/**
+ * Returns a `play --until` command that resumes at the nearest addressable heading at or above the part. Returns null if that would skip no
+ * block.
+ */
+export function resumeCommand(lesson: Lesson, partIndex: number): string | null {
+  const { command, parts } = lesson
+  const at = parts.findLastIndex((part, i) => i <= partIndex && part.kind === 'heading' && findHeadingIndex(lesson, part.text) === i)
+  const heading = parts[at]
+  if (heading?.kind !== 'heading' || !parts.slice(0, at).some(({ kind }) => kind === 'lab')) return null
+  return `${command} --until ${shellQuote(heading.text)}`
+}
+
+/** Finds a heading by its full text or a unique prefix, ignoring case. Throws UsageError with a suggestion. */
+export function findHeadingIndex({ file, parts }: Lesson, wanted: string): number {
+  const headings = parts.flatMap((part, at) => (part.kind === 'heading' ? [{ at, text: part.text }] : []))
+  const exactMatch = headings.find(({ text }) => text.toLowerCase() === wanted.toLowerCase())
+  const prefixMatches = headings.filter(({ text }) => text.toLowerCase().startsWith(wanted.toLowerCase()))
+  const found = exactMatch ?? (prefixMatches.length === 1 ? prefixMatches[0] : undefined)
+  if (found !== undefined) return found.at
+  const names = headings.map(({ text }) => text)
+  const close = nearestWord(wanted, names)
+  const hint = close === undefined ? `; it has ${names.map((name) => `"${name}"`).join(', ')}` : `. Did you mean "${close}"?`
+  throw new UsageError(`${file} has no heading "${wanted}"${hint}`)
+}
+
+export function progressOf(state: PlayState, now: string): LessonProgress {
+  const { lesson, phase } = state
+  return { mode: lesson.mode, ...progressCounts(state), at: now, finishedAt: phase.kind === 'done' ? now : null }
+}
+
+/** Counts the passed blocks, and the predictions answered correctly at the first try and in the end. */
+export function progressCounts(state: PlayState): Pick<LessonProgress, 'steps' | 'of' | 'right' | 'asked'> & { readonly learnt: number } {
+  return {
+    steps: [...state.blocks.values()].filter(({ status }) => status === 'passed').length,
+    of: state.lesson.parts.filter(({ kind }) => kind === 'lab').length,
+    ...predictionScore(state),
+  }
+}

@@ -1,0 +1,56 @@
+/** The per-cluster state of a lesson (block runner and observer), which is discarded when a retry replaces the cluster. */
+import type { RunClock } from '../../../history/run-clock.ts'
+import { waitUntilReady } from '../../../lab/cluster-readiness.ts'
+import type { Lab } from '../../../lab/lab.ts'
+import type { LabRun, LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { BlockRunner } from '../../../lab/suites/block-runner.ts'
+import type { BlockState } from '../../../lab/suites/block-state.ts'
+import { IncidentCollector } from '../../../lab/suites/incident-collector.ts'
+import type { CommandResult } from '../../../report/result.ts'
+
+export interface LessonCluster {
+  readonly lab: Lab
+  readonly runner: BlockRunner
+  readonly witness: IncidentCollector
+  readonly startNs: number
+  /** Aborts background commands and stops calling the hooks. */
+  detach(): Promise<void>
+}
+
+/** Callbacks for the progress of blocks, called until `detach`. */
+export interface LessonClusterHooks {
+  /** Returns the step to run, which may differ from the written one. */
+  beforeStep(lab: Lab, block: BlockState, step: LabStep): Promise<LabStep>
+  onStepChecked(block: BlockState, result: CommandResult): void
+  onBlockSettled(block: BlockState, witness: IncidentCollector): void
+}
+
+/** Resolves when the cluster is ready. */
+export async function openLessonCluster(lab: Lab, labRun: LabRun, clock: RunClock, hooks: LessonClusterHooks): Promise<LessonCluster> {
+  const nowNs = (): number => clock.nowNs()
+  const witness = new IncidentCollector(labRun, nowNs)
+  const unsubscribe = witness.subscribe(lab)
+  const detached = new AbortController()
+  const runner = new BlockRunner({
+    lab,
+    signal: AbortSignal.any([lab.stopped, detached.signal]),
+    nowNs,
+    cut: () => null,
+    before: (block, step) => hooks.beforeStep(lab, block, step),
+    onJudged: (block, result) => {
+      if (!detached.signal.aborted) hooks.onStepChecked(block, result)
+    },
+    onOver: (block) => {
+      if (!detached.signal.aborted) hooks.onBlockSettled(block, witness)
+    },
+  })
+  await waitUntilReady(lab, lab.stopped)
+  const startNs = lab.run.clock.nowNs()
+  lab.session.ribbonNs = startNs
+  const detach = (): Promise<void> => {
+    unsubscribe()
+    detached.abort()
+    return runner.settle()
+  }
+  return { lab, runner, witness, startNs, detach }
+}

@@ -1,0 +1,43 @@
+/** Runs a lesson's final checks, and saves the result in the run folder in the same format as `splitbrain run`. */
+
+import type { LabRun } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { RunOptions } from '../../../lab/run/run-options.ts'
+import type { BlockState } from '../../../lab/suites/block-state.ts'
+import { runFinalChecks } from '../../../lab/suites/final-checks.ts'
+import type { LabSource } from '../../../lab/suites/lab-loader.ts'
+import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
+import { buildSuiteResult, healthTimelineOf, operationCountsOf } from '../../../lab/suites/suite-result.ts'
+import type { SuiteResult } from '../../../report/result.ts'
+import type { LessonCluster } from './cluster-session.ts'
+
+export interface PlayedLesson {
+  readonly source: LabSource
+  readonly labRun: LabRun
+  readonly run: RunOptions
+  /** All blocks in file order, including those that did not run. */
+  readonly blocks: readonly BlockState[]
+  /** Returns the elapsed time of the whole lesson. */
+  readonly ms: () => number
+}
+
+/** Returns null if the lab was stopped meanwhile. `onProgress` receives the current check, the number finished and the total. */
+export async function runLessonChecks(
+  { lab, runner, witness, startNs }: LessonCluster,
+  { source, labRun, run, blocks, ms }: PlayedLesson,
+  onProgress: (what: string, done: number, of: number) => void,
+): Promise<SuiteResult | null> {
+  await runner.settle()
+  const ribbon = healthTimelineOf(lab, startNs)
+  const operations = operationCountsOf(lab)
+  const { verdicts } = witness
+  const checks = await runFinalChecks(lab, source.lab.checks, labRun, lab.stopped, onProgress)
+  await lab.run.pollHost()
+  if (lab.stopped.aborted) return null
+  const { folder } = lab
+  const common = { source, labRun, run, round: 1, cut: 'none', folder, ms: ms() } as const
+  const suite = buildSuiteResult({ ...common, blocks, witness, checks, verdicts, operations, ribbon })
+  writeLabText(folder, source.text)
+  writeSuiteResult(suite)
+  lab.run.judged = true
+  return suite
+}

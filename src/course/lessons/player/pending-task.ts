@@ -1,0 +1,65 @@
+/** A command that the lesson asks the student to type. Completes when it is typed or skipped. */
+
+import { setContextOf } from '../../../lab/commands/command-scope.ts'
+import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
+import type { Lab } from '../../../lab/lab.ts'
+import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
+import { isReadOnlyCommand, typedNameOf } from '../../../lab/language/command-classification.ts'
+import type { LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { parseLine } from '../../../lab/language/parser/command-parser.ts'
+import { matchCommand } from './command-matching.ts'
+
+/**
+ * - `attempt`: seems meant for the task, but would change the cluster differently.
+ * - `other`: a harmless command of the same kind, or a fault when the task is not one.
+ * - `no`: unrelated to the task.
+ */
+export type TaskMatch = 'yes' | 'attempt' | 'other' | 'no'
+
+function classifyMismatch(wanted: ParsedCommand, typed: ParsedCommand): TaskMatch {
+  if (typedNameOf(typed) === typedNameOf(wanted)) return isReadOnlyCommand(typed.text) ? 'other' : 'attempt'
+  if (classifyFaultChange(typed) === null) return 'no'
+  return classifyFaultChange(wanted) === null ? 'other' : 'attempt'
+}
+
+export class PendingLessonTask {
+  /** Resolves to the step to run: the lesson's own, or the student's version where the lesson allows a choice. */
+  readonly done: Promise<LabStep>
+  readonly written: LabStep
+  readonly #lab: Lab
+  #resolve: (step: LabStep) => void = () => {}
+
+  constructor(lab: Lab, written: LabStep) {
+    this.#lab = lab
+    this.written = written
+    this.done = new Promise((resolve) => {
+      this.#resolve = resolve
+    })
+  }
+
+  /** Skips the task when the signal aborts. Returns a function that removes the listener. */
+  skipOnAbort(signal: AbortSignal): () => void {
+    const skip = (): void => this.skip()
+    if (signal.aborted) skip()
+    signal.addEventListener('abort', skip, { once: true })
+    return () => signal.removeEventListener('abort', skip)
+  }
+
+  match(text: string): TaskMatch {
+    const { run, session, language } = this.#lab
+    const { mode, modes } = language
+    const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
+    if (!parsed.ok) return 'no'
+    const { command } = this.written
+    const equivalence = matchCommand(command, parsed.command, setContextOf({ run, session }))
+    if (equivalence === null) return classifyMismatch(command, parsed.command)
+    this.#resolve(
+      equivalence === 'typed' ? { ...this.written, command: { ...parsed.command, background: command.background } } : this.written,
+    )
+    return 'yes'
+  }
+
+  skip(): void {
+    this.#resolve(this.written)
+  }
+}

@@ -1,0 +1,52 @@
+/** The prediction questions of a lesson: choice order, the closing review of wrong answers, and the score. */
+
+import type { Prediction } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { seededRandom } from '../../../protocol/random.ts'
+import type { PlayState } from './state.ts'
+
+function questionsOf({ lesson }: Pick<PlayState, 'lesson'>): readonly { readonly at: number; readonly part: Prediction }[] {
+  return [...lesson.parts.entries()].flatMap(([at, part]) => (part.kind === 'predict' ? [{ at, part }] : []))
+}
+
+/** Returns the choice indexes in display order, shuffled so that students cannot memorise positions. In the review, every choice moves. */
+export function choiceOrder({ lesson, shuffle }: Pick<PlayState, 'lesson' | 'shuffle'>, at: number, isReview: boolean): readonly number[] {
+  const part = lesson.parts[at]
+  const indexes = part?.kind === 'predict' ? [...part.choices.keys()] : []
+  if (shuffle === null) return indexes
+  const random = seededRandom(`${shuffle}/${at}`)
+  const first = random.shuffle(indexes)
+  const rotation = isReview ? random.between(1, first.length - 1) : 0
+  return [...first.slice(rotation), ...first.slice(0, rotation)]
+}
+
+export function isCorrectChoice({ choices }: Prediction, choice: number | undefined): boolean {
+  return choices[choice ?? -1]?.right === true
+}
+
+/**
+ * Returns the first question to ask again: one answered wrongly, or skipped by `--until` (otherwise a lesson played in two sittings could
+ * never be completed). A handout has no answers, and so no review.
+ */
+export function nextReviewQuestion(state: PlayState): number | null {
+  const { predictions, atLast } = state
+  const due = questionsOf(state).find(
+    ({ at, part }) => !atLast.has(at) && !isCorrectChoice(part, predictions.get(at)) && part.choices.some(({ right }) => right),
+  )
+  return due?.at ?? null
+}
+
+/** Returns false for a handout, whose questions have no ticked choice. */
+export function hasAnswers(state: PlayState): boolean {
+  return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
+}
+
+/** `right` counts correct first answers, and `learnt` counts correct final answers. */
+export function predictionScore(state: PlayState): { readonly right: number; readonly learnt: number; readonly asked: number } {
+  const questions = questionsOf(state)
+  const { predictions, atLast } = state
+  return {
+    right: questions.filter(({ at, part }) => isCorrectChoice(part, predictions.get(at))).length,
+    learnt: questions.filter(({ at, part }) => isCorrectChoice(part, atLast.get(at) ?? predictions.get(at))).length,
+    asked: questions.length,
+  }
+}

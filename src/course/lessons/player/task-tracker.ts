@@ -1,0 +1,62 @@
+/** Tracks the task (`# you:`) that a lesson is waiting for, and classifies the lines that the student types meanwhile. */
+import type { Lab } from '../../../lab/lab.ts'
+import type { LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { PendingLessonTask } from './pending-task.ts'
+
+/**
+ * - `done`: the expected command.
+ * - `done-early`: the expected command, typed before its block began.
+ * - `held`: a wrong attempt, withheld because it could break the rest of the lesson.
+ * - `missed`: another command, or a repeated wrong attempt. It runs.
+ * - `no-task`: unrelated to any task.
+ */
+export type TypedLineOutcome = 'done' | 'done-early' | 'held' | 'missed' | 'no-task'
+
+export class LessonTaskTracker {
+  #waiting: PendingLessonTask | null = null
+  /** A task that was completed before its block began. */
+  #early: PendingLessonTask | null = null
+  /** The previous line, if it was withheld. */
+  #heldLine: string | null = null
+
+  /** `upcoming` is the first step of the next block. If that step is a task, the student may complete it without pressing Enter first. */
+  classifyLine(text: string, upcoming: { readonly lab: Lab; readonly step: LabStep } | null): TypedLineOutcome {
+    const early = upcoming?.step.yours === true ? new PendingLessonTask(upcoming.lab, upcoming.step) : null
+    const match = (early ?? this.#waiting)?.match(text) ?? 'no'
+    const held = match === 'attempt' && text !== this.#heldLine
+    this.#heldLine = held ? text : null
+    if (held) return 'held'
+    if (match !== 'yes') return match === 'no' ? 'no-task' : 'missed'
+    if (early === null) return 'done'
+    this.#early = early
+    return 'done-early'
+  }
+
+  /**
+   * Resolves to the step as the student typed it, or as written if the task is skipped or `stopped` aborts. Calls `onWaiting` when it
+   * starts to wait.
+   */
+  async wait(lab: Lab, written: LabStep, stopped: AbortSignal, onWaiting: () => void): Promise<LabStep> {
+    const early = this.#early
+    this.#early = null
+    if (early?.written === written) return early.done
+    const task = new PendingLessonTask(lab, written)
+    const stopListening = task.skipOnAbort(stopped)
+    this.#waiting = task
+    onWaiting()
+    const step = await task.done
+    stopListening()
+    this.#waiting = null
+    return step
+  }
+
+  /** Lets the lesson run the command itself. */
+  skip(): void {
+    this.#waiting?.skip()
+  }
+
+  /** Called for a fresh cluster, where a node named in an early answer may have a different role. */
+  forgetEarly(): void {
+    this.#early = null
+  }
+}

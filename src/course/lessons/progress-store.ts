@@ -1,0 +1,115 @@
+/**
+ * Persists lesson progress, one file per lesson, so that concurrent lessons never conflict and a corrupt file affects only one. Files are
+ * replaced by atomic rename.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { systemReasonOf } from '../../util/io/errors.ts'
+import { makeFolder } from '../../util/io/make-folder.ts'
+
+export interface LessonProgress {
+  readonly mode: string
+  /** Number of blocks that passed. */
+  readonly steps: number
+  /** Total number of blocks. */
+  readonly of: number
+  /** Number of predictions answered correctly at the first try, out of `asked`. */
+  readonly right: number
+  readonly asked: number
+  /** Number of predictions answered correctly after the closing review. Absent in files from versions without the review. */
+  readonly learnt?: number
+  /** When the lesson was last played, and when it was first finished (ISO 8601, UTC). */
+  readonly at: string
+  readonly finishedAt: string | null
+}
+
+/** Far above the size of any valid progress file. */
+const MAX_FILE_LENGTH = 10_000
+const VERSION = 1
+
+export function progressFolder(state: string): string {
+  return join(state, 'progress')
+}
+
+/** Returns progress by lesson name. Unreadable files and unknown versions are ignored. */
+export function readProgress(folder: string): ReadonlyMap<string, LessonProgress> {
+  let files: readonly string[]
+  try {
+    files = readdirSync(folder).filter((file) => file.endsWith('.json'))
+  } catch {
+    return new Map()
+  }
+  const found = files.flatMap((file): [string, LessonProgress][] => {
+    const progress = readProgressFile(join(folder, file))
+    return progress === null ? [] : [[lessonNameOf(file), progress]]
+  })
+  return new Map(found)
+}
+
+/**
+ * Merges with the stored progress, which never regresses: a finished lesson stays finished and keeps its best score. Returns an error
+ * message, or null.
+ */
+export function saveProgress(folder: string, name: string, progress: LessonProgress): string | null {
+  const file = join(folder, progressFileName(name))
+  const before = readProgressFile(file)
+  const merged = before === null ? progress : mergeProgress(before, progress)
+  try {
+    makeFolder(folder, 0o700)
+    writeFileAtomically(file, `${JSON.stringify({ version: VERSION, ...merged })}\n`, 0o600)
+    return null
+  } catch (error) {
+    return `progress cannot be kept in ${folder}: ${systemReasonOf(error)}; XDG_STATE_HOME names another place for it`
+  }
+}
+
+function mergeProgress(before: LessonProgress, now: LessonProgress): LessonProgress {
+  const sameQuestions = before.asked === now.asked
+  const best = sameQuestions ? Math.max(before.right, now.right) : now.right
+  const learnt = sameQuestions ? Math.max(learntOf(before), learntOf(now)) : learntOf(now)
+  const steps = before.of === now.of ? Math.max(before.steps, now.steps) : now.steps
+  const progress = { ...now, steps, right: best, finishedAt: before.finishedAt ?? now.finishedAt }
+  return before.learnt === undefined && now.learnt === undefined ? progress : { ...progress, learnt }
+}
+
+export function learntOf({ learnt, right }: LessonProgress): number {
+  return learnt ?? right
+}
+
+/** Maps `election/split-vote` to `election--split-vote.json`. */
+function progressFileName(name: string): string {
+  return `${name.replaceAll('/', '--')}.json`
+}
+
+function lessonNameOf(file: string): string {
+  return file.slice(0, -'.json'.length).replaceAll('--', '/')
+}
+
+function readProgressFile(file: string): LessonProgress | null {
+  try {
+    const text = readFileSync(file, 'utf8')
+    return text.length > MAX_FILE_LENGTH ? null : validateProgress(JSON.parse(text))
+  } catch {
+    return null
+  }
+}
+
+function validateProgress(content: unknown): LessonProgress | null {
+  if (typeof content !== 'object' || content === null || !('version' in content) || content.version !== VERSION) return null
+  const { mode, steps, of, right, asked, learnt, at, finishedAt } = content as Readonly<Record<string, unknown>>
+  if (typeof mode !== 'string' || !isDate(at) || (finishedAt !== null && !isDate(finishedAt))) return null
+  if (!isCount(steps) || !isCount(of) || !isCount(right) || !isCount(asked)) return null
+  if (steps > of || right > asked) return null
+  const progress = { mode, steps, of, right, asked, at, finishedAt }
+  if (learnt === undefined) return progress
+  return isCount(learnt) && learnt <= asked ? { ...progress, learnt } : null
+}
+
+function isCount(value: unknown): value is number {
+  return typeof value === 'number' && Number.isInteger(value) && value >= 0
+}
+
+function isDate(value: unknown): value is string {
+  return typeof value === 'string' && value.length < 40 && !Number.isNaN(Date.parse(value))
+}

@@ -1,0 +1,247 @@
+/** Tracks which changes to the cluster came from the student rather than the lesson, so that they can be undone before the next block. */
+
+import type { Answer, LabEvent } from '../../../lab/answer-types.ts'
+import { abortableDelay } from '../../../lab/commands/command-scope.ts'
+import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
+import type { Lab } from '../../../lab/lab.ts'
+import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
+import { innermostCommand, writesData } from '../../../lab/language/command-classification.ts'
+import { parseLine } from '../../../lab/language/parser/command-parser.ts'
+import type { VariableValue } from '../../../lab/session.ts'
+import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { HealthState } from '../../../protocol/mode.ts'
+import { formatDuration } from '../../../util/units.ts'
+import { captureFaultState } from './fault-state-capture.ts'
+import { applyFaultDiff, diffFaultStates, type FaultState, type StudentChanges } from './fault-state-diff.ts'
+
+/** Commands other than faults that change the cluster or the variables. Data writes are excluded, because they are never undone. */
+const STATE_CHANGING_COMMANDS: ReadonlySet<string> = new Set([
+  'chaos',
+  'load',
+  'set',
+  'reset',
+  'join',
+  'leave',
+  'remove',
+  'after',
+  'every',
+  'mode-command',
+  'mode-cluster',
+  'let',
+])
+/** Matches commands that schedule actions for later. */
+const DEFERRED_COMMAND = /\b(?:after|every|chaos start)\b/
+/** Limit on the commands recorded per todo for a retry. */
+const MAX_TYPED_COMMANDS = 1000
+
+interface LabSnapshot {
+  readonly standing: FaultState
+  readonly leader: EndpointId | null
+  readonly last: readonly EndpointId[]
+  readonly variables: ReadonlyMap<string, VariableValue>
+}
+
+/** A running command that may change the fault state. */
+interface PendingCommand {
+  readonly text: string
+  readonly sinceNs: number
+  readonly scripted: boolean
+}
+
+interface TypedCommand {
+  readonly text: string
+  readonly sinceNs: number
+  endNs: number
+  /** Null until the command is answered. */
+  ok: boolean | null
+}
+
+/** Matches commands that control the session and do not affect the cluster. */
+const META_COMMAND = /^(?:help|learn|play|quit|run|save)\b/
+/** Pauses below `least` are typing time and are dropped. Pauses above `most` are reading time and are capped. */
+const PAUSE_MS = { least: 500, most: 3_000 }
+
+export class StudentChangeTracker {
+  /** The state that the lab would be in without the student's changes. */
+  #expected: LabSnapshot | null = null
+  /** The state at the most recent command start or end. */
+  #lastSnapshot: LabSnapshot | null = null
+  #pending: readonly PendingCommand[] = []
+  #studentChangedState = false
+  /** The health predicted from the lesson's own faults, or null if the student's faults were mixed in. */
+  #expectedHealth: HealthState | null = null
+  /** Whether the lesson has scheduled later actions on this cluster. */
+  #hasDeferredCommands = false
+  /** The leader at the time the lesson last bound a variable to it. */
+  #namedLeader: EndpointId | null = null
+  #todo: number | null = null
+  /** Commands typed in each todo, by part index. */
+  readonly #typed = new Map<number, TypedCommand[]>()
+  readonly #starts = { chaos: 'chaos start', load: 'load start' }
+
+  /** Makes the current state the baseline, including the student's changes. */
+  accept(lab: Lab): void {
+    this.#todo = null
+    this.#studentChangedState = false
+    this.#takeSnapshot(lab)
+    this.#expectedHealth = lab.run.health.predicted.state
+  }
+
+  /** Like `accept`, but first restores the lesson's variables. */
+  acceptKeepingVariables(lab: Lab): void {
+    this.restoreNames(lab)
+    this.accept(lab)
+  }
+
+  /** Updates the baseline after a block, unless the student made changes that still have to be undone. */
+  endBlock(lab: Lab): void {
+    if (this.changes(lab) === null) this.acceptKeepingVariables(lab)
+    else this.#expectedHealth = null
+  }
+
+  beginTodo(at: number): void {
+    this.#todo = at
+    this.#typed.set(at, [])
+  }
+
+  typedIn(at: number): readonly string[] | null {
+    return this.#typed.get(at)?.map(({ text }) => text) ?? null
+  }
+
+  /**
+   * Formats a todo's commands as lab block lines, with `wait` for pauses and `*` where the answer was not ok. Returns null if nothing was
+   * typed.
+   */
+  linesIn(at: number): readonly string[] | null {
+    const typed = (this.#typed.get(at) ?? []).filter(({ text }) => !META_COMMAND.test(text))
+    const lines = typed.flatMap(({ text, sinceNs, ok }, i) => {
+      const pauseMs = (sinceNs - (typed[i - 1]?.endNs ?? sinceNs)) / 1e6
+      const waitMs = Math.min(PAUSE_MS.most, Math.round(pauseMs / 100) * 100)
+      return [...(pauseMs > PAUSE_MS.least ? [`> wait ${formatDuration(waitMs)}`] : []), `> ${text}`, ...(ok === false ? ['*'] : [])]
+    })
+    return lines.length === 0 ? null : lines
+  }
+
+  /** Handles the start (before any effect) or the answer of a typed or scripted command. */
+  onEvent(lab: Lab, { type, time, text = '', command, sinceNs, scripted = false, answer }: LabEvent): void {
+    if (type === 'answer') {
+      const typed = [...this.#typed.values()].flat().find((one) => one.text === command && one.sinceNs === sinceNs)
+      if (typed !== undefined) Object.assign(typed, { endNs: time, ok: (answer as Answer | undefined)?.status === 'ok' })
+      const ended = this.#pending.find((one) => one.text === command && one.sinceNs === sinceNs)
+      if (ended === undefined) return
+      this.#takeSnapshot(lab)
+      this.#pending = this.#pending.filter((one) => one !== ended)
+      return
+    }
+    if (scripted === true) this.#recordStarts(text)
+    else this.#recordTyped(text, time)
+    const inner = parseInnermost(lab, text)
+    if (inner === null || !changesState(inner)) return
+    this.#takeSnapshot(lab)
+    if (scripted === true && inner.name === 'let' && text.endsWith(` ${leaderLabelsOf(lab.run.mode).lead}`))
+      this.#namedLeader = this.#lastSnapshot?.leader ?? null
+    this.#hasDeferredCommands ||= scripted === true && DEFERRED_COMMAND.test(text)
+    this.#pending = [...this.#pending, { text, sinceNs: time, scripted: scripted === true }]
+    if (scripted !== true) this.#studentChangedState = true
+  }
+
+  /** Returns the student's changes since the baseline, or null if there are none. */
+  changes(lab: Lab): StudentChanges | null {
+    this.#takeSnapshot(lab)
+    if (this.#expected === null || this.#lastSnapshot === null) return null
+    const changes = diffFaultStates(this.#expected.standing, this.#lastSnapshot.standing)
+    return changes !== null && this.#lostNamedLeader(this.#expected, this.#lastSnapshot) ? { ...changes, commands: null } : changes
+  }
+
+  /** A restart cannot restore a lost leadership, so the lesson's variable for the leader would name a follower. */
+  #lostNamedLeader({ leader }: LabSnapshot, seen: LabSnapshot): boolean {
+    return leader !== null && leader === this.#namedLeader && seen.leader !== leader
+  }
+
+  restoreNames(lab: Lab): void {
+    this.#takeSnapshot(lab)
+    const { run, session } = lab
+    if (this.#expected === null || this.#expected.standing.cluster !== run.folder.path) return
+    run.last = this.#expected.last
+    for (const [name, value] of this.#expected.variables) session.variables.set(name, value)
+  }
+
+  /** Waits after an undo until the cluster is back at its expected health, or until the timeout. */
+  async waitForHealth({ run, stopped }: Lab, withinMs: number): Promise<void> {
+    const endNs = run.clock.nowNs() + withinMs * run.options.patience * 1e6
+    const allowed = this.#expectedHealth ?? run.health.predicted.state
+    const isRecovered = (): boolean => (allowed === 'healthy' ? run.health.healthy : run.health.observed.state === allowed)
+    while (!isRecovered() && run.clock.nowNs() < endNs && !stopped.aborted) await abortableDelay(50, stopped)
+  }
+
+  #recordStarts(text: string): void {
+    for (const name of ['chaos', 'load'] as const) {
+      const started = new RegExp(`\\b${name} start\\b.*`).exec(text)
+      if (started !== null) this.#starts[name] = started[0]
+    }
+  }
+
+  #recordTyped(text: string, sinceNs: number): void {
+    const typed = this.#todo === null ? undefined : this.#typed.get(this.#todo)
+    if (typed !== undefined && typed.length < MAX_TYPED_COMMANDS) typed.push({ text, sinceNs, endNs: sinceNs, ok: null })
+  }
+
+  /**
+   * Takes a snapshot and attributes the change since the previous one to the newest pending command. With none pending, a crash counts as
+   * the student's change, but the end of a timed pause does not, nor does anything while the lesson has deferred commands.
+   */
+  #takeSnapshot({ run, session }: Lab): void {
+    const now: LabSnapshot = {
+      standing: captureFaultState(run, this.#starts),
+      leader: run.summary().leader,
+      last: run.last,
+      variables: new Map(session.variables),
+    }
+    const [before, expected, newest] = [this.#lastSnapshot, this.#expected, this.#pending.at(-1)]
+    this.#lastSnapshot = now
+    if (!this.#studentChangedState || before === null || expected === null) this.#expected = now
+    else if (newest === undefined && !this.#hasDeferredCommands)
+      this.#expected = {
+        ...expected,
+        standing: applyFaultDiff(expected.standing, before.standing, withResumedNodes(before.standing, now.standing)),
+      }
+    else if (newest === undefined || newest.scripted) this.#expected = applySnapshotDiff(expected, before, now)
+    // After a reset, forget what was pending on the old cluster.
+    if (before?.standing.cluster === now.standing.cluster) return
+    this.#pending = []
+    this.#hasDeferredCommands = false
+    this.#namedLeader = null
+  }
+}
+
+function applySnapshotDiff(base: LabSnapshot, was: LabSnapshot, now: LabSnapshot): LabSnapshot {
+  const named = [...now.variables].filter(([name, value]) => was.variables.get(name) !== value)
+  return {
+    standing: applyFaultDiff(base.standing, was.standing, now.standing),
+    leader: base.leader,
+    last: now.last === was.last ? base.last : now.last,
+    variables: new Map([...base.variables, ...named]),
+  }
+}
+
+/** Returns `was` with only one change applied: paused nodes that have since resumed. */
+function withResumedNodes(was: FaultState, now: FaultState): FaultState {
+  const awake = new Set(now.nodes.filter(({ state }) => state === 'live').map(({ id }) => id))
+  return { ...was, nodes: was.nodes.map((node) => (node.state === 'asleep' && awake.has(node.id) ? { ...node, state: 'live' } : node)) }
+}
+
+/** Returns null if the line does not parse. The lab itself reports that error to the user. */
+function parseInnermost({ language: { mode, modes } }: Lab, text: string): ParsedCommand | null {
+  const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
+  return parsed.ok ? innermostCommand(parsed.command) : null
+}
+
+function changesState(command: ParsedCommand): boolean {
+  return classifyFaultChange(command) !== null || STATE_CHANGING_COMMANDS.has(command.name)
+}
+
+export function isWriteCommand(lab: Lab, text: string): boolean {
+  const command = parseInnermost(lab, text)
+  return command !== null && writesData(command)
+}

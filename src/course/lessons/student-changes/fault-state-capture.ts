@@ -1,0 +1,36 @@
+/** Captures the active faults of a running lab as a `FaultState`. */
+
+import type { Run } from '../../../lab/run/run.ts'
+import type { NodeView } from '../../../protocol/mode.ts'
+import type { FaultState, NodeFaultState } from './fault-state-diff.ts'
+
+/** The most recent `chaos start` and `load start` commands, kept in order to restart them. */
+export interface LastStartCommands {
+  readonly chaos: string
+  readonly load: string
+}
+
+export function captureFaultState(run: Run, starts: LastStartCommands): FaultState {
+  return {
+    cluster: run.folder.path,
+    nodes: run.processViews().map((view) => captureNode(run, view)),
+    network: run.plan.describe().map(asCommand),
+    chaos: run.chaos === null ? null : starts.chaos,
+    load: run.load.running ? starts.load : null,
+    settings: run.settings,
+  }
+}
+
+function captureNode(run: Run, { id, state }: NodeView): NodeFaultState {
+  return { id, state: steadyState(state), lost: run.lostForGood(id), ...run.cluster.clockOf(id), ...run.cluster.diskOf(id) }
+}
+
+/** Treats a starting or restarting node as live. */
+function steadyState(state: NodeView['state']): NodeFaultState['state'] {
+  return state === 'dead' || state === 'asleep' ? state : 'live'
+}
+
+/** Recovers the command from a description: `partition ring: n1 n2 n3 n4, …` becomes `partition ring`. */
+function asCommand(line: string): string {
+  return /^partition (?:bridge|ring)(?=:)/.exec(line)?.[0] ?? line
+}

@@ -1,0 +1,51 @@
+/** Merges the marks tables of several machines, each of which marked one CI slice of the class. */
+
+import { UsageError } from '../../../lab/usage-error.ts'
+import { findSliceGaps, type SliceGaps } from '../../../util/ci-slice-gaps.ts'
+import { MarksTable } from './marks-table.ts'
+
+export interface JoinedMarks extends SliceGaps {
+  readonly text: string
+  readonly students: number
+}
+
+interface TableFile {
+  readonly file: string
+  readonly text: string
+}
+
+/**
+ * Rows are sorted by student. `existing` is the current output file, whose rows are kept. Throws UsageError for a file that is not a marks
+ * table.
+ */
+export function joinMarks(files: readonly TableFile[], existing: TableFile | null = null): JoinedMarks {
+  const sliceTables = files.map(parseTable)
+  const slicesByFile = sliceTables.map(({ file, table }) => ({ file, shards: table.shards }))
+  const gaps = findSliceGaps('the marks', slicesByFile)
+  const tables = existing === null || existing.text.trim() === '' ? sliceTables : [parseTable(existing), ...sliceTables]
+  const [first, ...others] = tables
+  if (first === undefined) return { text: '', students: 0, ...gaps }
+  if (first === sliceTables[0]) first.table.standardise()
+  const counts = tables.map(({ table }) => table.handInCounts)
+  const notes = [...gaps.notes]
+  for (const { file, table } of others) {
+    const differing = first.table.merge(table)
+    if (differing.length > 0)
+      notes.push(
+        `${file} has other points for the same work of ${differing.join(', ')}. The earlier points stay. To use the new ones, give them first and name a new file after --csv`,
+      )
+  }
+  // The order of a student's hand-ins is certain only if one table contains all of them.
+  for (const [student, count] of first.table.handInCounts) {
+    if (!counts.some((one) => one.get(student) === count))
+      notes.push(`${student} has hand-ins in different tables. They are numbered in the order of the files: check the column handin`)
+  }
+  // An incomplete result keeps its slice columns, so that the next join also detects the gap.
+  first.table.shards = gaps.missing.length === 0 ? [] : slicesByFile.flatMap(({ shards }) => shards)
+  return { text: first.table.text(), students: first.table.students, missing: gaps.missing, notes }
+}
+
+function parseTable({ file, text }: TableFile): { readonly file: string; readonly table: MarksTable } {
+  if (text.trim() === '') throw new UsageError(`${file} is empty`)
+  return { file, table: new MarksTable(file, text, { separator: ',', excel: false }) }
+}

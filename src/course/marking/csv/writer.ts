@@ -1,0 +1,88 @@
+/** Formats marks as CSV (RFC 4180), escaping student text so that spreadsheets do not interpret it as a formula or number. */
+import { escapeControls } from '../../../util/control-characters.ts'
+import type { MarkRow } from '../mark-row.ts'
+
+/** Scripts depend on the column order, so new columns go last. */
+export const MARK_COLUMNS = [
+  'student',
+  'block',
+  'points',
+  'of',
+  'failed',
+  'prediction',
+  'seed',
+  'result',
+  'runs',
+  'work',
+  'handin',
+] as const satisfies readonly (keyof MarkRow)[]
+
+export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
+
+export type CsvSeparator = (typeof SEPARATORS)[keyof typeof SEPARATORS]
+
+export interface CsvDialect {
+  readonly separator: CsvSeparator
+  /**
+   * Whether to write for Excel: a byte-order mark to preserve accents, and `="007"` to keep such names as text. Both confuse other
+   * programs.
+   */
+  readonly excel: boolean
+}
+
+const DEFAULT_DIALECT: CsvDialect = { separator: ',', excel: false }
+
+export function toCsv(rows: readonly MarkRow[], dialect: CsvDialect = DEFAULT_DIALECT): string {
+  return (
+    formatCsvHeader(dialect) +
+    formatCsvRows(
+      rows.map((row) => ({ handin: 1, ...row })),
+      dialect,
+    )
+  )
+}
+
+export function formatCsvHeader({ separator, excel }: CsvDialect, columns: readonly string[] = MARK_COLUMNS, sepLine = false): string {
+  return `${excel ? '\ufeff' : ''}${sepLine ? `sep=${separator}\r\n` : ''}${formatCsvLine(columns, separator)}`
+}
+
+/** `columns` is the file's header. Columns that the teacher added are left empty. */
+export function formatCsvRows(
+  rows: readonly MarkRow[],
+  { separator, excel }: CsvDialect,
+  columns: readonly string[] = MARK_COLUMNS,
+): string {
+  return rows.map((row) => formatCsvLine(markRowCells(row, columns, excel), separator)).join('')
+}
+
+/** Returns a row's cell values, before CSV quoting. */
+export function markRowCells(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
+  return columns.map((name) => {
+    const column = MARK_COLUMNS.find((one) => one === name)
+    const value = column === undefined ? null : row[column]
+    return escapeCell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
+  })
+}
+
+export function formatCsvLine(cells: readonly string[], separator: CsvSeparator): string {
+  return `${cells.map((text) => (/[",;\r\n\t]|^\s|\s$/.test(text) ? quoteCell(text) : text)).join(separator)}\r\n`
+}
+
+/** Matches text that Excel would convert: 007 to a number; 3-4, 1/2 or mar1 to a date. */
+const EXCEL_AUTO_CONVERTED = /^(?:[\d.,]|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d|(?:true|false)$)/i
+/** Excel's limit for a string literal in a formula. */
+const MAX_FORMULA_TEXT_LENGTH = 255
+
+/** Prevents formula injection with a leading apostrophe, and Excel's auto-conversion with `="…"`. */
+function escapeCell(text: string, isText: boolean): string {
+  if (isText && EXCEL_AUTO_CONVERTED.test(text) && text.length <= MAX_FORMULA_TEXT_LENGTH) return `=${quoteCell(text)}`
+  return /^[\s'"]*[=+\-@＝＋－＠]/.test(text) ? `'${text}` : text
+}
+
+export function unwrapExcelCell(text: string): string {
+  return /^="(.*)"$/s.exec(text)?.[1]?.replaceAll('""', '"') ?? text
+}
+
+function quoteCell(text: string): string {
+  return `"${text.replaceAll('"', '""')}"`
+}

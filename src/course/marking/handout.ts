@@ -1,0 +1,32 @@
+/** Turns an answer key into a student handout: removes solutions (keeping the teacher's comments), prediction answers and hidden checks. */
+import { parseCheckboxChoice, parseWrongReason, withoutTick } from '../../util/markdown/checkbox-choice.ts'
+import { splitLines } from '../../util/markdown/front-matter.ts'
+import { exerciseFences, parseExerciseFence } from './exercise-fences.ts'
+import { replaceFenceBodies } from './handout-filling.ts'
+
+export function makeHandout(text: string): string {
+  return replaceFenceBodies(removeHiddenChecks(text), (fence) => {
+    const { body, info } = fence
+    if (parseExerciseFence(fence)?.kind === 'todo') return body.filter((line) => /^\s*>\s*#/.test(line))
+    if (info.split(/\s+/)[0] !== 'predict') return body
+    const end = body.findIndex((line) => /^\s*because:/i.test(line))
+    return removeChoiceReasons(body.slice(0, end < 0 ? body.length : end)).map(withoutTick)
+  })
+}
+
+function removeHiddenChecks(text: string): string {
+  const hidden = exerciseFences(text).filter((one) => one.hidden)
+  if (hidden.length === 0) return text
+  const lines = splitLines(text)
+  for (const { fence } of [...hidden].reverse()) lines.splice(fence.line - 1, fence.body.length + (fence.closed ? 2 : 1))
+  return lines.join('\n')
+}
+
+/** Removes the explanations of wrong choices, which would reveal the right ones. An explanation extends to the next choice. */
+function removeChoiceReasons(lines: readonly string[]): readonly string[] {
+  let inReason = false
+  return lines.filter((line) => {
+    inReason = parseCheckboxChoice(line) === null && (inReason || parseWrongReason(line) !== null)
+    return !inReason
+  })
+}

@@ -1,0 +1,126 @@
+/** The engine behind `splitbrain mark`: runs each student's blocks inside the answer key, several students at a time. */
+import { realpathSync } from 'node:fs'
+import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { combineExitCodes, exit } from '../../report/exit-codes.ts'
+import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
+import { readAnswerKey } from './answer-key.ts'
+import type { MarkRow } from './mark-row.ts'
+import { concurrencyLimitsFor } from './runs/concurrency-limits.ts'
+import { RunnerPool } from './runs/runner-pool.ts'
+import { markInPasses } from './runs/scheduler.ts'
+import { runSubmission } from './runs/single-run.ts'
+import { type MarkedSubmission, SubmissionGroup } from './runs/submission-group.ts'
+import { findSubmissions } from './submissions/file-discovery.ts'
+import { groupIdentical, type ParsedSubmission, parseSubmission } from './submissions/parsed-submission.ts'
+
+export interface MarkRequest {
+  /** Submission files, or folders that contain them. */
+  readonly solutions: readonly string[]
+  readonly key: string
+  /** Whether the first seed is derived from the submission's file name. Otherwise all students get the key's seeds. */
+  readonly seedFromName: boolean
+  /** Number of seeds per submission. By default, only as many as are needed. */
+  readonly seeds?: number
+  /** Number of students marked concurrently, or null to adapt to the host. */
+  readonly jobs: number | null
+  readonly patience: number
+  /** The output file, which must not be one of the inputs. Null for standard output. */
+  readonly csv: string | null
+  /** The `MarkRow.work` hashes of submissions that are already marked and are skipped. */
+  readonly marked?: ReadonlySet<string>
+  /** Mark only this CI slice of the submissions. */
+  readonly shard?: CiSlice
+  /** The parent folder for run folders. Defaults to the working directory. */
+  readonly baseDir?: string
+}
+
+export interface StudentMarked {
+  readonly student: string
+  readonly rows: readonly MarkRow[]
+  /** Environment problems that occurred. They do not cost points. */
+  readonly incidents: readonly string[]
+  /** Commands that reproduce the run, one per mode. */
+  readonly reproduceCommands: readonly string[]
+  readonly ms: number
+}
+
+export interface MarkResult {
+  /** Rows grouped by student, in submission order. */
+  readonly rows: readonly MarkRow[]
+  readonly students: number
+  readonly alreadyMarked?: number
+  /** Exit code: 0 regardless of the marks, 3 after a host failure, 130 if interrupted. */
+  readonly code: number
+  readonly ms: number
+}
+
+/**
+ * Rejects with UsageError before anything starts if the key is invalid or a path is missing. `onStart` receives each student's name and the
+ * total count.
+ */
+export async function markLabs(
+  request: MarkRequest,
+  report: (event: StudentMarked) => void,
+  signal: AbortSignal,
+  onStart: (student: string, of: number) => void = () => {},
+): Promise<MarkResult> {
+  const startedMs = performance.now()
+  const key = readAnswerKey(request.key)
+  const solutions = findSubmissions(request.solutions, key.source.file)
+  if (request.csv !== null) rejectOverwrite(request.csv, [key.source.file, ...solutions.map(({ path }) => path)])
+  for (const labRun of key.source.lab.runs) runOptionsForLab({ source: key.source, labRun }, { ...request, seed: '0' })
+  const inSlice = submissionsInSlice(
+    solutions.map((solution) => parseSubmission(key, solution, request)),
+    request.shard,
+  )
+  const submissions = inSlice.filter(({ work }) => request.marked?.has(work) !== true)
+  const marked = new Map<ParsedSubmission, MarkedSubmission>()
+  const finish = (group: SubmissionGroup): void => {
+    for (const submission of group.submissions) {
+      const one = group.resultOf(submission)
+      marked.set(submission, one)
+      report(one)
+    }
+  }
+
+  const processes = new RunnerPool()
+  const run = request.jobs === 1 ? runSubmission : processes.runOnce
+  const groups = groupIdentical(submissions).map((identical) => new SubmissionGroup(key, identical, request, run, signal))
+  const begin = (group: SubmissionGroup): void => {
+    for (const { solution } of group.submissions) onStart(solution.student, submissions.length)
+  }
+  try {
+    await markInPasses(groups, concurrencyLimitsFor(request.jobs), { begin, finish })
+  } finally {
+    await processes.close()
+  }
+  const results = submissions.flatMap((submission) => marked.get(submission) ?? [])
+  return {
+    rows: results.flatMap(({ rows }) => rows),
+    students: submissions.length,
+    alreadyMarked: inSlice.length - submissions.length,
+    code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(({ code }) => code)),
+    ms: performance.now() - startedMs,
+  }
+}
+
+/** Selects a CI slice, in submission order. Identical submissions stay in the same slice, so they run once and earn the same points. */
+export function submissionsInSlice(submissions: readonly ParsedSubmission[], shard: CiSlice | undefined): readonly ParsedSubmission[] {
+  const slice = new Set(ciSliceOf(groupIdentical(submissions), shard).flat())
+  return submissions.filter((submission) => slice.has(submission))
+}
+
+/** Prevents a mistyped `--csv` from overwriting a submission or the key. */
+function rejectOverwrite(csv: string, inputs: readonly string[]): void {
+  const target = realPathOrNull(csv)
+  if (target !== null && inputs.some((input) => realPathOrNull(input) === target)) throw new UsageError(`--csv would overwrite ${csv}`)
+}
+
+function realPathOrNull(path: string): string | null {
+  try {
+    return realpathSync(path)
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,45 @@
+/** The row type of the marks table, and helpers that format its text. */
+import { escapeControls } from '../../util/control-characters.ts'
+
+/** The mark for one block of one student: a row of the CSV file. */
+export interface MarkRow {
+  readonly student: string
+  /** The name of the `lab todo` block. */
+  readonly block: string
+  /** Null if the points could not be determined; `result` says why. */
+  readonly points: number | null
+  /** Maximum points for the block. */
+  readonly of: number
+  /** The first failure, with file, line and message. Null for full points. */
+  readonly failed: string | null
+  /** What the student ticked above the block, and whether it was right; empty where the key asks nothing. */
+  readonly prediction: string
+  /** The first seed that the lab ran under, or null if it did not run. */
+  readonly seed: string | null
+  /** `same`: all reliable runs gave these points. `differs`: the runs disagreed. `not marked`: a host problem prevented marking. */
+  readonly result: 'same' | 'differs' | 'not marked'
+  /** The points under each seed, such as `81: 2, 108: 0`. Empty if nothing ran. */
+  readonly runs: string
+  /** A hash of the submission and the answer key. A later marking run skips hashes that are already in the table. */
+  readonly work: string
+  /** The student's hand-in number, starting at 1. `MarksTable` assigns it, since only the table has the earlier hand-ins. */
+  readonly handin?: number
+}
+
+/** A file and a one-based line number. */
+export interface SourceLocation {
+  readonly file: string
+  readonly line: number
+}
+
+export function formatSourceLocation({ file, line }: SourceLocation): string {
+  return `${file}:${line}`
+}
+
+const MAX_CELL_LENGTH = 300
+
+/** Makes untrusted student text safe for a cell or a terminal: one line, bounded length, no control characters. */
+export function sanitiseLine(text: string): string {
+  const flat = escapeControls(text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')).trim()
+  return flat.length > MAX_CELL_LENGTH ? `${flat.slice(0, MAX_CELL_LENGTH - 1)}…` : flat
+}

@@ -1,0 +1,50 @@
+/**
+ * Schedules marking in three passes: all submissions at high concurrency, then CPU-starved ones at low concurrency, then any still
+ * unsettled one at a time.
+ */
+import { forEachAdaptively } from './adaptive-concurrency.ts'
+import type { ConcurrencyLimits } from './concurrency-limits.ts'
+import type { SubmissionGroup } from './submission-group.ts'
+
+export type SchedulableGroup = Pick<SubmissionGroup, 'runFirstPass' | 'runSecondPass' | 'runAlone' | 'needsRerun' | 'wasOnlyStarved'>
+
+/** Each callback is called once per group of identical submissions. */
+export interface PassListener<P> {
+  begin(group: P): void
+  finish(group: P): void
+}
+
+export async function markInPasses<P extends SchedulableGroup>(
+  groups: readonly P[],
+  limits: ConcurrencyLimits,
+  listener: PassListener<P>,
+): Promise<void> {
+  const unsettled = new Set(groups)
+  const settle = (group: P): boolean => {
+    if (group.needsRerun) return false
+    unsettled.delete(group)
+    listener.finish(group)
+    return true
+  }
+  let running = 0
+  let exceededLowLimit = false
+  await forEachAdaptively(groups, limits, async (group) => {
+    listener.begin(group)
+    if (++running > limits.low) exceededLowLimit = true
+    await group.runFirstPass()
+    running--
+    return settle(group)
+  })
+  const starved = [...unsettled].filter((group) => group.wasOnlyStarved)
+  // Skip the second pass if concurrency was already low: other programs caused the starvation, and would cause it again.
+  if (exceededLowLimit && limits.low > 1 && starved.length > 1) {
+    await forEachAdaptively(starved, { ...limits, initial: limits.low, max: limits.low }, async (group) => {
+      await group.runSecondPass()
+      return settle(group)
+    })
+  }
+  for (const group of unsettled) {
+    await group.runAlone()
+    listener.finish(group)
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Selects marking seeds that each elect a different first leader, so that no submission earns points because the node it names happened to
+ * lead.
+ */
+
+import type { RunOptions } from '../../../lab/run/run-options.ts'
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { incarnationSeed, seededRandom } from '../../../protocol/random.ts'
+
+/**
+ * The head start that the first candidate needs over the second. A vote takes a few milliseconds, and a busy host delays processes by tens.
+ */
+const MIN_LEAD_US = 60_000
+/** A clear first candidate occurs for one seed in 22 with five nodes, and one in 100 with nine. */
+const MAX_SEEDS_SEARCHED = 3_000
+/** Exclusive upper bound of the `seed` setting. */
+export const SEED_LIMIT = 1_000_000_000
+
+type ClusterConfig = Pick<RunOptions, 'mode' | 'nodes' | 'settings'>
+
+/** Returns `count` suitable seeds, searching upwards from `first`. */
+export function selectSeeds(first: number, count: number, cluster: ClusterConfig): readonly string[] {
+  const seeds = Array.from({ length: MAX_SEEDS_SEARCHED }, (_, at) => String((first + at) % SEED_LIMIT))
+  if (cluster.nodes === 1 || !hasRandomTimeouts(String(first), cluster)) return seeds.slice(0, count)
+  const chosen: string[] = []
+  const timesLeader = new Map<EndpointId, number>()
+  for (const seed of seeds) {
+    const leader = predictFirstLeader(seed, cluster)
+    const times = leader === null ? 0 : (timesLeader.get(leader) ?? 0)
+    // Let every node lead once before any node leads twice.
+    if (leader === null || times > Math.floor(chosen.length / cluster.nodes)) continue
+    timesLeader.set(leader, times + 1)
+    chosen.push(seed)
+    if (chosen.length === count) return chosen
+  }
+  return seeds.slice(0, count)
+}
+
+/** Returns the first leader under this seed, or null if the race is too close or does not depend on the seed. */
+export function predictFirstLeader(seed: string, cluster: ClusterConfig): EndpointId | null {
+  const [first, second] = firstDeadlines(seed, cluster)
+  return first !== undefined && second !== undefined && second.atUs - first.atUs >= MIN_LEAD_US ? first.id : null
+}
+
+function hasRandomTimeouts(seed: string, cluster: ClusterConfig): boolean {
+  const times = firstDeadlines(seed, cluster).map(({ atUs }) => atUs)
+  return times.some((atUs) => atUs !== times[0])
+}
+
+/** Starts each node's state machine and returns the first timer deadlines, earliest first. Empty for a leaderless mode. */
+function firstDeadlines(
+  seed: string,
+  { mode, nodes, settings }: ClusterConfig,
+): readonly { readonly id: EndpointId; readonly atUs: number }[] {
+  if (mode.leaderLabels === undefined) return []
+  const members = nodeIds(nodes)
+  const deadlines = members.map((id) => {
+    const random = seededRandom(incarnationSeed(incarnationSeed(seed, id, 1), id, 1))
+    const node = mode.createNode({ id, members, settings, bug: 'none', random })
+    const start = { kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 } as const
+    return { id, atUs: node.step({ nowUs: 0, wallMs: 0, inputs: [start] }).deadlineUs }
+  })
+  return deadlines.sort((a, b) => a.atUs - b.atUs)
+}

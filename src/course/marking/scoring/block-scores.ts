@@ -1,0 +1,128 @@
+/** Converts suite results into points. A check block earns all of its points or none. */
+
+import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { statusOfCheck } from '../../../report/exit-codes.ts'
+import { failureLocation, failureSummary } from '../../../report/formats/shared-text.ts'
+import type { CaseResult, CheckResult, SuiteResult } from '../../../report/result.ts'
+import type { AnswerKey } from '../answer-key.ts'
+import { formatSourceLocation, type MarkRow, type SourceLocation, sanitiseLine } from '../mark-row.ts'
+import type { ExtractedLab } from '../submissions/block-extraction.ts'
+import type { LineOrigin } from '../submissions/key-merge.ts'
+import { matchPredictions, predictionCell } from './predictions.ts'
+
+/** Rows for an unusable submission: zero points for every block, with the reason. */
+export function zeroPointRows(key: AnswerKey, student: string, why: string): MarkRow[] {
+  return [...key.maxPoints].map(([block, of]) => ({ ...ROW_DEFAULTS, student, block, points: 0, of, failed: sanitiseLine(why) }))
+}
+
+export function notMarkedRows(key: AnswerKey, student: string, why: string): MarkRow[] {
+  return zeroPointRows(key, student, why).map((row) => ({ ...row, points: null, result: 'not marked' }))
+}
+
+const ROW_DEFAULTS = { prediction: '', seed: null, result: 'same', runs: '', work: '' } as const
+
+/** `suites` has one result per mode of the key, with source locations already mapped back. It is empty if nothing was run. */
+export function scoreSubmission(
+  key: AnswerKey,
+  student: string,
+  text: string,
+  extracted: ExtractedLab,
+  suites: readonly SuiteResult[],
+): MarkRow[] {
+  const ticked = matchPredictions(text, key)
+  const seed = suites[0]?.seed ?? null
+  const rows = [...key.maxPoints].map(([block, of]): MarkRow => {
+    const prediction = sanitiseLine(predictionCell(key.predictions.get(block) ?? [], ticked))
+    const refused = extracted.refused.get(block)
+    const mark = refused === undefined ? scoreTodo(key, extracted, block, suites) : { points: 0, failed: refused }
+    return {
+      ...ROW_DEFAULTS,
+      student,
+      block,
+      of,
+      prediction,
+      seed,
+      ...mark,
+      failed: mark.failed === null ? null : sanitiseLine(mark.failed),
+    }
+  })
+  const others = [...extracted.unknown].map(
+    ([block, why]): MarkRow => ({ ...ROW_DEFAULTS, student, block: sanitiseLine(block), points: 0, of: 0, failed: sanitiseLine(why) }),
+  )
+  return [...rows, ...others]
+}
+
+interface BlockOutcome {
+  readonly block: LabBlock
+  readonly result: CaseResult
+  readonly suite: SuiteResult
+  /** The case that aborted the lab: an environment failure, or a failed block that is neither a todo nor a check. */
+  readonly abortingCase: CaseResult | undefined
+}
+
+/** Awards no points if the todo itself or an end-of-lab check fails. Otherwise sums the check blocks that passed in every mode. */
+function scoreTodo(
+  key: AnswerKey,
+  extracted: ExtractedLab,
+  name: string,
+  suites: readonly SuiteResult[],
+): Pick<MarkRow, 'points' | 'failed'> {
+  const outcomes = outcomesOfTodo(extracted, name, suites)
+  const failures = outcomes.filter(({ result }) => result.status !== 'passed')
+  const [first] = failures
+  const failedCheck = suites.flatMap((suite) => suite.checks).find((check) => statusOfCheck(check) !== 'passed')
+  if (suites.length === 0 || failures.some(({ block }) => block.role.kind === 'todo') || failedCheck !== undefined)
+    return {
+      points: 0,
+      failed:
+        first !== undefined ? failureReason(first) : failedCheck !== undefined ? finalCheckReason(key, failedCheck) : 'it did not run',
+    }
+  const lost = new Set(failures.map(({ block }) => block.line))
+  const checks = new Map(outcomes.flatMap(({ block }) => (block.role.kind === 'check' ? [[block.line, block.role.points]] : [])))
+  const points = [...checks].reduce((sum, [line, worth]) => sum + (lost.has(line) ? 0 : worth), 0)
+  return { points, failed: first === undefined ? null : failureReason(first) }
+}
+
+/** Collects the results of a todo and its checks in every mode. A suite's cases correspond to the run's blocks, in order. */
+function outcomesOfTodo({ lab }: ExtractedLab, name: string, suites: readonly SuiteResult[]): BlockOutcome[] {
+  return suites.flatMap((suite) => {
+    const run = lab?.runs.find(({ mode }) => mode === suite.mode)
+    const blocks = (run?.parts ?? []).filter((part): part is LabBlock => part.kind === 'lab')
+    const abortingCase = suite.cases.find(
+      ({ status }, i) => status === 'environment' || (isFailure(status) && blocks[i]?.role.kind === 'steps'),
+    )
+    return blocks.flatMap((block, i) => {
+      const result = suite.cases[i]
+      return block.role.kind !== 'steps' && block.role.name === name && result !== undefined ? [{ block, result, suite, abortingCase }] : []
+    })
+  })
+}
+
+/** Explains a failed block. For a block that never started, names what prevented it. */
+function failureReason({ result, suite, abortingCase }: Pick<BlockOutcome, 'result' | 'suite' | 'abortingCase'>): string {
+  const at = formatSourceLocation(failureLocation(result))
+  if (result.status !== 'skipped' || result.why !== null) return `${at}: ${failureSummary(result)}`
+  if (suite.cut === 'time-limit') return `${at}: the time limit came before it`
+  if (suite.cut === 'interrupted') return `${at}: the marking was interrupted before it`
+  return `${at}: not reached${abortingCase === undefined ? '' : `: ${formatSourceLocation(failureLocation(abortingCase))}: ${failureSummary(abortingCase)}`}`
+}
+
+function isFailure(status: CaseResult['status']): boolean {
+  return status === 'failed' || status === 'unknown'
+}
+
+function finalCheckReason({ source }: AnswerKey, { name, verdict, why }: CheckResult): string {
+  return `${source.file}, at its end: ${name}: ${verdict}: ${why}`
+}
+
+/** Maps the line numbers of the merged lab text back to the student's file and the answer key. */
+export function withSourceLocations(suite: SuiteResult, origins: readonly LineOrigin[]): SuiteResult {
+  const placeOf = (line: number): SourceLocation => origins[line - 1] ?? { file: suite.file, line }
+  const cases = suite.cases.map((one) => ({
+    ...one,
+    file: placeOf(one.line).file,
+    line: placeOf(one.line).line,
+    commands: one.commands.map((command) => ({ ...command, line: placeOf(command.line).line })),
+  }))
+  return { ...suite, cases }
+}

@@ -1,0 +1,170 @@
+/** Finds the submission files under the given paths, and derives a unique student name for each. */
+import { type Stats, statSync } from 'node:fs'
+import { basename, dirname, resolve, sep } from 'node:path'
+import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/markdown-pieces.ts'
+import { displayPath } from '../../../lab/suites/lab-loader.ts'
+import { findMarkdownFiles, isMarkdown, listSubfolders, pathKindOf, stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
+import { readTextFile } from '../../../lab/suites/text-file.ts'
+import { UsageError } from '../../../lab/usage-error.ts'
+import { messageOf } from '../../../util/io/errors.ts'
+import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.ts'
+import { sanitiseLine } from '../mark-row.ts'
+import { undoAutocorrect } from './autocorrect-repair.ts'
+
+export interface SubmissionFile {
+  /** The file name without its extension, prefixed with as many parent folders as make it unique. */
+  readonly student: string
+  /** The path as shown to the user. */
+  readonly file: string
+  readonly path: string
+  readonly content: { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
+}
+
+/** Document formats that count as a submission but cannot be run. */
+const DOCUMENT = /\.(?:docx?|odt|rtf|pages|pdf|zip)$/i
+const PICTURE = /\.(?:png|jpe?g|heic|gif|webp|html?|ipynb|7z|rar|gz)$/i
+/** Spreadsheets, settings and temporary files. Any other file in a shared folder counts as a submission. */
+const IGNORED_FILE = /(?:\.(?:csv|tsv|xlsx?|ods|json|xml|ya?ml|ini|db|log|lnk|tmp|bak|sw[op])|~|\/~\$[^/]*)$/i
+const TODO = /^\s*(?:>\s*)?(?:`{3,}|~{3,})\s*lab\s(?:\S+\s+)?todo\b/m
+
+/** A lab is a page or two: the largest bundled one has 8 kB. */
+const MAX_FILE_BYTES = 262_144
+
+/**
+ * Returns submissions in argument order. Within a folder they are sorted by name, with empty student folders last. The key is excluded.
+ * Throws UsageError for a missing path.
+ */
+export function findSubmissions(paths: readonly string[], key: string): readonly SubmissionFile[] {
+  const files = [...new Set(paths.flatMap((path) => filesAt(path)))].filter((file) => file !== resolve(key))
+  if (files.length === 0) throw new UsageError(`no solution in ${paths.join(' ')}: a solution is a .md file`)
+  const names = uniqueStudentNames(files)
+  return files.map((path, i) => ({ student: names[i] ?? path, file: displayPath(path), path, content: readContent(path) }))
+}
+
+/** Expands a path. Course platforms export one folder per student, and an unreadable entry must fail only that student. */
+function filesAt(path: string): string[] {
+  const stats = statOf(path)
+  if (stats === null) throw new UsageError(`there is no ${path}`)
+  if (typeof stats === 'string' || !stats.isDirectory()) return [resolve(path)]
+  const found = submissionsBelow(resolve(path))
+  // An empty folder counts as a student who submitted nothing, whether it is named directly or lies next to other students' folders.
+  return found.length === 0 ? [resolve(path)] : [...found, ...emptyFolders(resolve(path), found)]
+}
+
+/**
+ * Finds student folders without a submission. Below the top level this needs two sibling folders with submissions, since a single one may
+ * be a student's own subfolder.
+ */
+function emptyFolders(folder: string, found: readonly string[]): string[] {
+  const full = new Map<string, Set<string>>()
+  for (const file of found)
+    for (let below = dirname(file); below.length > folder.length; below = dirname(below))
+      full.set(dirname(below), (full.get(dirname(below)) ?? new Set()).add(below))
+  return [...full].flatMap(([parent, own]) =>
+    parent === folder || own.size > 1 ? listSubfolders(parent).filter((one) => !own.has(one) && !found.includes(one)) : [],
+  )
+}
+
+/**
+ * Finds Markdown files and files that contain a todo block. Other files count only if the student has no such file in their folder or under
+ * the same name.
+ */
+function submissionsBelow(folder: string): string[] {
+  const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsTodo(path))
+  const folders = texts.map((path) => dirname(path))
+  const solved = texts.filter(containsTodo).map((path) => dirname(path))
+  const names = new Set(texts.map(stemOf))
+  // A folder with several submissions is shared by a class. A folder with one submission and some notes belongs to one student.
+  const isShared = (path: string): boolean => path === folder || solved.filter((one) => one === path).length > 1
+  const isAlone = (path: string): boolean => !names.has(stemOf(path)) && (isShared(dirname(path)) || !folders.includes(dirname(path)))
+  const isLoose = (path: string): boolean => isShared(dirname(path)) && pathKindOf(path) === 'file'
+  const isOther = (path: string): boolean => !IGNORED_FILE.test(path) && (DOCUMENT.test(path) || isLoose(path))
+  const documents = findMarkdownFiles(folder, isOther).filter((path) => isOther(path) && isAlone(path))
+  return [...texts, ...documents].sort((a, b) => (a < b ? -1 : 1))
+}
+
+function stemOf(path: string): string {
+  return isMarkdown(path) ? stripMarkdownExtension(path) : path.replace(/\.[^./]*$/, '')
+}
+
+function containsTodo(path: string): boolean {
+  const stats = statOf(path)
+  if (stats === null || typeof stats === 'string' || !stats.isFile() || stats.size > MAX_FILE_BYTES) return false
+  try {
+    return TODO.test(undoAutocorrect(readTextFile(path).text))
+  } catch (error) {
+    if (error instanceof TextDecodingError) return false
+    throw error
+  }
+}
+
+function readContent(path: string): SubmissionFile['content'] {
+  const stats = statOf(path)
+  if (stats === null) return { ok: false, why: 'it leads nowhere' }
+  if (typeof stats === 'string') return { ok: false, why: `it cannot be read: ${stats}` }
+  if (stats.isDirectory()) return { ok: false, why: 'it is a folder without a .md file' }
+  // Reading a pipe or a device could block forever.
+  if (!stats.isFile()) return { ok: false, why: 'it is no file' }
+  const noText = { ok: false, why: `it is no plain text: save the text as ${sanitiseLine(basename(stemOf(path)))}.md` } as const
+  if (DOCUMENT.test(path) || PICTURE.test(path)) return noText
+  if (stats.size > MAX_FILE_BYTES) return { ok: false, why: `it has ${stats.size} bytes; ${MAX_FILE_BYTES} are the most` }
+  try {
+    const { text: saved, foreign } = readTextFile(path)
+    if (saved.includes('\0')) return noText
+    const text = undoAutocorrect(saved)
+    const badLine = foreign ? firstNonAsciiCommandLine(text) : null
+    if (badLine === null) return { ok: true, text }
+    return { ok: false, why: `line ${badLine} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}` }
+  } catch (error) {
+    if (error instanceof TextDecodingError)
+      return error.kind === 'binary' ? noText : { ok: false, why: error.line === 0 ? `it ${error.why}` : error.message }
+    return { ok: false, why: `it cannot be read: ${errorCodeOf(error)}` }
+  }
+}
+
+/** Returns null if the path does not exist, or the error code if stat fails (ELOOP for a symlink cycle, EACCES). */
+function statOf(path: string): Stats | string | null {
+  try {
+    return statSync(path, { throwIfNoEntry: false }) ?? null
+  } catch (error) {
+    return errorCodeOf(error)
+  }
+}
+
+function errorCodeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : messageOf(error)
+}
+
+/** Names each file by the shortest unique suffix of its path, and numbers any remaining duplicates. */
+function uniqueStudentNames(files: readonly string[]): string[] {
+  const stems = files.map((file) => stemOf(file).split(sep).map(sanitiseLine))
+  const stemsOf = stems.map((parts) => parts.join(sep))
+  // If both ada.md and ada.markdown exist, the second keeps its extension.
+  const parts = files.map((file, i) => {
+    const twins = files.filter((_, j) => j !== i && stemsOf[j] === stemsOf[i])
+    return twins.some((twin) => twin.toLowerCase() !== file.toLowerCase()) && !/\.md$/i.test(file)
+      ? file.split(sep).map(sanitiseLine)
+      : (stems[i] ?? [])
+  })
+  const minDepths = parts.map((segments, i) => {
+    const isTaken = (count: number): boolean =>
+      parts.some((other, j) => j !== i && other.slice(-count).join('/') === segments.slice(-count).join('/'))
+    return segments.findIndex((_, at) => !isTaken(at + 1)) + 1 || 1
+  })
+  // If one name needs its folder, folders identify students, so use the folder in the other names too.
+  const above = commonPrefixLength(parts)
+  const defaultDepth = Math.min(2, Math.max(...minDepths))
+  const named = parts.map((segments, i) =>
+    segments.slice(-Math.max(minDepths[i] ?? 1, Math.min(defaultDepth, segments.length - above))).join('/'),
+  )
+  // Number the names that differ only in invisible characters.
+  return named.map((name, i) => {
+    const before = named.slice(0, i).filter((other) => other === name).length
+    return before === 0 ? name : `${name} (${before + 1})`
+  })
+}
+
+function commonPrefixLength([first = [], ...others]: readonly (readonly string[])[]): number {
+  const at = first.findIndex((part, i) => i === first.length - 1 || others.some((other) => other[i] !== part || i === other.length - 1))
+  return Math.max(0, at)
+}

@@ -1,0 +1,73 @@
+/** Rejects student commands that would change how the lab is marked instead of acting on the cluster. */
+import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
+import { isDataCommand, typedNameOf as typedWordOf } from '../../../lab/language/command-classification.ts'
+import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
+
+/** Per-block rules. A normally forbidden command is allowed if the answer key's own solution uses it. */
+export interface CommandPolicy {
+  readonly allowedCommands: ReadonlySet<string>
+  /** Variables that the answer key defines outside the todo blocks. */
+  readonly reservedVariables: ReadonlySet<string>
+}
+
+const FORBIDDEN_COMMANDS: Readonly<Record<string, string>> = {
+  reset: 'the cluster, its settings and its seed are given',
+  set: 'the settings are given',
+  mark: 'where counting begins is given',
+  after: 'it would go on beyond this block; "at" waits inside it',
+  'chaos start': 'it would go on beyond this block',
+  'load start': 'it would go on beyond this block',
+  run: 'it runs another lab',
+  save: 'it writes a file',
+  quit: 'the lab ends by itself',
+}
+
+/** Returns the reason why the command is forbidden, or null if it is allowed. */
+export function policyViolation(command: ParsedCommand, policy: CommandPolicy): string | null {
+  const chain = nestedCommands(command)
+  for (const nested of chain) {
+    const word = commandKeyOf(nested)
+    const reason = Object.hasOwn(FORBIDDEN_COMMANDS, word) ? FORBIDDEN_COMMANDS[word] : undefined
+    if (reason !== undefined && !policy.allowedCommands.has(word)) return `${word} does not belong in this block: ${reason}`
+    if (nested.name === 'let' && policy.reservedVariables.has(nested.variable))
+      return `$${nested.variable} is named by the lab; take another name`
+    if (expectsViolation(nested) && !policy.allowedCommands.has(VIOLATION)) return 'a solution may not expect a check to fail'
+  }
+  const last = chain.at(-1) ?? command
+  // Data commands may outlive their block, because their results are still checked.
+  if (command.background && !isDataCommand(last) && !policy.allowedCommands.has('&'))
+    return `${typedWordOf(last)} & would go on beyond this block; only data commands may`
+  return null
+}
+
+export function commandKeysOf({ steps }: LabBlock): string[] {
+  return steps.flatMap(({ command }) => {
+    const chain = nestedCommands(command)
+    return [...chain.map(commandKeyOf), ...(command.background ? ['&'] : []), ...(chain.some(expectsViolation) ? [VIOLATION] : [])]
+  })
+}
+
+/** `chaos` and `load` include their subcommand, so that `start` can be forbidden while `stop` is allowed. */
+function commandKeyOf(command: ParsedCommand): string {
+  return command.name === 'chaos' || command.name === 'load' ? `${command.name} ${command.change.kind}` : command.name
+}
+
+export function variablesDefinedIn({ steps }: LabBlock): string[] {
+  return steps.flatMap(({ command }) => nestedCommands(command).flatMap((nested) => (nested.name === 'let' ? [nested.variable] : [])))
+}
+
+const VIOLATION = 'expect not'
+
+/** An expected violation makes a failed end-of-lab check count as a pass, so students must not declare one. */
+function expectsViolation(command: ParsedCommand): boolean {
+  if (command.name !== 'expect' && command.name !== 'always') return false
+  const { not, claim } = command.expectation
+  return not && claim.kind === 'statement' && (claim.statement.kind === 'verdict' || claim.statement.kind === 'live')
+}
+
+/** Unwraps scheduling commands: `at 3s kill n1` yields both `at` and `kill`. */
+function nestedCommands(command: ParsedCommand): readonly ParsedCommand[] {
+  return 'command' in command && (command.name === 'at' || command.name === 'after' || command.name === 'every')
+    ? [command, ...nestedCommands(command.command)]
+    : [command]
+}

@@ -1,0 +1,143 @@
+/** A framed time-series chart: braille lines drawn by blessed-contrib, or ASCII bars on terminals without braille. */
+import blessed, { type Widgets } from 'blessed'
+import line, { type LineWidget } from 'blessed-contrib/lib/widget/charts/line.js'
+import { sparkRows } from '../../tui/draw/sparkline.ts'
+import type { PaletteName } from '../../tui/style/palette.ts'
+import type { Style } from '../../tui/style/styled-text.ts'
+import type { TerminalTheme } from '../../tui/style/theme.ts'
+import { cutToWidth, textWidth } from '../../util/text-width.ts'
+import type { Rect } from '../layout.ts'
+import { roundAxisMax, seriesMax, type TimeSeries } from './time-series.ts'
+
+export interface ChartCurve {
+  readonly series: TimeSeries
+  /** One of the eight colour names that blessed-contrib accepts. */
+  readonly colour: 'cyan' | 'yellow' | 'red' | 'blue' | 'magenta'
+}
+
+const BORDER_COLOURS: Readonly<Record<PaletteName, string>> = { dark: '#9e9e9e', light: '#626262', sixteen: 'grey' }
+
+/** RGB line colours for a light background, as dark as the text there. Other palettes use the colour names. */
+const LIGHT_THEME_LINES: Readonly<Record<ChartCurve['colour'], Rgb>> = {
+  cyan: [0, 95, 135],
+  yellow: [135, 95, 0],
+  red: [175, 0, 0],
+  blue: [0, 95, 175],
+  magenta: [135, 0, 135],
+}
+type Rgb = readonly [number, number, number]
+
+function lineColour(palette: PaletteName | undefined, colour: ChartCurve['colour']): ChartCurve['colour'] | Rgb {
+  return palette === 'light' ? LIGHT_THEME_LINES[colour] : colour
+}
+
+/** Cells of the top border that the title cannot use: corners, a dash beside each, and padding. */
+const FRAME_CELLS = 6
+/** Distance between labels on the time axis. */
+const LABEL_EVERY_SECONDS = 20
+
+export class LineChart {
+  readonly #look: TerminalTheme
+  readonly #line: LineWidget | null
+  readonly #box: Widgets.BoxElement
+
+  constructor(screen: Widgets.Screen, look: TerminalTheme) {
+    const { style } = look
+    this.#look = look
+    const frame: Widgets.BoxOptions = {
+      border: { type: 'line' },
+      wrap: false,
+      ...(style.colour ? { style: { border: { fg: BORDER_COLOURS[style.palette ?? 'dark'] } } } : {}),
+    }
+    this.#line = style.ascii
+      ? null
+      : line({ ...frame, ...AXES, style: { ...frame.style, line: 'cyan', text: 'normal', baseline: 'normal' }, maxY: 1 })
+    if (this.#line !== null) fillFrame(this.#line)
+    this.#box = this.#line ?? blessed.box(frame)
+    screen.append(this.#box)
+  }
+
+  get #style(): Style {
+    return this.#look.style
+  }
+
+  /** Moves and resizes the chart; null hides it. */
+  place(area: Rect | null): void {
+    if (area === null) {
+      this.#box.hide()
+      return
+    }
+    const { left, top, columns, rows } = area
+    this.#box.show()
+    Object.assign(this.#box, { left, top, width: columns, height: rows })
+    // The widget resizes its canvas only on the `attach` event.
+    this.#line?.emit('attach')
+  }
+
+  /** `titles` holds alternative titles, longest first. */
+  draw(titles: readonly string[], curves: readonly ChartCurve[]): void {
+    const { colour, palette = 'dark' } = this.#style
+    if (colour) this.#box.style.border.fg = BORDER_COLOURS[palette]
+    const top = roundAxisMax(seriesMax(...curves.map(({ series }) => series)))
+    // ASCII bars have no y-axis, so the title gives the scale.
+    const fullTitles = this.#line === null ? titles.map((title) => `${title}, top ${top}`) : titles
+    this.#box.setLabel(` ${fitTitle(fullTitles, Number(this.#box.width) - FRAME_CELLS)} `)
+    if (this.#line === null) this.#drawBars(curves, top)
+    else this.#drawLines(this.#line, curves, top)
+  }
+
+  #drawLines(widget: LineWidget, curves: readonly ChartCurve[], top: number): void {
+    widget.options.maxY = top
+    const seconds = curves[0]?.series.length ?? 0
+    const x = Array.from({ length: seconds }, (_, at) => (at === seconds - 1 ? 'now' : `-${seconds - 1 - at}s`))
+    widget.setData(
+      curves.map(({ series, colour }) => ({
+        title: '',
+        x,
+        y: toPlotValues(series),
+        style: { line: this.#style.colour ? lineColour(this.#style.palette, colour) : 'normal' },
+      })),
+    )
+  }
+
+  /** Draws only the last curve, which is the highest: its bars would hide the others. */
+  #drawBars(curves: readonly ChartCurve[], top: number): void {
+    const { width, height } = this.#box
+    const [columns, rows] = [Number(width) - 2, Number(height) - 2]
+    this.#box.setContent(sparkRows(curves.at(-1)?.series ?? [], columns, rows, this.#style, top).join('\n'))
+  }
+}
+
+/** Returns the first title that fits, or else the last one truncated at a comma. blessed would wrap a longer title into the chart. */
+export function fitTitle(titles: readonly string[], cells: number): string {
+  const fitting = titles.find((title) => textWidth(title) <= cells)
+  if (fitting !== undefined) return fitting
+  const parts = (titles.at(-1) ?? '').split(', ')
+  while (parts.length > 1 && textWidth(parts.join(', ')) > cells) parts.pop()
+  return cutToWidth(parts.join(', '), cells)
+}
+
+/**
+ * Makes the widget fill its frame, which by default it does not. The canvas is one row taller than the visible area, because the axis
+ * labels are drawn above the canvas's last row.
+ */
+function fillFrame(widget: LineWidget): void {
+  widget.calcSize = () => {
+    const [columns, rows] = [Number(widget.width) - 2, Number(widget.height) - 2]
+    widget.canvasSize = { width: Math.max(1, columns) * 2, height: (Math.max(1, rows) + 1) * 4 }
+  }
+}
+
+const AXES = {
+  xLabelPadding: 3,
+  xPadding: 10,
+  numYLabels: 4,
+  showNthLabel: LABEL_EVERY_SECONDS,
+  showLegend: false,
+  wholeNumbersOnly: false,
+} as const
+
+/** Converts gaps to NaN, but repeats each value into the next empty second, because an isolated point would draw no line. */
+function toPlotValues(series: TimeSeries): number[] {
+  return series.map((value, at) => value ?? series[at - 1] ?? Number.NaN)
+}

@@ -1,0 +1,265 @@
+/** Draws the dashboard with blessed. Every snapshot redraws all panes, and blessed writes only the cells that changed. */
+import type { ReadStream, WriteStream } from 'node:tty'
+import blessed, { type Widgets } from 'blessed'
+import type { AttachSnapshot, DashboardScene } from '../lab/attach/attach-protocol.ts'
+import { formatLatencyMs } from '../tui/draw/number-format.ts'
+import { healthTimelineRows } from '../tui/panes/health-timeline.ts'
+import { type Style, type StyledRow, span } from '../tui/style/styled-text.ts'
+import type { TerminalTheme } from '../tui/style/theme.ts'
+import { suspendProcessGroup } from '../tui/terminal/terminal.ts'
+import { toBlessedText } from './blessed-text.ts'
+import { LineChart } from './charts/line-chart.ts'
+import { type GaugeCurves, type GaugeName, ResourceHistory } from './charts/resource-history.ts'
+import { type TimeSeries, throughputSeries } from './charts/time-series.ts'
+import { type DashboardLayout, dashboardLayout, MIN_TERMINAL_SIZE } from './layout.ts'
+import { activeFaultRows, faultLogRows, formatRate, messageRateRows, type PaneSize, ruledRows } from './panes/list-panes.ts'
+import { maxScroll, nodeTableRows } from './panes/node-table.ts'
+import { keyHelpRow, type TitleView, titleRows } from './panes/title-bar.ts'
+
+export interface DashboardScreenOptions {
+  readonly input: ReadStream
+  readonly output: WriteStream
+  readonly look: TerminalTheme
+  leave(): void
+  pause(): void
+}
+
+const panes = ['title', 'nodes', 'messages', 'faults', 'log', 'ribbon', 'keys'] as const
+type PaneName = (typeof panes)[number]
+const charts = ['throughput', 'latency', 'cpu', 'memory', 'lag'] as const
+type ChartName = (typeof charts)[number]
+
+const SCROLL_KEYS: readonly (readonly [keys: readonly string[], step: number])[] = [
+  [['down', 'j'], 1],
+  [['up', 'k'], -1],
+  [['pagedown'], 10],
+  [['pageup'], -10],
+  [['home', 'g'], Number.NEGATIVE_INFINITY],
+  [['end', 'S-g'], Number.POSITIVE_INFINITY],
+]
+/** A chart at least this wide shows two minutes; a narrower one shows one minute. */
+const LONG_CHART_COLUMNS = 50
+/** Maximum age of the value in a chart's title. An idle cluster sends a throughput sample only every two seconds. */
+const RECENT_SECONDS = 4
+
+/** Delay before retrying a draw while the terminal's output buffer is not empty. */
+const REDRAW_RETRY_MS = 50
+
+export class DashboardScreen {
+  readonly #output: WriteStream
+  readonly #screen: Widgets.Screen
+  readonly #look: TerminalTheme
+  readonly #boxes: Readonly<Record<PaneName, Widgets.BoxElement>>
+  readonly #charts: Readonly<Record<ChartName, LineChart>>
+  readonly #history = new ResourceHistory()
+  #layout: DashboardLayout | null = null
+  /** The terminal size and node count for which the layout was computed. */
+  #layoutKey = ''
+  #view: TitleView = { hello: null, picture: null, note: null, silentSeconds: 0, paused: false }
+  #lastRecorded: DashboardScene | null = null
+  #scroll = 0
+  #retryTimer: NodeJS.Timeout | null = null
+
+  constructor({ input, output, look, leave, pause }: DashboardScreenOptions) {
+    const { style } = look
+    this.#output = output
+    this.#look = look
+    this.#screen = blessed.screen({
+      input,
+      output,
+      // Force this terminfo entry: blessed fails to compile some others (screen-256color), or uses fewer features with them.
+      terminal: 'xterm-256color',
+      forceUnicode: !style.ascii,
+      fullUnicode: !style.ascii,
+      smartCSR: false,
+      title: 'splitbrain top',
+    })
+    this.#screen.program.hideCursor()
+    const chart = (): LineChart => new LineChart(this.#screen, look)
+    this.#charts = { throughput: chart(), latency: chart(), cpu: chart(), memory: chart(), lag: chart() }
+    const box = (): Widgets.BoxElement => blessed.box({ parent: this.#screen, wrap: false, tags: false })
+    this.#boxes = { title: box(), nodes: box(), messages: box(), faults: box(), log: box(), ribbon: box(), keys: box() }
+    this.#screen.key(['q', 'escape', 'C-c'], leave)
+    this.#screen.key(['space', 'p'], pause)
+    this.#screen.key(['C-l'], () => this.#repaint())
+    this.#screen.key(['C-z'], () => this.#suspend())
+    for (const [keys, step] of SCROLL_KEYS) this.#screen.key([...keys], () => this.#scrollBy(step))
+    this.#screen.on('resize', () => this.#repaint())
+  }
+
+  get #style(): Style {
+    return this.#look.style
+  }
+
+  /** Repaints after the palette has changed. */
+  recolour(): void {
+    this.#repaint()
+  }
+
+  /** Adds a snapshot to the resource history. Also called while the display is frozen, so that the charts have no gap afterwards. */
+  record({ folder, picture }: Pick<AttachSnapshot, 'folder' | 'picture'>): void {
+    if (picture !== this.#lastRecorded) this.#history.add(folder, picture)
+    this.#lastRecorded = picture
+  }
+
+  show(view: TitleView): void {
+    this.#view = view
+    this.#draw()
+  }
+
+  /** Restores the terminal. */
+  close(): void {
+    clearTimeout(this.#retryTimer ?? undefined)
+    this.#screen.destroy()
+  }
+
+  /** Handles ctrl-z like the lab's TUI. blessed's own handler stops only this process, and hangs if the OS ignores the signal. */
+  #suspend(): void {
+    const { program } = this.#screen
+    const output = this.#output
+    const { write } = output
+    // blessed buffers its writes until the next tick, but mutes its output in this one, so write unbuffered.
+    program.flush()
+    program.useBuffer = false
+    program.pause()
+    program.useBuffer = true
+    const resumed = (): void => {
+      program.resume()
+      this.#repaint()
+    }
+    write.call(output, '', 'utf8', () => suspendProcessGroup(resumed))
+  }
+
+  #repaint(): void {
+    this.#layoutKey = ''
+    this.#screen.alloc()
+    this.#draw()
+  }
+
+  #scrollBy(step: number): void {
+    const { picture } = this.#view
+    const rows = (this.#layout?.nodes.rows ?? 0) - (this.#layout?.ruled === true ? 1 : 0)
+    const maxOffset = maxScroll(picture?.nodes.length ?? 0, rows)
+    this.#scroll = Math.min(maxOffset, Math.max(0, this.#scroll + step))
+    this.#draw()
+  }
+
+  /** Draws the current view. While the terminal applies backpressure, intermediate frames are skipped. */
+  #draw(): void {
+    clearTimeout(this.#retryTimer ?? undefined)
+    this.#retryTimer = this.#output.writableLength === 0 ? null : setTimeout(() => this.#draw(), REDRAW_RETRY_MS)
+    if (this.#retryTimer !== null) return
+    this.#updateLayout()
+    const { picture } = this.#view
+    const layout = this.#layout
+    if (layout === null)
+      this.#setPane('title', [[span(`top needs ${MIN_TERMINAL_SIZE.columns} columns and ${MIN_TERMINAL_SIZE.rows} rows; q leaves`)]])
+    else {
+      this.#setPane('title', titleRows(this.#view, layout.title.columns, this.#style))
+      this.#setPane('keys', [keyHelpRow(layout.keys.columns, this.#style)])
+      if (picture !== null) this.#drawPanes(picture, layout)
+    }
+    this.#screen.render()
+  }
+
+  #drawPanes(picture: DashboardScene, layout: DashboardLayout): void {
+    const { nodes, messages, faults, log, ribbon, ruled } = layout
+    const style = this.#style
+    this.#drawCharts(picture, layout)
+    const scrolled = (area: PaneSize): readonly StyledRow[] => nodeTableRows(picture, area, this.#scroll, style)
+    this.#setPane('nodes', ruled ? ruledRows('nodes', nodes, style, scrolled) : scrolled(nodes))
+    this.#setPane(
+      'messages',
+      ruledRows('messages a second', messages, style, (area) => messageRateRows(picture, area, style)),
+    )
+    if (faults !== null)
+      this.#setPane(
+        'faults',
+        ruledRows('broken now', faults, style, (area) => activeFaultRows(picture, area, style)),
+      )
+    this.#setPane(
+      'log',
+      ruledRows('faults and health', log, style, (area) => faultLogRows(picture, area, style)),
+    )
+    this.#setPane('ribbon', healthTimelineRows(picture, ribbon.columns, style))
+  }
+
+  #setPane(name: PaneName, rows: readonly StyledRow[]): void {
+    this.#boxes[name].setContent(toBlessedText(rows, this.#style))
+  }
+
+  #drawCharts({ tempo, nowNs }: DashboardScene, layout: DashboardLayout): void {
+    const seconds = layout.throughput.columns >= LONG_CHART_COLUMNS ? 121 : 61
+    const { ok, failed, p50, p99 } = throughputSeries(tempo, nowNs, seconds)
+    this.#charts.throughput.draw(
+      [`ops/s: ${formatLatest(ok, formatRate)} ok, ${formatLatest(failed, formatRate)} not`],
+      [
+        { series: failed, colour: 'red' },
+        { series: ok, colour: 'cyan' },
+      ],
+    )
+    this.#charts.latency.draw(
+      [`latency, ms: p50 ${formatLatest(p50, formatLatencyMs)}, p99 ${formatLatest(p99, formatLatencyMs)}`],
+      [
+        { series: p50, colour: 'cyan' },
+        { series: p99, colour: 'yellow' },
+      ],
+    )
+    const drawGauge = (name: ChartName, label: string, of: GaugeName): void => {
+      if (layout[name] === null) return
+      const { highest, mean, now } = this.#history.curves(of, nowNs, seconds)
+      this.#charts[name].draw(
+        gaugeTitles(now).map((words) => `${label}: ${words}`),
+        [
+          { series: mean, colour: 'cyan' },
+          { series: highest, colour: 'magenta' },
+        ],
+      )
+    }
+    drawGauge('cpu', 'cpu, %', 'cpu')
+    drawGauge('memory', 'memory, MB', 'memory')
+    drawGauge('lag', this.#history.backlogName, 'behind')
+  }
+
+  /** Recomputes the layout if the terminal size or the node count has changed. */
+  #updateLayout(): void {
+    const [columns, rows] = [Number(this.#screen.width), Number(this.#screen.height)]
+    const nodes = this.#view.picture?.nodes.length ?? 5
+    const layoutKey = `${columns} ${rows} ${nodes} ${this.#view.picture === null}`
+    if (layoutKey === this.#layoutKey) return
+    this.#layoutKey = layoutKey
+    this.#layout = dashboardLayout(columns, rows, nodes)
+    for (const name of panes) this.#placePane(name, columns)
+    for (const name of charts) this.#charts[name].place(this.#view.picture === null ? null : (this.#layout?.[name] ?? null))
+  }
+
+  #placePane(name: PaneName, columns: number): void {
+    const box = this.#boxes[name]
+    const isAlwaysShown = name === 'title' || name === 'keys'
+    const line = name === 'title' ? { left: 0, top: 0, columns, rows: 1 } : null
+    const area = this.#layout === null ? line : this.#layout[name]
+    if (area === null || (this.#view.picture === null && !isAlwaysShown)) {
+      box.hide()
+      return
+    }
+    Object.assign(box, { left: area.left, top: area.top, width: area.columns, height: area.rows })
+    box.show()
+  }
+}
+
+/** Formats the newest value of the last RECENT_SECONDS, or `-` if there is none. */
+function formatLatest(series: TimeSeries, format: (value: number) => string): string {
+  const value = series.slice(-RECENT_SECONDS).findLast((sample) => sample !== null)
+  return value === undefined || value === null ? '-' : format(value)
+}
+
+/** Long and short title of a gauge chart: the highest value, its node, and the mean over all nodes. */
+function gaugeTitles(now: GaugeCurves['now']): readonly string[] {
+  if (now === null) return ['-']
+  const text = `${formatGauge(now.highest)} (${now.node}), mean ${formatGauge(now.mean)}`
+  return [`highest ${text}`, text]
+}
+
+function formatGauge(value: number): string {
+  return Number.isInteger(value) ? String(value) : formatRate(value)
+}

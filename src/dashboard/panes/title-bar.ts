@@ -1,0 +1,109 @@
+/** The dashboard's three title rows (lab, health, active faults) and its row of key help. */
+
+import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protocol.ts'
+import { formatFaultTolerance } from '../../modes/shared/fault-tolerance-label.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+import { healthBadge } from '../../tui/panes/health-badge.ts'
+import { glyphFor } from '../../tui/style/glyphs.ts'
+import { justifyRow, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
+import { printable } from '../../util/text-width.ts'
+
+const LONG_HELP_COLUMNS = 110
+
+export interface TitleView {
+  readonly hello: AttachHello | null
+  readonly picture: DashboardScene | null
+  /** The reason why snapshots have stopped; null while they arrive. */
+  readonly note: string | null
+  /** Seconds since the last snapshot; 0 while snapshots arrive on time. */
+  readonly silentSeconds: number
+  readonly paused: boolean
+}
+
+export function titleRows(view: TitleView, columns: number, style: Style): readonly StyledRow[] {
+  const { hello, picture } = view
+  const lab = hello === null ? '' : `lab ${hello.pid}${picture === null ? '' : ` ${dot(style)} ${formatElapsed(picture.nowNs)}`}`
+  const name: StyledRow = [span('splitbrain top', 'bold'), span(picture === null ? '' : `  ${describeCluster(picture, hello, style)}`)]
+  return [
+    justifyRow(name, [...(view.paused ? [span(' paused ', 'reverse'), span(' ')] : []), span(lab, 'dim')], columns),
+    justifyRow(healthSpans(view, style), picture === null ? [] : [span(leaderText(picture, style), 'bold')], columns),
+    picture === null ? [] : justifyRow(faultSpans(picture, style), [span(predictionText(picture, style), 'dim')], columns),
+  ]
+}
+
+function describeCluster({ mode, nodes, tolerates, seed, bug, block }: DashboardScene, hello: AttachHello | null, style: Style): string {
+  const parts = [
+    mode,
+    `${formatNodeCount({ nodes })}${tolerates === null ? '' : `, f = ${tolerates}`}`,
+    `seed ${seed ?? hello?.seed ?? '?'}`,
+    ...(bug === 'none' ? [] : [`bug ${bug}`]),
+    ...(block === null ? [] : [printable(block.heading)]),
+  ]
+  return parts.join(` ${dot(style)} `)
+}
+
+function healthSpans({ picture, note, silentSeconds }: TitleView, style: Style): StyledRow {
+  if (note !== null) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` ${printable(note)}`)]
+  if (silentSeconds > 0) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` no news from the lab for ${silentSeconds} s`)]
+  const state = picture === null ? null : observedHealth(picture)
+  if (state === null || picture === null || picture.observed === null) return [span(` ${glyphFor('starting', style)} starting `, 'reverse')]
+  const { observed, predicted, nowNs, marks } = picture
+  const { row, why } = healthBadge({ observed, predicted, sinceChangeNs: nowNs - (marks.at(-1)?.atNs ?? 0) }, style)
+  return [...row, span(` ${printable(why)}`)]
+}
+
+/** Returns null while the cluster starts. The timeline omits startup, so an unhealthy cluster with an empty timeline is still starting. */
+export function observedHealth({ observed, ribbon }: Pick<DashboardScene, 'observed' | 'ribbon'>): HealthState | null {
+  return observed === null || (observed.state === 'unhealthy' && ribbon.length === 0) ? null : observed.state
+}
+
+/** Formats `5 nodes`. Helpers are not counted. */
+export function formatNodeCount({ nodes }: Pick<DashboardScene, 'nodes'>): string {
+  const servers = nodes.filter(({ id }) => isNode(id)).length
+  return `${servers} ${servers === 1 ? 'node' : 'nodes'}`
+}
+
+/** The leader and its term, or the mode's cluster-wide facts if it has no terms. */
+function leaderText({ leader, term, led = DEFAULT_LEADER_LABELS, facts }: DashboardScene, style: Style): string {
+  const leaderLabel = leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`
+  const leaderParts = term === null ? [] : [printable(`${leaderLabel}, ${led.term} ${term}`)]
+  const factParts = facts?.map(({ name, value }) => `${printable(name)} ${printable(value)}`) ?? []
+  return (leaderParts.length > 0 ? leaderParts : factParts).join(` ${dot(style)} `)
+}
+
+function faultSpans({ faults, moreFaults, faultCount, broken }: DashboardScene, style: Style): StyledRow {
+  const rule = broken[0]
+  if (rule !== undefined) return [span(`${glyphFor('unhealthy', style)} ${printable(rule.name)} is broken: ${printable(rule.why)}`, 'bad')]
+  if (faults.length === 0) return [span(faultCount === 0 ? 'nothing was broken yet' : 'nothing is broken now', 'dim')]
+  const more = moreFaults > 0 ? ` +${moreFaults}` : ''
+  return [span(`${glyphFor('fault', style)} broken now: ${faults.map(printable).join('; ')}${more}`, 'warn')]
+}
+
+function predictionText({ predicted, observed }: DashboardScene, style: Style): string {
+  if (predicted === null) return ''
+  const spare = predicted.state === 'unhealthy' ? '' : `, ${formatFaultTolerance(predicted.spare, 'broken')}`
+  const differs = observed !== null && observed.state !== predicted.state ? `${glyphFor('degraded', style)} ` : ''
+  return `${differs}predicted ${predicted.state}${predicted.uncertain ? ' (uncertain)' : ''}${spare}`
+}
+
+/** The bottom row: key bindings and the legend of the health timeline. */
+export function keyHelpRow(columns: number, style: Style): StyledRow {
+  const [low, half, full] = style.ascii ? ['_', '=', '#'] : ['▂', '▅', '█']
+  const legend = [span(low, 'good'), span(' healthy  ', 'dim'), span(half, 'warn'), span(' degraded  ', 'dim'), span(full, 'bad')]
+  const keys = columns >= LONG_HELP_COLUMNS ? 'q leaves   space freezes the picture   up, down scroll the nodes' : 'q leaves  space freezes'
+  return justifyRow([span(keys, 'dim')], [...legend, span(' unhealthy', 'dim')], columns)
+}
+
+/** Formats the time since the start of the run as `4:05` or `1:02:33`. */
+export function formatElapsed(ns: number): string {
+  const seconds = Math.max(0, Math.floor(ns / 1e9))
+  const pad2 = (value: number): string => String(value).padStart(2, '0')
+  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60]
+  return hours > 0 ? `${hours}:${pad2(minutes)}:${pad2(seconds % 60)}` : `${minutes}:${pad2(seconds % 60)}`
+}
+
+function dot(style: Style): string {
+  return style.ascii ? '|' : '·'
+}

@@ -1,0 +1,76 @@
+/** Renders one dashboard snapshot as plain text, for pipes and screen readers. */
+import type { DashboardScene } from '../lab/attach/attach-protocol.ts'
+import { formatLatencyMs } from '../tui/draw/number-format.ts'
+import { renderRow, type Style, type StyledRow, span } from '../tui/style/styled-text.ts'
+import { throughputSeries } from './charts/time-series.ts'
+import type { LabTarget } from './connection/lab-discovery.ts'
+import { LabWatcher, type WatcherView } from './connection/lab-watcher.ts'
+import { activeFaultRows, faultLogRows, formatRate, messageRateRows, type PaneSize, ruledRows } from './panes/list-panes.ts'
+import { nodeTableRows } from './panes/node-table.ts'
+import { titleRows } from './panes/title-bar.ts'
+
+export interface TextSnapshotOptions {
+  readonly folder: string
+  readonly target: LabTarget
+  readonly wait: boolean
+  readonly style: Style
+}
+
+const COLUMNS = 110
+const LINES = { messages: 12, log: 20, nodes: 130 } as const
+const SECONDS = 10
+
+/** Returns the text, or the reason why no lab was found. */
+export async function snapshotText({
+  folder,
+  target,
+  wait,
+  style,
+}: TextSnapshotOptions): Promise<{ readonly text: string } | { readonly missing: string }> {
+  let resolveFirst: (view: WatcherView) => void = () => {}
+  const first = new Promise<WatcherView>((resolve) => {
+    resolveFirst = resolve
+  })
+  const changed = (view: WatcherView): void => {
+    if (view.snapshot !== null) resolveFirst(view)
+  }
+  const watcher = new LabWatcher({ folder, target, now: () => performance.now(), changed })
+  const missing = await watcher.connect()
+  if (missing !== null && !wait) return { missing }
+  if (missing !== null) watcher.pollUntilConnected(missing)
+  const { hello, snapshot } = await first
+  watcher.close()
+  const view = { hello, note: null, silentSeconds: 0, paused: false }
+  const picture = snapshot?.picture ?? null
+  const rows = [...titleRows({ ...view, picture }, COLUMNS, style), ...(picture === null ? [] : bodyRows(picture, style))]
+  return {
+    text: rows.map((row) => renderRow(row, style).trimEnd()).join('\n'),
+  }
+}
+
+function bodyRows(picture: DashboardScene, style: Style): readonly StyledRow[] {
+  const area = (rows: number): PaneSize => ({ columns: COLUMNS, rows })
+  return [
+    throughputRow(picture, style),
+    [],
+    ...nodeTableRows(picture, area(LINES.nodes), 0, style),
+    ...ruledRows('messages a second', area(LINES.messages + 1), style, (inside) => messageRateRows(picture, inside, style)),
+    ...ruledRows('broken now', area(LINES.log + 1), style, (inside) => activeFaultRows(picture, inside, style)),
+    ...ruledRows('faults and health', area(LINES.log + 1), style, (inside) => faultLogRows(picture, inside, style)),
+  ]
+}
+
+function throughputRow({ tempo, nowNs }: DashboardScene, style: Style): StyledRow {
+  const { ok, failed, p50, p99 } = throughputSeries(tempo, nowNs, SECONDS)
+  const measured = (series: readonly (number | null)[]): readonly number[] => series.filter((value) => value !== null)
+  const rate = (series: readonly (number | null)[]): string => {
+    const values = measured(series)
+    return formatRate(values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length)
+  }
+  const worst = (series: readonly (number | null)[]): string =>
+    measured(series).length === 0 ? '-' : formatLatencyMs(Math.max(...measured(series)))
+  const dot = style.ascii ? '|' : '·'
+  return [
+    span(`last ${SECONDS} s: ${rate(ok)} ok and ${rate(failed)} not a second ${dot} p50 ${worst(p50)} ms, p99 ${worst(p99)} ms at worst`),
+  ]
+}

@@ -1,0 +1,133 @@
+/**
+ * Validates events read from a file, which may be damaged or come from an older version. Unknown event types and fields that no view uses
+ * are not checked.
+ */
+import type { LabEvent } from '../history/event-types.ts'
+import {
+  anything,
+  boolean,
+  fields,
+  list,
+  nullable,
+  number,
+  oneOf,
+  optional,
+  recordOf,
+  type TypePredicate,
+  text,
+  tuple,
+  upTo,
+} from '../util/type-predicates.ts'
+import { isNotice, isSample, type NoticeType, type SampleType } from './event-types.ts'
+
+/** Upper bounds on counts in an event, so that a corrupt number cannot make a view render forever. */
+const MAX_NODES = 1_000
+const MAX_ENTRIES = 100_000
+
+const health = oneOf('healthy', 'degraded', 'unhealthy')
+const fact = fields({ name: text, value: text })
+const strip = fields({ from: number, last: number, commit: number, runs: list(tuple(number, upTo(MAX_ENTRIES))), name: optional(text) })
+const statusRow = fields({
+  id: text,
+  state: oneOf('starting', 'live', 'asleep', 'dead', 'restarting'),
+  role: nullable(text),
+  weight: oneOf('lead', 'seek', 'plain', 'none'),
+  facts: list(fact),
+  strip: nullable(strip),
+  rssMb: nullable(number),
+  cpuPercent: nullable(number),
+  disk: nullable(text),
+  clock: nullable(text),
+})
+const answer = fields({
+  status: oneOf('ok', 'fail', 'unknown', 'refused'),
+  ms: number,
+  code: optional(text),
+  text: optional(text),
+  value: optional(nullable(text)),
+  siblings: optional(list(text)),
+  note: optional(text),
+  node: optional(text),
+})
+
+const SCHEMAS: Readonly<Record<SampleType | NoticeType, TypePredicate>> = {
+  started: fields({
+    mode: text,
+    nodes: upTo(MAX_NODES),
+    seed: number,
+    bug: text,
+    tolerates: optional(nullable(number)),
+    banner: optional(
+      fields({ claim: text, tries: list(text), partsApart: optional(boolean), keeps: optional(fields({ word: text, means: text })) }),
+    ),
+    led: optional(fields({ lead: text, term: text })),
+    observed: optional(fields({ state: health, why: text, since: number })),
+  }),
+  faces: fields({ ids: list(text), faces: list(statusRow) }),
+  cluster: fields({
+    leader: nullable(text),
+    term: nullable(number),
+    facts: nullable(list(fact)),
+    tolerates: optional(number),
+    predicted: fields({ state: health, uncertain: boolean, spare: number, why: text }),
+    why: optional(text),
+    faults: list(text),
+    answering: optional(list(text)),
+  }),
+  tempo: fields({
+    ms: number,
+    ok: number,
+    fail: number,
+    info: number,
+    p50Ms: nullable(number),
+    p99Ms: nullable(number),
+    sent: recordOf(number),
+  }),
+  links: fields({ bent: list(fields({ from: text, to: text, cut: boolean, words: text })) }),
+  traffic: fields({ ms: number, left: optional(number), links: list(tuple(text, text, number, number)) }),
+  messages: fields({ left: number, records: list(tuple(number, text, text, text, text, number, optional(text))) }),
+  invariants: fields({ rows: list(fields({ name: text, holds: nullable(boolean), why: text })) }),
+  ring: fields({
+    ring: nullable(fields({ nodes: list(text), owners: list(number) })),
+    keys: list(fields({ key: text, homes: list(text), fallbacks: list(text) })),
+  }),
+  parts: fields({
+    parts: nullable(
+      fields({ groups: list(fields({ name: text, nodes: list(text) })), owners: list(number), moving: list(tuple(number, number)) }),
+    ),
+  }),
+  tasks: fields({
+    tasks: nullable(
+      fields({
+        about: text,
+        tasks: list(
+          fields({
+            name: text,
+            state: oneOf('waits', 'runs', 'done', 'lost'),
+            attempts: list(tuple(text, oneOf('running', 'done', 'lost'))),
+            from: list(text),
+          }),
+        ),
+      }),
+    ),
+  }),
+  copies: fields({
+    copies: fields({ key: text, readsFrom: oneOf('lead', 'one', 'several'), held: list(tuple(text, nullable(text))) }),
+  }),
+  block: fields({ file: text, line: number, heading: text, status: oneOf('begun', 'passed', 'failed', 'unknown', 'skipped') }),
+  health: fields({ which: oneOf('observed', 'predicted'), state: health, why: text, fromNs: optional(number) }),
+  fault: fields({ command: optional(text) }),
+  undone: fields({ command: optional(text) }),
+  command: fields({ author: text }),
+  answer: fields({ command: text, author: text, answer: nullable(answer), sinceNs: optional(number) }),
+}
+
+const baseEvent = fields({ time: number, type: text, text: optional(text) })
+
+/** Returns the value as an event, or null if it does not match the schema of its type. */
+export function validateEvent(value: unknown): LabEvent | null {
+  if (!baseEvent(value)) return null
+  const event = value as LabEvent
+  const schema = isSample(event.type) || isNotice(event.type) ? SCHEMAS[event.type] : anything
+  return schema(event) ? event : null
+}

@@ -1,0 +1,183 @@
+/**
+ * The structured events of `events.jsonl`, with `time` in nanoseconds since the run began. The TUI, replay, dashboard and report render
+ * only from these, so a recorded run looks the same as a live one.
+ */
+
+import type { InvariantRow, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from '../protocol/display-types.ts'
+import type { DisplayLabels } from '../protocol/leader-labels.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
+
+/** A node's status row: its protocol state from the mode, and its process state from the lab. */
+export interface SampledStatusRow extends NodeStatusRow {
+  readonly id: EndpointId
+  readonly state: 'starting' | 'live' | 'asleep' | 'dead' | 'restarting'
+  readonly rssMb: number | null
+  /** CPU usage since the previous sample, in percent of one core. */
+  readonly cpuPercent: number | null
+  /** The disk fault (`slow 200 ms`, `full`, `fails`, `lost`), or null. */
+  readonly disk: string | null
+  /** The clock fault (`+60 s`, `drift 1 %`), or null. */
+  readonly clock: string | null
+}
+
+/** A recently used key, with its replicas (`homes`) and fallback nodes. */
+export interface KeyPlacement {
+  readonly key: string
+  readonly homes: readonly EndpointId[]
+  readonly fallbacks: readonly EndpointId[]
+}
+
+/** The value of one key on each live node, truncated if long. Nodes whose group does not own the key are omitted. */
+export interface ReplicaValues {
+  readonly key: string
+  readonly readsFrom: ReadSource
+  readonly held: readonly (readonly [node: EndpointId, value: string | null])[]
+}
+
+/** A traced datagram. Times are microseconds since the run began. */
+export type MessageRecord = readonly [
+  atUs: number,
+  from: EndpointId,
+  to: EndpointId,
+  /** The type of the datagram's first message, with a suffix such as `+2` if it carries more. `?` if it cannot be decoded. */
+  type: string,
+  /** `passed`, or the reason for the drop. */
+  fate: string,
+  /** The transit time; 0 if dropped. */
+  tookUs: number,
+  /** The logical timestamp of the send event. Absent in runs of older versions. */
+  stamp?: string,
+]
+
+/** An impaired directed link. `words` describes it: `cut`, `held`, `50 ms ± 10, 5 % loss`. */
+export interface ImpairedLink {
+  readonly from: EndpointId
+  readonly to: EndpointId
+  readonly cut: boolean
+  readonly words: string
+}
+
+/** A sample of one aspect of the cluster's state. It leaves all other aspects unchanged. */
+export type SampleEvent =
+  /** `tolerates` is the number of node failures tolerated (f), or null if the mode has none. `banner` is shown until the first fault. */
+  | {
+      readonly type: 'started'
+      readonly mode: string
+      readonly nodes: number
+      readonly seed: number
+      readonly bug: string
+      readonly tolerates: number | null
+      readonly banner?: ModeBanner
+      /** The mode's names for its leader and terms. Defaults to `leader` and `term`. */
+      readonly led?: DisplayLabels
+      /** The observed health when monitoring began. */
+      readonly observed?: { readonly state: HealthState; readonly why: string; readonly since: number }
+    }
+  /** All ids in row order with helpers last, and the status rows that changed. */
+  | { readonly type: 'faces'; readonly ids: readonly EndpointId[]; readonly faces: readonly SampledStatusRow[] }
+  | {
+      readonly type: 'cluster'
+      readonly leader: EndpointId | null
+      readonly term: number | null
+      readonly facts: readonly StatusFact[] | null
+      /** The number of failures that the current membership tolerates; omitted if `started` already gave it. */
+      readonly tolerates?: number
+      readonly predicted: { readonly state: HealthState; readonly uncertain: boolean; readonly spare: number; readonly why: string }
+      /** The current reason for the observed health, which may change while the state does not. Omitted before the first observation. */
+      readonly why?: string
+      /** The active faults, one line each. */
+      readonly faults: readonly string[]
+      /** The endpoints that serve clients. Absent in runs of older versions. */
+      readonly answering?: readonly EndpointId[]
+    }
+  /** A throughput sample: operations completed since the previous one. The percentiles are null if there were none. */
+  | {
+      readonly type: 'tempo'
+      readonly ms: number
+      readonly ok: number
+      readonly fail: number
+      readonly info: number
+      readonly p50Ms: number | null
+      readonly p99Ms: number | null
+      /** Number of messages that the nodes sent, by type. */
+      readonly sent: Readonly<Record<string, number>>
+    }
+  | { readonly type: 'links'; readonly bent: readonly ImpairedLink[] }
+  /** Datagrams passed and dropped per directed link since the previous sample. Idle links are omitted. */
+  | {
+      readonly type: 'traffic'
+      readonly ms: number
+      /** Number of less busy links that were omitted. Defaults to 0. */
+      readonly left?: number
+      readonly links: readonly (readonly [from: EndpointId, to: EndpointId, passed: number, dropped: number])[]
+    }
+  /** Traced datagrams, oldest first. `left` is the number omitted. */
+  | { readonly type: 'messages'; readonly records: readonly MessageRecord[]; readonly left: number }
+  | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
+  | { readonly type: 'ring'; readonly ring: RingLayout | null; readonly keys: readonly KeyPlacement[] }
+  | { readonly type: 'parts'; readonly parts: ShardLayout | null }
+  | { readonly type: 'tasks'; readonly tasks: JobProgress | null }
+  /** The replicas' values of the most recently used key. */
+  | { readonly type: 'copies'; readonly copies: ReplicaValues }
+  /** The progress of a block in a lab file. */
+  | {
+      readonly type: 'block'
+      readonly file: string
+      readonly line: number
+      readonly heading: string
+      readonly status: 'begun' | 'passed' | 'failed' | 'unknown' | 'skipped'
+    }
+
+export type SampleType = SampleEvent['type']
+
+/** A displayable event that has structured fields besides its text. */
+export type NoticeEvent =
+  /** For observed health, `fromNs` is when the state actually began. */
+  | {
+      readonly type: 'health'
+      readonly which: 'observed' | 'predicted'
+      readonly state: HealthState
+      readonly why: string
+      readonly fromNs?: number
+    }
+  /** `command` has its targets resolved to node ids: `kill n3`. */
+  | { readonly type: 'fault' | 'undone'; readonly command?: string }
+  /** `scripted` is set if a lab file issued the command on the user's behalf. */
+  | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
+  /** `sinceNs` is the `time` of the command that this event answers. */
+  | {
+      readonly type: 'answer'
+      readonly command: string
+      readonly author: string
+      readonly scripted?: boolean
+      readonly answer: unknown
+      readonly sinceNs?: number
+    }
+
+export type NoticeType = NoticeEvent['type']
+
+const SAMPLES: Readonly<Record<SampleType, true>> = {
+  started: true,
+  faces: true,
+  cluster: true,
+  tempo: true,
+  links: true,
+  traffic: true,
+  messages: true,
+  invariants: true,
+  ring: true,
+  parts: true,
+  tasks: true,
+  copies: true,
+  block: true,
+}
+const NOTICES: Readonly<Record<NoticeType, true>> = { health: true, fault: true, undone: true, command: true, answer: true }
+
+export function isSample(type: string): type is SampleType {
+  return Object.hasOwn(SAMPLES, type)
+}
+
+export function isNotice(type: string): type is NoticeType {
+  return Object.hasOwn(NOTICES, type)
+}

@@ -1,0 +1,110 @@
+/** Infers what a client on one side of a network partition would get, from the scene alone and without sending requests. */
+
+import { isNode } from '../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { ReplicaValues } from './event-types.ts'
+import type { NetworkSide } from './partition-sides.ts'
+import type { Scene } from './scene/scene.ts'
+
+export interface SideAvailability {
+  /** Whether a server or proxy on this side serves clients; null if not known since the last change. */
+  readonly answers: boolean | null
+  /** Whether something just changed and no probe result has come in since. */
+  readonly asking: boolean
+  /** Live servers that do not serve clients although others on this side do. */
+  readonly except: readonly EndpointId[]
+  /** The live leaders on this side. */
+  readonly leads: readonly EndpointId[]
+  /** The view of the most recently used key; null if there is none. */
+  readonly key: SideKeyView | null
+}
+
+export interface SideKeyView {
+  readonly key: string
+  /** The values that a read may return, where null means absent. The field itself is null if no read would be answered. */
+  readonly reads: ReplicaValueList | null
+  /** The distinct values that the replicas on this side hold. */
+  readonly copies: ReplicaValueList
+  /** Each value, with the servers that hold it. */
+  readonly holders: readonly ValueHolders[]
+  /** Whether the key is stored only on other sides. */
+  readonly isElsewhere: boolean
+  /** Whether a read merges several replicas. `reads` is then only what they hold, not a guaranteed result. */
+  readonly isMerged: boolean
+}
+
+export interface ValueHolders {
+  readonly value: string
+  readonly ids: readonly EndpointId[]
+}
+
+export type ReplicaValueList = readonly (string | null)[]
+
+export type AvailabilityScene = Pick<Scene, 'nodes' | 'copies' | 'answering' | 'settling' | 'facts' | 'predicted'>
+
+export function sideAvailabilityOf({ groups, reachableHelpers: doors }: NetworkSide, scene: AvailabilityScene): SideAvailability {
+  const { nodes, copies, answering } = scene
+  const servers = new Set(groups.flat())
+  const up = nodes.filter(({ id, state }) => state === 'live' && (servers.has(id) || doors.includes(id)))
+  const live = up.filter(({ id }) => servers.has(id))
+  // Count only live endpoints: a dead server's last reply stays recent for a moment, and a balancer replies even with no server behind it.
+  const serving = answering === null ? null : new Set(live.length === 0 ? [] : answering.filter((id) => up.some((node) => node.id === id)))
+  const leads = live.filter(({ weight }) => weight === 'lead').map(({ id }) => id)
+  const asking = serving !== null && live.length > 0 && isUndetermined(scene, servers.size, leads, serving.size)
+  const answers = serving === null || asking ? null : serving.size > 0
+  // Behind a proxy the servers are not probed directly, so do not list them as exceptions.
+  const isProbedDirectly = live.some(({ id }) => serving?.has(id))
+  const except = isProbedDirectly ? live.filter(({ id }) => !serving?.has(id)).map(({ id }) => id) : []
+  const ids = live.map(({ id }) => id)
+  const key = copies === null ? null : sideKeyViewOf(copies, ids, leads, serving)
+  // While the state is undetermined, do not present a replica's value as a read result.
+  return { answers, asking, except: asking ? [] : except, leads, key: asking && key?.isMerged === false ? { ...key, reads: null } : key }
+}
+
+/** Whether it is too early to say if a side serves clients. `answering` is the number of its endpoints that replied recently. */
+function isUndetermined(scene: AvailabilityScene, servers: number, leads: readonly EndpointId[], answering: number): boolean {
+  const { nodes, copies, facts, predicted, settling } = scene
+  // Backups briefly keep following a dead primary. A leaderless mode is recognized by its `facts`.
+  if (answering > 0 && facts === null && leads.length === 0 && copies?.readsFrom !== 'one') return true
+  if (!settling) return false
+  const isUnpartitioned = servers === nodes.filter(({ id }) => isNode(id)).length
+  // Losing a follower of an unpartitioned cluster does not interrupt service.
+  return answering === 0 || !isUnpartitioned || predicted?.state === 'unhealthy'
+}
+
+function sideKeyViewOf(
+  { key, readsFrom, held }: ReplicaValues,
+  live: readonly EndpointId[],
+  leads: readonly EndpointId[],
+  serving: ReadonlySet<EndpointId> | null,
+): SideKeyView {
+  const local = held.filter(([id]) => live.includes(id))
+  const isMerged = readsFrom === 'several'
+  const answering = local.filter(([id]) => isMerged || (serving?.has(id) !== false && (readsFrom === 'one' || leads.includes(id))))
+  const isAnswered = isMerged ? serving?.size !== 0 : answering.length > 0
+  return {
+    key,
+    reads: isAnswered ? (isMerged ? copiesOf(answering) : valuesOf(answering)) : null,
+    copies: copiesOf(local),
+    holders: holdersOf(local),
+    isElsewhere: local.length === 0 && held.length > 0 && !isMerged,
+    isMerged,
+  }
+}
+
+function valuesOf(held: ReplicaValues['held']): ReplicaValueList {
+  return [...new Set(held.map(([, value]) => value))]
+}
+
+/** Ignores servers without the key, since most keys are not on every server. Returns null as a value only if no server has the key. */
+function copiesOf(held: ReplicaValues['held']): ReplicaValueList {
+  const values = valuesOf(held)
+  const copies = values.filter((value) => value !== null)
+  return copies.length > 0 ? copies : values
+}
+
+function holdersOf(held: ReplicaValues['held']): readonly ValueHolders[] {
+  return copiesOf(held).flatMap((value) =>
+    value === null ? [] : [{ value, ids: held.flatMap(([id, heldValue]) => (heldValue === value ? [id] : [])) }],
+  )
+}

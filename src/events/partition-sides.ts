@@ -1,0 +1,121 @@
+/** Computes the sides of a network partition: the connected components of servers with two-way links. Process state is ignored. */
+
+import { isHelper, isNode } from '../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { ImpairedLink } from './event-types.ts'
+
+export interface NetworkSide {
+  /** Groups of servers that have the same neighbours, in the order in which the groups are linked. */
+  readonly groups: readonly (readonly EndpointId[])[]
+  /**
+   * The side's topology. `whole`: fully connected. `chain`: each group reaches only its neighbours. `circle`: a chain whose ends are
+   * linked. `mesh`: anything else.
+   */
+  readonly shape: 'whole' | 'chain' | 'circle' | 'mesh'
+  /** Pairs of groups that cannot reach each other, as indices into `groups`. */
+  readonly apart: readonly (readonly [number, number])[]
+  /** The helpers that reach only this side. */
+  readonly helpers: readonly EndpointId[]
+  /** All helpers that reach this side, including those that also reach others. */
+  readonly reachableHelpers: readonly EndpointId[]
+  /** Servers on other sides that can send to this side but get nothing back. */
+  readonly oneWaySenders: readonly EndpointId[]
+}
+
+export interface NetworkSides {
+  /** The sides, ordered by their first server. */
+  readonly sides: readonly NetworkSide[]
+  /** The helpers that reach several sides, with the indices of those sides. */
+  readonly between: readonly { readonly id: EndpointId; readonly sides: readonly number[] }[]
+}
+
+type LinkTest = (from: EndpointId, to: EndpointId) => boolean
+
+/** Caches the result per list of links. It is needed for every frame, and a hundred servers may have thousands of blocked links. */
+const cache = new WeakMap<readonly ImpairedLink[], { readonly names: string; readonly sides: NetworkSides }>()
+
+/** `ids` holds the servers and the helpers. */
+export function networkSidesOf(ids: readonly EndpointId[], impaired: readonly ImpairedLink[]): NetworkSides {
+  const names = ids.join()
+  const before = cache.get(impaired)
+  if (before?.names === names) return before.sides
+  const sides = computeSides(ids, impaired)
+  cache.set(impaired, { names, sides })
+  return sides
+}
+
+function computeSides(ids: readonly EndpointId[], impaired: readonly ImpairedLink[]): NetworkSides {
+  const blocked = new Set(impaired.filter(isBlocked).map(({ from, to }) => `${from}>${to}`))
+  const isOpen: LinkTest = (from, to) => !blocked.has(`${from}>${to}`)
+  const linked: LinkTest = (a, b) => a === b || (isOpen(a, b) && isOpen(b, a))
+  const servers = ids.filter(isNode)
+  const components = blocked.size === 0 ? [servers].filter(({ length }) => length > 0) : componentsOf(servers, linked)
+  const helpers = ids
+    .filter(isHelper)
+    .map((id) => ({ id, sides: components.flatMap((component, at) => (component.some((member) => linked(id, member)) ? [at] : [])) }))
+  const sides = components.map((component, at): NetworkSide => {
+    const own = helpers.flatMap(({ id, sides: [first, second] }) => (first === at && second === undefined ? [id] : []))
+    const others = components.length === 1 ? [] : servers.filter((id) => !component.includes(id))
+    const oneWaySenders = others.filter((other) => component.some((member) => isOpen(other, member)))
+    const reachableHelpers = helpers.flatMap(({ id, sides: reached }) => (reached.includes(at) ? [id] : []))
+    return { ...topologyOf(component, linked), helpers: own, reachableHelpers, oneWaySenders }
+  })
+  const isolatedHelpers = helpers.flatMap(({ id, sides: reached }): NetworkSide[] =>
+    reached.length === 0 ? [{ groups: [], shape: 'whole', apart: [], helpers: [id], reachableHelpers: [id], oneWaySenders: [] }] : [],
+  )
+  return { sides: [...sides, ...isolatedHelpers], between: helpers.filter(({ sides: reached }) => reached.length > 1) }
+}
+
+function isBlocked({ cut, words }: ImpairedLink): boolean {
+  return cut || words.startsWith('held') || /(?:^|, )100 % loss/.test(words)
+}
+
+function componentsOf(ids: readonly EndpointId[], linked: LinkTest): readonly (readonly EndpointId[])[] {
+  const unvisited = new Set(ids)
+  const components: EndpointId[][] = []
+  for (const id of ids) {
+    if (!unvisited.delete(id)) continue
+    const component = [id]
+    // Breadth-first search: the array grows during the iteration.
+    for (const member of component) {
+      for (const other of [...unvisited]) {
+        if (!linked(member, other)) continue
+        unvisited.delete(other)
+        component.push(other)
+      }
+    }
+    components.push(ids.filter((member) => component.includes(member)))
+  }
+  return components
+}
+
+function topologyOf(ids: readonly EndpointId[], linked: LinkTest): Pick<NetworkSide, 'groups' | 'shape' | 'apart'> {
+  const byNeighbours = new Map<string, EndpointId[]>()
+  for (const id of ids) {
+    const reached = ids.filter((other) => linked(id, other)).join()
+    const group = byNeighbours.get(reached)
+    if (group === undefined) byNeighbours.set(reached, [id])
+    else group.push(id)
+  }
+  const groups = [...byNeighbours.values()]
+  const reaches = (a: readonly EndpointId[], b: readonly EndpointId[]): boolean => linked(a[0] ?? '', b[0] ?? '')
+  const neighbours = (group: readonly EndpointId[]) => groups.filter((other) => other !== group && reaches(group, other))
+  const counts = groups.map((group) => neighbours(group).length)
+  const ends = groups.filter((_, at) => counts[at] === 1)
+  const isLine = groups.length > 1 && counts.every((count) => count <= 2)
+  const shape = groups.length === 1 ? 'whole' : !isLine ? 'mesh' : ends.length === 2 ? 'chain' : 'circle'
+  const ordered = shape === 'chain' || shape === 'circle' ? orderAlongPath(ends[0] ?? groups[0] ?? [], neighbours) : groups
+  const apart = ordered.flatMap((a, i) => ordered.flatMap((b, j) => (j > i && !reaches(a, b) ? [[i, j] as const] : [])))
+  return { groups: ordered, shape, apart }
+}
+
+type Group = readonly EndpointId[]
+
+function orderAlongPath(first: Group, neighbours: (group: Group) => readonly Group[]): readonly Group[] {
+  const line = [first]
+  for (const group of line) {
+    const next = neighbours(group).find((other) => !line.includes(other))
+    if (next !== undefined) line.push(next)
+  }
+  return line
+}

@@ -1,0 +1,29 @@
+/** Tracks the short period after a change during which the probe's results may still be outdated. */
+import type { LabEvent } from '../../history/event-types.ts'
+import type { Scene } from './scene.ts'
+
+/** The probe accepts an older reply for this long after a change, unless a newer probe failed. */
+const PROBE_GRACE_NS = 500_000_000
+/** The lab has sampled again after this long, so the absence of a new sample means that nothing changed. */
+const SETTLED_NS = 1_000_000_000
+
+type Settling = Pick<Scene, 'changedNs' | 'settling'>
+
+export function settlingAfter(before: Scene, after: Omit<Scene, keyof Settling>, { type, time }: LabEvent): Settling {
+  const { changedNs, settling } = before
+  if (type === 'fault' || type === 'undone' || after.bent !== before.bent || livenessOrLeaderChanged(before, after)) {
+    return { changedNs: time, settling: true }
+  }
+  if (!settling || changedNs === null) return { changedNs, settling: false }
+  const sinceNs = after.nowNs - changedNs
+  return { changedNs, settling: sinceNs < (type === 'cluster' ? PROBE_GRACE_NS : SETTLED_NS) }
+}
+
+function livenessOrLeaderChanged(before: Pick<Scene, 'nodes'>, after: Pick<Scene, 'nodes'>): boolean {
+  if (before.nodes === after.nodes) return false
+  const previous = new Map(before.nodes.map((node) => [node.id, node]))
+  return after.nodes.some(({ id, state, weight }) => {
+    const was = previous.get(id)
+    return (state === 'live') !== (was?.state === 'live') || (weight === 'lead' && was?.weight !== 'lead')
+  })
+}

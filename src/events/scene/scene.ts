@@ -1,0 +1,150 @@
+/**
+ * The scene: the view model that `reduceScene` derives from the event stream for the TUI, replay, dashboard and report. It is immutable,
+ * and unchanged parts keep their identity, so that views redraw only what changed.
+ */
+import type { LabEvent } from '../../history/event-types.ts'
+import type { InvariantRow, JobProgress, RingLayout, ShardLayout } from '../../protocol/display-types.ts'
+import { DEFAULT_LEADER_LABELS, type DisplayLabels } from '../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { HealthState, ModeBanner } from '../../protocol/mode.ts'
+import type { ImpairedLink, KeyPlacement, MessageRecord, ReplicaValues, SampledStatusRow, SampleEvent } from '../event-types.ts'
+import type { OpenHealthInterval } from '../health-intervals.ts'
+
+export { reduceScene } from './scene-reducer.ts'
+export type { OpenHealthInterval }
+
+export interface SceneFaultMark {
+  readonly atNs: number
+  readonly kind: 'fault' | 'undone'
+  /** The command, such as `kill n3`. */
+  readonly text: string
+}
+
+/** A range of log entries that were truncated or overwritten, and are briefly highlighted. */
+export interface OverwrittenEntries {
+  readonly atNs: number
+  readonly from: number
+  readonly to: number
+}
+
+export interface NodeScene extends SampledStatusRow {
+  readonly overwritten: OverwrittenEntries | null
+}
+
+export interface ThroughputPoint extends Omit<Extract<SampleEvent, { type: 'tempo' }>, 'type'> {
+  readonly atNs: number
+}
+
+export interface CommandScene {
+  readonly atNs: number
+  readonly text: string
+  readonly author: string
+  /** The lab's `Answer`, as recorded in the event. */
+  readonly answer: unknown
+}
+
+export interface Scene {
+  /** The time of the latest event. */
+  readonly nowNs: number
+  readonly mode: string
+  readonly seed: number | null
+  readonly bug: string
+  /** Number of node failures tolerated (f); null if the mode has no such number. */
+  readonly tolerates: number | null
+  readonly banner: ModeBanner | null
+  /** The nodes in row order, followed by the helpers. */
+  readonly nodes: readonly NodeScene[]
+  readonly leader: EndpointId | null
+  readonly term: number | null
+  /** The mode's names for its leader and terms. */
+  readonly led: DisplayLabels
+  readonly facts: Extract<SampleEvent, { type: 'cluster' }>['facts']
+  readonly observed: { readonly state: HealthState; readonly why: string; readonly sinceNs: number } | null
+  readonly predicted: Extract<SampleEvent, { type: 'cluster' }>['predicted'] | null
+  readonly faults: readonly string[]
+  /** The endpoints that serve clients; null if not reported. */
+  readonly answering: readonly EndpointId[] | null
+  /** When a server, a link or the leader last changed; null if none has. */
+  readonly changedNs: number | null
+  /** Whether `answering` may still be based on probes from before that change. */
+  readonly settling: boolean
+  readonly ribbon: readonly OpenHealthInterval[]
+  readonly marks: readonly SceneFaultMark[]
+  readonly tempo: readonly ThroughputPoint[]
+  readonly bent: readonly ImpairedLink[]
+  /** The latest `traffic` sample. */
+  readonly traffic: Extract<SampleEvent, { type: 'traffic' }> | null
+  /** The batches of traced messages from the last seconds, oldest first. */
+  readonly messages: readonly (readonly MessageRecord[])[]
+  /** Number of omitted messages for each batch in `messages`. */
+  readonly unseen: readonly number[]
+  readonly invariants: readonly InvariantRow[]
+  readonly ring: RingLayout | null
+  readonly parts: ShardLayout | null
+  readonly tasks: JobProgress | null
+  readonly keys: readonly KeyPlacement[]
+  /** The replicas' values of the most recently used key; null before the first use. */
+  readonly copies: ReplicaValues | null
+  /** The events that have display text, oldest first. */
+  readonly events: readonly LabEvent[]
+  readonly commands: readonly CommandScene[]
+  /** The block of the lab file that is running. */
+  readonly block: { readonly heading: string; readonly line: number; readonly file: string } | null
+  readonly faultCount: number
+}
+
+/** Returns the scene before the first event, with all nodes in state `starting`. */
+export function emptyScene(mode: string, ids: readonly EndpointId[], banner: ModeBanner | null = null): Scene {
+  return {
+    nowNs: 0,
+    mode,
+    seed: null,
+    bug: 'none',
+    tolerates: null,
+    banner,
+    nodes: ids.map(startingNode),
+    leader: null,
+    term: null,
+    led: DEFAULT_LEADER_LABELS,
+    facts: null,
+    observed: null,
+    predicted: null,
+    faults: [],
+    answering: null,
+    changedNs: null,
+    settling: false,
+    ribbon: [],
+    marks: [],
+    tempo: [],
+    bent: [],
+    traffic: null,
+    messages: [],
+    unseen: [],
+    invariants: [],
+    ring: null,
+    parts: null,
+    tasks: null,
+    keys: [],
+    copies: null,
+    events: [],
+    commands: [],
+    block: null,
+    faultCount: 0,
+  }
+}
+
+export function startingNode(id: EndpointId): NodeScene {
+  return {
+    id,
+    state: 'starting',
+    role: null,
+    weight: 'none',
+    facts: [],
+    strip: null,
+    rssMb: null,
+    cpuPercent: null,
+    disk: null,
+    clock: null,
+    overwritten: null,
+  }
+}

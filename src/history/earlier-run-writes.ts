@@ -1,0 +1,40 @@
+/**
+ * A resumed cluster holds values from an earlier run. Its history starts with writes of those values by a reserved client, so that checkers
+ * know them but do not count them as client requests.
+ */
+
+import type { EventColumns } from './event-columns.ts'
+import type { HistoryEvent } from './event-types.ts'
+import { isFinalReadAt } from './final-reads.ts'
+
+export const EARLIER_RUN_CLIENT = 'earlier-run'
+
+/** A write that seeds the history. If `answer` is undefined, the write is indeterminate. */
+export interface EarlierWrite extends Pick<HistoryEvent, 'f' | 'key' | 'value' | 'lineage'> {
+  readonly answer?: unknown
+}
+
+export function isEarlierWrite({ client }: Pick<HistoryEvent, 'client'>): boolean {
+  return client === EARLIER_RUN_CLIENT
+}
+
+/** Whether the lab generated the event itself: a write from an earlier run, or a final read. */
+export function isSyntheticAt(history: EventColumns, at: number): boolean {
+  return history.clientAt(at) === EARLIER_RUN_CLIENT || isFinalReadAt(history, at)
+}
+
+/** Counts the writes from an earlier run whose operation name satisfies `matches`. */
+export function countEarlierWrites(history: EventColumns, matches: (f: string) => boolean): number {
+  let count = 0
+  for (let at = 0; at < history.length; at++) {
+    const isEarlierInvoke = history.typeAt(at) === 'invoke' && history.clientAt(at) === EARLIER_RUN_CLIENT
+    if (isEarlierInvoke && matches(history.fAt(at))) count += 1
+  }
+  return count
+}
+
+export function countSyntheticEvents(history: EventColumns, type: HistoryEvent['type']): number {
+  let count = 0
+  for (let at = 0; at < history.length; at++) if (history.typeAt(at) === type && isSyntheticAt(history, at)) count += 1
+  return count
+}

@@ -1,0 +1,68 @@
+/** Validates the fields of a history entry and converts them to an event, for all file formats. */
+import type { ResultFacts, VersionLineage } from '../protocol/machine.ts'
+import type { BadHistory } from './bad-history-error.ts'
+import type { FaultEvent, HistoryEvent } from './event-types.ts'
+
+const TYPES = ['invoke', 'ok', 'fail', 'info'] as const
+
+export function parseFaultEvent({ text }: Record<string, unknown>, time: number): FaultEvent {
+  return { type: 'fault', time, text: typeof text === 'string' ? text : '' }
+}
+
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] }
+
+/**
+ * Throws the error from `makeError` for an invalid field. This runs once per line, so it avoids object spreads, which would cost more than
+ * parsing the line.
+ */
+export function parseEventFields(
+  fields: Record<string, unknown>,
+  process: number,
+  time: number,
+  makeError: (why: string) => BadHistory,
+): HistoryEvent {
+  const { f, key, value = null, client, node, error, about, was, lineage, facts } = fields
+  const type = TYPES[TYPES.indexOf(fields.type as HistoryEvent['type'])]
+  if (type === undefined) throw makeError(`type must be one of ${TYPES.join(', ')}`)
+  if (typeof f !== 'string') throw makeError('f must be a word')
+  const event: Writable<HistoryEvent> = { process, type, f, key: parseKey(key, makeError), value, time }
+  if (typeof client === 'string') event.client = client
+  if (typeof node === 'string') event.node = node
+  if (typeof error === 'string') event.error = error
+  if (about === 'cluster') event.about = about
+  if (typeof was === 'string' || was === null) event.was = was
+  if (lineage !== undefined) event.lineage = parseLineage(lineage, makeError)
+  if (areFacts(facts)) event.facts = facts
+  return event
+}
+
+/** Checks the type of `facts`, because other tools may use that field name for something else. */
+function areFacts(raw: unknown): raw is ResultFacts {
+  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return false
+  const facts = Object.values(raw)
+  return facts.length > 0 && facts.every((fact) => typeof fact === 'string' || typeof fact === 'number')
+}
+
+function parseLineage(raw: unknown, makeError: (why: string) => BadHistory): VersionLineage {
+  if (typeof raw !== 'object' || raw === null) throw makeError('lineage must be an object')
+  const { made, over, seen } = raw as Record<string, unknown>
+  if (made !== undefined && typeof made !== 'string') throw makeError('lineage.made must be the name of a write')
+  return {
+    ...(made === undefined ? {} : { made }),
+    ...(over === undefined ? {} : { over: parseVersionNames('over', over, makeError) }),
+    ...(seen === undefined ? {} : { seen: parseVersionNames('seen', seen, makeError) }),
+  }
+}
+
+function parseVersionNames(field: string, raw: unknown, makeError: (why: string) => BadHistory): readonly string[] {
+  if (!Array.isArray(raw) || !raw.every((name) => typeof name === 'string'))
+    throw makeError(`lineage.${field} must be a list of names of writes`)
+  return raw
+}
+
+function parseKey(key: unknown, makeError: (why: string) => BadHistory): string | null {
+  if (key === undefined || key === null) return null
+  if (typeof key === 'string') return key
+  if (typeof key === 'number') return String(key)
+  throw makeError('key must be a word or null')
+}

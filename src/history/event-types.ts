@@ -1,0 +1,57 @@
+/** The record types of history.jsonl and events.jsonl. Histories follow Jepsen's format. */
+import type { EndpointId, ResultFacts, VersionLineage } from '../protocol/machine.ts'
+
+/** An operation for a client to perform. */
+export interface OperationRequest {
+  readonly f: string
+  readonly key: string
+  readonly value: string | readonly [string | null, string | null] | null
+  readonly timeoutMs: number
+  readonly via?: EndpointId
+  /** Mode-specific options as the user typed them: `r w quorum blind context`. */
+  readonly options?: Readonly<Record<string, string>>
+  /** Marks a cluster administration request. `key` is then a node, a shard, or a key internal to the mode. */
+  readonly about?: 'cluster'
+}
+
+/** One line of history.jsonl. Lines are ordered by `time`, with invocations first at a tie. */
+export interface HistoryEvent {
+  /** Jepsen's logical process. After an `info` completion, the client continues under a new number. */
+  readonly process: number
+  readonly type: 'invoke' | 'ok' | 'fail' | 'info'
+  /** The operation's name: `get put del cas add mul append`. Other tools also use `read`, `write` and more. */
+  readonly f: string
+  readonly key: string | null
+  /** The argument of an invocation (null for a get), or the result of an `ok`. Siblings are a sorted array of two or more strings. */
+  readonly value: unknown
+  /** Nanoseconds since the run began, on a monotonic clock. */
+  readonly time: number
+  readonly client?: string
+  readonly node?: string
+  readonly error?: string
+  /** Marks a cluster administration event such as `promote n2`, which data checkers ignore. */
+  readonly about?: 'cluster'
+  /** The value that a failed cas found. */
+  readonly was?: string | null
+  /** The versions read or written, on completions in modes that keep versions. */
+  readonly lineage?: VersionLineage
+  /** The structured result of a mode-specific operation. */
+  readonly facts?: ResultFacts
+}
+
+/** A fault or note on the history's clock, for explanations and reports. */
+export interface FaultEvent {
+  readonly type: 'fault'
+  readonly time: number
+  readonly text: string
+}
+
+/** One line of events.jsonl. `time` is in nanoseconds since the run began. */
+export interface LabEvent {
+  readonly time: number
+  /** The event type, such as `command answer fault node health finding stall note check`. The set is open. */
+  readonly type: string
+  /** A line of text for display; absent if the event is only for programs. */
+  readonly text?: string
+  readonly [field: string]: unknown
+}

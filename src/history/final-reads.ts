@@ -1,0 +1,33 @@
+/**
+ * Identifies final reads: the reads of every key and queue that the lab performs before a check. They are in the history, under reserved
+ * client ids.
+ */
+import { modeStores } from '../modes/store-registry.ts'
+import type { EventColumns } from './event-columns.ts'
+import type { HistoryEvent } from './event-types.ts'
+
+const FIRST_READER = 90
+const READERS = 8
+
+/** The operations that read a key, a queue's length, or an object in a mode-specific store. */
+const FINAL_READ_OPERATIONS: readonly string[] = ['get', 'queue', ...modeStores.map(({ readAllOperation: look }) => look)]
+
+export const finalReadClients: readonly string[] = Array.from({ length: READERS }, (_, index) => `c${FIRST_READER + index}`)
+
+export function isFinalRead({ client, f }: { readonly client?: string | undefined; readonly f: string }): boolean {
+  return FINAL_READ_OPERATIONS.includes(f) && client !== undefined && finalReadClients.includes(client)
+}
+
+/** Like `isFinalRead`, without materializing the event. */
+export function isFinalReadAt(history: EventColumns, at: number): boolean {
+  return isFinalRead({ client: history.clientAt(at), f: history.fAt(at) })
+}
+
+/** Counts the final-read events of one type, optionally only those of operation `f`. */
+export function countFinalReads(history: EventColumns, type: HistoryEvent['type'], f?: string): number {
+  let reads = 0
+  for (let at = 0; at < history.length; at++) {
+    if (history.typeAt(at) === type && isFinalReadAt(history, at) && (f === undefined || history.fAt(at) === f)) reads += 1
+  }
+  return reads
+}

@@ -1,0 +1,93 @@
+/** Reads a history in any supported format: JSON Lines, a JSON array, EDN, or Jepsen's text log. */
+import { BadHistory } from '../bad-history-error.ts'
+import type { LoadedHistory } from '../history-loader.ts'
+import type { ChunkParser } from './chunk-parser.ts'
+import { HistoryBuilder } from './history-builder.ts'
+import { JepsenLogParser } from './jepsen-log.ts'
+import { jsonLinesParser } from './json-lines.ts'
+import type { DraftEvent } from './normalization/event-order.ts'
+import { EntryStream, type UnparsedTail } from './syntax/entry-stream.ts'
+import type { HistoryDialect } from './syntax/json-edn-reader.ts'
+import { decodeHistoryText } from './text-decoding.ts'
+
+export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
+  readonly events: readonly DraftEvent[]
+  /** Notes on how the file was interpreted, such as skipped or reordered lines. One sentence each. */
+  readonly notes: readonly string[]
+}
+
+/** Number of characters needed to detect the format. */
+const DETECTION_CHARS = 4096
+const MAX_LEADING_WHITESPACE = 1_000_000
+
+/** Parses a stream; `file` is its name in error messages. Rejects with BadHistory instead of skipping an entry that it cannot parse. */
+export async function importHistory(bytes: AsyncIterable<Buffer | string>, file: string): Promise<ImportedHistory> {
+  const builder = new HistoryBuilder(file)
+  let parser: ChunkParser | null = null
+  let head = ''
+  for await (const chunk of decodeHistoryText(bytes, file)) {
+    if (parser !== null) {
+      parser.push(chunk)
+      continue
+    }
+    head += chunk
+    if (head.length < MAX_LEADING_WHITESPACE && head.trim().length < DETECTION_CHARS) continue
+    parser = detectParser(head, builder, file)
+    parser.push(head)
+  }
+  if (parser === null) {
+    parser = detectParser(head, builder, file)
+    parser.push(head)
+  }
+  parser.end()
+  return builder.finish()
+}
+
+function detectParser(head: string, builder: HistoryBuilder, file: string): ChunkParser {
+  const text = head.trimStart()
+  if (/^[^[({#;]/.test(text)) return new JepsenLogParser(builder, file)
+  if (/^(?:[[(]\s*)?\{\s*(?:"(?:[^"\\]|\\.)*"\s*:|\}\s*(?:$|[,\]]))/.test(text)) {
+    return text.startsWith('{') && isObject(text.split(/[\r\n]/, 1)[0] ?? '')
+      ? jsonLinesParser(builder, file)
+      : new DocumentParser('json', builder, file)
+  }
+  return new DocumentParser('edn', builder, file)
+}
+
+function isObject(text: string): boolean {
+  try {
+    return typeof JSON.parse(text) === 'object'
+  } catch {
+    // A first line longer than the sample cannot be pretty-printed JSON, so assume JSON Lines.
+    return text.length >= DETECTION_CHARS
+  }
+}
+
+/** Parses JSON or EDN entries regardless of line breaks, in a list or one after another. */
+class DocumentParser implements ChunkParser {
+  readonly #entries: EntryStream
+  readonly #builder: HistoryBuilder
+  readonly #file: string
+
+  constructor(dialect: HistoryDialect, builder: HistoryBuilder, file: string) {
+    this.#builder = builder
+    this.#file = file
+    this.#entries = new EntryStream(dialect, file, (value, line) => builder.add(value, line))
+  }
+
+  push(chunk: string): void {
+    this.#entries.push(chunk)
+  }
+
+  end(): void {
+    const { cut, open }: UnparsedTail = this.#entries.end()
+    if (cut === null) {
+      if (open) this.#builder.note('the list of entries has no end, so the file may have been cut off')
+      return
+    }
+    // A missing bracket would swallow the rest of the file, so reject an unfinished entry that contains further entries.
+    if ([...cut.text.matchAll(/\bprocess\b/g)].length > 1)
+      throw new BadHistory(cut.line, 'the entry that begins here has no end', this.#file)
+    this.#builder.addTruncated(cut.text, cut.line)
+  }
+}

@@ -1,0 +1,172 @@
+import { BadHistory } from '../bad-history-error.ts'
+import { parseEventFields, parseFaultEvent } from '../event-parser.ts'
+import type { FaultEvent } from '../event-types.ts'
+import { defaultTimeOfLine } from '../history-loader.ts'
+import { processLabel } from '../process-label.ts'
+import type { ImportedHistory } from './format-detection.ts'
+import { expandDrains } from './normalization/drain-expansion.ts'
+import { type DraftEvent, looksConcatenated, orderByTime } from './normalization/event-order.ts'
+import { copyKeysToCompletions, extractIndependentKeys } from './normalization/independent-keys.ts'
+import { assignKeyNames, keyId } from './normalization/key-names.ts'
+import { copyWriteValuesToInvokes } from './normalization/late-write-values.ts'
+import { TimestampParser } from './normalization/timestamps.ts'
+
+const MAX_ENTRIES = 20_000_000
+/** Named processes get temporary numbers above this. `finish` renumbers them to follow the file's numeric processes. */
+const NAMED_PROCESS_BASE = 2 ** 40
+const MAX_PROCESSES = 2 ** 32
+const READS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue'])
+const CONCATENATED_LOGS_NOTE =
+  'the lines of each process stand together and have no time, so the clients are taken to have come one after the other: if they did not, give each line its time'
+
+/** Collects the parsed entries of a file and normalizes them into a history that the checkers accept. */
+export class HistoryBuilder {
+  readonly #file: string
+  readonly #events: DraftEvent[] = []
+  readonly #lines: number[] = []
+  readonly #faults: FaultEvent[] = []
+  readonly #names = new Map<string, number>()
+  /** The normalized form of each `type` and `f` spelling seen so far. */
+  readonly #keywordCache = new Map<string, string>()
+  readonly #times = new TimestampParser()
+  readonly #notes: string[] = []
+  readonly #skipped = new Map<string, { count: number; readonly many: string }>()
+  readonly #untimed: number[] = []
+  #maxProcess = -1
+  #readsWithoutValue = 0
+  /** The line of a truncated entry that may have been an invocation. */
+  #truncatedInvokeLine: number | null = null
+
+  constructor(file: string) {
+    this.#file = file
+  }
+
+  add(entry: unknown, line: number): void {
+    const makeError = (why: string) => new BadHistory(line, why, this.#file)
+    if (this.#events.length >= MAX_ENTRIES) throw makeError(`more than ${MAX_ENTRIES} entries`)
+    if (typeof entry !== 'object' || entry === null || Array.isArray(entry))
+      throw makeError('an entry must have fields: process, type, f and value')
+    const fields = entry as Record<string, unknown>
+    const raw = fields.time ?? null
+    const time = raw === null ? null : this.#times.read(raw)
+    if (raw !== null && time === null) throw makeError('time must be a number of nanoseconds')
+    const type = this.#normalizeKeyword(fields.type)
+    if (type === 'fault') {
+      this.#faults.push(parseFaultEvent(fields, time ?? defaultTimeOfLine(line)))
+      this.countSkipped('fault', 'faults', 1)
+      return
+    }
+    const name = nameOfProcess(fields.process)
+    if (name === null) throw makeError('process must be an integer or a name')
+    if (this.#isNemesis(name, type, fields.process)) {
+      this.countSkipped(`line of ${name}`, `lines of ${name}`, 1)
+      return
+    }
+    const process = typeof name === 'number' ? name : this.#numberOf(name)
+    if (typeof name === 'number') this.#maxProcess = Math.max(this.#maxProcess, name)
+    // Mutate the entry in place. No other code uses it, and copying would double the time.
+    fields.type = type
+    fields.f = this.#normalizeKeyword(fields.f ?? (isTransaction(fields.value) ? 'txn' : undefined))
+    if (fields.key !== undefined) fields.key = keyId(fields.key)
+    if (fields.error !== undefined) fields.error = errorText(fields.error)
+    if (typeof name === 'string') fields.client ??= processLabel(name)
+    const event: DraftEvent = parseEventFields(fields, process, time ?? defaultTimeOfLine(line), makeError)
+    if (fields.was !== undefined) event.was = fields.was
+    if (fields.value === undefined && type === 'ok' && READS.has(event.f)) this.#readsWithoutValue += 1
+    if (time === null) this.#untimed.push(this.#events.length)
+    this.#events.push(event)
+    this.#lines.push(line)
+  }
+
+  addTruncated(text: string, line: number): void {
+    this.note(`line ${line} was cut off: what it said is not known, and an operation that it answered counts as not answered`)
+    if (!/type\W+(?:ok|fail|info)\b/.test(text)) this.#truncatedInvokeLine = line
+  }
+
+  note(sentence: string): void {
+    this.#notes.push(sentence)
+  }
+
+  countSkipped(singular: string, many: string, count: number): void {
+    const skipped = this.#skipped.get(singular)
+    if (skipped === undefined) this.#skipped.set(singular, { count, many })
+    else skipped.count += count
+  }
+
+  finish(): ImportedHistory {
+    for (const event of this.#events) if (event.process >= NAMED_PROCESS_BASE) event.process += this.#maxProcess + 1 - NAMED_PROCESS_BASE
+    const timed = { events: this.#events, lines: this.#lines, timeless: this.#untimed }
+    const ordered = orderByTime(timed, this.#maxProcess + this.#names.size + 1, this.#file)
+    if (ordered.moved && this.#truncatedInvokeLine !== null) {
+      const why =
+        'this line was cut off, and the lines are not in order of time, so nobody can tell what it would have changed: remove it, or complete it'
+      throw new BadHistory(this.#truncatedInvokeLine, why, this.#file)
+    }
+    if (this.#untimed.length === this.#events.length && looksConcatenated(this.#events)) this.note(CONCATENATED_LOGS_NOTE)
+    if (this.#readsWithoutValue > 0)
+      this.note(
+        `${this.#readsWithoutValue} answered ${this.#readsWithoutValue === 1 ? 'read has' : 'reads have'} no value, which is taken for null: nothing was there`,
+      )
+    if (ordered.moved) this.note('the lines are not in order of time, so they are judged in the order of their times')
+    if (this.#times.isRebased) shiftToZero([...this.#faults, ...ordered.events])
+    extractIndependentKeys(ordered, this.#file)
+    copyKeysToCompletions(ordered)
+    assignKeyNames(ordered.events)
+    copyWriteValuesToInvokes(ordered, this.#file)
+    const { events, lines } = expandDrains(ordered, this.#file)
+    const skipped = [...this.#skipped].map(([singular, { count, many }]) => `${count} ${count === 1 ? singular : many}`)
+    const notes = skipped.length === 0 ? this.#notes : [...this.#notes, `not judged, as they are no operations: ${skipped.join(', ')}`]
+    return { events, lines, faults: this.#faults, notes }
+  }
+
+  /** In Jepsen, a process named by a keyword is a nemesis, not a client. */
+  #isNemesis(name: string | number, type: unknown, raw: unknown): boolean {
+    return name === 'nemesis' || (type === 'info' && typeof name === 'string' && raw === `:${name}` && !this.#names.has(name))
+  }
+
+  /** Normalizes `:read` and `READ` to `read`. */
+  #normalizeKeyword(raw: unknown): unknown {
+    if (typeof raw !== 'string') return raw
+    const cached = this.#keywordCache.get(raw)
+    if (cached !== undefined) return cached
+    const keyword = raw.trim().replace(/^:/, '').toLowerCase()
+    this.#keywordCache.set(raw, keyword)
+    return keyword
+  }
+
+  #numberOf(name: string): number {
+    const cached = this.#names.get(name)
+    if (cached !== undefined) return cached
+    const number = NAMED_PROCESS_BASE + this.#names.size
+    this.#names.set(name, number)
+    return number
+  }
+}
+
+/** Converts an error to text. Jepsen's errors may be lists: `[:socket-timeout "n1"]`. */
+function errorText(raw: unknown): string | undefined {
+  if (raw === undefined || raw === null) return undefined
+  return typeof raw === 'string' ? raw : JSON.stringify(raw)
+}
+
+/** Whether a value is a list of micro-operations, as in Elle's transactions, which may omit `f`. */
+function isTransaction(value: unknown): boolean {
+  return Array.isArray(value) && value.length > 0 && value.every((step) => Array.isArray(step) && step.length === 3)
+}
+
+/** Returns a process as a number (even if quoted) or a name, or null if it is neither. An out-of-range number is treated as a name. */
+function nameOfProcess(raw: unknown): number | string | null {
+  if (typeof raw === 'number' && !Number.isInteger(raw)) return null
+  if (typeof raw === 'number' && raw >= 0 && raw < MAX_PROCESSES) return raw
+  const text = typeof raw === 'number' ? String(raw) : raw
+  if (typeof text !== 'string' || text.trim() === '') return null
+  const name = text.trim().replace(/^:/, '')
+  if (/^\d+(?:\.0+)?$/.test(name) && Number(name) < MAX_PROCESSES) return Number(name)
+  return name.toLowerCase() === 'nemesis' ? 'nemesis' : name
+}
+
+/** Shifts all times so that none is negative. */
+function shiftToZero(entries: readonly { time: number }[]): void {
+  const earliest = entries.reduce((min, { time }) => Math.min(min, time), 0)
+  for (const entry of entries) entry.time -= earliest
+}

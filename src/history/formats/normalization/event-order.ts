@@ -1,0 +1,109 @@
+/** Orders the events of an imported history by their timestamps. */
+import { BadHistory } from '../../bad-history-error.ts'
+import type { HistoryEvent } from '../../event-types.ts'
+import { processLabel } from '../../process-label.ts'
+
+/** A mutable event during import. `value` and `was` still have the file's types (see `Literal`). */
+export type DraftEvent = { -readonly [Field in keyof HistoryEvent]: Field extends 'was' ? unknown : HistoryEvent[Field] }
+
+export interface DraftHistory {
+  readonly events: DraftEvent[]
+  /** The file's line number of each event. */
+  readonly lines: number[]
+}
+
+/**
+ * Keeps the line order unless the timestamps contradict it, as in concatenated client logs. Sorting requires a time on every entry,
+ * ascending within each process. At a tie invocations come first, so touching operations count as concurrent. A client that invokes at the
+ * instant of its last completion continues as a new process, numbered from `firstFreeProcess`.
+ */
+export function orderByTime(
+  draft: DraftHistory & { readonly timeless: readonly number[] },
+  firstFreeProcess: number,
+  file: string,
+): DraftHistory & { readonly moved: boolean } {
+  const { events, lines, timeless } = draft
+  if (timeless.length === events.length) return { events, lines, moved: false }
+  const missing = new Set(timeless)
+  let sorted = true
+  let latest = Number.NEGATIVE_INFINITY
+  for (const [at, event] of events.entries()) {
+    if (missing.has(at)) {
+      // Give an untimed event the previous timestamp, for display in the verdict.
+      event.time = Math.max(latest, 0)
+      continue
+    }
+    if (event.time < latest) sorted = false
+    latest = event.time
+  }
+  if (sorted) return { events, lines, moved: false }
+  const [first] = timeless
+  if (first !== undefined) {
+    const why =
+      'has no time, and the lines with a time are not in its order: give each line a time, or put them in order and leave out the times'
+    throw new BadHistory(lines[first] ?? 0, why, file)
+  }
+  splitTouchingOperations(draft, firstFreeProcess, file)
+  const order = Uint32Array.from(events.keys())
+  const rank = (at: number): number => (events[at]?.type === 'invoke' ? 0 : 1)
+  order.sort((a, b) => (events[a]?.time ?? 0) - (events[b]?.time ?? 0) || rank(a) - rank(b) || a - b)
+  const moved: DraftHistory = { events: [], lines: [] }
+  for (const at of order) {
+    const [event, line] = [events[at], lines[at]]
+    if (event === undefined || line === undefined) continue
+    moved.events.push(event)
+    moved.lines.push(line)
+  }
+  return { ...moved, moved: true }
+}
+
+interface ProcessState {
+  /** The process number assigned to the client's current operation. */
+  process: number
+  time: number
+  line: number
+  answered: boolean
+}
+
+/**
+ * Assigns a new process number to an invocation with the same time as the client's previous completion. Throws BadHistory if a process's
+ * time goes backwards.
+ */
+function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProcess: number, file: string): void {
+  const clients = new Map<number, ProcessState>()
+  let next = firstFreeProcess
+  for (const [at, event] of events.entries()) {
+    const line = lines[at] ?? 0
+    const client = clients.get(event.process)
+    if (client === undefined) {
+      clients.set(event.process, { process: event.process, time: event.time, line, answered: event.type !== 'invoke' })
+      continue
+    }
+    if (event.time < client.time) {
+      const why =
+        `the time of process ${event.process} goes back here, behind line ${client.line}: put its lines in the order in which they happened, ` +
+        'or give clients that share a number one each'
+      throw new BadHistory(line, why, file)
+    }
+    if (event.type === 'invoke' && client.answered && event.time === client.time) client.process = next++
+    Object.assign(client, { time: event.time, line, answered: event.type !== 'invoke' })
+    if (client.process === event.process) continue
+    event.client ??= processLabel(event.process)
+    event.process = client.process
+  }
+}
+
+/**
+ * Whether the history looks like concatenated client logs: each process's lines are contiguous, and at least two have several operations.
+ */
+export function looksConcatenated(events: readonly DraftEvent[]): boolean {
+  const lines = new Map<number, number>()
+  let last = -1
+  for (const { process } of events) {
+    const before = lines.get(process) ?? 0
+    if (before > 0 && process !== last) return false
+    lines.set(process, before + 1)
+    last = process
+  }
+  return [...lines.values()].filter((count) => count > 2).length > 1
+}

@@ -1,0 +1,76 @@
+import { BadHistory } from '../../bad-history-error.ts'
+import type { DraftEvent, DraftHistory } from './event-order.ts'
+import { formatKeyId, keyId } from './key-names.ts'
+
+const OPERATIONS_WITHOUT_ARGUMENT: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'drain', 'acquire', 'release'])
+
+type KeyValuePair = readonly [key: unknown, value: unknown]
+
+/**
+ * Unpacks the `[key, value]` tuples of Jepsen's `independent` workloads. The format is recognized by an invocation such as a read with the
+ * value `[key, null]`, and applies if all invocations are tuples.
+ */
+export function extractIndependentKeys(drafts: DraftHistory, file: string): void {
+  const { events, lines } = drafts
+  const keyOnlyAt = events.findIndex((event) => isKeyOnlyInvoke(event))
+  if (keyOnlyAt === -1) return
+  const other = events.findIndex(({ type, key, value }) => type === 'invoke' && (key !== null || !isPair(value)))
+  if (other !== -1) {
+    if (!completionsArePairs(events)) return
+    throw new BadHistory(lines[other] ?? 0, `the value must be [key, value], as on line ${lines[keyOnlyAt]}`, file)
+  }
+  const pending = new Map<number, DraftEvent>()
+  for (const [at, event] of events.entries()) {
+    if (event.type === 'invoke') {
+      pending.set(event.process, event)
+      if (isPair(event.value)) unpackPair(event, event.value)
+      continue
+    }
+    const invocation = pending.get(event.process)
+    // `pairOperations` rejects a completion without an invocation later.
+    if (invocation === undefined) continue
+    pending.delete(event.process)
+    if (isPair(event.value) && keyId(event.value[0]) === invocation.key) unpackPair(event, event.value)
+    else if (event.type === 'ok' && OPERATIONS_WITHOUT_ARGUMENT.has(event.f))
+      throw new BadHistory(
+        lines[at] ?? 0,
+        `the value must be [key, value] with the key ${formatKeyId(invocation.key)}, as it was asked`,
+        file,
+      )
+    else Object.assign(event, { key: invocation.key, value: invocation.value })
+  }
+}
+
+/** Copies each invocation's key to its completion, which may omit it, so that per-key checkers see both events. */
+export function copyKeysToCompletions({ events }: DraftHistory): void {
+  if (events.every(({ key }) => key === null)) return
+  const invokedKeys = new Map<number, string | null>()
+  for (const event of events) {
+    if (event.type === 'invoke') invokedKeys.set(event.process, event.key)
+    else event.key ??= invokedKeys.get(event.process) ?? null
+  }
+}
+
+function isPair(value: unknown): value is KeyValuePair {
+  return Array.isArray(value) && value.length === 2 && value[0] !== null
+}
+
+function isKeyOnlyInvoke({ type, f, key, value }: DraftEvent): boolean {
+  return type === 'invoke' && key === null && OPERATIONS_WITHOUT_ARGUMENT.has(f) && isPair(value) && value[1] === null
+}
+
+/** Whether some completion of a `[key, null]` invocation is a tuple with the same key. */
+function completionsArePairs(events: readonly DraftEvent[]): boolean {
+  const invokedKeys = new Map<number, string | null>()
+  for (const event of events) {
+    if (isKeyOnlyInvoke(event)) invokedKeys.set(event.process, keyId((event.value as KeyValuePair)[0]))
+    else if (event.type === 'ok' && isPair(event.value) && invokedKeys.get(event.process) === keyId(event.value[0])) return true
+    else invokedKeys.delete(event.process)
+  }
+  return false
+}
+
+function unpackPair(event: DraftEvent, [key, value]: KeyValuePair): void {
+  event.key = keyId(key)
+  event.value = value
+}

@@ -1,0 +1,34 @@
+/** Parses an operation as Jepsen prints it in history.txt and in its log: `3 :invoke :write 4`, separated by tabs. */
+import { BadForm, JsonEdnReader, Unfinished } from './json-edn-reader.ts'
+
+/** The process name is limited to 100 characters, to avoid quadratic backtracking on long words with colons. */
+const OPERATION = /(?:^|[\s\]:])([\w:.-]{1,100})[ \t]+:(invoke|ok|fail|info)[ \t]+:?([^\s:]+)(?:[ \t]+(.*))?$/
+
+export interface JepsenLogOperation {
+  readonly fields: Record<string, unknown>
+  /** Whether the line has no log prefix, as in history.txt. */
+  readonly bare: boolean
+}
+
+/** Returns null if the line is not an operation. Throws Unfinished or BadForm if its value is missing or malformed. */
+export function parseJepsenLine(text: string): JepsenLogOperation | null {
+  const match = OPERATION.exec(text)
+  if (match === null) return null
+  const [, process, type = '', f, rest = ''] = match
+  return { fields: { process, type, f, ...valueAndError(rest, type) }, bare: match.index === 0 && /^\S/.test(text) }
+}
+
+/** Parses a value and an optional error after it. For `fail` and `info`, the text may also be a free-form error alone. */
+function valueAndError(text: string, type: string): { readonly value: unknown; readonly error?: string } {
+  const reader = new JsonEdnReader(`${text}\n`, 'edn')
+  try {
+    const value = reader.typedValue()
+    const trailing = reader.text.slice(reader.at)
+    if (!/^ *(?:\t|\s*$)/.test(trailing)) throw new BadForm(reader.at, 'more than one value')
+    return trailing.trim() === '' ? { value } : { value, error: trailing.trim() }
+  } catch (error) {
+    const isSyntaxError = error instanceof Unfinished || error instanceof BadForm
+    if (isSyntaxError && (type === 'fail' || type === 'info')) return { value: text, error: text }
+    throw error
+  }
+}

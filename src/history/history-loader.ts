@@ -1,0 +1,78 @@
+import { createReadStream } from 'node:fs'
+import { BadHistory, unreadableHistoryError } from './bad-history-error.ts'
+import { parseEventFields, parseFaultEvent } from './event-parser.ts'
+import type { FaultEvent, HistoryEvent } from './event-types.ts'
+import { HistoryLineSplitter } from './formats/syntax/line-splitter.ts'
+import { decodeHistoryText } from './formats/text-decoding.ts'
+
+export interface LoadedHistory {
+  readonly events: readonly HistoryEvent[]
+  readonly faults: readonly FaultEvent[]
+  /** The 1-based line number of each event. */
+  readonly lines: readonly number[]
+}
+
+const MAX_LINES = 20_000_000
+const NS_PER_MS = 1_000_000
+
+/**
+ * Reads a history that the recorder wrote; `importHistory` reads those of other tools. Nemesis lines are skipped, and a missing time
+ * defaults to the line number in milliseconds. `bytes` (at least 1) limits how much of a growing file is read. Rejects with BadHistory.
+ */
+export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY): Promise<LoadedHistory> {
+  const events: HistoryEvent[] = []
+  const faults: FaultEvent[] = []
+  const lines: number[] = []
+  const splitter = new HistoryLineSplitter(path, (text, line) => {
+    if (line > MAX_LINES) throw new BadHistory(line, `more than ${MAX_LINES} lines`, path)
+    const entry = parseHistoryLine(text, line, path)
+    if (entry === null) return
+    if (entry.type === 'fault') {
+      faults.push(entry)
+      return
+    }
+    events.push(entry)
+    lines.push(line)
+  })
+  for await (const chunk of decodeHistoryText(readHistoryBytes(path, bytes), path)) splitter.push(chunk)
+  splitter.end()
+  return { events, faults, lines }
+}
+
+/** Streams a file's bytes. Rejects with BadHistory if it cannot be read. */
+export async function* readHistoryBytes(path: string, bytes = Number.POSITIVE_INFINITY): AsyncGenerator<Buffer, void> {
+  try {
+    yield* createReadStream(path, { end: bytes - 1 })
+  } catch (cause) {
+    throw unreadableHistoryError(path, cause)
+  }
+}
+
+/** Returns null for an empty line or a nemesis line. Throws BadHistory. */
+export function parseHistoryLine(text: string, line: number, file?: string): HistoryEvent | FaultEvent | null {
+  if (text.trim() === '') return null
+  const makeError = (why: string) => new BadHistory(line, why, file)
+  const fields = parseObject(text, makeError)
+  const { process, type, time = defaultTimeOfLine(line) } = fields
+  if (typeof time !== 'number' || !Number.isFinite(time)) throw makeError('time must be a number of nanoseconds')
+  if (type === 'fault') return parseFaultEvent(fields, time)
+  if (typeof process === 'string' || (typeof process === 'number' && process < 0)) return null
+  if (typeof process !== 'number' || !Number.isSafeInteger(process)) throw makeError('process must be an integer')
+  return parseEventFields(fields, process, time, makeError)
+}
+
+/** Returns the time in nanoseconds for a line that has no timestamp. */
+export function defaultTimeOfLine(line: number): number {
+  return line * NS_PER_MS
+}
+
+function parseObject(text: string, makeError: (why: string) => BadHistory): Record<string, unknown> {
+  let parsed: unknown
+  try {
+    parsed = JSON.parse(text)
+  } catch {
+    throw makeError('not JSON')
+  }
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw makeError('not a JSON object')
+  return parsed as Record<string, unknown>
+}

@@ -1,0 +1,45 @@
+import type { HistoryEvent } from './event-types.ts'
+
+interface ClientProcess {
+  readonly process: number
+  busy: boolean
+  endedNs: number
+}
+
+/**
+ * Assigns Jepsen process numbers to clients. After an `info` completion the operation may still take effect, so the client continues as a
+ * new process. An operation also gets a new number if it overlaps the client's previous one or starts at the instant that it ended, since
+ * ties sort invocations first.
+ */
+export class ProcessNumbering {
+  readonly #current = new Map<string, ClientProcess>()
+  #next = 0
+
+  begin(client: string, timeNs: number): number {
+    const current = this.#current.get(client)
+    if (current !== undefined && !current.busy && timeNs > current.endedNs) {
+      current.busy = true
+      return current.process
+    }
+    const process = this.#next++
+    if (current?.busy !== true) this.#current.set(client, { process, busy: true, endedNs: 0 })
+    return process
+  }
+
+  end(client: string, process: number, type: HistoryEvent['type'], timeNs: number): void {
+    const current = this.#current.get(client)
+    if (current?.process !== process) return
+    current.busy = false
+    current.endedNs = timeNs
+    if (type === 'info') this.#current.delete(client)
+  }
+
+  /** Returns the process number for the next event of a sequential client. */
+  numberEvent(client: string, type: HistoryEvent['type'], timeNs: number): number {
+    if (type === 'invoke') return this.begin(client, timeNs)
+    const current = this.#current.get(client)
+    if (current?.busy !== true) throw new RangeError(`client ${client} has an answer (${type}) without an invoke`)
+    this.end(client, current.process, type, timeNs)
+    return current.process
+  }
+}

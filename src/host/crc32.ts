@@ -1,6 +1,0 @@
-import * as zlib from 'node:zlib'
-import { portableCrc32 } from '../machine/crc32.ts'
-import type { Crc32 } from '../node/envelope.ts'
-
-/** Node's native CRC-32, with a fallback for Node 22.0 and 22.1, where a named import of it would fail at load time. */
-export const crc32: Crc32 = (zlib as { readonly crc32?: Crc32 }).crc32 ?? portableCrc32

@@ -1,4 +1,0 @@
-import { raft } from '../../modes/raft/raft.ts'
-import { runNode } from '../main.ts'
-
-runNode(raft)

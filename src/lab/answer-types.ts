@@ -1,0 +1,29 @@
+/** The types that a lab exposes to its callers: command answers and events. */
+import type { ResultFacts } from '../protocol/machine.ts'
+
+export type { LabEvent } from '../history/event-types.ts'
+
+export interface Answer {
+  readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
+  /** The error code of a `fail` or `unknown` answer, such as `no-leader`, `timeout` or `conflict`. */
+  readonly code?: string
+  /**
+   * The reason for a `fail`, `unknown` or `refused` answer. For `ok`, the text to print after it: `killed n3 (leader, term 4); undo:
+   * restart n3`.
+   */
+  readonly text?: string
+  /**
+   * The value of a `get` (null if absent), the new value after `add`, `mul` or `append`, or the output lines of a command such as `status`.
+   */
+  readonly value?: string | null
+  /** All concurrent values, sorted, if a `get` found more than one. */
+  readonly siblings?: readonly string[]
+  /** Details on how the operation was served, which are not part of the answer: `2 of 3, n4 for n2`. */
+  readonly note?: string
+  /** The client's opaque causal context for the key. The `context` option passes it to another operation. */
+  readonly context?: string
+  /** The structured result of a mode-specific operation. */
+  readonly facts?: ResultFacts
+  readonly node?: string
+  readonly ms: number
+}

@@ -1,0 +1,104 @@
+/**
+ * The one-way protocol from a lab to attached dashboards: JSON lines over a Unix socket. The lab sends `hello`, then a full snapshot twice
+ * a second (never a diff, so a reader may miss any of them), and `bye` when it ends.
+ */
+
+import type { SampledStatusRow } from '../../events/event-types.ts'
+import type { OpenHealthInterval, Scene, SceneFaultMark, ThroughputPoint } from '../../events/scene/scene.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+
+/** Increment the version when a field changes its meaning. Adding a field needs no new version. */
+export const ATTACH_PROTOCOL_VERSION = 1
+export const SNAPSHOT_EVERY_MS = 500
+/** Size limit of a snapshot. The oldest entries of each list are dropped to fit. */
+export const MAX_SNAPSHOT_BYTES = 64 * 1024
+/** Size limit of any protocol line, from any lab. */
+export const MAX_LINE_BYTES = 1024 * 1024
+
+export interface AttachHello {
+  readonly type: 'hello'
+  readonly protocol: number
+  readonly version: string
+  readonly pid: number
+  readonly mode: string
+  readonly nodes: number
+  readonly seed: string
+  /** The run folder. */
+  readonly folder: string
+  /** ISO 8601. */
+  readonly startedAt: string
+}
+
+/** The fields of a throughput sample that the charts need. */
+export type ThroughputSlice = Omit<ThroughputPoint, 'sent'>
+
+/** A line of the dashboard's fault log: a fault, its undoing, a health change or a finding. */
+export interface FaultLogLine {
+  readonly atNs: number
+  readonly kind: SceneFaultMark['kind'] | HealthState | 'finding'
+  readonly text: string
+}
+
+/** The subset of a `Scene` that a dashboard shows, truncated to fit in a snapshot. */
+export interface DashboardScene
+  extends Pick<
+    Scene,
+    'nowNs' | 'mode' | 'seed' | 'bug' | 'tolerates' | 'leader' | 'term' | 'facts' | 'observed' | 'predicted' | 'faultCount' | 'block'
+  > {
+  /** The mode's names for leader and term. Labs of earlier versions omit the field. */
+  readonly led?: Scene['led']
+  /** The status row of each node, without its log strip. */
+  readonly nodes: readonly Omit<SampledStatusRow, 'strip'>[]
+  readonly faults: readonly string[]
+  /** Number of active faults that did not fit in `faults`. */
+  readonly moreFaults: number
+  /** The health timeline, without the startup phase. */
+  readonly ribbon: readonly OpenHealthInterval[]
+  readonly marks: readonly SceneFaultMark[]
+  readonly tempo: readonly ThroughputSlice[]
+  /** Messages per second that nodes sent in the last few seconds, by type, most frequent first. */
+  readonly rates: readonly (readonly [type: string, perSecond: number])[]
+  readonly log: readonly FaultLogLine[]
+  /** Violated invariants, with their evidence. */
+  readonly broken: readonly { readonly name: string; readonly why: string }[]
+  /** Number of monitored invariants. */
+  readonly rules: number
+  /** Number of monitored invariants that have no verdict yet. */
+  readonly unjudged: number
+}
+
+export interface AttachSnapshot {
+  readonly type: 'snapshot'
+  /** Sequence number, from 1 in each lab. A gap means that snapshots were skipped. */
+  readonly seq: number
+  /** The run folder, which changes on `reset`. */
+  readonly folder: string
+  readonly picture: DashboardScene
+}
+
+export interface AttachBye {
+  readonly type: 'bye'
+}
+
+/** Sent instead of `hello` when the lab already has its maximum number of readers. */
+export interface AttachBusy {
+  readonly type: 'busy'
+}
+
+export type AttachMessage = AttachHello | AttachSnapshot | AttachBye | AttachBusy
+
+/**
+ * Returns null for a line that is no message of this protocol. Fields are not validated, because only the user can write to the socket
+ * folder.
+ */
+export function parseAttachMessage(text: string): AttachMessage | null {
+  let line: unknown
+  try {
+    line = JSON.parse(text)
+  } catch {
+    return null
+  }
+  if (typeof line !== 'object' || line === null || !('type' in line)) return null
+  const isKnownType = line.type === 'hello' || line.type === 'snapshot' || line.type === 'bye' || line.type === 'busy'
+  return isKnownType ? (line as AttachMessage) : null
+}

@@ -1,0 +1,173 @@
+/** The Unix socket server that streams a lab's scene to dashboards. It is read-only, and does no work while no dashboard is attached. */
+import { chmodSync } from 'node:fs'
+import { createServer, type Server, type Socket } from 'node:net'
+import { constants } from 'node:os'
+import { join } from 'node:path'
+import type { Scene } from '../../events/scene/scene.ts'
+import { packageVersion } from '../../package.ts'
+import { commandHintForAnyFolder } from '../../util/io/command-hint.ts'
+import { makeFolder } from '../../util/io/make-folder.ts'
+import { ATTACH_PROTOCOL_VERSION, type AttachBusy, type AttachBye, type AttachHello, SNAPSHOT_EVERY_MS } from './attach-protocol.ts'
+import { snapshotLine } from './scene-snapshot.ts'
+import { liveSockets, removeSocket, socketAddressOf, socketName } from './socket-registry.ts'
+
+export interface AttachableLab {
+  readonly scene: Scene
+  readonly folder: string
+  readonly setup: { readonly mode: string; readonly nodes: number; readonly seed: string }
+  /** The current time on the scene's clock. */
+  nowNs(): number
+}
+
+const MAX_READERS = 8
+/** A reader with more unread bytes than this gets no snapshots until it catches up. */
+const MAX_UNREAD_BYTES = 64 * 1024
+/** Dashboards send nothing, so a peer that sends more than this is disconnected. */
+const MAX_RECEIVED_BYTES = 64 * 1024
+
+/** Socket paths of this process, removed on exit and on fatal signals. */
+const ownSockets = new Set<string>()
+let exitHandlersInstalled = false
+let labCount = 0
+
+export class AttachServer {
+  readonly path: string
+  /** The command that attaches a dashboard from another terminal. */
+  readonly command: string
+  readonly #lab: AttachableLab
+  readonly #server: Server
+  readonly #readers = new Set<Socket>()
+  readonly #startedAt = new Date().toISOString()
+  readonly #everyMs: number
+  #timer: NodeJS.Timeout | null = null
+  #seq = 0
+
+  /** Rejects with a one-sentence reason if the socket cannot be created. */
+  static async open(lab: AttachableLab, folder: string, everyMs: number = SNAPSHOT_EVERY_MS): Promise<AttachServer> {
+    labCount += 1
+    const path = join(folder, socketName(process.pid, labCount))
+    makeFolder(folder, 0o700)
+    // The folder's permissions are the only access control.
+    chmodSync(folder, 0o700)
+    liveSockets(folder)
+    // Remove a stale socket of an earlier process with the same pid.
+    removeSocket(path)
+    const server = new AttachServer(lab, path, labCount, everyMs)
+    await server.#listen()
+    return server
+  }
+
+  private constructor(lab: AttachableLab, path: string, number: number, everyMs: number) {
+    this.#lab = lab
+    this.path = path
+    this.#everyMs = everyMs
+    this.command = commandHintForAnyFolder(`splitbrain top --lab ${process.pid}${number === 1 ? '' : `-${number}`}`)
+    this.#server = createServer((socket) => this.#accept(socket))
+    // An attached dashboard must not keep the lab's process alive.
+    this.#server.unref()
+  }
+
+  /** Sends `bye` to all readers. The socket file is removed before this returns. */
+  close(): void {
+    if (this.#timer !== null) clearInterval(this.#timer)
+    this.#timer = null
+    for (const reader of this.#readers) sendLastMessage(reader, { type: 'bye' })
+    this.#server.close()
+    removeSocket(this.path)
+    ownSockets.delete(this.path)
+  }
+
+  #listen(): Promise<void> {
+    // Register the cleanup before the socket exists, because a signal may arrive in between.
+    ownSockets.add(this.path)
+    removeOnExit()
+    const address = socketAddressOf(this.path)
+    this.#server.once('close', address.release)
+    return new Promise((resolve, reject) => {
+      this.#server.once('error', (error) => {
+        address.release()
+        reject(error)
+      })
+      this.#server.listen(address.path, () => {
+        this.#server.removeAllListeners('error')
+        // A server error ends only the dashboard feed; the lab keeps running.
+        this.#server.on('error', () => this.close())
+        resolve()
+      })
+    })
+  }
+
+  #accept(socket: Socket): void {
+    socket.unref()
+    socket.on('error', () => socket.destroy())
+    if (this.#readers.size >= MAX_READERS) {
+      sendLastMessage(socket, { type: 'busy' })
+      return
+    }
+    let receivedBytes = 0
+    socket.on('data', (chunk) => {
+      receivedBytes += chunk.length
+      if (receivedBytes > MAX_RECEIVED_BYTES) socket.destroy()
+    })
+    socket.on('close', () => this.#onDisconnect(socket))
+    this.#readers.add(socket)
+    socket.write(`${JSON.stringify(this.#hello())}\n`)
+    socket.write(this.#snapshot())
+    this.#timer ??= setInterval(() => this.#broadcastSnapshot(), this.#everyMs).unref()
+  }
+
+  #onDisconnect(socket: Socket): void {
+    this.#readers.delete(socket)
+    if (this.#readers.size > 0 || this.#timer === null) return
+    clearInterval(this.#timer)
+    this.#timer = null
+  }
+
+  #hello(): AttachHello {
+    const { folder, setup } = this.#lab
+    const { mode, nodes, seed } = setup
+    const about = { version: packageVersion(), pid: process.pid, mode, nodes, seed, folder, startedAt: this.#startedAt }
+    return { type: 'hello', protocol: ATTACH_PROTOCOL_VERSION, ...about }
+  }
+
+  #broadcastSnapshot(): void {
+    const readyReaders = [...this.#readers].filter((reader) => reader.writableLength <= MAX_UNREAD_BYTES)
+    if (readyReaders.length === 0) return
+    const line = this.#snapshot()
+    for (const reader of readyReaders) reader.write(line)
+  }
+
+  #snapshot(): string {
+    this.#seq += 1
+    return snapshotLine(this.#lab.scene, { seq: this.#seq, folder: this.#lab.folder, nowNs: this.#lab.nowNs() })
+  }
+}
+
+/** Sends a final message and closes the socket, without waiting for the reader. */
+function sendLastMessage(socket: Socket, line: AttachBye | AttachBusy): void {
+  socket.end(`${JSON.stringify(line)}\n`)
+}
+
+function removeOnExit(): void {
+  if (exitHandlersInstalled) return
+  exitHandlersInstalled = true
+  process.on('exit', removeOwnSockets)
+  for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, onFatalSignal)
+}
+
+/**
+ * An unhandled signal would end the process without an `exit` event. If no other handler exists, remove the sockets and re-raise the
+ * signal.
+ */
+function onFatalSignal(signal: NodeJS.Signals): void {
+  if (process.listenerCount(signal) > 1) return
+  removeOwnSockets()
+  process.off(signal, onFatalSignal)
+  process.kill(process.pid, signal)
+  // PID 1 of a container ignores signals for which it has no handler.
+  if (process.pid === 1) process.exit(128 + constants.signals[signal])
+}
+
+function removeOwnSockets(): void {
+  for (const path of ownSockets) removeSocket(path)
+}

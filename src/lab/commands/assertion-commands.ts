@@ -1,0 +1,49 @@
+/** Executes `let`, `expect`, `always`, `mark` and `set`. */
+
+import type { AlwaysMonitor } from '../expect/always-monitor.ts'
+import { executeExpect } from '../expect/expectation-evaluator.ts'
+import { createFactReader } from '../expect/fact-reader.ts'
+import type { AssertionCommand, SettingChange } from '../language/command-ast.ts'
+import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
+import { type CommandScope, resolveNodes } from './command-scope.ts'
+
+export async function executeAssertion(scope: CommandScope, command: AssertionCommand, always: AlwaysMonitor): Promise<CommandOutcome> {
+  const { run, session } = scope
+  switch (command.name) {
+    case 'let':
+      return executeLet(scope, command)
+    case 'expect':
+      return executeExpect(scope, command.expectation)
+    case 'always':
+      await always.arm(command.expectation)
+      return ok('armed until the end')
+    case 'mark':
+      session.setMark(run.clock.nowNs(), await run.passedMessages())
+      return ok('counts and the ribbon start here')
+    case 'set':
+      refuseInvalidSettings(scope, command.settings)
+      for (const { name, value } of command.settings) await run.set(name, value)
+      return ok(command.settings.map(({ name, value }) => `${name}=${value}`).join(' '))
+  }
+}
+
+/** Settings that are valid one by one may conflict with each other or with the current ones. */
+function refuseInvalidSettings({ run }: CommandScope, changes: readonly SettingChange[]): void {
+  const wanted = { ...run.settings, ...Object.fromEntries(changes.map(({ name, value }) => [name, value])) }
+  const why = run.mode.validateSettings?.(wanted, run.cluster.ids.length) ?? null
+  if (why !== null) throw new Refusal(why)
+}
+
+async function executeLet(scope: CommandScope, command: Extract<AssertionCommand, { name: 'let' }>): Promise<CommandOutcome> {
+  const { session } = scope
+  if (command.value.kind === 'set') {
+    const { ids } = await resolveNodes(scope, command.value.set)
+    session.variables.set(command.variable, ids)
+    return ok(`$${command.variable} is ${ids.join(' ')}`)
+  }
+  const [observation, ...more] = await (await createFactReader(scope, command.value.fact))()
+  if (observation === undefined || more.length > 0) throw new Refusal('let takes one value; name one node')
+  if (observation.silent !== undefined) throw new Refusal(`${observation.of} cannot be told: ${observation.silent}`)
+  session.variables.set(command.variable, observation.value)
+  return ok(`$${command.variable} is ${observation.value ?? 'none'}`)
+}

@@ -1,0 +1,57 @@
+/** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
+import { seededRandom } from '../../../protocol/random.ts'
+import { CHAOS_FAULTS, type DisturbanceCommand } from '../../language/command-ast.ts'
+import { type CommandOutcome, fail, ok, Refusal } from '../command-outcome.ts'
+import type { CommandScope } from '../command-scope.ts'
+import { ChaosPlanner, isFaultPossible } from './chaos-planner.ts'
+import { type ChaosLineExecutor, ChaosRunner } from './chaos-runner.ts'
+
+export async function executeChaos(
+  scope: CommandScope,
+  command: Extract<DisturbanceCommand, { name: 'chaos' }>,
+  executeLine: ChaosLineExecutor,
+): Promise<CommandOutcome> {
+  const { run } = scope
+  const { change } = command
+  if (change.kind === 'stop') {
+    if (run.chaos === null) throw new Refusal('chaos is not running')
+    const chaos = run.chaos
+    run.chaos = null
+    await chaos.stop()
+    return chaosStopOutcome(chaos)
+  }
+  if (run.chaos !== null) throw new Refusal('chaos is running already; chaos stop ends it')
+  const options = { faults: change.faults, everyMs: change.everyMs, holdMs: change.holdMs, keep: change.keep }
+  const possible = CHAOS_FAULTS.filter((fault) => isFaultPossible(fault, change.keep, run.cluster.ids.length))
+  if (!change.faults.some((fault) => possible.includes(fault))) {
+    const spared = change.keep === 'majority' ? ' that keeps its majority; keep=none spares nobody, and' : ';'
+    throw new Refusal(`no such fault in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} can happen`)
+  }
+  const planner = new ChaosPlanner(options, seededRandom(`${run.options.seed}/chaos/${++run.chaosStarts}`))
+  run.chaos = new ChaosRunner(run, planner, options, executeLine)
+  return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
+}
+
+function chaosStopOutcome({ injected, stuck }: ChaosRunner): CommandOutcome {
+  if (stuck.length === 0) return ok(`${injected} faults made and undone`)
+  return fail('stuck', `${injected} faults made, ${stuck.length} not undone: ${stuck.join('; ')}`)
+}
+
+export async function executeLoad(scope: CommandScope, command: Extract<DisturbanceCommand, { name: 'load' }>): Promise<CommandOutcome> {
+  const { run } = scope
+  const { change } = command
+  if (change.kind === 'stop') {
+    const { ok: done, fail: failed, info, latency } = await run.load.stop()
+    return ok(`${done} ok, ${failed} fail, ${info} unknown; p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`)
+  }
+  await run.startLoad({
+    clients: Array.from({ length: change.clients }, (_, i) => `l${i + 1}`),
+    keys: change.keys,
+    rate: change.ratePerSecond,
+    mix: change.mix,
+    spread: { hot: change.hot, zipf: change.spread === 'zipf' },
+    timeoutMs: change.timeoutMs * scope.session.patience,
+    seed: String(run.options.seed),
+  })
+  return ok(`${change.clients} clients on ${change.keys} keys; undo: load stop`)
+}

@@ -1,0 +1,102 @@
+/** The loop behind `chaos start`: plans a fault, executes its command, waits for the hold time, then executes the undo command. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { ChaosFault } from '../../language/command-ast.ts'
+import type { Run } from '../../run/run.ts'
+import { abortableDelay } from '../command-scope.ts'
+import type { ChaosOptions, ChaosPlanner, PlannedFault } from './chaos-planner.ts'
+
+/** Faults that a process command undoes. Network, clock and disk faults track for themselves which part chaos injected. */
+const PROCESS_FAULTS: readonly ChaosFault[] = ['kill', 'powercut', 'sleep']
+
+/** Executes one command line on behalf of chaos. Resolves when the command ends; never rejects. */
+export type ChaosLineExecutor = (line: string) => Promise<{ readonly ok: boolean; readonly text: string }>
+
+export class ChaosRunner {
+  readonly #stopping = new AbortController()
+  readonly #planner: ChaosPlanner
+  readonly #run: Run
+  readonly #executeLine: ChaosLineExecutor
+  readonly #holding = new Set<Promise<void>>()
+  readonly #loop: Promise<void>
+  readonly #stuck: string[] = []
+  #injected = 0
+  #cancelled = false
+
+  constructor(run: Run, planner: ChaosPlanner, options: ChaosOptions, executeLine: ChaosLineExecutor) {
+    this.#planner = planner
+    this.#run = run
+    this.#executeLine = executeLine
+    this.#loop = this.#injectFaults(options)
+  }
+
+  /** Number of faults whose command succeeded. */
+  get injected(): number {
+    return this.#injected
+  }
+
+  /** Undo commands that failed, each with its reason. */
+  get stuck(): readonly string[] {
+    return this.#stuck
+  }
+
+  /** Stops injecting faults, and resolves once all active ones are undone. */
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.#loop
+    await Promise.all(this.#holding)
+  }
+
+  /** Stops without undoing any fault. Used when the run ends. */
+  cancel(): void {
+    this.#cancelled = true
+    this.#stopping.abort()
+  }
+
+  async #injectFaults(options: ChaosOptions): Promise<void> {
+    const { signal } = this.#stopping
+    while (!signal.aborted) {
+      await abortableDelay(options.everyMs, signal)
+      if (signal.aborted) return
+      const fault = this.#planner.next({ members: this.#run.cluster.ids, unwell: this.#impairedNodes(options) })
+      if (fault === null) continue
+      const answer = await this.#executeLine(fault.command)
+      if (!answer.ok) {
+        this.#planner.ended(fault)
+        continue
+      }
+      this.#injected += 1
+      const holding = this.#hold(fault, options.holdMs).finally(() => this.#holding.delete(holding))
+      this.#holding.add(holding)
+    }
+  }
+
+  async #hold(fault: PlannedFault, holdMs: number): Promise<void> {
+    const stateAfterFault = this.#run.cluster.stateTokenOf(fault.victim)
+    await abortableDelay(holdMs, this.#stopping.signal)
+    if (!this.#cancelled && this.#stillOwns(fault, stateAfterFault)) await this.#undo(fault)
+    this.#planner.ended(fault)
+  }
+
+  /** Chaos does not undo a process fault if another command has since woken, restarted, killed or removed the node. */
+  #stillOwns({ kind, victim }: PlannedFault, stateAfterFault: string | null): boolean {
+    const standing = this.#run.cluster.stateTokenOf(victim)
+    return standing !== null && (standing === stateAfterFault || !PROCESS_FAULTS.includes(kind))
+  }
+
+  async #undo({ kind, undo, victim }: PlannedFault): Promise<void> {
+    const answer = await this.#executeLine(undo)
+    // If another command killed the node while `wake` waited for its lock, the failed undo does not count as stuck.
+    const downStates = kind === 'sleep' ? ['asleep'] : ['asleep', 'dead', 'restarting']
+    const isStillDown = this.#run.views().some(({ id, state }) => id === victim && downStates.includes(state))
+    if (!answer.ok && isStillDown) this.#stuck.push(`${undo}: ${answer.text}`)
+  }
+
+  /** Nodes that are down. With `keep=majority`, also nodes that are partitioned from a majority or cannot vote. */
+  #impairedNodes({ keep }: ChaosOptions): EndpointId[] {
+    const { cluster, plan } = this.#run
+    const majority = Math.floor(cluster.ids.length / 2) + 1
+    const isPartitioned = (id: EndpointId): boolean => cluster.ids.filter((other) => plan.isLinked(id, other)).length < majority
+    const isLost = (id: EndpointId): boolean => keep === 'majority' && (this.#run.lostForGood(id) || isPartitioned(id))
+    return this.#run.views().flatMap(({ id, state }) => (state !== 'live' || isLost(id) ? [id] : []))
+  }
+}

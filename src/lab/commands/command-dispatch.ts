@@ -1,0 +1,104 @@
+/** Dispatches a parsed command to the function that executes it. */
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import type { Lab } from '../lab.ts'
+import type { ParsedCommand } from '../language/command-ast.ts'
+import { isDataCommand } from '../language/command-classification.ts'
+import { executeAssertion } from './assertion-commands.ts'
+import { executeChaos, executeLoad } from './chaos/chaos-load-commands.ts'
+import { type CommandOutcome, ok, refused } from './command-outcome.ts'
+import type { CommandScope } from './command-scope.ts'
+import { executeData } from './data-commands.ts'
+import { executeClock, executeDisk } from './faults/clock-disk-commands.ts'
+import { executeNetwork } from './faults/network-commands.ts'
+import { executeProcess } from './faults/process-commands.ts'
+import { executeRecover } from './faults/recover-command.ts'
+import { executeInspection } from './inspection-commands.ts'
+import { executeMembership } from './membership/membership-commands.ts'
+import { executeClusterCommand } from './membership/mode-cluster-command.ts'
+import { executeModeCommand } from './mode-view-command.ts'
+import { executeHelp, executeLearn, executeReset, executeRunFile, executeSave } from './session-commands.ts'
+import { executeTime } from './timing-commands.ts'
+
+export async function dispatchCommand(lab: Lab, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
+  if (isDataCommand(command)) return executeData(scope, command)
+  switch (command.name) {
+    case 'kill':
+    case 'restart':
+    case 'sleep':
+    case 'wake':
+    case 'powercut':
+    case 'wipe':
+      return executeProcess(scope, command)
+    case 'join':
+    case 'leave':
+    case 'remove':
+    case 'promote':
+    case 'transfer':
+      return executeMembership(scope, command)
+    case 'mode-cluster':
+      return executeClusterCommand(scope, command)
+    case 'partition':
+    case 'isolate':
+    case 'cut':
+    case 'heal':
+    case 'hold':
+    case 'release':
+    case 'link':
+      return executeNetwork(scope, command)
+    case 'clock':
+      return executeClock(scope, command)
+    case 'disk':
+      return executeDisk(scope, command)
+    case 'chaos':
+      return executeChaos(scope, command, (line) => lab.typeAs('chaos', line))
+    case 'load':
+      return executeLoad(scope, command)
+    case 'recover':
+      return executeRecover(scope)
+    case 'wait':
+    case 'at':
+    case 'after':
+    case 'every':
+    case 'every-stop':
+    case 'await':
+      return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope.author))
+    case 'status':
+    case 'nodes':
+    case 'links':
+    case 'log':
+    case 'stderr':
+    case 'peek':
+    case 'ops':
+    case 'events':
+    case 'metrics':
+    case 'before':
+    case 'offset':
+    case 'check':
+    case 'report':
+      return executeInspection(scope, command)
+    case 'let':
+    case 'expect':
+    case 'always':
+    case 'mark':
+    case 'set':
+      return executeAssertion(scope, command, lab.always)
+    case 'reset':
+      return executeReset(lab, command)
+    case 'save':
+      return executeSave(lab, command)
+    case 'run':
+      return executeRunFile(scope, command)
+    case 'help':
+      return executeHelp(lab, command.topic)
+    case 'learn':
+      return executeLearn(command.theme)
+    case 'play':
+      // The TUI handles `play` itself, so this case is reached only without it.
+      return refused(`a lesson needs the full screen; from a shell: ${commandHint(`splitbrain play ${shellQuote(command.lesson)}`)}`)
+    case 'quit':
+    case 'nothing':
+      return ok()
+    case 'mode-command':
+      return executeModeCommand(scope, command)
+  }
+}

@@ -1,0 +1,40 @@
+/** Constructors for the four outcomes of a command: ok, fail, unknown and refused. */
+import { NothingSynced } from '../../cluster/disk-faults.ts'
+import { PlanError } from '../../network/plan-error.ts'
+import { isDamagedStreamMessage } from '../../runtime/node/wal/recovery.ts'
+import { NodeDidNotStart } from '../../util/io/errors.ts'
+import type { Answer } from '../answer-types.ts'
+
+export type CommandOutcome = Omit<Answer, 'ms'>
+
+export const ok = (text?: string): CommandOutcome => ({ status: 'ok', ...(text === undefined ? {} : { text }) })
+
+/** A successful outcome that carries a value: the result of a `get`, a new number, the lines of `status`. */
+export const value = (content: string | null, node?: string): CommandOutcome => ({
+  status: 'ok',
+  value: content,
+  ...(node === undefined ? {} : { node }),
+})
+
+export const fail = (code: string, why: string): CommandOutcome => ({ status: 'fail', code, text: why })
+
+export const unknown = (code: string, why: string): CommandOutcome => ({ status: 'unknown', code, text: why })
+
+/** The command is not applicable in the current state, and changed nothing. */
+export const refused = (why: string): CommandOutcome => ({ status: 'refused', text: why })
+
+/** Thrown from anywhere inside a command to end it with the outcome `refused`. */
+export class Refusal extends Error {
+  static override readonly name = 'Refusal'
+}
+
+/** Converts an error about the cluster's state into an outcome. Rethrows errors of the lab itself or of the host. */
+export function outcomeOfError(error: unknown): CommandOutcome {
+  if (error instanceof Refusal || error instanceof PlanError || error instanceof NothingSynced) return refused(error.message)
+  if (error instanceof NodeDidNotStart)
+    return fail(
+      'halted',
+      `${error.message}${isDamagedStreamMessage(error.why) ? `; to start it with an empty disk: wipe ${error.node}` : ''}`,
+    )
+  throw error
+}

@@ -1,0 +1,113 @@
+/** Executes `put`, `get`, `del`, `cas`, `add`, `mul`, `append`, `resolve` and a mode's own data commands, each as one client operation. */
+import type { OperationRequest } from '../../history/event-types.ts'
+import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import { formatDuration } from '../../util/units.ts'
+import type { DataCommand, DataOptions } from '../language/command-ast.ts'
+import { mayStillHappenSuffix, typedNameOf } from '../language/command-classification.ts'
+import type { Run } from '../run/run.ts'
+import { FIRST_CLIENT } from '../run/run-options.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
+import { type CommandScope, resolveOneNode } from './command-scope.ts'
+
+const DEFAULT_TIMEOUT_MS = 3_000
+
+export async function executeData(scope: CommandScope, command: DataCommand): Promise<CommandOutcome> {
+  const operation = { f: typedNameOf(command), key: command.key, value: operand(command) }
+  const { result, timeoutMs } = await invokeOperation(scope, command.options, operation)
+  return outcomeOf(command, result, timeoutMs)
+}
+
+/** Invokes an operation as the client in `options.as`, through the node in `options.via`. */
+export async function invokeOperation(
+  scope: CommandScope,
+  options: DataOptions,
+  operation: Pick<OperationRequest, 'f' | 'key' | 'value' | 'about'>,
+): Promise<{ readonly result: OperationResult; readonly timeoutMs: number }> {
+  const { run, session } = scope
+  const via = options.via === undefined ? undefined : await resolveOneNode(scope, options.via, 'via')
+  if (via !== undefined) refuseControlNode(run, via)
+  const timeoutMs = (options.timeoutMs ?? defaultTimeoutMs(run, options.own ?? {})) * session.patience
+  const problem = validateModeOptions(run, options.own ?? {})
+  if (problem !== null) throw new Refusal(problem)
+  const request = {
+    ...operation,
+    timeoutMs,
+    ...(via === undefined ? {} : { via }),
+    ...(options.own === undefined ? {} : { options: options.own }),
+  }
+  // Ctrl-C cancels only long-running operations, which would block the client for minutes. Short ones run to completion.
+  const until = defaultTimeoutMs(run, options.own ?? {}) > DEFAULT_TIMEOUT_MS ? scope.signal : undefined
+  const result = await run.operate(options.as ?? FIRST_CLIENT, request, until)
+  return { result, timeoutMs }
+}
+
+/** Control-plane helpers such as the monitor serve no data, so `via=` may not name them. */
+function refuseControlNode({ mode }: Run, via: EndpointId): void {
+  const kind = helperKindOf(mode, via)
+  if (kind !== undefined && kind.inRequestPath !== true) throw new Refusal(`${via} is a ${kind.name} and keeps no data; name a server`)
+}
+
+function defaultTimeoutMs({ mode }: Run, modeOptions: Readonly<Record<string, string>>): number {
+  const slow = (mode.dataOptions ?? []).filter(({ name }) => Object.hasOwn(modeOptions, name)).map(({ timeoutMs = 0 }) => timeoutMs)
+  return Math.max(DEFAULT_TIMEOUT_MS, ...slow)
+}
+
+/** Validates options that override a setting (such as `r=4`) by the rules for that setting. Returns the problem, or null. */
+function validateModeOptions({ mode, settings, cluster }: Run, modeOptions: Readonly<Record<string, string>>): string | null {
+  const asSettings = Object.entries(modeOptions).filter(([name]) => Object.hasOwn(settings, name))
+  if (asSettings.length === 0) return null
+  return mode.validateSettings?.({ ...settings, ...Object.fromEntries(asSettings) }, cluster.ids.length) ?? null
+}
+
+function operand(command: DataCommand): string | readonly [string | null, string | null] | null {
+  switch (command.name) {
+    case 'put':
+    case 'append':
+    case 'resolve':
+    case 'mode-data':
+      return command.value
+    case 'add':
+    case 'mul':
+      return command.amount
+    case 'cas':
+      return [command.old, command.new]
+    case 'get':
+    case 'del':
+      return null
+  }
+}
+
+function outcomeOf(command: DataCommand, result: OperationResult, timeoutMs: number): CommandOutcome {
+  const { siblings, note, context, facts } = result
+  const details = {
+    ...(result.node === undefined ? {} : { node: result.node }),
+    ...(note === undefined ? {} : { note }),
+    ...(context === undefined ? {} : { context }),
+    ...(facts === undefined ? {} : { facts }),
+  }
+  const failure = failureOutcome(result, timeoutMs, mayHappen(command))
+  if (failure !== null) return { ...failure, ...details }
+  if (WITHOUT_VALUE.includes(command.name) || result.value === undefined) return { ...ok(), ...details }
+  return { ...value(result.value ?? null), ...details, ...(siblings === undefined ? {} : { siblings }) }
+}
+
+/** Returns null if the operation succeeded. `mayHappen` is appended to the message when a timeout leaves the outcome unknown. */
+export function failureOutcome(
+  { outcome, code = 'timeout', why = 'refused' }: OperationResult,
+  timeoutMs: number,
+  mayHappen: string,
+): CommandOutcome | null {
+  if (outcome === 'ok') return null
+  const timeoutText = `no answer in ${formatDuration(timeoutMs)}`
+  if (outcome === 'info') return unknown(code, code === 'timeout' ? `${timeoutText}${mayHappen}` : why)
+  return fail(code, code === 'timeout' ? timeoutText : why)
+}
+
+function mayHappen(command: DataCommand): string {
+  const left = mayStillHappenSuffix(typedNameOf(command))
+  if (left === '') return '; the value is not known'
+  return command.name === 'mode-data' ? left : '; the write may still happen'
+}
+
+const WITHOUT_VALUE: readonly DataCommand['name'][] = ['put', 'del', 'cas', 'resolve']

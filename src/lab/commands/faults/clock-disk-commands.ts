@@ -1,0 +1,110 @@
+/** Executes `clock` and `disk`: clock skew, clock drift and disk faults on individual nodes. */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
+import type { DisturbanceCommand } from '../../language/command-ast.ts'
+import type { Run } from '../../run/run.ts'
+import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
+import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-scope.ts'
+
+type ClockCommand = Extract<DisturbanceCommand, { name: 'clock' }>
+type DiskCommand = Extract<DisturbanceCommand, { name: 'disk' }>
+
+export async function executeClock(scope: CommandScope, command: ClockCommand): Promise<CommandOutcome> {
+  const { run } = scope
+  const { ids } = await resolveNodes(scope, command.nodes)
+  const names = ids.join(' ')
+  for (const id of ids) {
+    const current = run.cluster.clockOf(id)
+    const wanted = changedClockFault(current, command.change)
+    const layered = (): ClockFault => ({ ...current, skewMs: layerChaosValue(run, `clock ${id}`, current.skewMs, wanted.skewMs) })
+    run.cluster.setClock([id], scope.author === 'chaos' ? layered() : wanted)
+  }
+  run.recordFault(`clock ${names} ${command.change.kind}`)
+  if (command.change.kind === 'ok')
+    return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'true again'}`)
+  rememberLastTargets(scope, ids)
+  return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
+}
+
+/**
+ * Returns the value to set for a chaos fault. A `wanted` of 0 undoes the fault and restores the previous value, unless the user has changed
+ * it since.
+ */
+function layerChaosValue({ chaosOverrides: chaosBends }: Run, target: string, current: number, wanted: number): number {
+  const before = chaosBends.get(target)
+  chaosBends.delete(target)
+  if (wanted === 0) return before?.injected === current ? before.previous : current
+  chaosBends.set(target, { previous: current, injected: wanted })
+  return wanted
+}
+
+function changedClockFault(current: ClockFault, change: ClockCommand['change']): ClockFault {
+  switch (change.kind) {
+    case 'ok':
+      return NO_CLOCK_FAULT
+    case 'skew':
+      return { ...current, skewMs: change.ms }
+    case 'drift':
+      return { ...current, drift: change.fraction }
+  }
+}
+
+export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCommand): Promise<CommandOutcome> {
+  const { run } = scope
+  const { ids } = await resolveNodes(scope, nodes)
+  const names = ids.join(' ')
+  const diskless = ids.find((id) => !hasDisk(run, id))
+  if (diskless !== undefined) throw new Refusal(`${diskless} has no disk: it stores nothing`)
+  if (change.kind === 'flip') await run.turns.runExclusive(ids, () => flipLogBit(run, ids))
+  else for (const id of ids) applyDiskChange(scope, id, change)
+  run.recordFault(`disk ${names} ${change.kind}`)
+  if (change.kind !== 'ok') rememberLastTargets(scope, ids)
+  switch (change.kind) {
+    case 'ok':
+      return ok(`the disks of ${names} ${scope.author === 'chaos' ? 'are as others left them' : repairText(run, ids)}`)
+    case 'flip':
+      return ok(`flipped one bit in the log of ${names}; it shows at the next restart, and wipe is the only cure`)
+    case 'slow':
+      return ok(`disk of ${names}: slow; undo: disk ${names} ok`)
+    case 'full':
+    case 'fail':
+      return ok(`disk of ${names}: ${change.kind}; undo: disk ${names} ok, then restart ${names}`)
+  }
+}
+
+function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {
+  const flipped = ids.filter((id) => cluster.hasFlippedBit(id)).join(' ')
+  if (flipped === '') return 'are sound again'
+  return `work, but that does not repair the flipped bit in the log of ${flipped}; only wipe ${flipped} does`
+}
+
+/** Call with the node locks held, so that no restart reads the disk before the damage is recorded. */
+async function flipLogBit(run: Run, ids: readonly EndpointId[]): Promise<void> {
+  await run.cluster.flip(ids)
+  for (const id of ids) run.damaged.set(id, 'disk flip')
+}
+
+function applyDiskChange({ run, author }: CommandScope, id: EndpointId, change: DiskCommand['change']): void {
+  // Record the damage before injecting it, because the node may halt immediately.
+  if (change.kind === 'full' || change.kind === 'fail') run.damaged.set(id, `disk ${change.kind}`)
+  const current = run.cluster.diskOf(id)
+  const wanted = changedDiskFault(current, change)
+  const layered = (): DiskFault => ({ ...current, slowMs: layerChaosValue(run, `disk ${id}`, current.slowMs, wanted.slowMs) })
+  run.cluster.setDisk([id], author === 'chaos' ? layered() : wanted)
+}
+
+function changedDiskFault(current: DiskFault, change: DiskCommand['change']): DiskFault {
+  switch (change.kind) {
+    case 'slow':
+      return { ...current, slowMs: change.ms }
+    case 'full':
+      return { ...current, full: true }
+    case 'fail':
+      return { ...current, fail: true }
+    case 'ok':
+      return NO_DISK_FAULT
+    case 'flip':
+      return current
+  }
+}

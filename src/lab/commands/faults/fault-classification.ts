@@ -1,0 +1,45 @@
+/** Classifies commands as injecting or undoing a fault, for `expect faults` and the event stream. */
+import type { FaultEvent } from '../../../history/event-types.ts'
+import type { CommandBody, LinkImpairmentChange, ParsedCommand } from '../../language/command-ast.ts'
+
+export type FaultChange = 'fault' | 'undone'
+
+/** Returns null for a command that neither injects nor undoes a fault. */
+export function classifyFaultChange(command: CommandBody): FaultChange | null {
+  switch (command.name) {
+    case 'kill':
+    case 'sleep':
+    case 'powercut':
+    case 'wipe':
+    case 'partition':
+    case 'isolate':
+    case 'cut':
+    case 'hold':
+      return 'fault'
+    case 'restart':
+    case 'wake':
+    case 'heal':
+    case 'release':
+    case 'recover':
+      return 'undone'
+    case 'clock':
+    case 'disk':
+      return command.change.kind === 'ok' ? 'undone' : 'fault'
+    case 'link':
+      return command.change.kind === 'clear' || clearsImpairment(command.change.bend) ? 'undone' : 'fault'
+    default:
+      return null
+  }
+}
+
+/** Returns the command with its node sets resolved, as the history recorded it: `kill leader` becomes `kill n3`. */
+export function resolvedFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
+  // For these commands the history omits the amount, so use the typed text.
+  if (command.name === 'clock' || command.name === 'disk' || command.name === 'link') return command.text
+  return recorded.findLast(({ text }) => text.startsWith(command.name))?.text ?? command.text
+}
+
+/** An all-zero impairment such as `loss=0% delay=0ms` undoes an earlier `link`. */
+function clearsImpairment(impairment: LinkImpairmentChange): boolean {
+  return Object.values(impairment).every((amount) => amount === 0 || amount === 'uniform')
+}

@@ -1,0 +1,102 @@
+/**
+ * Executes `partition`, `isolate`, `cut`, `heal`, `hold`, `release` and `link`: updates the fault plan, then applies it to the shim
+ * atomically.
+ */
+
+import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
+import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
+import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-scope.ts'
+
+export async function executeNetwork(scope: CommandScope, command: NetworkCommand): Promise<CommandOutcome> {
+  const { run } = scope
+  switch (command.name) {
+    case 'partition': {
+      const text = await partition(scope, command.shape)
+      await run.applyNetwork(text)
+      return ok(`${text}; undo: heal`)
+    }
+    case 'isolate': {
+      const { ids } = await resolveNodes(scope, command.nodes)
+      for (const id of ids) await ensureClient(scope, id)
+      run.plan.isolate(ids, scope.author)
+      rememberLastTargets(scope, ids)
+      await run.applyNetwork(`isolate ${ids.join(' ')}`)
+      return ok(`isolated ${ids.join(' ')}; undo: heal`)
+    }
+    case 'cut': {
+      const { as, bs, text } = await resolveLinkEnds(scope, command.link)
+      run.plan.cut(as, bs, command.link.oneWay, scope.author)
+      await run.applyNetwork(`cut ${text}`)
+      return ok(`cut ${text}; undo: heal`)
+    }
+    case 'hold': {
+      const { as, bs, text } = await resolveLinkEnds(scope, command.link)
+      run.plan.hold(as, bs, command.link.oneWay)
+      await run.applyNetwork(`hold ${text}`)
+      return ok(`holding ${text}; undo: release`)
+    }
+    case 'release': {
+      // Release first: applying a plan that ends the hold would deliver the held datagrams without counting them.
+      const { passed = 0, ...dropped } = await run.shim.release()
+      run.plan.clearHolds()
+      await run.applyNetwork('release')
+      const lost = Object.entries(dropped).map(([why, count]) => `; dropped ${count} (${why})`)
+      return ok(`delivered ${passed} held datagrams${lost.join('')}`)
+    }
+    case 'heal':
+      return heal(scope)
+    case 'link':
+      return link(scope, command.change)
+  }
+}
+
+/** Chaos heals only its own partitions and blocked links, and leaves the user's in place. */
+async function heal({ run, author }: CommandScope): Promise<CommandOutcome> {
+  if (author === 'chaos') run.plan.healOwnedBy('chaos')
+  else run.plan.heal()
+  await run.applyNetwork('heal')
+  if (author === 'chaos') return ok('its own cuts are mended')
+  const left = run.plan.describe()
+  return ok(left.length === 0 ? 'all links open' : `no cuts; still in force: ${left.join('; ')}`)
+}
+
+async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { name: 'partition' }>['shape']): Promise<string> {
+  const { run } = scope
+  if (shape.kind === 'named') {
+    run.plan.partitionAs(shape.topology, run.cluster.ids)
+    return `partition ${shape.topology}`
+  }
+  const groups = await resolveNodeGroups(scope, shape.groups, true)
+  for (const id of groups.flat()) await ensureClient(scope, id)
+  run.plan.partition(groups)
+  rememberLastTargets(scope, groups[0] ?? [])
+  return `partition ${groups.map((group) => group.join(' ')).join(' | ')}`
+}
+
+async function link(scope: CommandScope, change: Extract<NetworkCommand, { name: 'link' }>['change']): Promise<CommandOutcome> {
+  const { run } = scope
+  if (change.kind === 'clear') {
+    run.plan.clearLinks()
+    await run.applyNetwork('link clear')
+    return ok('all links straight')
+  }
+  const { as, bs, text } = await resolveLinkEnds(scope, change.link)
+  run.plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
+  await run.applyNetwork(`link ${text}`)
+  return ok(`bent ${text}; undo: link clear`)
+}
+
+async function resolveLinkEnds(
+  scope: CommandScope,
+  link: LinkExpr,
+): Promise<{ readonly as: readonly string[]; readonly bs: readonly string[]; readonly text: string }> {
+  const [as = [], bs = []] = await resolveNodeGroups(scope, [link.from, link.to], false)
+  for (const id of [...as, ...bs]) await ensureClient(scope, id)
+  if (as.length === 0 || bs.length === 0) throw new Refusal('a link needs a node on both sides')
+  return { as, bs, text: `${as.join(' ')} ${link.oneWay ? '->' : '|'} ${bs.join(' ')}` }
+}
+
+/** A client is created as soon as a network command names it. */
+async function ensureClient({ run }: CommandScope, id: string): Promise<void> {
+  if (/^c\d+$/.test(id)) await run.client(id)
+}

@@ -1,0 +1,162 @@
+/** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
+import type { PowerLoss } from '../../../cluster/disk-faults.ts'
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { NodeView } from '../../../protocol/mode.ts'
+import type { ProcessCommand } from '../../language/command-ast.ts'
+import type { Run } from '../../run/run.ts'
+import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
+import { abortableDelay, type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-scope.ts'
+import { classifyFaultChange } from './fault-classification.ts'
+
+type State = NodeView['state']
+
+/** The process states in which each command applies. */
+const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
+  kill: ['live', 'asleep'],
+  sleep: ['live'],
+  wake: ['asleep'],
+  restart: ['live', 'asleep', 'dead'],
+  powercut: ['live', 'asleep'],
+  wipe: ['live', 'asleep', 'dead'],
+}
+
+export async function executeProcess(scope: CommandScope, command: ProcessCommand): Promise<CommandOutcome> {
+  const resolved = await resolveNodes(scope, command.nodes)
+  // Check the node states under the lock, so that two concurrent commands cannot both claim the same transition.
+  return scope.run.turns.runExclusive(resolved.ids, () => perform(scope, command, resolved))
+}
+
+async function perform(scope: CommandScope, command: ProcessCommand, resolved: ResolvedSet): Promise<CommandOutcome> {
+  const { run } = scope
+  const { targets, skipped } = selectTargets(scope, command, resolved)
+  const names = targets.join(' ')
+  const who = targets.map((id) => describeNode(scope, id)).join(' ')
+  const lossText = await apply(run, command, targets)
+  // Record the fault only after it has taken effect, so that its event never precedes it.
+  run.recordFault(`${command.name} ${names}`)
+  if (classifyFaultChange(command) === 'fault') rememberLastTargets(scope, targets)
+  if (command.name === 'sleep' && command.forMs !== null) void wakeLater(run, targets, command.forMs)
+  const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
+  return ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
+}
+
+/** Returns a description of the data lost by `powercut`, and an empty string for other commands. */
+async function apply({ cluster }: Run, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
+  switch (command.name) {
+    case 'kill':
+      await cluster.kill(targets)
+      return ''
+    case 'restart':
+      await cluster.restart(targets)
+      return ''
+    case 'sleep':
+      await cluster.sleep(targets)
+      return ''
+    case 'wake':
+      await cluster.wake(targets)
+      return ''
+    case 'powercut':
+      return dataLossText(await cluster.powerCut(targets, { torn: command.torn }))
+    case 'wipe':
+      await cluster.wipe(targets, { amnesiac: command.amnesiac })
+      return ''
+  }
+}
+
+/** Describes the unsynced bytes that a power cut discarded. */
+function dataLossText(losses: readonly PowerLoss[]): string {
+  const bytes = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
+  const written = losses.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0)
+  return bytes === 0 ? ', nothing was lost' : `, lost ${bytes} of ${written} bytes written`
+}
+
+const PAST_TENSE: Readonly<Record<ProcessCommand['name'], string>> = {
+  kill: 'killed',
+  restart: 'restarted',
+  sleep: 'put to sleep',
+  wake: 'woke',
+  powercut: 'cut the power of',
+  wipe: 'wiped',
+}
+
+function actionText(command: ProcessCommand, who: string): string {
+  if (command.name === 'sleep' && command.forMs !== null) return `put to sleep ${who} for ${command.forMs / 1000} s`
+  if (command.name === 'wipe' && command.amnesiac) return `wiped ${who}; it will vote as if nothing happened (broken on purpose)`
+  return `${PAST_TENSE[command.name]} ${who}`
+}
+
+function undoHint(command: ProcessCommand, names: string): string {
+  switch (command.name) {
+    case 'kill':
+    case 'powercut':
+      return `; undo: restart ${names}`
+    case 'wipe':
+      return '; the data are gone; restart starts it empty'
+    case 'sleep':
+      return command.forMs === null ? `; undo: wake ${names}` : ''
+    case 'restart':
+    case 'wake':
+      return ''
+  }
+}
+
+function selectTargets(
+  scope: CommandScope,
+  command: ProcessCommand,
+  resolved: ResolvedSet,
+): { readonly targets: readonly EndpointId[]; readonly skipped: readonly string[] } {
+  const { run } = scope
+  const states = new Map(run.processViews().map((view) => [view.id, view.state]))
+  const gone = resolved.exact.find((id) => !states.has(id))
+  // The node left while this command waited for its lock.
+  if (gone !== undefined) throw new Refusal(`${gone} is gone; the nodes are ${run.cluster.ids.join(' ')}`)
+  const isApplicable = (id: EndpointId): boolean =>
+    states.has(id) && APPLICABLE_STATES[command.name].includes(effectiveState(states.get(id)))
+  const wrong = resolved.exact.find((id) => !isApplicable(id))
+  if (wrong !== undefined) throw new Refusal(`${wrong} is ${states.get(wrong)}${refusalHint(command.name, states.get(wrong))}`)
+  const targets = resolved.ids.filter(isApplicable)
+  const skipped = resolved.ids.filter((id) => !isApplicable(id)).map((id) => `${id} (${states.get(id) ?? 'gone'})`)
+  if (targets.length === 0) throw new Refusal(`nothing to ${command.name}: ${skipped.join(', ')}`)
+  return { targets: [...targets].sort(compareIds), skipped }
+}
+
+/** A restarting node is treated as live. */
+function effectiveState(state: State | undefined): State {
+  return state === 'restarting' ? 'live' : (state ?? 'dead')
+}
+
+function refusalHint(name: ProcessCommand['name'], state: State | undefined): string {
+  if (state === 'dead' && name !== 'wake') return '; restart it first'
+  if (state === 'asleep' && name === 'sleep') return ' already'
+  if (state === 'dead' && name === 'wake') return ', not asleep; try restart'
+  return ''
+}
+
+function describeNode({ run }: CommandScope, id: EndpointId): string {
+  const { leader, term } = run.summary()
+  const labels = leaderLabelsOf(run.mode)
+  return id === leader && term !== null ? `${id} (${labels.lead}, ${labels.term} ${term})` : id
+}
+
+/**
+ * Implements `sleep S for=6s`: resumes the nodes that are still in this pause, even after the block has ended. A later pause is left alone.
+ */
+async function wakeLater(run: Run, targets: readonly EndpointId[], forMs: number): Promise<void> {
+  const asleep = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
+  await abortableDelay(forMs, run.ending)
+  if (!run.ending.aborted) await run.turns.runExclusive(targets, () => wakeIfUnchanged(run, asleep))
+}
+
+async function wakeIfUnchanged(run: Run, asleep: ReadonlyMap<EndpointId, string | null>): Promise<void> {
+  const ids = [...asleep].flatMap(([id, standing]) => (run.cluster.stateTokenOf(id) === standing ? [id] : []))
+  if (ids.length === 0 || run.ending.aborted) return
+  try {
+    await run.cluster.wake(ids)
+    run.recordFault(`wake ${ids.join(' ')}`)
+    run.events.emit('undone', `${ids.join(' ')} woke`)
+  } catch (error) {
+    run.events.emit('note', `could not wake ${ids.join(' ')}: ${String(error)}`)
+  }
+}

@@ -1,0 +1,146 @@
+/** Executes `recover`: undoes all faults, waits for health, and reports what it did. */
+
+import { controllerDeadEnd } from '../../../modes/shared/controller/majority-loss.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { DeadEnd, FaultView, NodeView } from '../../../protocol/mode.ts'
+import { NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
+import { describeClockFaults, describeDiskFaults } from '../../run/active-faults.ts'
+import type { Run } from '../../run/run.ts'
+import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
+import { abortableDelay, type CommandScope } from '../command-scope.ts'
+
+const RECOVER_TIMEOUT_MS = 20_000
+/** A halting node exits within this time, even on a busy host. */
+const HALT_TIMEOUT_MS = 3_000
+
+/** Undoes every fault, then waits until the cluster is healthy again, or as healthy as lost disks allow. */
+export async function executeRecover({ run, session, signal }: CommandScope): Promise<CommandOutcome> {
+  const { chaos } = run
+  const faults = activeFaultsOf(run)
+  // Stop all sources of new faults first.
+  const cancelledFaults = session.cancelScheduledFaults()
+  const stoppedSources = [
+    ...(session.stopRepeating() > 0 ? ['stopped repeating'] : []),
+    ...(cancelledFaults > 0 ? [`called off ${cancelledFaults} fault${cancelledFaults === 1 ? '' : 's'} to come`] : []),
+    ...(chaos === null ? [] : ['stopped chaos']),
+  ]
+  run.chaos = null
+  await chaos?.stop()
+  await undoFaults(run, faults)
+  const dead = inState(run, 'dead')
+  const refusals = await restartAll(run, dead)
+  const actions = [...stoppedSources, ...describeRepairs({ ...faults, dead }, inState(run, 'dead'))]
+  const summary = (end: string): string => (actions.length === 0 ? end : `${actions.join(', ')}; ${end}`)
+  // A process that has just restarted may not have reported yet whether it can vote.
+  await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) ? run.cluster.refresh(id) : null)))
+  const endNs = run.clock.nowNs() + RECOVER_TIMEOUT_MS * session.patience * 1e6
+  // If the mode can re-admit a node that lost its disk, wait for that to happen.
+  const staysLost = run.mode.hasRecoveredFromDiskLoss === undefined && nodesWithLostDisk(run).length > 0
+  const hasSettled = (): boolean => run.health.healthy || ((staysLost || refusals.length > 0) && isAsPredicted(run))
+  for (;;) {
+    const deadEnd = deadEndOf(run)
+    if (deadEnd !== null) return fail(deadEnd.code, summary([...refusals, deadEnd.why].join('; ')))
+    if (hasSettled() || run.clock.nowNs() >= endNs || signal.aborted) break
+    await abortableDelay(50, signal)
+  }
+  const { state, why } = run.health.observed
+  if (refusals.length > 0) return fail('halted', summary(refusals.join('; ')))
+  if (state === 'healthy') return ok(actions.length === 0 ? 'nothing is broken' : summary('healthy'))
+  if (staysLost && state === 'degraded') return ok(summary(cannotVoteText(nodesWithLostDisk(run))))
+  return fail(state, summary(`still ${state} after ${(RECOVER_TIMEOUT_MS * session.patience) / 1000} s: ${why}`))
+}
+
+function nodesWithLostDisk(run: Run): readonly EndpointId[] {
+  return processesOf(run).filter((id) => run.lostForGood(id))
+}
+
+function cannotVoteText(lost: readonly EndpointId[]): string {
+  return `${lost.join(' ')} lost the disk and cannot vote`
+}
+
+/** Returns the reason if lost disks make recovery impossible even with every other fault undone; otherwise null. */
+function deadEndOf(run: Run): DeadEnd | null {
+  const { mode, cluster, settings } = run
+  const lost = nodesWithLostDisk(run)
+  const helpers = cluster.helperViews()
+  const view: FaultView = {
+    members: cluster.ids,
+    settings,
+    nodes: run.views(),
+    helpersDown: [],
+    isUp: (id) => !lost.includes(id),
+    isOpen: () => true,
+    isLinked: () => true,
+    isImpaired: false,
+  }
+  if (mode.findDeadEnd !== undefined) return mode.findDeadEnd(view, helpers) ?? controllerDeadEnd(helpers)
+  if (lost.length === 0 || mode.predictHealth(view).state !== 'unhealthy') return controllerDeadEnd(helpers)
+  return { code: 'lost', why: `${cannotVoteText(lost)}, so no majority is left: the data are gone, and only reset helps` }
+}
+
+/** Whether the cluster is as healthy as it can be while some nodes cannot return. */
+function isAsPredicted({ health }: Run): boolean {
+  const { state } = health.observed
+  return state === 'degraded' || (state === 'unhealthy' && health.predicted.state === 'unhealthy')
+}
+
+/** The ids of all nodes and helpers. */
+function processesOf(run: Run): readonly EndpointId[] {
+  return run.processViews().map(({ id }) => id)
+}
+
+function inState(run: Run, wanted: NodeView['state']): readonly string[] {
+  return run.processViews().flatMap(({ id, state }) => (state === wanted ? [id] : []))
+}
+
+/** Node ids, grouped by the kind of fault that affects them. */
+interface ActiveFaults {
+  readonly dead: readonly string[]
+  readonly asleep: readonly string[]
+  readonly clocks: readonly string[]
+  readonly disks: readonly string[]
+  readonly network: boolean
+}
+
+function activeFaultsOf(run: Run): ActiveFaults {
+  const { cluster, plan } = run
+  return {
+    dead: inState(run, 'dead'),
+    asleep: inState(run, 'asleep'),
+    clocks: processesOf(run).filter((id) => describeClockFaults(cluster.clockOf(id)).length > 0),
+    disks: processesOf(run).filter((id) => describeDiskFaults(cluster.diskOf(id)).length > 0),
+    network: plan.describe().length > 0,
+  }
+}
+
+/** Describes the repairs, not the faults: "n1 dead" in the output would suggest that it still is. */
+function describeRepairs({ dead, asleep, clocks, disks, network }: ActiveFaults, stillDead: readonly string[]): readonly string[] {
+  const restarted = dead.filter((id) => !stillDead.includes(id))
+  return [
+    ...(restarted.length > 0 ? [`restarted ${restarted.join(' ')}`] : []),
+    ...(asleep.length > 0 ? [`woke ${asleep.join(' ')}`] : []),
+    ...(network ? ['healed the network'] : []),
+    ...(clocks.length > 0 ? [`set the clocks of ${clocks.join(' ')} right`] : []),
+    ...(disks.length > 0 ? [`made the disks of ${disks.join(' ')} sound`] : []),
+  ]
+}
+
+/** Undoes every fault except killed processes. */
+async function undoFaults(run: Run, { disks }: ActiveFaults): Promise<void> {
+  run.cluster.setClock(processesOf(run), NO_CLOCK_FAULT)
+  run.cluster.setDisk(processesOf(run), NO_DISK_FAULT)
+  await run.cluster.wake(inState(run, 'asleep'))
+  run.plan.heal()
+  run.plan.clearLinks()
+  run.plan.clearHolds()
+  await run.applyNetwork('recover')
+  // A node may be halting on a disk error right now. After this query it is either running on a sound disk or dead.
+  await Promise.all(disks.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
+}
+
+/** Returns the error of each node that could not restart, for example because its disk is corrupt. */
+async function restartAll(run: Run, dead: readonly EndpointId[]): Promise<readonly string[]> {
+  const starts = await Promise.allSettled(dead.map((id) => run.cluster.restart([id])))
+  run.recordFault('recover')
+  return starts.flatMap((start) => (start.status === 'rejected' ? [outcomeOfError(start.reason).text ?? ''] : []))
+}

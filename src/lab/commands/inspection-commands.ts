@@ -1,0 +1,234 @@
+/**
+ * Executes the read-only commands: `status`, `nodes`, `links`, `log`, `stderr`, `peek`, `ops`, `events`, `metrics`, `before`, `offset`,
+ * `check` and `report`.
+ */
+
+import { join, relative } from 'node:path'
+import type { Verdict } from '../../checkers/checker.ts'
+import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
+import { formatVerdict } from '../../checkers/explain/verdict-format.ts'
+import { compareIds, isNode, PROBE } from '../../protocol/endpoint-ids.ts'
+import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import { type DisplayLabels, leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import type { ClusterSummary } from '../../protocol/mode.ts'
+import { writePage } from '../../report/page/page-writer.ts'
+import { type TextTableRow, tableLines } from '../../util/text-table.ts'
+import { orderOfEvents } from '../expect/causality-facts.ts'
+import { checksInUse, runCheck } from '../expect/checks/check-runner.ts'
+import { formatClockOffset, measureClockOffset } from '../expect/clock-offset.ts'
+import { allCounters, peekLocalCopy } from '../expect/fact-reader.ts'
+import { newestOperations } from '../expect/history-queries.ts'
+import { linkCounters } from '../expect/metric-counters.ts'
+import { oneLine } from '../language/answers/answer-format.ts'
+import type { InspectionCommand } from '../language/command-ast.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
+import { type CommandScope, resolveNodes } from './command-scope.ts'
+
+const MAX_SHOWN_ROWS = 20
+
+export async function executeInspection(scope: CommandScope, command: InspectionCommand): Promise<CommandOutcome> {
+  switch (command.name) {
+    case 'status':
+      return value((await status(scope)).join('\n'))
+    case 'nodes':
+      return value((await nodes(scope)).join('\n'))
+    case 'links':
+      return value((await links(scope)).join('\n'))
+    case 'log':
+      return value((await logs(scope, command)).join('\n'))
+    case 'stderr':
+      return value(await stderr(scope, command))
+    case 'peek':
+      return value((await peekLines(scope, command)).join('\n'))
+    case 'ops':
+      return value(operations(scope).join('\n'))
+    case 'events':
+      return value(events(scope).join('\n'))
+    case 'metrics':
+      return value((await metrics(scope)).join('\n'))
+    case 'before':
+      return value((await orderOfEvents(scope, command.first, command.second)).text)
+    case 'offset':
+      return value(formatClockOffset(await measureClockOffset(scope, command.first, command.second)))
+    case 'check':
+      return check(scope, command.checker)
+    case 'report':
+      return report(scope)
+  }
+}
+
+async function status({ run }: CommandScope): Promise<string[]> {
+  await run.refresh()
+  const { observed, predicted } = run.health
+  const faults = run.faults()
+  const failed = run.views().filter((view) => view.state !== 'live').length
+  return [
+    `observed  ${observed.state}: ${observed.why}`,
+    `predicted ${predicted.state}${predicted.uncertain ? ' (uncertain)' : ''}: ${predicted.why}`,
+    ...summaryLines(run.summary(), leaderLabelsOf(run.mode)),
+    `failed    ${failed} of ${run.cluster.ids.length}`,
+    ...(run.options.bug === 'none' ? [] : [`BUG       ${run.options.bug}, on purpose`]),
+    ...(faults.length === 0 ? ['faults    none'] : faults.map((fault, i) => `${i === 0 ? 'faults   ' : '         '} ${fault}`)),
+  ]
+}
+
+/** Formats leader and term under the mode's names for them, or the facts that the mode shows instead. */
+function summaryLines({ leader, term, facts }: ClusterSummary, labels: DisplayLabels): string[] {
+  if (facts === undefined) return [`${labels.lead.padEnd(9)} ${leader ?? 'none'}${term === null ? '' : `, ${labels.term} ${term}`}`]
+  return facts.map(({ name, value: text }) => `${name.padEnd(9)} ${text}`)
+}
+
+async function nodes({ run }: CommandScope): Promise<string[]> {
+  await run.refresh()
+  const [servers, processes] = [run.views(), run.processViews()]
+  const facts = run.mode.subjects.filter((subject) => subject.args === 'node' && subject.hiddenInTable !== true)
+  const rows = processes.map((view): TextTableRow => {
+    const host = run.cluster.hostStatus(view.id)
+    const memory = host === null || view.state === 'dead' ? null : `${Math.round(host.rssBytes / 1e6)} MB`
+    const kind = helperKindOf(run.mode, view.id)?.name ?? null
+    const values = facts.map((subject): [string, unknown] => {
+      const reading = view.state === 'live' ? subject.read(isNode(view.id) ? servers : processes, view.id) : null
+      return [subject.name, reading ?? (subject.name === 'role' ? kind : null)]
+    })
+    return { node: view.id, state: view.state, ...Object.fromEntries(values), memory }
+  })
+  return tableLines(rows, Object.keys(rows[0] ?? { node: null }))
+}
+
+async function links({ run }: CommandScope): Promise<string[]> {
+  const report = await run.shim.report()
+  const used = Object.entries(report.links)
+    .filter(([, link]) => link.passed > 0 || Object.keys(link.dropped).length > 0)
+    .map(([name, link]) => ({ ends: name.split('>'), link }))
+    .sort(({ ends: [a = '', b = ''] }, { ends: [c = '', d = ''] }) => compareIds(a, c) || compareIds(b, d))
+  const rows = used.map(({ ends, link }): TextTableRow => {
+    const dropped = Object.entries(link.dropped)
+    return {
+      link: ends.join(' -> '),
+      passed: link.passed,
+      held: link.held,
+      corrupted: link.corrupted,
+      dropped: dropped.length === 0 ? '' : dropped.map(([reason, count]) => `${reason} ${count}`).join(', '),
+    }
+  })
+  const inForce = run.plan.describe()
+  return [
+    ...(inForce.length === 0 ? ['all links open'] : inForce),
+    ...tableLines(rows, ['link', 'passed', 'held', 'corrupted', 'dropped']),
+    ...(used.some(({ ends }) => ends.includes(PROBE)) ? [`${PROBE} is the lab: it asks each server whether it still answers`] : []),
+  ]
+}
+
+async function logs(scope: CommandScope, command: Extract<InspectionCommand, { name: 'log' | 'stderr' }>): Promise<string[]> {
+  const { run } = scope
+  const { ids } = await resolveNodes(scope, command.nodes)
+  const lines: string[] = []
+  for (const id of ids) {
+    const answer = await run.inspect(id, { what: 'log', limit: MAX_SHOWN_ROWS })
+    const entries = entriesOf(answer)
+    lines.push(...(ids.length > 1 ? [`${id}:`] : []))
+    const first = firstLogIndexOf(answer)
+    if (first > 1) lines.push(`begins with entry ${first}: what came before is in a snapshot`)
+    if (entries === null) lines.push(`${id} does not answer`)
+    else if (entries.length === 0) lines.push('empty')
+    else
+      lines.push(
+        ...tableLines(
+          entries,
+          Object.keys(entries[0] ?? {}).filter((name) => name !== 'digest'),
+        ),
+      )
+  }
+  return lines
+}
+
+/** The index of the first retained log entry; 1 if the mode never compacts its log. */
+function firstLogIndexOf(answer: unknown): number {
+  return typeof answer === 'object' && answer !== null && 'first' in answer && typeof answer.first === 'number' ? answer.first : 1
+}
+
+function entriesOf(answer: unknown): readonly TextTableRow[] | null {
+  if (typeof answer !== 'object' || answer === null || !('entries' in answer) || !Array.isArray(answer.entries)) return null
+  return answer.entries
+}
+
+async function stderr(scope: CommandScope, command: Extract<InspectionCommand, { name: 'log' | 'stderr' }>): Promise<string> {
+  const { ids } = await resolveNodes(scope, command.nodes)
+  return ids
+    .map((id) => ({ id, text: scope.run.cluster.stderr(id).trimEnd() }))
+    .map(({ id, text }) => (text === '' ? `${id}: nothing` : `${id}:\n${text}`))
+    .join('\n')
+}
+
+async function peekLines(scope: CommandScope, command: Extract<InspectionCommand, { name: 'peek' }>): Promise<string[]> {
+  const { run } = scope
+  const ids = command.nodes === null ? run.cluster.ids : (await resolveNodes(scope, command.nodes)).ids
+  return Promise.all(
+    ids.map(async (id) => {
+      const copy = await peekLocalCopy(scope, id, command.key)
+      if (copy.state === 'silent') return `${id} ${copy.why}`
+      return `${id} ${oneLine(copy.value ?? 'none')}${copy.hinted === null ? '' : `, and ${oneLine(copy.hinted)} for another`}`
+    }),
+  )
+}
+
+function operations({ run }: CommandScope): string[] {
+  const history = run.history.events()
+  const rows = newestOperations(history, MAX_SHOWN_ROWS).map(({ invoke, completion }): TextTableRow => {
+    const ms = completion === null ? null : ((completion.time - invoke.time) / 1e6).toFixed(1)
+    const { client, f, key, value: asked } = invoke
+    // A failed or indeterminate completion only echoes the requested value, so show no answer for it.
+    const answer = completion?.type === 'ok' ? completion.value : null
+    return { client, f, key, value: asked, outcome: completion?.type ?? 'pending', answer, ms }
+  })
+  const ended = (['ok', 'fail', 'info'] as const).map((type) => `${history.count(type)} ${type}`)
+  const counts = `${history.count('invoke')} operations: ${ended.join(', ')}`
+  return [counts, ...(rows.length === 0 ? [] : tableLines(rows, Object.keys(rows[0] ?? {})))]
+}
+
+function events({ run }: CommandScope): string[] {
+  const withText = run.events.recent().filter((event) => event.text !== undefined)
+  if (withText.length === 0) return ['nothing happened yet']
+  return withText.slice(-MAX_SHOWN_ROWS).map((event) => `+${formatHistoryTime(event.time)} ${event.text}`)
+}
+
+async function metrics({ run }: CommandScope): Promise<string[]> {
+  const nodes = await allCounters(run)
+  const names = [...new Set(nodes.flatMap(({ counters }) => [...counters.keys()]))]
+  const rows = names.map(
+    (name): TextTableRow => ({ metric: name, ...Object.fromEntries(nodes.map(({ id, counters }) => [id, counters.get(name)])) }),
+  )
+  const report = await run.shim.report()
+  const { strangers, kernelDrops, stallMs } = report
+  const shim = `shim: strangers ${strangers}, kernel drops ${kernelDrops ?? 'not told here'}, longest stall ${stallMs.toFixed(0)} ms`
+  const links = [...linkCounters(report)].map(([name, count]): TextTableRow => ({ metric: name, all: count }))
+  return [...tableLines(rows, ['metric', ...run.cluster.ids]), ...tableLines(links, ['metric', 'all']), shim]
+}
+
+async function check({ run }: CommandScope, name: string | null): Promise<CommandOutcome> {
+  const names = name === null ? [...(run.mode.liveChecks ?? []).map((spec) => spec.name), ...checksInUse(run)] : [name]
+  if (names.length === 0) throw new Refusal(`${run.mode.name} has no checks`)
+  const verdicts: { readonly name: string; readonly verdict: Verdict }[] = []
+  for (const each of names) verdicts.push({ name: each, verdict: await runCheck(run, each) })
+  // List violations first, so that the output begins with them.
+  const worstFirst = (['invalid', 'unknown', 'valid'] as const).flatMap((word) =>
+    verdicts.filter(({ verdict }) => verdict.verdict === word),
+  )
+  const text = worstFirst.flatMap(({ name: each, verdict }) => {
+    // Skip the explanation's first line, which repeats the verdict and its reason.
+    const [, ...evidence] = formatVerdict(verdict)
+    return [`${each}: ${verdict.verdict}`, `  ${verdict.why}`, ...evidence.map((line) => `  ${line}`)]
+  })
+  const worst = worstFirst[0]?.verdict.verdict
+  if (worst === 'invalid') return fail('check', text.join('\n'))
+  return worst === 'unknown' ? unknown('check', text.join('\n')) : value(text.join('\n'))
+}
+
+/** Writes the HTML report of the run so far. The same folder gives a fuller report after the run ends. */
+async function report({ run }: CommandScope): Promise<CommandOutcome> {
+  run.history.settle()
+  await run.events.settle()
+  const file = join(run.folder.path, 'report.html')
+  const bytes = await writePage(run.folder.path, file)
+  return ok(`wrote ${relative('', file)} (${Math.ceil(bytes / 1000)} kB)`)
+}

@@ -1,0 +1,104 @@
+/**
+ * Executes `join`, `leave`, `promote` and `transfer` for modes that keep membership in the replicated log. Requests are retried at the
+ * leader. No handoff is needed, because a majority already has the departing node's data.
+ */
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { MembershipCommand } from '../../language/command-ast.ts'
+import type { MembershipOperation } from '../../run/membership/membership-client.ts'
+import { addNode } from '../../run/membership/node-lifecycle.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
+import { type CommandScope, resolveOneNode } from '../command-scope.ts'
+import { errorCodeOf, errorReasonOf, refuseExistingNode, resolveJoiningNode, retireUnderLock } from './membership-helpers.ts'
+
+/** A joining node may have to copy a log of many megabytes before it can vote. */
+const TIMEOUT_MS = 30_000
+/** Without a majority, only a background restart or heal can let the change succeed, so give up sooner. */
+const TIMEOUT_WITHOUT_MAJORITY_MS = 5_000
+
+export function executeLogBasedMembership(scope: CommandScope, command: MembershipCommand): Promise<CommandOutcome> {
+  switch (command.name) {
+    case 'join':
+      return join(scope, command)
+    case 'leave':
+    case 'remove':
+      return leave(scope, command)
+    case 'promote':
+      return promote(scope, command)
+    case 'transfer':
+      return transfer(scope, command)
+  }
+}
+
+async function join(
+  scope: CommandScope,
+  { node: named, standby, timeoutMs }: Extract<MembershipCommand, { name: 'join' }>,
+): Promise<CommandOutcome> {
+  const { run } = scope
+  const node = resolveJoiningNode(scope, named)
+  await run.turns.runExclusive([node], async () => {
+    await run.refresh()
+    // A node that left with `process=runs` still has a process: rejoin it, do not spawn one.
+    const { members = run.cluster.ids } = run.mode.membership?.(run.views()) ?? {}
+    if (members.includes(node)) refuseExistingNode(scope, node)
+    if (!run.cluster.ids.includes(node)) await addNode(run, node)
+  })
+  const result = await requestChange(scope, 'join', node, timeoutMs, standby)
+  if (result.outcome === 'ok')
+    return ok(`${node} ${standby ? 'gets the log and does not vote; to let it: promote' : 'joined and votes; undo: leave'} ${node}`)
+  // The join may have taken effect, so keep the process: other nodes may count on it.
+  if (result.outcome === 'info')
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
+  await retireUnderLock(run, node)
+  return fail(errorCodeOf(result), errorReasonOf(result))
+}
+
+async function leave(
+  scope: CommandScope,
+  { name, nodes, stays, timeoutMs }: Extract<MembershipCommand, { name: 'leave' | 'remove' }>,
+): Promise<CommandOutcome> {
+  const { run } = scope
+  const node = await resolveOneNode(scope, nodes, name)
+  if (run.cluster.ids.length === 1) throw new Refusal(`${node} is the last node, and the last cannot leave`)
+  const result = await requestChange(scope, name, node, timeoutMs)
+  if (result.outcome === 'fail') return fail(errorCodeOf(result), errorReasonOf(result))
+  if (result.outcome === 'info') return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs on and may still leave`)
+  if (stays === true) return ok(`${node} left, and its process runs on; to end it: leave ${node}`)
+  await retireUnderLock(run, node)
+  return ok(`${node} left; undo: join ${node}`)
+}
+
+async function promote(
+  scope: CommandScope,
+  { nodes, timeoutMs }: Extract<MembershipCommand, { name: 'promote' | 'transfer' }>,
+): Promise<CommandOutcome> {
+  const node = await resolveOneNode(scope, nodes, 'promote')
+  const result = await requestChange(scope, 'promote', node, timeoutMs)
+  if (result.outcome === 'ok') return ok(`${node} votes`)
+  return result.outcome === 'fail' ? fail(errorCodeOf(result), errorReasonOf(result)) : unknown(errorCodeOf(result), errorReasonOf(result))
+}
+
+async function transfer(
+  scope: CommandScope,
+  { nodes, timeoutMs }: Extract<MembershipCommand, { name: 'promote' | 'transfer' }>,
+): Promise<CommandOutcome> {
+  const { run } = scope
+  const node = await resolveOneNode(scope, nodes, 'transfer')
+  // The cached statuses may predate the last leader change.
+  await run.refresh()
+  const before = run.summary().leader
+  if (before === node) throw new Refusal(`${node} leads already`)
+  const result = await requestChange(scope, 'transfer', node, timeoutMs)
+  if (result.outcome === 'ok') return ok(`${node} leads${before === null ? '' : `; undo: transfer ${before}`}`)
+  return result.outcome === 'fail' ? fail(errorCodeOf(result), errorReasonOf(result)) : unknown(errorCodeOf(result), errorReasonOf(result))
+}
+
+function requestChange(
+  { run, session }: CommandScope,
+  f: MembershipOperation,
+  node: EndpointId,
+  timeoutMs: number | undefined,
+  standby = false,
+): Promise<OperationResult> {
+  const defaultMs = run.health.predicted.state === 'unhealthy' ? TIMEOUT_WITHOUT_MAJORITY_MS : TIMEOUT_MS
+  return run.members.send(f, { node, timeoutMs: (timeoutMs ?? defaultMs) * session.patience, ...(standby && { as: 'learner' }) })
+}

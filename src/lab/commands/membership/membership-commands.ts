@@ -1,0 +1,95 @@
+/** Dispatches the membership commands, and executes `join` for ring membership: starts a process and asks a seed node to admit it. */
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { MembershipCommand } from '../../language/command-ast.ts'
+import { addNode } from '../../run/membership/node-lifecycle.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
+import { type CommandScope, resolveOneNode } from '../command-scope.ts'
+import { executeLogBasedMembership } from './log-based-membership.ts'
+import {
+  errorCodeOf,
+  errorReasonOf,
+  findLiveNodeExcept,
+  refuseExistingNode,
+  refuseInvalidClusterSize,
+  resolveJoiningNode,
+  retireUnderLock,
+} from './membership-helpers.ts'
+import { executeLeave, executeRemove } from './ring-leave.ts'
+
+/** A join is acknowledged once the membership change is known; the data transfer follows later. */
+const JOIN_TIMEOUT_MS = 10_000
+/** Maximum number of seed nodes that one `join` tries in turn. */
+const MAX_SEEDS = 3
+
+export function executeMembership(scope: CommandScope, command: MembershipCommand): Promise<CommandOutcome> {
+  if (scope.run.mode.membershipInLog === true) return executeLogBasedMembership(scope, command)
+  switch (command.name) {
+    case 'join':
+      return join(scope, command)
+    case 'leave':
+      return executeLeave(scope, command)
+    case 'remove':
+      return executeRemove(scope, command)
+    case 'promote':
+    case 'transfer':
+      throw new Refusal(`${command.name} is for a mode whose log says who belongs`)
+  }
+}
+
+async function join(
+  scope: CommandScope,
+  { node: named, seed, timeoutMs }: Extract<MembershipCommand, { name: 'join' }>,
+): Promise<CommandOutcome> {
+  const { run } = scope
+  const node = resolveJoiningNode(scope, named)
+  // A node that is still draining has a process: rejoin it, do not spawn one.
+  const isDraining = run.leaving.isDraining(node)
+  const first = await run.turns.runExclusive([node], async () => {
+    if (!isDraining) refuseExistingNode(scope, node)
+    refuseInvalidClusterSize(scope, run.cluster.ids.length + (isDraining ? 0 : 1), `${node} cannot join`)
+    const seedId = seed === null ? findLiveNodeExcept(scope, [node]) : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
+    if (seedId === null) throw new Refusal('no node is live that could be asked')
+    run.leaving.cancel(node, 'back')
+    if (!isDraining) await addNode(run, node)
+    return seedId
+  })
+  const { result, through } = await joinThrough(scope, node, first, seed === null ? MAX_SEEDS : 1, timeoutMs)
+  if (result.outcome === 'ok') return ok(`${node} joined through ${through}; undo: leave ${node}`)
+  // The join may have taken effect, so keep the process: other nodes may count on it.
+  if (result.outcome === 'info')
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
+  if (!isDraining) await retireUnderLock(run, node)
+  return fail(errorCodeOf(result), errorReasonOf(result))
+}
+
+/** Tries up to `maxSeeds` seeds, because an automatically chosen seed may leave or die during the request. */
+async function joinThrough(
+  scope: CommandScope,
+  node: EndpointId,
+  first: EndpointId,
+  maxSeeds: number,
+  timeoutMs: number | undefined,
+): Promise<{ readonly result: OperationResult; readonly through: EndpointId }> {
+  const { run, session } = scope
+  const triedSeeds = [first]
+  const nowMs = (): number => run.clock.nowNs() / 1e6
+  const endMs = timeoutMs === undefined ? null : nowMs() + timeoutMs * session.patience
+  for (let through = first, mayHaveJoined = false; ; triedSeeds.push(through)) {
+    const leftMs = endMs === null ? JOIN_TIMEOUT_MS * session.patience : Math.max(1, Math.ceil(endMs - nowMs()))
+    const result = await run.members.send('join', { node, seed: through, timeoutMs: leftMs })
+    mayHaveJoined ||= result.outcome === 'info'
+    const next =
+      result.outcome === 'ok' || result.code !== 'no-change' || triedSeeds.length === maxSeeds
+        ? null
+        : findLiveNodeExcept(scope, [node, ...triedSeeds])
+    // If an earlier attempt was indeterminate, a later failure does not prove that the join had no effect.
+    if (next === null) return { result: result.outcome === 'fail' && mayHaveJoined ? { ...result, outcome: 'info' } : result, through }
+    through = next
+  }
+}
+
+async function seedNode({ run }: CommandScope, seed: EndpointId): Promise<EndpointId> {
+  const state = run.views().find(({ id }) => id === seed)?.state
+  if (state !== 'live') throw new Refusal(`the seed ${seed} is ${state ?? 'not there'}`)
+  return seed
+}

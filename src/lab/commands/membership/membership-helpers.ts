@@ -1,0 +1,49 @@
+/** Helpers shared by the membership commands: choosing nodes, refusing invalid changes and reading error results. */
+
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import { retireNode } from '../../run/membership/node-lifecycle.ts'
+import type { Run } from '../../run/run.ts'
+import { Refusal } from '../command-outcome.ts'
+import type { CommandScope } from '../command-scope.ts'
+
+/** Stops a node under its lock. The lock is not held during the protocol request, so a draining node can still be killed. */
+export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
+  return run.turns.runExclusive([node], async () => {
+    if (run.cluster.ids.includes(node)) await retireNode(run, node)
+  })
+}
+
+/** Reads a variable directly, because it may name a node that has left, which set resolution would reject. */
+export function resolveJoiningNode({ session }: CommandScope, named: string | { readonly variable: string }): EndpointId {
+  if (typeof named === 'string') return named
+  const { variable } = named
+  const value = session.variables.get(variable)
+  const [id, ...others] = Array.isArray(value) ? value : [value]
+  if (typeof id === 'string' && isNode(id) && others.length === 0) return id
+  const valueText = Array.isArray(value) ? value.join(' ') : (value ?? 'none')
+  throw new Refusal(value === undefined ? `nothing is named $${variable}` : `join takes one node, and $${variable} is ${valueText}`)
+}
+
+export function refuseExistingNode({ run }: CommandScope, node: EndpointId): void {
+  if (run.cluster.ids.includes(node)) throw new Refusal(`${node} is there already; the nodes are ${run.cluster.ids.join(' ')}`)
+}
+
+export function findLiveNodeExcept({ run }: CommandScope, excluded: readonly EndpointId[]): EndpointId | null {
+  const found = run.views().find(({ id, state }) => state === 'live' && !excluded.includes(id) && !run.leaving.isDraining(id))
+  return found?.id ?? null
+}
+
+/** Refuses the change if the settings do not allow a cluster of `nodes` nodes. */
+export function refuseInvalidClusterSize({ run }: CommandScope, nodes: number, action: string): void {
+  const why = run.mode.validateSettings?.(run.settings, nodes) ?? null
+  if (why !== null) throw new Refusal(`${action}: ${why}`)
+}
+
+export function errorCodeOf({ code = 'timeout' }: OperationResult): string {
+  return code
+}
+
+export function errorReasonOf({ why = 'no answer in time' }: OperationResult): string {
+  return why
+}

@@ -1,0 +1,59 @@
+/**
+ * Executes a mode's own administrative commands, such as `promote n2`. A client sends them over the network, so a partition can block them.
+ */
+
+import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { formatDuration } from '../../../util/units.ts'
+import type { ClusterCommand } from '../../language/command-ast.ts'
+import { MAX_NODES } from '../../language/setting-parser.ts'
+import { addNode, retireNode } from '../../run/membership/node-lifecycle.ts'
+import type { Run } from '../../run/run.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
+import { type CommandScope, resolveOneNode } from '../command-scope.ts'
+import { failureOutcome, invokeOperation } from '../data-commands.ts'
+
+/** New servers must elect a leader and receive their data before the command completes. The timeout equals that of `join`. */
+const NEW_SERVERS_TIMEOUT_MS = 30_000
+
+export async function executeClusterCommand(scope: CommandScope, { word, about, options }: ClusterCommand): Promise<CommandOutcome> {
+  const { run } = scope
+  const { mode } = run
+  const spec = mode.clusterCommands?.find(({ name }) => name === word)
+  if (spec === undefined) throw new Refusal(`${word} is no command of ${mode.name}`)
+  const [first = '', second = null] = isWordList(about) ? about : [await resolveOneNode(scope, about, word)]
+  const why = spec.validate?.(second === null ? [first] : [first, second]) ?? null
+  if (why !== null) return fail('refused', why)
+  const started = await startServers(run, spec.nodesToStart?.(first, run.cluster.ids, run.settings) ?? [])
+  const effectiveOptions = started.length === 0 ? options : { timeoutMs: NEW_SERVERS_TIMEOUT_MS, ...options }
+  const { result, timeoutMs } = await invokeOperation(scope, effectiveOptions, { f: word, key: first, value: second, about: 'cluster' })
+  if (spec.explainsTimeout === true && result.code === 'timeout')
+    return (result.outcome === 'info' ? unknown : fail)('timeout', `not done in ${formatDuration(timeoutMs)}: ${result.why}`)
+  const startedText = started.length === 0 ? '' : `; started ${abbreviateIds(started)}`
+  const advice = started.length === 0 ? '' : '; to make sure, type the command again'
+  return (
+    failureOutcome(result, timeoutMs, `; it may still happen${startedText}${advice}`) ??
+    ok(`${spec.formatSuccess(first, second ?? '')}${startedText}`)
+  )
+}
+
+/** Starts all missing servers or none. Resolves to the ones it started, since a background command may have started some already. */
+async function startServers(run: Run, wanted: readonly EndpointId[]): Promise<readonly EndpointId[]> {
+  if (wanted.length === 0) return []
+  return run.turns.runExclusive(wanted, async () => {
+    const missing = wanted.filter((id) => !run.cluster.ids.includes(id))
+    const total = run.cluster.ids.length + missing.length
+    if (total > MAX_NODES) throw new Refusal(`that would make ${total} servers, and a cluster can have ${MAX_NODES}`)
+    try {
+      for (const id of missing) await addNode(run, id)
+    } catch (error) {
+      for (const id of missing) if (run.cluster.ids.includes(id)) await retireNode(run, id)
+      throw error
+    }
+    return missing
+  })
+}
+
+function isWordList(about: ClusterCommand['about']): about is readonly string[] {
+  return Array.isArray(about)
+}

@@ -1,0 +1,142 @@
+/** Executes the commands that act on the lab session: `help`, `learn`, `reset`, `save` and `run`. */
+import { existsSync, writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { findMode } from '../../modes/registry.ts'
+import { exit, exitCodeLabel, exitOfRun, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
+import { failureSummary, incidentLine } from '../../report/formats/shared-text.ts'
+import type { SuiteResult } from '../../report/result.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { systemReasonOf } from '../../util/io/errors.ts'
+import type { DashboardEndpoint } from '../attach/dashboard-endpoint.ts'
+import type { Lab } from '../lab.ts'
+import { formatAnswer } from '../language/answers/answer-format.ts'
+import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
+import { commandNameOfLine } from '../language/command-classification.ts'
+import { helpFor } from '../language/help-text.ts'
+import { type SessionToSave as SavedSession, saveLab } from '../language/lab-file/session-export.ts'
+import { optionsFromSettings } from '../run/options-from-settings.ts'
+import type { RunOptions } from '../run/run-options.ts'
+import { labContext } from '../suites/lab-loader.ts'
+import { UsageError } from '../usage-error.ts'
+import { type CommandOutcome, fail, ok, Refusal, refused, unknown, value } from './command-outcome.ts'
+import type { CommandScope } from './command-scope.ts'
+
+type ResetCommand = Extract<ParsedCommand, { name: 'reset' }>
+
+export function executeHelp(lab: Lab, topic: string | null): CommandOutcome {
+  const help = helpFor(topic, lab.language)
+  const dashboardLines = topic === null && lab.dashboard !== null ? ['', ...dashboardHelpLines(lab.dashboard)] : []
+  if (help.ok) return value([...help.lines, ...dashboardLines].join('\n'))
+  return refused(`${help.message}${help.nearest === undefined ? '' : `. Did you mean ${help.nearest}?`}`)
+}
+
+/** The attach command gets its own line, so that it is easy to copy. */
+function dashboardHelpLines({ command, words }: DashboardEndpoint): readonly string[] {
+  return command === null ? [`dashboard: ${words}`] : ['dashboard, in another terminal:', command]
+}
+
+/** Imports the lesson code lazily, on first use. */
+export async function executeLearn(theme: string | null): Promise<CommandOutcome> {
+  const { learnAbout } = await import('../../course/lessons/learn-command.ts')
+  const overview = learnAbout(process.env, theme)
+  return 'why' in overview ? refused(overview.why) : value(overview.lines.join('\n'))
+}
+
+/** Keeps the current settings, including changes by `set`, except those that the command names. A new mode starts from its own defaults. */
+export async function executeReset(lab: Lab, command: ResetCommand): Promise<CommandOutcome> {
+  await lab.reset(() => optionsAfterReset(lab, command))
+  return ok(`${lab.run.cluster.ids.length} fresh nodes, seed ${lab.run.options.seed}`)
+}
+
+function optionsAfterReset(lab: Lab, command: ResetCommand): RunOptions {
+  const { options, changed } = lab.run
+  const { baseDir, patience, holdFolder, files } = options
+  const mode = command.mode === null ? options.mode : findMode(command.mode)
+  if (mode === null) throw new Refusal(`there is no mode ${command.mode}`)
+  const retained =
+    mode === options.mode ? [...options.given, ...changed] : options.given.filter(({ name }) => name === 'nodes' || name === 'sync')
+  const given: SettingChange[] = [...retained, { name: 'seed', value: String(options.seed) }, ...command.settings]
+  if (command.nodes !== null) given.push({ name: 'nodes', value: String(command.nodes) })
+  return { ...refuseOnUsageError(() => optionsFromSettings(mode, given)), baseDir, patience, holdFolder, files }
+}
+
+/** Settings that are valid one by one may conflict with the current ones. Turns that usage error into a refusal. */
+function refuseOnUsageError<T>(make: () => T): T {
+  try {
+    return make()
+  } catch (error) {
+    throw error instanceof UsageError ? new Refusal(error.message) : error
+  }
+}
+
+export async function executeSave(lab: Lab, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
+  const file = resolve(command.file)
+  if (existsSync(file) && !command.force) throw new Refusal(`${command.file} exists; save ${command.file} force overwrites it`)
+  const written = lab.handout === null ? saveLab(sessionToSave(lab), labContext) : { ok: true as const, text: lab.handout() }
+  if (!written.ok) throw new Refusal(written.why)
+  try {
+    writeFileSync(file, written.text)
+  } catch (error) {
+    return fail('file', `cannot write ${command.file}: ${systemReasonOf(error)}`)
+  }
+  const { resumeFrom: goesOnFrom } = lab.run.options
+  const start = goesOnFrom === undefined ? '' : `, on a new cluster: what ${goesOnFrom.name} left is not in it`
+  return ok(`wrote ${command.file}; ${commandHint(`splitbrain run ${shellQuote(command.file)}`)} plays it again${start}`)
+}
+
+/** A command that is still pending is saved with an unknown outcome. */
+function sessionToSave({ run, session, setup }: Lab): SavedSession {
+  const nowMs = run.clock.nowNs() / 1e6
+  return {
+    title: `A session of ${new Date().toISOString().slice(0, 10)}`,
+    ...setup,
+    measured: session.measured,
+    transcript: session.transcript.map(({ text, startNs, endNs, answer }) => ({
+      text,
+      startMs: startNs / 1e6,
+      endMs: endNs === null ? nowMs : endNs / 1e6,
+      status: answer?.status ?? 'unknown',
+      answer: answer === null ? [] : formatAnswer(answer, commandNameOfLine(text)),
+    })),
+  }
+}
+
+/** Runs a lab file on a separate cluster, and leaves the session's cluster untouched. */
+export async function executeRunFile(scope: CommandScope, command: Extract<SessionCommand, { name: 'run' }>): Promise<CommandOutcome> {
+  const { runLabs } = await import('../suites/run-labs.ts')
+  const { events, options } = scope.run
+  const result = await runLabs(
+    {
+      paths: [command.file],
+      stdin: null,
+      tags: [],
+      jobs: 1,
+      repeat: 1,
+      untilFail: false,
+      bail: false,
+      patience: scope.session.patience,
+      seed: null,
+      update: false,
+      within: options.files,
+    },
+    (event) => {
+      if (event.type === 'case-end')
+        events.emit('lab', `${event.result.status} ${event.result.heading}${event.result.why === null ? '' : `: ${event.result.why}`}`)
+    },
+    scope.signal,
+  )
+  const code = exitOfRun(result)
+  if (code === exit.passed) return ok(`${command.file} passed`)
+  const [why = exitCodeLabel(code), ...more] = [...result.suites.flatMap(failureReasons), ...(result.unwritten ?? [])]
+  const summary = `${command.file}: ${why}${more.length === 0 ? '' : `; and ${more.length} more`}`
+  return code === exit.unknown ? unknown('lab', summary) : fail('lab', summary)
+}
+
+/** One line for each reason why the lab did not pass: failed blocks, failed final checks and unexplained incidents. */
+function failureReasons(suite: SuiteResult): readonly string[] {
+  return [
+    ...suite.cases.filter(({ status }) => status !== 'passed' && status !== 'skipped').map(failureSummary),
+    ...suite.checks.filter((check) => statusOfCheck(check) !== 'passed').map(({ name, verdict, why }) => `${name} is ${verdict}: ${why}`),
+    ...unexplainedIncidents(suite).map(incidentLine),
+  ]
+}

@@ -1,0 +1,93 @@
+/** Executes the scheduling commands `wait`, `at`, `after`, `every` and `await`. */
+
+import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
+import { formatAnswer } from '../language/answers/answer-format.ts'
+import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
+import { type CommandOutcome, ok, refused } from './command-outcome.ts'
+import { abortableDelay, type CommandScope } from './command-scope.ts'
+import { classifyFaultChange } from './faults/fault-classification.ts'
+
+type EveryCommand = Extract<TimeCommand, { name: 'every' }>
+
+/** Runs a command that is nested in another, as in `at 3s kill n1`. */
+export type NestedCommandRunner = (command: ParsedCommand, signal: AbortSignal) => Promise<CommandOutcome>
+
+export async function executeTime(scope: CommandScope, command: TimeCommand, runInner: NestedCommandRunner): Promise<CommandOutcome> {
+  const { run, session, signal } = scope
+  switch (command.name) {
+    case 'wait':
+      await abortableDelay(command.ms, signal)
+      return ok()
+    case 'at': {
+      const lateMs = (run.clock.nowNs() - session.blockNs) / 1e6 - command.ms
+      if (lateMs > LATE_TOLERANCE_MS) run.events.emit('late', undefined, { command: command.command.text, lateMs })
+      // A `reset` cancels the wait, so the command never runs on the new cluster.
+      const linkedSignal = new LinkedAbortSignal(signal, run.ending)
+      await abortableDelay(Math.max(0, -lateMs), linkedSignal.signal)
+      linkedSignal.release()
+      return linkedSignal.signal.aborted ? neverStarted(command.command) : runInner(command.command, signal)
+    }
+    case 'after':
+      void after(scope, command.ms, command.command, runInner)
+      return ok(`in ${command.ms / 1000} s: ${command.command.text}`)
+    case 'every':
+      void repeat(scope, command, runInner)
+      return ok(`every ${command.ms / 1000} s: ${command.command.text}; undo: every stop`)
+    case 'every-stop':
+      return ok(`stopped ${session.stopRepeating()}`)
+    case 'await': {
+      const waited = [...session.pending].filter(({ client }) => command.client === null || client === command.client)
+      await Promise.allSettled(waited.map(({ work }) => work))
+      return ok()
+    }
+  }
+}
+
+/** An `at` command that starts within this delay counts as on time. */
+const LATE_TOLERANCE_MS = 50
+
+function neverStarted(command: ParsedCommand): CommandOutcome {
+  return refused(`${command.text} never began`)
+}
+
+/** Runs the command once after `ms`, even if the block has ended. A `reset` cancels it, and `recover` cancels it if it injects a fault. */
+async function after(scope: CommandScope, ms: number, command: ParsedCommand, runInner: NestedCommandRunner): Promise<void> {
+  const { run, session } = scope
+  const fault = makesFaults(command) ? session.schedule('fault') : null
+  const linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
+  await abortableDelay(ms, linkedSignal.signal)
+  if (!linkedSignal.signal.aborted) await runAndReport(scope, command, linkedSignal.signal, runInner)
+  linkedSignal.release()
+  if (fault !== null) session.endSchedule(fault)
+}
+
+function makesFaults(command: ParsedCommand): boolean {
+  return classifyFaultChange(command) === 'fault' || (command.name === 'chaos' && command.change.kind === 'start')
+}
+
+async function repeat(scope: CommandScope, { ms, times, command }: EveryCommand, runInner: NestedCommandRunner): Promise<void> {
+  const { session } = scope
+  const controller = session.schedule('every')
+  const { signal } = controller
+  for (let round = 0; !signal.aborted && (times === null || round < times); round++) {
+    await abortableDelay(ms, signal)
+    if (!signal.aborted) await runAndReport(scope, command, signal, runInner)
+  }
+  session.endSchedule(controller)
+}
+
+/** No caller awaits a scheduled command, so its outcome is reported as an event. */
+async function runAndReport(
+  { run }: CommandScope,
+  command: ParsedCommand,
+  signal: AbortSignal,
+  runInner: NestedCommandRunner,
+): Promise<void> {
+  try {
+    const done = await runInner(command, signal)
+    const answer = formatAnswer({ ...done, ms: 0 }, command.name).join('\n')
+    run.events.emit('scheduled', `${command.text}: ${answer}`, { status: done.status })
+  } catch (error) {
+    run.events.emit('note', `${command.text}: ${error instanceof Error ? error.message : String(error)}`)
+  }
+}

@@ -1,0 +1,177 @@
+/**
+ * Monitors the rules armed by `always`, polling them until the lab ends. Rules about a checker's verdict are evaluated only at the end,
+ * because they cover the whole history.
+ */
+import type { Verdict } from '../../checkers/checker.ts'
+import type { CheckResult } from '../../report/result.ts'
+import { abortableDelay, type CommandScope } from '../commands/command-scope.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import type { Run } from '../run/run.ts'
+import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTLE_MS } from './expectation-evaluator.ts'
+
+const POLL_MS = 100
+
+/** The final result of one `always` rule. */
+export interface AlwaysResult {
+  readonly text: string
+  readonly verdict: Verdict['verdict']
+  readonly why: string
+  /** The run in which the rule was violated; null if it held. */
+  readonly brokenIn: Run | null
+}
+
+interface ArmedRule {
+  readonly expectation: Expectation
+  /** The rule's evaluator. It is null after a reset, until the node sets are resolved again. */
+  evaluate: ClaimEvaluator | null
+  brokenSinceNs: number | null
+  /** The latest evaluation; null before the first. */
+  lastEvaluation: ClaimEvaluation | null
+  /** Whether any evaluation on the current cluster was decidable. */
+  wasDecidable: boolean
+  judgement: AlwaysResult | null
+}
+
+/** Converts the result of an `always` rule into a check result of the run. */
+export function alwaysResultToCheck({ text, verdict, why }: AlwaysResult): CheckResult {
+  return { name: `always ${text}`, verdict, why, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
+}
+
+export class AlwaysMonitor {
+  readonly #scope: () => CommandScope
+  readonly #timer: NodeJS.Timeout
+  #rules: ArmedRule[] = []
+  #polling: Promise<void> | null = null
+  #paused = false
+
+  constructor(scope: () => CommandScope) {
+    this.#scope = scope
+    this.#timer = setInterval(() => this.#tick(), POLL_MS)
+  }
+
+  /** Arms a rule and resolves its node sets immediately. Throws Refusal. */
+  async arm(expectation: Expectation): Promise<void> {
+    const scope = this.#scope()
+    const look = await createEvaluator(scope, expectation)
+    const rule: ArmedRule = { expectation, evaluate: look, brokenSinceNs: null, lastEvaluation: null, wasDecidable: false, judgement: null }
+    // Evaluate once right away: the next command may kill the only node that can answer.
+    if (!isCheckerVerdict(rule)) rule.wasDecidable = (await this.#evaluate(rule, scope)).holds
+    this.#rules.push(rule)
+  }
+
+  /**
+   * Evaluates every rule a last time, including checker verdicts, and disarms them all. With `patient`, a rule that is currently violated
+   * gets its grace period to recover; otherwise its result is unknown.
+   */
+  async finish({ patient }: { readonly patient: boolean }): Promise<readonly AlwaysResult[]> {
+    clearInterval(this.#timer)
+    await this.#polling
+    const judgements: AlwaysResult[] = []
+    for (const rule of this.#rules) judgements.push(await this.#finalResult(rule, patient))
+    this.#rules = []
+    return judgements
+  }
+
+  /** Returns the failures already recorded for this run. */
+  brokenIn(run: Run): readonly AlwaysResult[] {
+    return this.#rules.flatMap(({ judgement }) => (judgement?.brokenIn === run ? [judgement] : []))
+  }
+
+  /** Runs `reset` with the rules kept armed. Rules about the history are first judged on the old history. */
+  async acrossReset(reset: () => Promise<void>): Promise<void> {
+    for (const rule of this.#rules) if (isCheckerVerdict(rule)) await this.#poll(rule)
+    this.#paused = true
+    await this.#polling
+    try {
+      await reset()
+    } finally {
+      for (const rule of this.#rules) {
+        rule.evaluate = null
+        rule.brokenSinceNs = null
+        rule.wasDecidable = false
+      }
+      this.#paused = false
+    }
+  }
+
+  /** Drops all rules without judging them. */
+  disarm(): void {
+    this.#rules = []
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+    this.#rules = []
+  }
+
+  #tick(): void {
+    if (this.#polling !== null || this.#paused) return
+    this.#polling = this.#pollAll().finally(() => {
+      this.#polling = null
+    })
+  }
+
+  async #pollAll(): Promise<void> {
+    for (const rule of this.#rules) if (!isCheckerVerdict(rule)) await this.#poll(rule)
+  }
+
+  async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
+    const { signal, run } = this.#scope()
+    const endNs = run.clock.nowNs() + FAULT_SETTLE_MS * 1e6
+    await this.#poll(rule)
+    // Always wait briefly for the effect of the last fault to show, even without `patient`.
+    const isEarly = (): boolean => rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs
+    while (rule.judgement === null && (isEarly() || (patient && rule.brokenSinceNs !== null)) && !signal.aborted) {
+      await abortableDelay(POLL_MS, signal)
+      await this.#poll(rule)
+    }
+    if (rule.judgement === null && rule.lastEvaluation !== null && !rule.wasDecidable) this.#recordFailure(rule, rule.lastEvaluation, run)
+    const { judgement, brokenSinceNs, expectation } = rule
+    if (judgement !== null) return judgement
+    const { text } = expectation
+    if (brokenSinceNs === null) return { text, verdict: 'valid', why: 'it held at every look', brokenIn: null }
+    const seconds = ((run.clock.nowNs() - brokenSinceNs) / 1e9).toFixed(1)
+    return { text, verdict: 'unknown', why: `at the end it had been broken for ${seconds} s, less than it may be`, brokenIn: null }
+  }
+
+  async #poll(rule: ArmedRule): Promise<void> {
+    if (rule.judgement !== null) return
+    const scope = this.#scope()
+    const evaluation = await this.#evaluate(rule, scope)
+    rule.lastEvaluation = evaluation
+    // A node that cannot answer does not violate a rule. A checker verdict is requested only once, so an undecided one stays unknown.
+    const undecided = evaluation.undecided && !isCheckerVerdict(rule)
+    rule.wasDecidable ||= !undecided
+    if (evaluation.holds || undecided) {
+      rule.brokenSinceNs = null
+      return
+    }
+    const nowNs = scope.run.clock.nowNs()
+    rule.brokenSinceNs ??= nowNs
+    const { time } = rule.expectation
+    // `always healthy within 2s` tolerates violations shorter than two seconds.
+    if (time?.kind === 'within' && nowNs - rule.brokenSinceNs < time.ms * scope.session.patience * 1e6) return
+    this.#recordFailure(rule, evaluation, scope.run)
+  }
+
+  /** Records the rule as violated or unknown. The result is final. */
+  #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): void {
+    const { text } = rule.expectation
+    rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, brokenIn: run }
+    run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided })
+  }
+
+  /** An evaluation that throws, because its nodes are gone or the lab is closing, counts as undecided. */
+  async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
+    try {
+      rule.evaluate ??= await createEvaluator(scope, rule.expectation)
+      return await rule.evaluate()
+    } catch (error) {
+      return { holds: false, undecided: true, actual: error instanceof Error ? error.message : String(error) }
+    }
+  }
+}
+
+function isCheckerVerdict({ expectation }: ArmedRule): boolean {
+  return expectation.claim.kind === 'statement' && expectation.claim.statement.kind === 'verdict'
+}

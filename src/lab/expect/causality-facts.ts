@@ -1,0 +1,35 @@
+/** Happened-before queries on recorded events, for `before`, `order`, `lamport` and `sent`. */
+
+import { type CausalOrderExplanation, explainCausalOrder } from '../../events/causality/happened-before.ts'
+import type { StampedEvent } from '../../events/causality/stamped-events.ts'
+import { lamportOf } from '../../protocol/event-stamps.ts'
+import { Refusal } from '../commands/command-outcome.ts'
+import type { CommandScope } from '../commands/command-scope.ts'
+
+/** `first` and `second` are event references as typed: `n1:42` or `$a`. */
+export async function orderOfEvents(scope: CommandScope, first: string, second: string): Promise<CausalOrderExplanation> {
+  await scope.run.picture.catchUp()
+  const { book } = scope.run.picture
+  return explainCausalOrder(eventOf(scope, first), eventOf(scope, second), book.all())
+}
+
+export async function lamportTime(scope: CommandScope, event: string): Promise<number> {
+  await scope.run.picture.catchUp()
+  return lamportOf(eventOf(scope, event).stamp)
+}
+
+/** Returns the event name of the last message that the endpoint sent, or null if it sent none. */
+export async function lastSentMessage({ run }: CommandScope, id: string): Promise<string | null> {
+  await run.picture.catchUp()
+  return run.picture.book.newestOf(id)?.name ?? null
+}
+
+/** Throws Refusal if the reference names no recorded event. */
+function eventOf({ run, session }: CommandScope, reference: string): StampedEvent {
+  const named = reference.startsWith('$') ? session.variables.get(reference.slice(1)) : reference
+  const name = typeof named === 'string' ? named : null
+  if (name === null) throw new Refusal(`${reference} is no event; let a = sent(c1) names the newest message of c1`)
+  const found = run.picture.book.find(name)
+  if (found !== null) return found
+  throw new Refusal(`no event ${name} is recorded; view 2 shows the names of messages, and view 5 those of other events`)
+}

@@ -1,0 +1,163 @@
+/**
+ * Runs a checker on the history so far, or a live check on the cluster. A history with no acknowledged operation, or a truncated one, is
+ * never reported as valid.
+ */
+
+import type { CheckContext, Checker, Verdict } from '../../../checkers/checker.ts'
+import { storeOfOperation } from '../../../checkers/history-filter.ts'
+import { checkers } from '../../../checkers/registry.ts'
+import { countEarlierWrites, EARLIER_RUN_CLIENT } from '../../../history/earlier-run-writes.ts'
+import type { EventColumns } from '../../../history/event-columns.ts'
+import { countFinalReads, finalReadClients } from '../../../history/final-reads.ts'
+import { type ModeStore, modeStores } from '../../../modes/store-registry.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { Run } from '../../run/run.ts'
+import { UsageError } from '../../usage-error.ts'
+import { checkInThread } from './checker-thread.ts'
+import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-keys.ts'
+import { checkReplicasConverge, checkRetryAdvice, findLiveCheck, runLiveCheck } from './live-checks.ts'
+import type { TimedVerdict } from './verdict-coverage.ts'
+
+const LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
+
+/** Returns the mode's checkers whose data model the history uses. An empty history selects the key-value checkers. */
+export function checksInUse(run: Run): readonly string[] {
+  const history = run.history.settle()
+  const usedStores = new Set<string>()
+  for (let at = 0; at < history.length; at++)
+    if (history.clientAt(at) !== EARLIER_RUN_CLIENT && history.dataKeyAt(at) !== null) usedStores.add(storeOfOperation(history.fAt(at)))
+  if (usedStores.size === 0) usedStores.add('keys')
+  return run.mode.finalChecks.filter((name) => usedStores.has(checkers.get(name)?.of ?? 'keys'))
+}
+
+/** Rejects with UsageError for a checker that does not exist. */
+export async function runCheck(run: Run, name: string): Promise<Verdict> {
+  const live = findLiveCheck(run, name)
+  const checked =
+    live === undefined
+      ? await judgeHistory(run, findChecker(run, name))
+      : { atNs: run.clock.nowNs(), verdict: await runLiveCheck(run, live) }
+  const { verdict } = checked
+  run.checked.set(name, checked)
+  run.events.emit('check', undefined, { name, verdict })
+  return verdict
+}
+
+async function judgeHistory(run: Run, checker: Checker): Promise<TimedVerdict> {
+  const first = await judgeOnce(run, checker)
+  const convergence = first.verdict.missed === true ? await checkReplicasConverge(run) : null
+  // The read may have missed a write that had not yet propagated. The replicas have converged since, so read every key again.
+  if (convergence?.verdict === 'valid') return judgeOnce(run, checker)
+  return convergence?.verdict === 'unknown' ? { ...first, verdict: unknownWhileUnconverged(first.verdict, convergence.why) } : first
+}
+
+async function judgeOnce(run: Run, checker: Checker): Promise<TimedVerdict> {
+  const { name } = checker
+  // A checker cannot detect the loss of a write that is never read, so read the keys first.
+  let allKeysRead = true
+  const readAll = async (keys: readonly string[], f?: string): Promise<void> => {
+    if (!(await finalReads(run, keys, f))) allKeysRead = false
+  }
+  if (checker.wantsReads === 'every-key') await readAll(writtenKeys(run.history.settle()))
+  if (checker.wantsReads === 'unread-keys') await readAll(unreadKeys(run.history.settle()))
+  if (checker.wantsReads === 'every-queue') await readAll(usedQueues(run.history.settle()), 'queue')
+  const modeStore = modeStores.find((store) => store.name === checker.of)
+  if (modeStore !== undefined) await readAll(usedObjects(run.history.settle(), modeStore), modeStore.readAllOperation)
+  const atNs = run.clock.nowNs()
+  const history = run.history.settle()
+  const acknowledged = history.count('ok') > countFinalReads(history, 'ok')
+  const scene = checker.wantsScene === true ? { scene: await checkerSceneOf(run, atNs) } : {}
+  const found = acknowledged
+    ? await checkInThread({ path: run.history.path, checker: name, limits: LIMITS, ...scene })
+    : emptyHistoryVerdict(name)
+  // A running load adds writes that the final reads have not covered.
+  const isRetryUseful = acknowledged && checker.wantsReads !== undefined && (!allKeysRead || run.load.running)
+  const judged = isRetryUseful ? withAdvice(found, checkRetryAdvice(run)) : found
+  return {
+    atNs,
+    verdict: run.history.recorder.full
+      ? forTruncatedHistory(judged)
+      : checker.wantsReads === undefined
+        ? judged
+        : withOperationBreakdown(judged, history, modeStore ?? (checker.of === 'queues' ? QUEUES : KEYS)),
+  }
+}
+
+/** Appends to an `unknown` verdict the advice on how to get a conclusive one. */
+function withAdvice(verdict: Verdict, advice: string | null): Verdict {
+  return verdict.verdict !== 'unknown' || advice === null ? verdict : { ...verdict, why: `${verdict.why}; ${advice}` }
+}
+
+/** A write that the final read missed may be safe across a partition, so the verdict is `unknown` until the replicas converge. */
+function unknownWhileUnconverged({ why, operations, open }: Verdict, divergence: string): Verdict {
+  const reason = `what a read missed may be on a copy that it did not reach: ${divergence}; until then: ${why}`
+  return { verdict: 'unknown', why: reason, witness: [], operations, open }
+}
+
+/** A store's name, and the operation that performs its final reads. */
+type FinalReadSpec = Pick<ModeStore, 'name' | 'readAllOperation'>
+const KEYS: FinalReadSpec = { name: 'keys', readAllOperation: 'get' }
+const QUEUES: FinalReadSpec = { name: 'queues', readAllOperation: 'queue' }
+
+/** Breaks down the operation count of a valid verdict, since it includes final reads and resumed values that the user did not type. */
+function withOperationBreakdown(verdict: Verdict, history: EventColumns, { name, readAllOperation: look }: FinalReadSpec): Verdict {
+  const reads = countFinalReads(history, 'invoke', look)
+  const earlier = countEarlierWrites(history, (write) => storeOfOperation(write) === name)
+  if (verdict.verdict !== 'valid' || reads + earlier === 0) return verdict
+  const userOperations = verdict.operations - reads - earlier
+  const counts = [`${userOperations} operation${userOperations === 1 ? '' : 's'}`]
+  if (earlier > 0) counts.push(`${earlier} value${earlier === 1 ? '' : 's'} of the earlier run`)
+  if (reads > 0) counts.push(`${reads} last read${reads === 1 ? '' : 's'} by the checker`)
+  return { ...verdict, why: `${verdict.why} (${counts.slice(0, -1).join(', ')}, and ${counts.at(-1)})` }
+}
+
+/** Collects the settings and the measured inter-node delays since the link rules last changed. */
+async function checkerSceneOf({ shim, settings }: Run, atNs: number): Promise<CheckContext> {
+  const links = Object.entries(await shim.delays()).filter(([link]) => link.split('>').every(isNode))
+  const newest = links.flatMap(([, stretches]) => stretches.at(-1) ?? [])
+  const sinceMs = newest.reduce((latest, stretch) => Math.max(latest, stretch.sinceMs), 0)
+  return { atNs, settings, delays: { sinceMs, samplesMs: newest.flatMap(({ delaysMs }) => delaysMs) } }
+}
+
+function findChecker({ mode }: Run, name: string): Checker {
+  const checker = checkers.get(name)
+  if (checker?.of === 'keys' && !mode.operations.includes('get'))
+    throw new UsageError(`${mode.name} mode stores no values, so ${name} has nothing to judge`)
+  if (checker !== undefined) return checker
+  const names = [...(mode.liveChecks ?? []).map((spec) => spec.name), ...checkers.keys()]
+  throw new UsageError(`there is no checker ${name}; there are ${names.join(' ')}`)
+}
+
+/** For a truncated history a violation stands, but `valid` becomes `unknown`. */
+function forTruncatedHistory(verdict: Verdict): Verdict {
+  if (verdict.verdict !== 'valid') return verdict
+  return {
+    ...verdict,
+    verdict: 'unknown',
+    why: `the history was full before the run ended, and what followed was not recorded; until then: ${verdict.why}`,
+  }
+}
+
+function emptyHistoryVerdict(name: string): Verdict {
+  return { verdict: 'unknown', why: `no operation was acknowledged, so ${name} says nothing`, witness: [], operations: 0, open: 0 }
+}
+
+const FINAL_READ_TIMEOUT_MS = 5_000
+
+/**
+ * Performs the final reads, which expose lost writes. Dedicated clients issue them, and they are recorded in the history. Each reader stops
+ * at its first failure, so an unavailable store costs one timeout, not one per key. Returns false if any key was not read.
+ */
+async function finalReads(run: Run, keys: readonly string[], f = 'get'): Promise<boolean> {
+  const waiting = [...keys]
+  const timeoutMs = FINAL_READ_TIMEOUT_MS * run.options.patience
+  const reader = async (client: string): Promise<boolean> => {
+    for (let key = waiting.shift(); key !== undefined; key = waiting.shift()) {
+      const { outcome } = await run.operate(client, { f, key, value: null, timeoutMs })
+      if (outcome !== 'ok') return false
+    }
+    return true
+  }
+  const ended = await Promise.all(finalReadClients.slice(0, waiting.length).map(reader))
+  return ended.every((wasAnswered) => wasAnswered)
+}

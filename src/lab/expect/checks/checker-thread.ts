@@ -1,0 +1,71 @@
+/** Runs a checker on a history file in a worker thread, so that the clients, the probe and the TUI keep running. */
+import { Worker } from 'node:worker_threads'
+import type { Verdict } from '../../../checkers/checker.ts'
+import type { CheckRequest, CheckWorkerMessage } from '../../../checkers/checker-worker.ts'
+import { bundlePath } from '../../../util/io/bundle-paths.ts'
+
+/** Time allowed beyond the checker's own limit, for the worker to start, read the history and finish. */
+const SLACK_MS = 10_000
+/** Starting a worker costs about 60 ms of CPU, far more than most checks, so an idle one is kept this long for reuse. */
+const IDLE_WORKER_MS = 10_000
+/** A worker whose check took longer may hold a lot of memory, so it is terminated instead of reused. */
+const MAX_REUSABLE_CHECK_MS = 200
+
+let idleWorker: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null = null
+
+/**
+ * Resolves to `unknown` if the worker fails or times out; not every checker enforces its time limit, and none limits its memory. `onStart`
+ * is called when the worker begins the check.
+ */
+export function checkInThread(request: CheckRequest, onStart: () => void = () => {}): Promise<Verdict> {
+  const { checker, limits } = request
+  const worker = takeIdleWorker() ?? newThread()
+  return new Promise((resolve) => {
+    let startedMs = performance.now()
+    const end = (verdict: Verdict, isReusable: boolean): void => {
+      clearTimeout(timer)
+      worker.off('message', onMessage).off('error', onError).off('exit', onExit)
+      if (isReusable && idleWorker === null) keepIdle(worker)
+      else void worker.terminate()
+      resolve(verdict)
+    }
+    const undecided = (why: string): void => end({ verdict: 'unknown', why, witness: [], operations: 0, open: 0 }, false)
+    const onError = (error: Error): void => undecided(`${checker} broke: ${error.message}`)
+    const onExit = (code: number): void => undecided(`${checker} ended with ${code} and no verdict`)
+    const onMessage = (message: CheckWorkerMessage): void => {
+      if (message !== 'begun') {
+        end(message, performance.now() - startedMs < MAX_REUSABLE_CHECK_MS)
+        return
+      }
+      startedMs = performance.now()
+      onStart()
+    }
+    const timer = setTimeout(() => undecided(`${checker} did not end within ${limits.timeMs / 1000} s`), limits.timeMs + SLACK_MS)
+    timer.unref()
+    worker.on('message', onMessage).on('error', onError).on('exit', onExit)
+    worker.postMessage(request)
+  })
+}
+
+function newThread(): Worker {
+  const worker = new Worker(bundlePath('check.js'), { name: 'check', execArgv: [] })
+  // An idle worker must not keep the process alive, or crash it with an error.
+  worker.unref()
+  worker.on('error', () => {})
+  worker.on('exit', () => {
+    if (idleWorker?.worker === worker) takeIdleWorker()
+  })
+  return worker
+}
+
+function keepIdle(worker: Worker): void {
+  idleWorker = { worker, timer: setTimeout(() => void takeIdleWorker()?.terminate(), IDLE_WORKER_MS).unref() }
+}
+
+function takeIdleWorker(): Worker | null {
+  if (idleWorker === null) return null
+  const { worker, timer } = idleWorker
+  clearTimeout(timer)
+  idleWorker = null
+  return worker
+}

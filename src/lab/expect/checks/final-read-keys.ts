@@ -1,0 +1,56 @@
+/** Finds the keys, queues and other objects that a checker needs a final read of. */
+import { storeOfOperation } from '../../../checkers/history-filter.ts'
+import type { EventColumns } from '../../../history/event-columns.ts'
+import type { ModeStore } from '../../../modes/store-registry.ts'
+
+/** Returns every key that was or may have been written, in order of first write. */
+export function writtenKeys(history: EventColumns): readonly string[] {
+  const written = new Set<string>()
+  for (let at = 0; at < history.length; at++) {
+    const key = kvKeyAt(history, at)
+    if (key !== null && history.fAt(at) !== 'get') written.add(key)
+  }
+  return [...written]
+}
+
+/** Returns the keys with no successful read invoked after their last write event. */
+export function unreadKeys(history: EventColumns): readonly string[] {
+  const unread = new Set<string>()
+  /** The key of each pending read that no write has overlapped, by process. */
+  const reading = new Map<number, string>()
+  for (let at = 0; at < history.length; at++) {
+    const [key, type, process] = [kvKeyAt(history, at), history.typeAt(at), history.processAt(at)]
+    if (key === null) continue
+    if (history.fAt(at) !== 'get') {
+      unread.add(key)
+      for (const [reader, read] of reading) if (read === key) reading.delete(reader)
+    } else if (type === 'invoke') reading.set(process, key)
+    else {
+      if (type === 'ok' && reading.get(process) === key) unread.delete(key)
+      reading.delete(process)
+    }
+  }
+  return [...unread]
+}
+
+/** Returns the queue names in order of first use. */
+export function usedQueues(history: EventColumns): readonly string[] {
+  const names = new Set<string>()
+  for (let at = 0; at < history.length; at++) if (storeOfOperation(history.fAt(at)) === 'queues') names.add(history.keyAt(at) ?? '')
+  return [...names]
+}
+
+/** Returns the objects of a mode's own store that operations named, except those reported as absent. */
+export function usedObjects(history: EventColumns, { operations, notFoundCode: absent }: ModeStore): readonly string[] {
+  const names = new Set<string>()
+  for (let at = 0; at < history.length; at++) {
+    if (!operations.includes(history.fAt(at)) || history.typeAt(at) === 'invoke') continue
+    if (history.eventAt(at).error !== absent) names.add(history.keyAt(at) ?? '')
+  }
+  return [...names]
+}
+
+/** Returns null if the event is not about a key, but about a lock, a queue or a node. */
+function kvKeyAt(history: EventColumns, at: number): string | null {
+  return storeOfOperation(history.fAt(at)) === 'keys' ? history.dataKeyAt(at) : null
+}

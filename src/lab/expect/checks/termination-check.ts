@@ -1,0 +1,33 @@
+/** The liveness check at the end of every checked lab: once all faults are undone, the store must serve again. */
+import type { HealthState } from '../../../protocol/mode.ts'
+import type { CheckResult } from '../../../report/result.ts'
+import type { Lab } from '../../lab.ts'
+import type { Run } from '../../run/run.ts'
+
+const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
+
+/** Undoes all faults and waits for health. A failure to recover passes only if the lab's own damage explains it. */
+export async function checkTermination(lab: Lab): Promise<CheckResult> {
+  const recovered = await lab.typeAs('lab', 'recover')
+  const explanation = recovered.ok ? null : explainFailedRecovery(lab.run)
+  return {
+    name: 'termination',
+    verdict: recovered.ok ? 'valid' : 'invalid',
+    why: explanation === null ? recovered.text : `${recovered.text}; ${explanation}`,
+    witness: [],
+    operations: 0,
+    open: 0,
+    passed: recovered.ok || explanation !== null,
+  }
+}
+
+/** Returns null if nothing that the lab did explains the failure. With damaged nodes down, health must still match the prediction. */
+function explainFailedRecovery(run: Run): string | null {
+  const { damaged, health, options } = run
+  if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, may do so`
+  const views = run.processViews()
+  const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || run.lostForGood(id) ? [id] : []))
+  const dead = views.filter(({ state }) => state !== 'live')
+  if (damagedIds.length === 0 || dead.some(({ id }) => !damagedIds.includes(id))) return null
+  return SEVERITY[health.observed.state] <= SEVERITY[health.predicted.state] ? `the lab itself damaged ${damagedIds.join(' ')}` : null
+}

@@ -1,0 +1,62 @@
+/** Tracks the latest verdict of each check, and how many later operations it does not cover. */
+import type { Verdict } from '../../../checkers/checker.ts'
+import { isSyntheticAt } from '../../../history/earlier-run-writes.ts'
+import type { EventColumns } from '../../../history/event-columns.ts'
+import type { CheckResult } from '../../../report/result.ts'
+
+export interface TimedVerdict {
+  readonly verdict: Verdict
+  /** The verdict covers the history up to this time, on the run's clock. */
+  readonly atNs: number
+}
+
+export interface VerdictCoverage {
+  readonly name: string
+  readonly verdict: Verdict['verdict']
+  readonly atNs: number
+  /** Number of operations invoked or completed after the verdict. */
+  readonly since: number
+  /** Whether a lesson expects the violation. */
+  readonly expected?: boolean
+}
+
+export function verdictCoverageOf(checked: ReadonlyMap<string, TimedVerdict>, history: EventColumns): readonly VerdictCoverage[] {
+  return [...checked].map(([name, { verdict, atNs }]) => ({ name, verdict: verdict.verdict, atNs, since: operationsSince(history, atNs) }))
+}
+
+/** Converts verdicts to session results. A violation is final, but `valid` becomes `unknown` if operations followed the check. */
+export function sessionChecks(checked: ReadonlyMap<string, TimedVerdict>, history: EventColumns): readonly CheckResult[] {
+  return [...checked].map(([name, { verdict, atNs }]): CheckResult => {
+    const since = operationsSince(history, atNs)
+    if (verdict.verdict !== 'valid' || since === 0) return { ...verdict, name, passed: verdict.verdict === 'valid' }
+    const seconds = Math.round(atNs / 1e9)
+    return {
+      ...verdict,
+      name,
+      passed: false,
+      verdict: 'unknown',
+      why: `at ${seconds} s it was valid; ${uncheckedText(since)}: ${verdict.why}`,
+    }
+  })
+}
+
+function uncheckedText(since: number): string {
+  return since === 1 ? '1 operation since then was not checked' : `${since} operations since then were not checked`
+}
+
+/** Counts operations invoked or completed after `atNs`, excluding the final reads of checks and indeterminate completions. */
+function operationsSince(history: EventColumns, atNs: number): number {
+  const completedProcesses = new Set<number>()
+  let count = 0
+  for (let at = history.length - 1; at >= 0; at--) {
+    if (history.timeAt(at) <= atNs) break
+    // No checker covers administrative operations, so skip them.
+    if (isSyntheticAt(history, at) || history.dataKeyAt(at) === null) continue
+    const [type, process] = [history.typeAt(at), history.processAt(at)]
+    if (type === 'invoke') {
+      count++
+      completedProcesses.delete(process)
+    } else if (type !== 'info') completedProcesses.add(process)
+  }
+  return count + completedProcesses.size
+}

@@ -1,0 +1,232 @@
+/** Evaluates the claims of `expect` and `always` by polling: `within` a deadline, or continuously `for` a duration. */
+import type { Verdict } from '../../checkers/checker.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
+import { abortableDelay, type CommandScope } from '../commands/command-scope.ts'
+import type { Claim, Expectation, Operand, Statement } from '../language/command-ast.ts'
+import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
+import { compareValues } from '../language/value-comparison.ts'
+import { clusterPortOf } from '../run/cluster-port.ts'
+import type { Session, VariableValue } from '../session.ts'
+import { runCheck } from './checks/check-runner.ts'
+import { findLiveCheck, LIVE_POLL_MS, liveCheckTimeoutMs } from './checks/live-checks.ts'
+import { createFactReader } from './fact-reader.ts'
+
+/** The result of evaluating a claim once. `actual` describes the observed state. */
+export interface ClaimEvaluation {
+  readonly holds: boolean
+  /** Whether the claim could not be decided, as with an `unknown` verdict or a dead node. This fails both the claim and its negation. */
+  readonly undecided: boolean
+  /** Set if the claim cannot be decided yet, because the observations predate the last fault change. */
+  readonly early?: true
+  readonly actual: string
+  /** The violation that was found, shown when `expect not` asks for one. */
+  readonly wanted?: string
+}
+
+export type ClaimEvaluator = () => Promise<ClaimEvaluation>
+
+type Comparison = Extract<Claim, { kind: 'comparison' }>
+
+const POLL_MS = 20
+/** Within this time after a fault change, every node has either answered the probe or counts as unresponsive. */
+export const FAULT_SETTLE_MS = 5_000
+
+export async function executeExpect(scope: CommandScope, expectation: Expectation): Promise<CommandOutcome> {
+  const evaluate = await createEvaluator(scope, expectation)
+  const { text } = expectation
+  const { run, session, signal } = scope
+  const startNs = run.clock.nowNs()
+  const time = timeBoundOf(scope, expectation)
+  const ms = time === null ? 0 : time.kind === 'within' ? time.ms * session.patience : time.ms
+  const pollMs = queriesEveryNode(expectation) ? LIVE_POLL_MS : POLL_MS
+  const evaluateTimed = async (): Promise<TimedEvaluation> => ({
+    seen: debounceHealth(scope, expectation, await evaluate()),
+    elapsedMs: (run.clock.nowNs() - startNs) / 1e6,
+  })
+  if (time?.steadyMs !== undefined) return expectSteady(text, evaluateTimed, { byMs: ms, forMs: time.steadyMs, pollMs }, signal)
+  for (;;) {
+    const { seen: evaluation, elapsedMs } = await evaluateTimed()
+    // `for` stops at the first evaluation that fails, `within` at the first that holds; both stop at the deadline.
+    const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds
+    // Extend the deadline of `for` until the effect of a recent fault is known.
+    const endMs = time?.kind === 'for' && evaluation.early === true ? ms + FAULT_SETTLE_MS : ms
+    if (isDecided || elapsedMs >= endMs) return outcomeOf(text, evaluation, ms > 0 ? elapsedMs : null)
+    if (signal.aborted) return unknown('interrupted', `${text}: nobody waited to the end`)
+    await abortableDelay(Math.min(pollMs, Math.max(1, endMs - elapsedMs)), signal)
+  }
+}
+
+interface TimedEvaluation {
+  readonly seen: ClaimEvaluation
+  /** Time since the expectation started. */
+  readonly elapsedMs: number
+}
+
+/** The lab observes nothing while it is stalled, so a longer gap between polls counts as only this much. */
+const MAX_POLL_GAP_MS = 500
+
+/** Implements `within T for D`: the claim must start to hold by `byMs`, and then hold for `forMs` without interruption. */
+async function expectSteady(
+  text: string,
+  evaluateTimed: () => Promise<TimedEvaluation>,
+  { byMs, forMs, pollMs }: { readonly byMs: number; readonly forMs: number; readonly pollMs: number },
+  signal: AbortSignal,
+): Promise<CommandOutcome> {
+  let lastMs: number | null = null
+  let heldMs = 0
+  let longestMs = 0
+  while (!signal.aborted) {
+    const { seen: evaluation, elapsedMs } = await evaluateTimed()
+    if (evaluation.holds) {
+      heldMs += lastMs === null ? 0 : Math.min(elapsedMs - lastMs, MAX_POLL_GAP_MS)
+      lastMs = elapsedMs
+      longestMs = Math.max(longestMs, heldMs)
+      if (heldMs >= forMs) return ok()
+    } else if (evaluation.early === true && elapsedMs < byMs + forMs + FAULT_SETTLE_MS) {
+      // A premature evaluation counts neither for nor against the claim, and its time is not counted.
+      lastMs = null
+    } else {
+      lastMs = null
+      heldMs = 0
+      const actual = longestMs === 0 ? evaluation.actual : `${evaluation.actual}; it was so for ${formatSeconds(longestMs)} at most`
+      if (elapsedMs >= byMs) return outcomeOf(text, { ...evaluation, actual }, elapsedMs)
+    }
+    await abortableDelay(pollMs, signal)
+  }
+  return unknown('interrupted', `${text}: nobody waited to the end`)
+}
+
+/** The health timeline also omits states shorter than this. */
+const MIN_HEALTH_STATE_MS = 1_000
+
+/**
+ * On a busy host the observed health may briefly contradict the prediction. Such an observation counts as undecided until it has lasted
+ * `MIN_HEALTH_STATE_MS`.
+ */
+function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
+  if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || evaluation.undecided) return evaluation
+  const { observed, predicted } = run.health
+  if (predicted.uncertain || predicted.state === observed.state) return evaluation
+  if (run.clock.nowNs() - observed.since >= MIN_HEALTH_STATE_MS * 1e6) return evaluation
+  return {
+    holds: false,
+    undecided: true,
+    early: true,
+    actual: `${evaluation.actual}, for a moment, though the faults allow ${predicted.state}`,
+  }
+}
+
+/** Returns the explicit time bound. A live check defaults to the time that its mode allows, or to the short default if negated. */
+function timeBoundOf({ run }: CommandScope, { time, claim, not }: Expectation): Expectation['time'] {
+  if (time !== null || claim.kind !== 'statement' || claim.statement.kind !== 'live') return time
+  const spec = findLiveCheck(run, claim.statement.check)
+  return { kind: 'within', ms: spec === undefined || not ? DEFAULT_WITHIN_MS : liveCheckTimeoutMs(run, spec) / run.options.patience }
+}
+
+function queriesEveryNode({ claim }: Expectation): boolean {
+  return claim.kind === 'comparison' ? claim.fact.kind === 'key' : claim.statement.kind === 'live'
+}
+
+function outcomeOf(text: string, evaluation: ClaimEvaluation, elapsedMs: number | null): CommandOutcome {
+  if (evaluation.holds) return evaluation.wanted === undefined ? ok() : { ...ok(), note: `as expected: ${evaluation.wanted}` }
+  const why = `${text}, but ${evaluation.actual}${elapsedMs === null ? '' : ` after ${formatSeconds(elapsedMs)}`}`
+  return evaluation.undecided && evaluation.early !== true ? unknown('expected', why) : fail('expected', why)
+}
+
+/** Resolves the expectation's node sets once, and returns a function that evaluates it repeatedly. */
+export async function createEvaluator(scope: CommandScope, { claim, not }: Expectation): Promise<ClaimEvaluator> {
+  if (claim.kind === 'comparison') return comparisonEvaluator(scope, claim, not)
+  const plain = statementEvaluator(scope, claim.statement)
+  return async () => {
+    const evaluation = await plain()
+    return { ...evaluation, holds: !evaluation.undecided && evaluation.holds !== not }
+  }
+}
+
+/** With `not`, the comparison must fail on every node of the set, not just on one. */
+async function comparisonEvaluator(scope: CommandScope, { fact, op, operand }: Comparison, not: boolean): Promise<ClaimEvaluator> {
+  const reading = await createFactReader(scope, fact)
+  const wanted = operandValue(scope, operand)
+  return async () => {
+    const observations = await reading()
+    const silent = observations.find((each) => each.silent !== undefined)
+    if (silent !== undefined) return { holds: false, undecided: true, actual: `${silent.of} cannot be told: ${silent.silent}` }
+    const exact = operand.kind === 'text' && operand.exact
+    const wrong = observations.find((each) => compareValues(each.value, op, wanted, exact) === not)
+    const shown = wrong ?? observations[0]
+    const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
+    return { holds: wrong === undefined, undecided: false, actual: `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${named}` }
+  }
+}
+
+function operandValue({ session }: CommandScope, operand: Operand): string | number | null {
+  switch (operand.kind) {
+    case 'none':
+      return null
+    case 'text':
+      return operand.text
+    case 'ribbon':
+      return operand.states.join(' ')
+    case 'variable':
+      return plainValue(variableValue(session, operand.name))
+  }
+}
+
+/** Refuses an undefined variable. `reset` clears node variables, and treating them as `none` would make every `!=` pass. */
+function variableValue({ variables }: Session, name: string): VariableValue {
+  const value = variables.get(name)
+  if (value === undefined) throw new Refusal(`nothing is named $${name}`)
+  return value
+}
+
+function plainValue(named: VariableValue): string | number | null {
+  return typeof named === 'object' && named !== null ? named.join(' ') : named
+}
+
+function statementEvaluator(scope: CommandScope, wanted: Statement): ClaimEvaluator {
+  const { run, session } = scope
+  switch (wanted.kind) {
+    case 'health':
+      return async () => {
+        const { state, why } = run.health.observed
+        if (state === 'healthy' && !run.health.healthy)
+          return { holds: false, undecided: true, early: true, actual: 'not every node has answered since the last fault' }
+        return { holds: state === wanted.state, undecided: false, actual: `it is ${state}: ${why}` }
+      }
+    case 'live':
+      return liveCheckEvaluator(scope, wanted.check)
+    case 'used':
+      return async () => {
+        const used = session.mark.used.has(wanted.command)
+        return { holds: used, undecided: false, actual: `${wanted.command} was ${used ? '' : 'not '}used` }
+      }
+    case 'verdict':
+      return async () => {
+        const verdict = await runCheck(run, wanted.checker)
+        return {
+          holds: verdict.verdict === 'valid',
+          undecided: isUndecided(verdict),
+          actual: `${wanted.checker} is ${verdict.verdict}: ${verdict.why}`,
+          ...(verdict.verdict === 'invalid' ? { wanted: verdict.why } : {}),
+        }
+      }
+  }
+}
+
+function liveCheckEvaluator({ run }: CommandScope, name: string): ClaimEvaluator {
+  const spec = findLiveCheck(run, name)
+  if (spec === undefined) throw new Refusal(`${run.mode.name} has no ${name}`)
+  return async () => {
+    const { holds, why } = await spec.evaluate(clusterPortOf(run))
+    return { holds, undecided: false, actual: why }
+  }
+}
+
+/** An `invalid` verdict without a witness counts as undecided. */
+function isUndecided(verdict: Verdict): boolean {
+  return verdict.verdict === 'unknown' || (verdict.verdict === 'invalid' && verdict.witness.length === 0)
+}
+
+function formatSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)}s`
+}

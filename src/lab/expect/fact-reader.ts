@@ -1,0 +1,204 @@
+/** Reads the current value of a fact, the left side of a comparison in `expect`. Polling is left to the caller. */
+
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { percentile } from '../../util/percentile.ts'
+import { Refusal } from '../commands/command-outcome.ts'
+import { type CommandScope, resolveNodes } from '../commands/command-scope.ts'
+import type { CountName, Fact, LatencyName } from '../language/command-ast.ts'
+import { clusterPortOf } from '../run/cluster-port.ts'
+import type { Run } from '../run/run.ts'
+import { lamportTime, lastSentMessage, orderOfEvents } from './causality-facts.ts'
+import { measureClockOffset } from './clock-offset.ts'
+import { countOutcomes, latenciesNs } from './history-queries.ts'
+import { linkCounters, type MetricCounters, nodeCounters, sumCounter } from './metric-counters.ts'
+
+/** One observed value of a fact. A fact about several nodes has one observation per node, and must hold for each. */
+export interface FactObservation {
+  readonly of: string
+  readonly value: string | number | null
+  /** The reason why the value is unavailable. If set, neither the comparison nor its negation holds. */
+  readonly silent?: string
+}
+
+/** Reads a fact whose node set is already resolved. It can be called repeatedly. */
+export type FactReader = () => Promise<readonly FactObservation[]>
+
+/** Resolves the fact's node set once. Throws Refusal. */
+export async function createFactReader(scope: CommandScope, fact: Fact): Promise<FactReader> {
+  const { run } = scope
+  switch (fact.kind) {
+    case 'predicted':
+      return async () => singleObservation('predicted', run.health.predicted.state)
+    case 'failed':
+      return async () => singleObservation('failed', run.views().filter((view) => view.state !== 'live').length)
+    case 'ribbon':
+      return async () => singleObservation('ribbon', healthStatesSinceMark(scope).join(' '))
+    case 'mode':
+      return modeFact(scope, fact)
+    case 'key':
+      return keyFact(scope, fact)
+    case 'local': {
+      const { ids } = await resolveNodes(scope, fact.nodes)
+      return () => Promise.all(ids.map((id) => observeLocalCopy(scope, id, fact.key)))
+    }
+    case 'acked':
+    case 'unknown':
+      return async () =>
+        singleObservation(`${fact.kind}(${fact.client ?? 'all'})`, outcomes(scope, fact.kind === 'acked' ? 'ok' : 'info', fact.client))
+    case 'count':
+      return async () => singleObservation(fact.name, await count(scope, fact.name))
+    case 'metric':
+      return async () => singleObservation(`metric(${fact.name})`, await metric(scope, fact.name))
+    case 'order':
+      return async () => {
+        const { order, text } = await orderOfEvents(scope, fact.first, fact.second)
+        const of = `order(${fact.first}, ${fact.second})`
+        return [order === 'unknown' ? { of, value: null, silent: text } : { of, value: order }]
+      }
+    case 'lamport':
+      return async () => singleObservation(`lamport(${fact.event})`, await lamportTime(scope, fact.event))
+    case 'offset':
+      return async () =>
+        singleObservation(
+          `offset(${fact.first.text}, ${fact.second.text})`,
+          (await measureClockOffset(scope, fact.first, fact.second)).offsetMs,
+        )
+    case 'sent':
+      return async () => singleObservation(`sent(${fact.from})`, await lastSentMessage(scope, fact.from))
+    case 'latency':
+      return async () => [latency(scope, fact.of)]
+    case 'ratio':
+      return async () => [ratio(scope, fact)]
+  }
+}
+
+const singleObservation = (of: string, value: string | number | null): readonly FactObservation[] => [{ of, value }]
+
+async function modeFact(scope: CommandScope, fact: Extract<Fact, { kind: 'mode' }>): Promise<FactReader> {
+  const { run } = scope
+  const subject = run.mode.subjects.find((each) => each.name === fact.name)
+  if (subject === undefined) throw new Refusal(`${run.mode.name} has no ${fact.name}`)
+  if (fact.nodes === null) {
+    return async () => {
+      await run.refresh()
+      return singleObservation(fact.name, subject.read(subject.includesHelpers === true ? run.processViews() : run.views(), null))
+    }
+  }
+  const { ids } = await resolveNodes(scope, fact.nodes)
+  return async () => {
+    await run.refresh()
+    const [nodes, processes] = [run.views(), run.processViews()]
+    return ids.map((id) => {
+      const of = `${fact.name}(${id})`
+      const state = processes.find((view) => view.id === id)?.state ?? 'dead'
+      // Mark the value as unavailable: a plain null would make `= none` pass for a dead node.
+      if (state !== 'live') return { of, value: null, silent: `${id} is ${state}` }
+      return { of, value: subject.read(isNode(id) ? nodes : processes, id) }
+    })
+  }
+}
+
+function keyFact({ run }: CommandScope, { name, key }: Extract<Fact, { kind: 'key' }>): FactReader {
+  const subject = run.mode.keySubjects?.find((each) => each.name === name)
+  if (subject === undefined) throw new Refusal(`${run.mode.name} has no ${name}`)
+  return async () => singleObservation(`${name}(${key})`, await subject.read(clusterPortOf(run), key))
+}
+
+async function observeLocalCopy(scope: CommandScope, id: EndpointId, key: string): Promise<FactObservation> {
+  const copy = await peekLocalCopy(scope, id, key)
+  const of = `local(${key}, ${id})`
+  return copy.state === 'told' ? { of, value: copy.value } : { of, value: null, silent: `${id} ${copy.why}` }
+}
+
+export type LocalCopy =
+  | { readonly state: 'told'; readonly value: string | null; readonly hinted: string | null }
+  | { readonly state: 'silent'; readonly why: string }
+
+/** Reads a node's local copy of a key, bypassing the protocol. `value` is null if absent; `hinted` is a value held for hinted handoff. */
+export async function peekLocalCopy({ run }: CommandScope, id: EndpointId, key: string): Promise<LocalCopy> {
+  const state = run.processViews().find((each) => each.id === id)?.state ?? 'dead'
+  if (state !== 'live') return { state: 'silent', why: `is ${state}` }
+  const answer = await run.inspect(id, { what: 'peek', key })
+  if (typeof answer !== 'object' || answer === null || !('value' in answer)) return { state: 'silent', why: 'does not answer' }
+  const hinted = 'hinted' in answer && typeof answer.hinted === 'string' ? answer.hinted : null
+  return { state: 'told', value: answer.value === null ? null : String(answer.value), hinted }
+}
+
+/** Returns the observed health states since the mark, in order, without those shorter than a second. */
+function healthStatesSinceMark({ run, session }: CommandScope): readonly string[] {
+  return run.health.timeline
+    .since(session.ribbonNs, run.clock.nowNs())
+    .map((span) => span.state)
+    .filter((state, i, all) => state !== all[i - 1])
+}
+
+function outcomes({ run, session }: CommandScope, outcome: 'ok' | 'fail' | 'info', client: string | null): number {
+  return countOutcomes(run.history.events(), outcome, session.mark.ns, client)
+}
+
+async function count(scope: CommandScope, name: CountName): Promise<number> {
+  const { run, session } = scope
+  switch (name) {
+    case 'elections':
+      return session.elections - session.mark.elections
+    case 'faults':
+      return session.faults - session.mark.faults
+    case 'failed-ops':
+      return outcomes(scope, 'fail', null)
+    case 'ended-ops':
+      return outcomes(scope, 'ok', null) + outcomes(scope, 'fail', null) + outcomes(scope, 'info', null)
+    case 'messages':
+      return (await run.passedMessages()) - session.mark.messages
+  }
+}
+
+/** Sums a counter over all nodes (since each one's start) or over all links (since the run's start). */
+async function metric({ run }: CommandScope, name: string): Promise<number | null> {
+  if (name.startsWith('links-')) return sumCounter([linkCounters(await run.shim.report())], name)
+  return sumCounter(
+    (await allCounters(run)).map(({ counters }) => counters),
+    name,
+  )
+}
+
+/** Returns the latency in milliseconds, rounded to microseconds. A percentile is unavailable until at least one sample lies beyond it. */
+function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
+  const name = `latency(${of})`
+  const sorted = latenciesNs(run.history.events(), session.mark.ns).sort((a, b) => a - b)
+  const [quantile, minSamples] = LATENCY_PERCENTILES[of]
+  if (sorted.length < minSamples)
+    return { of: name, value: null, silent: `${sorted.length} answers are too few for it, ${minSamples} are enough` }
+  const ns = quantile === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, quantile) ?? 0)
+  return { of: name, value: Math.round(ns / 1e3) / 1e3 }
+}
+
+/** The quantile of each latency statistic (null for the mean), and the minimum number of samples that it needs. */
+const LATENCY_PERCENTILES: Readonly<Record<LatencyName, readonly [quantile: number | null, minSamples: number]>> = {
+  mean: [null, 1],
+  p50: [0.5, 2],
+  p90: [0.9, 10],
+  p99: [0.99, 100],
+  'p99.9': [0.999, 1_000],
+}
+
+function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {
+  const of = `ratio($${over}, $${under})`
+  const [a, b] = [over, under].map((name) => session.variables.get(name))
+  if (typeof a !== 'number' || typeof b !== 'number')
+    throw new Refusal(`${of} is of two numbers: $${over} is ${describeVariable(a)}, $${under} ${describeVariable(b)}`)
+  if (b === 0) return { of, value: null, silent: `$${under} is 0` }
+  return { of, value: Math.round((a / b) * 1e3) / 1e3 }
+}
+
+function describeVariable(value: unknown): string {
+  return value === undefined ? 'nothing yet' : value === null ? 'none' : String(value)
+}
+
+/** Returns the host and protocol counters of each node since its start. */
+export async function allCounters(run: Run): Promise<readonly { readonly id: EndpointId; readonly counters: MetricCounters }[]> {
+  await run.refresh()
+  return run
+    .views()
+    .map(({ id, status }) => ({ id, counters: nodeCounters(run.cluster.hostStatus(id), run.mode.counters?.(status) ?? {}) }))
+}

@@ -1,0 +1,79 @@
+/**
+ * Counts and latencies read directly from the history columns, without pairing all operations, because expectations poll many times a
+ * second. The checkers' final reads and the writes of a resumed run are not counted.
+ */
+import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
+import type { EventColumns } from '../../history/event-columns.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+
+/** Counts operations invoked at or after `sinceNs` that ended with `outcome`. A null `client` means all clients. */
+export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'info', sinceNs: number, client: string | null): number {
+  const pending = new Set<number>()
+  let count = 0
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
+    if (client !== null && history.clientAt(at) !== client) continue
+    const [type, process] = [history.typeAt(at), history.processAt(at)]
+    if (type !== 'invoke') count += pending.delete(process) && type === outcome ? 1 : 0
+    else if (!isSyntheticAt(history, at)) pending.add(process)
+  }
+  return count
+}
+
+/** Returns the latency of each successful operation invoked at or after `sinceNs`, in completion order. */
+export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
+  const pending = new Map<number, number>()
+  const latencies: number[] = []
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
+    const [type, process, time] = [history.typeAt(at), history.processAt(at), history.timeAt(at)]
+    const startNs = pending.get(process)
+    if (type === 'invoke') {
+      if (!isSyntheticAt(history, at)) pending.set(process, time)
+    } else if (pending.delete(process) && type === 'ok' && startNs !== undefined) latencies.push(time - startNs)
+  }
+  return latencies
+}
+
+/** Binary search; the history is sorted by time. */
+function firstIndexSince(history: EventColumns, sinceNs: number): number {
+  let low = 0
+  let high = history.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (history.timeAt(middle) < sinceNs) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Returns the distinct keys in the last `events` history events. */
+export function newestKeys(history: EventColumns, events: number): string[] {
+  const keys = new Set<string>()
+  for (let at = Math.max(0, history.length - events); at < history.length; at++) {
+    const key = history.dataKeyAt(at)
+    if (key !== null) keys.add(key)
+  }
+  return [...keys]
+}
+
+export interface ShownOperation {
+  readonly invoke: HistoryEvent
+  /** The completion event; null while the operation is pending. */
+  readonly completion: HistoryEvent | null
+}
+
+/** Returns the `count` most recently invoked operations, oldest first. */
+export function newestOperations(history: EventColumns, count: number): readonly ShownOperation[] {
+  const completions = new Map<number, HistoryEvent>()
+  const shown: ShownOperation[] = []
+  for (let at = history.length - 1; at >= 0 && shown.length < count; at--) {
+    const event = history.eventAt(at)
+    if (isEarlierWrite(event)) continue
+    if (event.type !== 'invoke') {
+      completions.set(event.process, event)
+      continue
+    }
+    shown.push({ invoke: event, completion: completions.get(event.process) ?? null })
+    completions.delete(event.process)
+  }
+  return shown.reverse()
+}

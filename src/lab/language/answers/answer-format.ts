@@ -1,0 +1,64 @@
+/** Formats a command's answer as the lines that are printed and that lab files match against. */
+import { formatDuration } from '../../../util/units.ts'
+import type { Answer } from '../../answer-types.ts'
+import { quote } from '../parser/tokenizer.ts'
+
+/**
+ * Formats an answer by command: `get` prints the bare value, `add`, `mul` and `append` print `ok NEWVALUE`, and other commands with a value
+ * print its lines. `timeoutMs` is used for an unknown answer that has no reason.
+ */
+export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000): string[] {
+  switch (answer.status) {
+    case 'ok':
+      return formatOk(answer, command)
+    case 'fail':
+      if (command === 'check') return formatVerdicts('fail', answer)
+      return [withCode('fail', answer.code, answer.text ?? 'it certainly did not happen')]
+    case 'unknown':
+      if (command === 'check') return formatVerdicts('unknown', answer)
+      return [
+        withCode('unknown', answer.code ?? 'timeout', answer.text ?? `no answer in ${formatDuration(timeoutMs)}; it may still happen`),
+      ]
+    case 'refused':
+      return [`refused: ${stripControls(answer.text ?? 'it cannot apply now')}`]
+  }
+}
+
+/** Rewrites `fail expected:` for display. Scripts parse that code, but users misread it as "a failure was expected". */
+export function rephraseForDisplay(line: string): string {
+  return line.replace(/^(fail|unknown) expected: /, '$1: expected ')
+}
+
+function formatOk(answer: Answer, command: string): string[] {
+  const { value, siblings, text } = answer
+  if (command === 'get' && siblings !== undefined && siblings.length > 1) return [[...siblings].sort().map(displayValue).join(' | ')]
+  if (command === 'get') return [value === null || value === undefined ? 'none' : displayValue(value)]
+  if (value !== null && value !== undefined)
+    return ['add', 'mul', 'append'].includes(command) ? [`ok ${oneLine(value)}`] : value.split('\n')
+  return [text === undefined || text === '' ? 'ok' : `ok ${stripControls(text)}`]
+}
+
+/** A verdict other than `valid` keeps its line breaks, because the lines hold the witness. */
+function formatVerdicts(status: string, { code, text = '' }: Answer): string[] {
+  const [first = '', ...more] = text.split('\n')
+  return [withCode(status, code, first), ...more.map(stripControls)]
+}
+
+function withCode(status: string, code: string | undefined, why: string): string {
+  return `${status}${code === undefined ? '' : ` ${code}`}: ${stripControls(why)}`
+}
+
+/** Quotes the strings "none" and "", so that they cannot be mistaken for an absent value. */
+function displayValue(value: string): string {
+  return value === '' || value === 'none' ? quote(value) : oneLine(value)
+}
+
+/** Quotes and escapes a value that contains a line break or another control character. */
+export function oneLine(text: string): string {
+  return /[\u0000-\u001f\u007f]/.test(text) ? quote(text) : text
+}
+
+/** Replaces control characters with spaces, so that a message stays on one line. */
+function stripControls(text: string): string {
+  return text.replace(/[\u0000-\u001f\u007f]+/g, ' ')
+}

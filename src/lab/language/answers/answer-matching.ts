@@ -1,0 +1,115 @@
+/** Matches answers against the expected lines of a lab file, and rewrites those lines for `run --update`. */
+import { escapeControls } from '../../../util/control-characters.ts'
+import { type Fence, readMarkdown, readSteps } from '../lab-file/markdown-pieces.ts'
+import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
+import { legacyWordingsOf } from './legacy-wordings.ts'
+
+export type AnswerMatch = { readonly ok: true } | { readonly ok: false; readonly expected: string; readonly actual: string }
+
+/**
+ * Matches an answer line by line, after Unicode normalization. In a pattern, `*` matches any text, `\*` is a literal star, and ` OR `
+ * separates alternatives; a lone `*` matches one or more lines. With no expected lines everything matches, and the caller checks the
+ * status.
+ */
+export function matchAnswer(expected: readonly string[], actual: readonly string[]): AnswerMatch {
+  if (expected.length === 0 || matchFrom(expected, 0, actual, 0)) return { ok: true }
+  const at = expected.findIndex((pattern, i) => pattern === '*' || !lineMatches(pattern, actual[i] ?? ''))
+  const line = at < 0 || expected[at] === '*' ? Math.min(expected.length, actual.length) : at
+  return { ok: false, expected: expected[line] ?? '(no more lines)', actual: actual[line] ?? '(no more lines)' }
+}
+
+function matchFrom(expected: readonly string[], e: number, actual: readonly string[], a: number): boolean {
+  const pattern = expected[e]
+  if (pattern === undefined) return a === actual.length
+  if (a >= actual.length) return false
+  if (pattern.trim() !== '*') return lineMatches(pattern, actual[a] ?? '') && matchFrom(expected, e + 1, actual, a + 1)
+  if (e === expected.length - 1) return true
+  for (let next = a + 1; next <= actual.length; next++) if (matchFrom(expected, e + 1, actual, next)) return true
+  return false
+}
+
+function lineMatches(pattern: string, actual: string): boolean {
+  const normalized = normalizeForComparison(actual).trim()
+  // An author may paste the answer as it was displayed, with control characters escaped.
+  const variants = [normalized, normalizeForComparison(escapeControls(actual)).trim(), ...legacyWordingsOf(normalized)]
+  return normalizeForComparison(pattern)
+    .split(' OR ')
+    .some((item) => variants.some((text) => globMatches(item.trim(), text)))
+}
+
+/** Glob matching with a single backtrack point, so the cost is at most pattern length times text length. */
+function globMatches(pattern: string, text: string): boolean {
+  const parts = [...pattern.matchAll(/\\\*|[\s\S]/g)].map(([part]) => (part === '*' ? null : part === '\\*' ? '*' : part))
+  let p = 0
+  let t = 0
+  let star = -1
+  let resume = 0
+  while (t < text.length) {
+    if (parts[p] === null) {
+      star = p
+      resume = t
+      p += 1
+    } else if (p < parts.length && parts[p] === text.charAt(t)) {
+      p += 1
+      t += 1
+    } else if (star >= 0) {
+      p = star + 1
+      resume += 1
+      t = resume
+    } else return false
+  }
+  while (parts[p] === null) p += 1
+  return p === parts.length
+}
+
+/** Escapes an answer line as a pattern. Returns `*` for a line that a lab block would not read back as an answer. */
+export function asPattern(line: string): string {
+  if (line.trim() === '' || /^\s*(?:>|`{3}|~{3})/.test(line)) return '*'
+  return escapeControls(line).replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')
+}
+
+export interface RecordedAnswer {
+  /** The line of the command in the file. */
+  readonly line: number
+  readonly answer: readonly string[]
+}
+
+/**
+ * Returns the lab's text with the expected lines of these commands rewritten. Lines that already match stay, and a successful command
+ * without expected lines gets none. Answers from several modes or rounds become alternatives.
+ */
+export function updateAnswers(text: string, answers: readonly RecordedAnswer[]): string {
+  /** Each line keeps its own line ending. */
+  const lines = text.match(/[^\r\n]*(?:\r\n|\n|\r)|[^\r\n]+$/g) ?? []
+  const fences = readMarkdown(text).filter((piece): piece is Fence => piece.kind === 'fence' && /^lab(\s|$)/.test(piece.info))
+  const steps = fences.flatMap((fence) =>
+    readSteps(fence).steps.map((step) => ({ ...step, written: fence.body[step.line - fence.bodyLine] ?? '' })),
+  )
+  for (const step of steps.sort((a, b) => b.line - a.line)) {
+    const given = answers.filter(({ line }) => line === step.line).map(({ answer }) => answer)
+    const wanted = step.expected.map((item) => item.text)
+    if (given.every((answer) => (wanted.length === 0 ? !isNotOk(answer) : matchAnswer(wanted, answer).ok))) continue
+    const [, command = '', end = ''] = /^([^\r\n]*)([\r\n]*)$/.exec(lines[step.line - 1] ?? '') ?? []
+    // The prefix that enclosing quotes and lists put before each line.
+    const margin = command.endsWith(step.written)
+      ? command.slice(0, command.length - step.written.length)
+      : (/^\s*/.exec(command)?.[0] ?? '')
+    for (const { line } of [...step.expected].reverse()) lines.splice(line - 1, 1)
+    lines.splice(step.line, 0, ...asPatterns(given).map((pattern) => `${margin}${pattern}${end}`))
+  }
+  return lines.join('')
+}
+
+/** Merges answers line by line into `OR` patterns. Answers of different lengths collapse to `*`. */
+function asPatterns(answers: readonly (readonly string[])[]): string[] {
+  const [first = []] = answers
+  if (answers.some(({ length }) => length !== first.length)) return ['*']
+  return first.map((_, at) => {
+    const patterns = new Set(answers.map((answer) => asPattern(answer[at] ?? '')))
+    return patterns.has('*') ? '*' : [...patterns].join(' OR ')
+  })
+}
+
+function isNotOk(answer: readonly string[]): boolean {
+  return /^(?:fail|unknown|refused)\b/.test(answer[0] ?? '')
+}

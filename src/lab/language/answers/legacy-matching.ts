@@ -1,0 +1,50 @@
+/** Matches answers against the output formats of earlier versions, so that existing lab files still pass. */
+import { type AnswerMatch, matchAnswer } from './answer-matching.ts'
+
+/** No mode runs more checks at once. The limit matters because every permutation is tried. */
+const MAX_CHECKS = 4
+const STATUS = /^(?:(?:fail|unknown) check: )?/
+
+/** Like `matchAnswer`, but also accepts a match with the answer as an earlier version printed it. */
+export function matchWithLegacyForms(expected: readonly string[], actual: readonly string[]): AnswerMatch {
+  const match = matchAnswer(expected, actual)
+  return match.ok || ![actual.map(toLegacyLine), ...legacyCheckOutputs(actual)].some((lines) => matchAnswer(expected, lines).ok)
+    ? match
+    : { ok: true }
+}
+
+const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
+  [/^ok changed the clock of /, 'ok bent the clock of '],
+  [/\bnodes stand in for /, 'stand-ins for '],
+  [/ lack copies; /, ' lack homes; '],
+  [/\b(n\d+) thinks (n\d+) is down$/, '$1 takes $2 to be down'],
+  [/^1 hint waits\b/, '1 hint wait'],
+  [/: it cannot reach a majority$/, ': no majority answers'],
+]
+
+function toLegacyLine(line: string): string {
+  return REWORDED.reduce((text, [today, before]) => text.replace(today, before), line)
+}
+
+/** Earlier versions of `check` listed verdicts in the mode's order, not worst first, and called the final reads "closing reads". */
+function legacyCheckOutputs(lines: readonly string[]): readonly (readonly string[])[] {
+  const [first = '', ...more] = lines
+  const status = STATUS.exec(first)?.[0] ?? ''
+  const sections: string[][] = []
+  for (const line of [first.slice(status.length), ...more]) {
+    if (/^[\w-]+: (?:valid|invalid|unknown)$/.test(line)) sections.push([line])
+    else if (sections.length === 0) return []
+    else sections.at(-1)?.push(toLegacyCheckLine(line))
+  }
+  if (sections.length > MAX_CHECKS) return []
+  return permutations(sections).map((order) => order.flat().map((line, at) => (at === 0 ? status + line : line)))
+}
+
+function toLegacyCheckLine(line: string): string {
+  return line.replace(/, and (\d+) last (reads?) by the checker\)$/, ' and $1 closing $2)')
+}
+
+function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
+  if (items.length < 2) return [items]
+  return items.flatMap((item, at) => permutations(items.toSpliced(at, 1)).map((rest) => [item, ...rest]))
+}

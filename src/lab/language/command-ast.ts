@@ -1,0 +1,336 @@
+/** The syntax tree of the command language. Node sets and facts stay unresolved until the command runs. */
+import type { HealthState } from '../../protocol/mode.ts'
+
+export type SetItem =
+  | { readonly kind: 'node' | 'client' | 'helper'; readonly id: string }
+  /** The nodes of a replica group: `g1`. */
+  | { readonly kind: 'group'; readonly name: string }
+  /** Helpers by role: the active one (`monitor`) or all of them (`monitors`). Their ids begin with `letter`. */
+  | { readonly kind: 'role'; readonly name: string; readonly letter: string; readonly all: boolean }
+  | { readonly kind: 'dead' | 'asleep' | 'last' | 'rest' | 'all' | 'clients' }
+  /** The leader, or one follower, under the mode's names for these roles. */
+  | { readonly kind: 'lead' | 'follow' }
+  /** `count` followers, or all of them if `count` is null. */
+  | { readonly kind: 'followAll'; readonly count: number | null }
+  | { readonly kind: 'random'; readonly count: number }
+  | { readonly kind: 'variable'; readonly name: string }
+  /** The replica at position `place` (from 1) in the key's preference list. */
+  | { readonly kind: 'home'; readonly key: string; readonly place: number }
+  | { readonly kind: 'homes' | 'fallback'; readonly key: string }
+
+export interface SetExpr {
+  readonly items: readonly SetItem[]
+  /** The set as typed, for answers and `save`. */
+  readonly text: string
+  readonly column: number
+}
+
+/** An observable that has a current value: the left side of a comparison. */
+export type Fact =
+  | { readonly kind: 'predicted' | 'failed' | 'ribbon' }
+  /** An `expect` subject defined by the mode; `nodes` is null if it takes none. With several nodes, the comparison must hold on each. */
+  | { readonly kind: 'mode'; readonly name: string; readonly nodes: SetExpr | null }
+  /** An `expect` subject of the mode that takes a key, and is read by querying the nodes. */
+  | { readonly kind: 'key'; readonly name: string; readonly key: string }
+  /** Each node's local copy of a key, read without the protocol. */
+  | { readonly kind: 'local'; readonly key: string; readonly nodes: SetExpr }
+  /** Number of operations of `client` (all clients if null) since the block began or the last `mark`. */
+  | { readonly kind: 'acked' | 'unknown'; readonly client: string | null }
+  | { readonly kind: 'count'; readonly name: CountName }
+  | { readonly kind: 'metric'; readonly name: string }
+  /** The happened-before order of two events, each written as `n1:42` or `$a`. */
+  | { readonly kind: 'order'; readonly first: string; readonly second: string }
+  | { readonly kind: 'lamport'; readonly event: string }
+  /** Milliseconds by which the second node's clock is ahead of the first's. */
+  | { readonly kind: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
+  /** The event name of the last message that a client or server sent. */
+  | { readonly kind: 'sent'; readonly from: string }
+  /** A latency statistic of the successful operations since the block began or the last `mark`. */
+  | { readonly kind: 'latency'; readonly of: LatencyName }
+  /** The quotient of two numeric `let` variables. */
+  | { readonly kind: 'ratio'; readonly over: string; readonly under: string }
+
+export const LATENCIES = ['mean', 'p50', 'p90', 'p99', 'p99.9'] as const
+export type LatencyName = (typeof LATENCIES)[number]
+
+export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages'] as const
+export type CountName = (typeof COUNTS)[number]
+
+/** A claim that is true or false without a comparison. */
+export type Statement =
+  | { readonly kind: 'health'; readonly state: HealthState }
+  | { readonly kind: 'verdict'; readonly checker: string }
+  /** A live check of the mode, which polls the nodes directly: `converged`. */
+  | { readonly kind: 'live'; readonly check: string }
+  /** True if the command was used since the block began (for `lab check` blocks). */
+  | { readonly kind: 'used'; readonly command: string }
+
+export type ComparisonOp = '=' | '!=' | '<' | '<=' | '>' | '>='
+
+export type Operand =
+  | { readonly kind: 'none' }
+  /** `exact` is set for a quoted operand, which is compared as text even if it looks like a number. */
+  | { readonly kind: 'text'; readonly text: string; readonly exact: boolean }
+  | { readonly kind: 'variable'; readonly name: string }
+  | { readonly kind: 'ribbon'; readonly states: readonly HealthState[] }
+
+export type Claim =
+  | { readonly kind: 'statement'; readonly statement: Statement }
+  | { readonly kind: 'comparison'; readonly fact: Fact; readonly op: ComparisonOp; readonly operand: Operand }
+
+export interface Expectation {
+  readonly not: boolean
+  readonly claim: Claim
+  /**
+   * The time bound. `within`: must hold at some point before the deadline. `for`: must hold at every poll until then. `steadyMs` is the D
+   * of `within T for D`. Null for a checker verdict (evaluated once), a live check (the mode's default applies), or `always` without a
+   * grace period.
+   */
+  readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null
+  /** The text after `expect` or `always`, as typed. */
+  readonly text: string
+}
+
+export interface DataOptions {
+  /** The client, `c0` to `c99`. Defaults to the prompt's client. */
+  readonly as?: string
+  /** The node to contact. The set must resolve to exactly one node. */
+  readonly via?: SetExpr
+  readonly timeoutMs?: number
+  /** Mode-specific options as typed. A flag has the value `on`. */
+  readonly own?: Readonly<Record<string, string>>
+}
+
+export type Topology = 'halves' | 'bridge' | 'ring'
+
+/** The link impairments that a `link` command names. Probabilities are 0 to 1, and `rate` is in bytes per second (0 for unlimited). */
+export interface LinkImpairmentChange {
+  readonly delayMs?: number
+  readonly jitterMs?: number
+  readonly shape?: 'uniform' | 'exp'
+  readonly loss?: number
+  readonly duplicate?: number
+  readonly reorder?: number
+  readonly corrupt?: number
+  readonly rate?: number
+}
+
+/** `wipe` is not a chaos fault, because it is expected to lose acknowledged writes. */
+export const CHAOS_FAULTS = [
+  'kill',
+  'sleep',
+  'cut',
+  'one-way',
+  'loss',
+  'delay',
+  'powercut',
+  'dup',
+  'reorder',
+  'corrupt',
+  'clock',
+  'disk',
+] as const
+/** The faults that `chaos start` injects without `faults=`. */
+export const DEFAULT_CHAOS_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'cut', 'one-way', 'loss', 'delay']
+export type ChaosFault = (typeof CHAOS_FAULTS)[number]
+
+export interface SettingChange {
+  readonly name: string
+  /** The value in normalized form. */
+  readonly value: string
+}
+
+export type DataCommand =
+  | { readonly name: 'put' | 'append'; readonly key: string; readonly value: string; readonly options: DataOptions }
+  | { readonly name: 'get' | 'del'; readonly key: string; readonly options: DataOptions }
+  /** Null in `old` or `new` stands for an absent value. */
+  | { readonly name: 'cas'; readonly key: string; readonly old: string | null; readonly new: string | null; readonly options: DataOptions }
+  /** `amount` is a decimal in normalized form. */
+  | { readonly name: 'add' | 'mul'; readonly key: string; readonly amount: string; readonly options: DataOptions }
+  /** A null `value` means `union`: the mode merges all siblings into one value. */
+  | { readonly name: 'resolve'; readonly key: string; readonly value: string | null; readonly options: DataOptions }
+  /** A data operation specific to the mode, named by `word`. */
+  | {
+      readonly name: 'mode-data'
+      readonly word: string
+      readonly key: string
+      readonly value: string | null
+      readonly options: DataOptions
+    }
+
+export type ProcessCommand =
+  | { readonly name: 'kill' | 'restart' | 'wake'; readonly nodes: SetExpr }
+  /** A null `forMs` pauses the nodes until `wake`. */
+  | { readonly name: 'sleep'; readonly nodes: SetExpr; readonly forMs: number | null }
+  | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly torn: boolean }
+  /** `amnesiac` lets the wiped node vote again at once, which is deliberately unsafe. */
+  | { readonly name: 'wipe'; readonly nodes: SetExpr; readonly amnesiac: boolean }
+
+export type MembershipCommand = MembershipChange & { readonly timeoutMs?: number }
+
+type MembershipChange =
+  /**
+   * `node` is the new node's name, or a variable that holds it. `seed` is the member to contact (null lets the lab choose). `standby` keeps
+   * the node a learner.
+   */
+  | {
+      readonly name: 'join'
+      readonly node: string | { readonly variable: string }
+      readonly seed: SetExpr | null
+      readonly standby: boolean
+    }
+  /** `nodes` must resolve to one node. `via` is the member that receives the request. */
+  | {
+      readonly name: 'leave' | 'remove'
+      readonly nodes: SetExpr
+      readonly via: SetExpr | null
+      /** Leaves the process running, like a node that has not learned of its removal. */
+      readonly stays?: boolean
+    }
+  /** `nodes` must resolve to one node. */
+  | { readonly name: 'promote' | 'transfer'; readonly nodes: SetExpr }
+
+/** An administrative operation specific to the mode, named by `word`. `about` is one node or a list of word arguments. */
+export interface ClusterCommand {
+  readonly name: 'mode-cluster'
+  readonly word: string
+  readonly about: SetExpr | readonly string[]
+  readonly options: DataOptions
+}
+
+export type NetworkCommand =
+  | { readonly name: 'partition'; readonly shape: PartitionShape }
+  | { readonly name: 'isolate'; readonly nodes: SetExpr }
+  | { readonly name: 'cut'; readonly link: LinkExpr }
+  | { readonly name: 'hold'; readonly link: LinkExpr }
+  | {
+      readonly name: 'link'
+      readonly change: { readonly kind: 'bend'; readonly link: LinkExpr; readonly bend: LinkImpairmentChange } | { readonly kind: 'clear' }
+    }
+  | { readonly name: 'heal' | 'release' }
+
+export type PartitionShape =
+  | { readonly kind: 'groups'; readonly groups: readonly SetExpr[] }
+  | { readonly kind: 'named'; readonly topology: Topology }
+
+export interface LinkExpr {
+  readonly from: SetExpr
+  readonly to: SetExpr
+  readonly oneWay: boolean
+}
+
+export type DisturbanceCommand =
+  | {
+      readonly name: 'clock'
+      readonly nodes: SetExpr
+      readonly change:
+        | { readonly kind: 'skew'; readonly ms: number }
+        | { readonly kind: 'drift'; readonly fraction: number }
+        | { readonly kind: 'ok' }
+    }
+  | {
+      readonly name: 'disk'
+      readonly nodes: SetExpr
+      readonly change: { readonly kind: 'slow'; readonly ms: number } | { readonly kind: 'full' | 'fail' | 'flip' | 'ok' }
+    }
+  | {
+      readonly name: 'chaos'
+      readonly change:
+        | {
+            readonly kind: 'start'
+            readonly faults: readonly ChaosFault[]
+            readonly everyMs: number
+            readonly holdMs: number
+            readonly keep: 'majority' | 'none'
+          }
+        | { readonly kind: 'stop' }
+    }
+  | {
+      readonly name: 'load'
+      readonly change:
+        | {
+            readonly kind: 'start'
+            readonly clients: number
+            readonly keys: number
+            /** Operations per second over all clients; 0 means unthrottled. */
+            readonly ratePerSecond: number
+            readonly mix: Readonly<Record<string, number>>
+            /** Fraction of operations that go to the first key. */
+            readonly hot: number
+            readonly spread: 'even' | 'zipf'
+            readonly timeoutMs: number
+          }
+        | { readonly kind: 'stop' }
+    }
+  | { readonly name: 'recover' }
+  /**
+   * Null `nodes` or `mode` keeps the current one. `settings` override the current settings, and may include `preset`, `seed`, `sync` and
+   * `bug`.
+   */
+  | { readonly name: 'reset'; readonly nodes: number | null; readonly mode: string | null; readonly settings: readonly SettingChange[] }
+
+export type TimeCommand =
+  | { readonly name: 'wait'; readonly ms: number }
+  | { readonly name: 'at' | 'after'; readonly ms: number; readonly command: ParsedCommand }
+  /** A null `times` repeats until `every stop` or the end of the block. */
+  | { readonly name: 'every'; readonly ms: number; readonly times: number | null; readonly command: ParsedCommand }
+  | { readonly name: 'every-stop' }
+  /** A null `client` waits for all pending commands. */
+  | { readonly name: 'await'; readonly client: string | null }
+
+export type InspectionCommand =
+  | { readonly name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report' }
+  | { readonly name: 'log' | 'stderr'; readonly nodes: SetExpr }
+  /** Null `nodes` means every node. */
+  | { readonly name: 'peek'; readonly key: string; readonly nodes: SetExpr | null }
+  /** Two event references as typed: `n1:42` or `$a`. */
+  | { readonly name: 'before'; readonly first: string; readonly second: string }
+  | { readonly name: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
+  /** A null `checker` runs the mode's default checks. */
+  | { readonly name: 'check'; readonly checker: string | null }
+
+export type AssertionCommand =
+  | {
+      readonly name: 'let'
+      readonly variable: string
+      readonly value: { readonly kind: 'set'; readonly set: SetExpr } | { readonly kind: 'fact'; readonly fact: Fact }
+    }
+  | { readonly name: 'expect' | 'always'; readonly expectation: Expectation }
+  | { readonly name: 'mark' }
+  | { readonly name: 'set'; readonly settings: readonly SettingChange[] }
+
+export type SessionCommand =
+  | { readonly name: 'help'; readonly topic: string | null }
+  | { readonly name: 'save'; readonly file: string; readonly force: boolean }
+  | { readonly name: 'run'; readonly file: string }
+  | { readonly name: 'learn'; readonly theme: string | null }
+  | { readonly name: 'play'; readonly lesson: string }
+  | { readonly name: 'quit' }
+  /** An empty line or a comment. */
+  | { readonly name: 'nothing' }
+
+/** An inspection command defined by the mode. Arguments and options are keyed by their names in its spec; absent ones are omitted. */
+export interface ModeCommand {
+  readonly name: 'mode-command'
+  readonly word: string
+  readonly args: Readonly<Record<string, ArgValue>>
+  readonly options: Readonly<Record<string, ArgValue>>
+}
+
+export type ArgValue = string | number | readonly string[] | SetExpr | Readonly<Record<string, number>>
+
+export type CommandBody =
+  | DataCommand
+  | ProcessCommand
+  | MembershipCommand
+  | ClusterCommand
+  | NetworkCommand
+  | DisturbanceCommand
+  | TimeCommand
+  | InspectionCommand
+  | AssertionCommand
+  | SessionCommand
+  | ModeCommand
+
+/** `text` is the command as typed, without `&`, comment and surrounding spaces. `background` is set if the line ended in `&`. */
+export type ParsedCommand = CommandBody & { readonly text: string; readonly background: boolean }

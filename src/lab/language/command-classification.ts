@@ -1,0 +1,63 @@
+/** Classifies commands. `at 3s get city` counts as the `get` that it wraps, while `after` and `every` count as themselves. */
+import type { CommandBody, DataCommand, ParsedCommand } from './command-ast.ts'
+
+/** Commands whose answer is a verdict. */
+export const VERDICT_COMMANDS: readonly string[] = ['expect', 'check']
+
+/** Commands without side effects, so abandoning one leaves nothing pending. */
+const READ_ONLY_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'get', 'holder', 'queue', 'select', 'table', 'wait', 'await']
+
+export function isReadOnlyCommand(line: string): boolean {
+  return READ_ONLY_COMMANDS.includes(commandNameOfLine(line))
+}
+
+/** A record instead of a list, so that the compiler reports a missing name. */
+const DATA_COMMANDS: Readonly<Record<DataCommand['name'], true>> = {
+  put: true,
+  get: true,
+  del: true,
+  cas: true,
+  add: true,
+  mul: true,
+  append: true,
+  resolve: true,
+  'mode-data': true,
+}
+
+/** Whether the command is a client operation on data. */
+export function isDataCommand<T extends CommandBody>(command: T): command is T & DataCommand {
+  return Object.hasOwn(DATA_COMMANDS, command.name)
+}
+
+export function writesData(command: CommandBody): boolean {
+  return isDataCommand(command) && !isReadOnlyCommand(typedNameOf(command))
+}
+
+/** Whether the line is an assertion, `let` or `mark`. Lessons hide such lines unless they fail or the student asks for them. */
+export function isBookkeeping(line: string): boolean {
+  return /^(?:expect|always|let|mark)\b/.test(line)
+}
+
+/** Returns the warning to append when a command with side effects is abandoned; empty for a read-only command. */
+export function mayStillHappenSuffix(line: string): string {
+  return isReadOnlyCommand(line) ? '' : '; it may still happen'
+}
+
+/** Unwraps `at`: `at 3s put x 1` is a delayed `put`. */
+export function innermostCommand(command: ParsedCommand): ParsedCommand {
+  return command.name === 'at' ? innermostCommand(command.command) : command
+}
+
+/** Returns the innermost command's name from a raw line, which need not parse; empty for an empty line. */
+export function commandNameOfLine(line: string): string {
+  const words = line.trim().split(/\s+/)
+  let at = 0
+  while (words[at] === 'at' && /^\d/.test(words[at + 1] ?? '')) at += 2
+  return words[at] ?? ''
+}
+
+/** Returns the command's name as the user types it. */
+export function typedNameOf(command: CommandBody): string {
+  if (command.name === 'mode-command' || command.name === 'mode-data' || command.name === 'mode-cluster') return command.word
+  return command.name === 'every-stop' ? 'every' : command.name
+}

@@ -1,0 +1,123 @@
+/** Syntax and help of `let`, `expect`, `always`, `mark` and `set`. */
+import type { AssertionCommand, CommandBody } from '../command-ast.ts'
+import { modesOf } from '../language-context.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { parseExpectation, parseFactAlone } from '../parser/expectation-parser.ts'
+import { ExpressionLexer } from '../parser/expression-lexer.ts'
+import { exampleNodeSet, isSetWord, parseBracketSet } from '../parser/node-set-parser.ts'
+import { reject } from '../parser/parse-errors.ts'
+import { allSettings, readSetting } from '../setting-parser.ts'
+import { type CoreCommand, type NestedParser, NO_OPTIONS } from './core-command.ts'
+
+export const assertionCommands: readonly CoreCommand[] = [
+  {
+    name: 'let',
+    group: 'say',
+    usage: ['let NAME = SET or FACT'],
+    help: 'names nodes or a fact as they are now; used as $NAME',
+    examples: ['let old = leader', 'let c = failed'],
+    args: [{ name: 'NAME = …', kind: 'binding' }],
+    options: NO_OPTIONS,
+    reads: 'raw',
+    parse: parseLet,
+  },
+  expectationCommand('expect', 'waits until something is so, and fails if it does not come', [
+    'expect healthy',
+    'expect failed = 2 within 5s',
+    'expect not unhealthy for 2s',
+  ]),
+  expectationCommand('always', 'fails the lab as soon as something is no longer so, until its end', [
+    'always not unhealthy',
+    'always failed <= 2',
+  ]),
+  {
+    name: 'mark',
+    group: 'say',
+    usage: ['mark'],
+    help: 'counts and ribbon start here',
+    examples: ['mark'],
+    args: [],
+    options: NO_OPTIONS,
+    parse: () => ({ name: 'mark' }),
+  },
+  {
+    name: 'set',
+    group: 'say',
+    usage: ['set NAME=VALUE'],
+    help: 'changes a setting that help settings marks live',
+    examples: [],
+    args: [{ name: 'NAME=VALUE', kind: 'setting' }],
+    options: NO_OPTIONS,
+    reads: 'free',
+    parse: parseSetCommand,
+  },
+]
+
+function expectationCommand(name: 'expect' | 'always', help: string, examples: readonly string[]): CoreCommand {
+  return {
+    name,
+    group: 'say',
+    usage: [`${name} [not] SUBJECT [= != < <= > >= VALUE] ${name === 'expect' ? '[within T] [for T]' : '[within T]'}`],
+    help,
+    examples,
+    args: [{ name: 'SUBJECT', kind: 'expectation' }],
+    options: NO_OPTIONS,
+    reads: 'raw',
+    parse: (cursor, inner) => ({ name, expectation: parseExpectation(cursor.line.source, inner, name, cursor.context) }),
+  }
+}
+
+function parseLet(cursor: ArgumentCursor, inner: NestedParser): CommandBody {
+  const { source } = cursor.line
+  const expression = new ExpressionLexer(source, inner.start, inner.end)
+  const name = expression.next()
+  if (name.kind !== 'word' || !/^[A-Za-z][A-Za-z0-9_-]*$/.test(name.text)) {
+    reject('a name is missing here: letters, digits, - and _, without $', name.column, `let NAME = ${exampleNodeSet(cursor.context.mode)}`)
+  }
+  expression.need('=', `let ${name.text} = …`)
+  const value = parseLetValue(cursor, expression, inner)
+  expression.finish('the let')
+  return { name: 'let', variable: name.text, value }
+}
+
+/**
+ * A word that is both a set and a fact (`leader`) is bound as a set, which works in both positions. A call such as `last(n1)` is a fact.
+ */
+function parseLetValue(
+  cursor: ArgumentCursor,
+  expression: ExpressionLexer,
+  inner: NestedParser,
+): Extract<AssertionCommand, { name: 'let' }>['value'] {
+  const { source } = cursor.line
+  const { text, kind, end } = expression.peek()
+  if (kind === 'end') reject('let takes a set of nodes or a fact', expression.column, `let NAME = ${exampleNodeSet(cursor.context.mode)}`)
+  const called =
+    /^\s*\(/.test(source.slice(end, inner.end)) && cursor.context.mode.subjects.some(({ name, args }) => name === text && args === 'node')
+  const isSet = !called && isSetWord(text, cursor.context)
+  if (!isSet) return { kind: 'fact', fact: parseFactAlone(source, expression, cursor.context) }
+  const start = expression.column - 1
+  const rules = { context: cursor.context, clients: false, rest: false }
+  const items = []
+  while (expression.peek().kind !== 'end') items.push(...parseBracketSet(source, expression, rules).items)
+  return { kind: 'set', set: { items, text: source.slice(start, inner.end).trim(), column: start + 1 } }
+}
+
+function parseSetCommand(cursor: ArgumentCursor): CommandBody {
+  const { context } = cursor
+  const settings = allSettings(context.mode, modesOf(context))
+  if (cursor.settings.length === 0) {
+    if (!cursor.atEnd && cursor.line.tokens.length > 2) {
+      const typed = cursor.line.source.slice(cursor.column - 1, cursor.line.end)
+      reject('set changes settings, set NAME=VALUE; put stores values', cursor.column, typed.length < 40 ? `put ${typed}` : 'put K V')
+    }
+    reject('which setting? set NAME=VALUE; help settings lists them', cursor.column)
+  }
+  const changes = cursor.settings.map((token) => {
+    const change = readSetting(settings, token.name, token.value, token.start + 1, token.valueStart + 1)
+    const live = settings.find(({ name }) => name === change.name)?.live
+    if (live !== true)
+      reject(`${change.name} cannot change while the cluster runs`, token.start + 1, `reset ${change.name}=${change.value}`)
+    return change
+  })
+  return { name: 'set', settings: changes }
+}

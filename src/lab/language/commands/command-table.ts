@@ -1,0 +1,58 @@
+/** The table of all commands, shared by the parser, help, completion, lab files, line mode and the typed API. */
+
+import type { ModeSyntax } from '../language-context.ts'
+import { assertionCommands } from './assertion-syntax.ts'
+import type { CommandSpec } from './command-spec.ts'
+import type { CoreCommand } from './core-command.ts'
+import { dataCommands, modeDataCommands, withDataOptions } from './data-syntax.ts'
+import { disturbanceCommands, withModeLoadMix } from './disturbance-syntax.ts'
+import { inspectionCommands } from './inspection-syntax.ts'
+import { membershipCommands, modeClusterCommands, withAlias, withModeMembership } from './membership-syntax.ts'
+import { networkCommands } from './network-syntax.ts'
+import { processCommands } from './process-syntax.ts'
+import { sessionCommands } from './session-syntax.ts'
+import { timeCommands } from './timing-syntax.ts'
+
+export const COMMANDS: readonly CoreCommand[] = [
+  ...dataCommands,
+  ...processCommands,
+  ...membershipCommands,
+  ...networkCommands,
+  ...disturbanceCommands,
+  ...timeCommands,
+  ...inspectionCommands,
+  ...assertionCommands,
+  ...sessionCommands,
+]
+
+const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
+/** Commands that a client sends. A mode has only those that it lists in `operations`. */
+const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
+
+/**
+ * Returns the built-in commands adapted to the mode, plus its own operations. Its administrative commands replace built-in ones of the same
+ * name.
+ */
+export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
+  const clusterCommands = modeClusterCommands(mode)
+  const has = (name: string): boolean => mode.operations.includes(name) && !clusterCommands.some((command) => command.name === name)
+  const common = COMMANDS.filter(({ name }) => !OPERATIONS.has(name) || has(name)).map((command) => {
+    if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withDataOptions(command, mode), mode)
+    return command.name === 'load' ? withModeLoadMix(command, mode) : withModeMembership(command, mode)
+  })
+  return [...common, ...clusterCommands, ...modeDataCommands(mode).map((command) => withDataOptions(command, mode))]
+}
+
+/** Returns all commands of a mode: the core commands, then its inspection commands. */
+export function commandsOf(mode: ModeSyntax): CommandSpec[] {
+  return [...coreCommandsOf(mode), ...(mode.viewCommands ?? []).map((syntax): CommandSpec => ({ ...syntax, group: 'look', options: [] }))]
+}
+
+/** Whether the name is a built-in client operation, whether or not the current mode supports it. */
+export function isOperation(name: string): boolean {
+  return OPERATIONS.has(name)
+}
+
+export function hasCommand(mode: ModeSyntax, name: string): boolean {
+  return commandsOf(mode).some((command) => command.name === name)
+}

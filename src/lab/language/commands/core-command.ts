@@ -1,0 +1,30 @@
+/** The interface of a built-in command: its spec and its parse function. */
+import type { CommandBody, ParsedCommand } from '../command-ast.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import type { Token } from '../parser/tokenizer.ts'
+import type { CommandSpec } from './command-spec.ts'
+
+/** A command built into the language, as opposed to one that a mode declares as data. */
+export interface CoreCommand extends CommandSpec {
+  /**
+   * How the arguments are read. `free`: unknown options are treated as settings. `raw`: the command parses the rest of the line itself.
+   * `wraps`: it takes a duration and a nested command.
+   */
+  readonly reads?: 'free' | 'raw' | 'wraps'
+  parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody
+}
+
+/** Parser access for commands that contain raw text or another command. */
+export interface NestedParser {
+  /** Offsets of the text after the command's name. */
+  readonly start: number
+  readonly end: number
+  /** The tokens after the command's name, including options. */
+  readonly tokens: readonly Token[]
+  /** Parses the command that starts at this token. */
+  command(tokens: readonly Token[], column: number): ParsedCommand
+  /** The names of all commands, in all modes. */
+  commands(): readonly string[]
+}
+
+export const NO_OPTIONS: CommandSpec['options'] = []

@@ -1,0 +1,229 @@
+/** Syntax and help of the data commands (`put`, `get`, `cas` and others), and of the options that modes add to them. */
+
+import { MAX_SETTING_VALUE } from '../../../modes/shared/setting-parsers.ts'
+import type { DataCommandSpec, DataOptionSpec } from '../../../protocol/mode.ts'
+import { formatDuration } from '../../../util/units.ts'
+import type { DataOptions } from '../command-ast.ts'
+import type { ModeSyntax } from '../language-context.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { quote, type Token } from '../parser/tokenizer.ts'
+import type { ArgSpec, OptionSpec } from './command-spec.ts'
+import type { CoreCommand } from './core-command.ts'
+
+export const MAX_TIMEOUT_MS = 600_000
+
+export const CLIENT_OPTIONS: readonly OptionSpec[] = [
+  { name: 'as', kind: 'client', help: 'the client that asks: c0, c1 …' },
+  { name: 'via', kind: 'node', help: 'only this node is asked, also if it names another one that could answer' },
+  { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'how long to try; 3s by default' },
+]
+
+/** A free-form command may expand to several operations, so `via=` does not apply to it. */
+const OPTIONS_WITHOUT_VIA = CLIENT_OPTIONS.filter(({ name }) => name !== 'via')
+
+const KEY: ArgSpec = { name: 'K', kind: 'key' }
+const VALUE: ArgSpec = { name: 'V', kind: 'value' }
+const NUMBER: ArgSpec = { name: 'N', kind: 'number' }
+
+export function parseDataOptions(cursor: ArgumentCursor): DataOptions {
+  const as = cursor.text('as')
+  const via = cursor.nodeOption('via')
+  const timeoutMs = cursor.number('timeout')
+  const modeOptions = parseModeOptions(cursor)
+  return {
+    ...(as === undefined ? {} : { as }),
+    ...(via === undefined ? {} : { via }),
+    ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    ...(Object.keys(modeOptions).length === 0 ? {} : { own: modeOptions }),
+  }
+}
+
+/** Parses the options that the mode adds. A flag is a bare word after the arguments. */
+function parseModeOptions(cursor: ArgumentCursor): Readonly<Record<string, string>> {
+  const modeOptions: Record<string, string> = {}
+  for (const { name, kind } of dataOptionsOf(cursor.context.mode, cursor.spec.name)) {
+    const value = kind === 'flag' ? (cursor.takeWord(name) ? 'on' : undefined) : (cursor.text(name) ?? cursor.number(name))
+    if (value !== undefined) modeOptions[name] = String(value)
+  }
+  return modeOptions
+}
+
+export function dataOptionsOf(mode: ModeSyntax, operation: string): readonly DataOptionSpec[] {
+  return (mode.dataOptions ?? []).filter(({ operations }) => operations.includes(operation))
+}
+
+/** Extends a data command with the options and flags that the mode adds to it. */
+export function withDataOptions(command: CoreCommand, mode: ModeSyntax): CoreCommand {
+  const modeOptions = dataOptionsOf(mode, command.name)
+  if (modeOptions.length === 0) return command
+  const flags = modeOptions.filter(({ kind }) => kind === 'flag')
+  return {
+    ...command,
+    usage: command.usage.map((form) => [form, ...flags.map(({ name }) => `[${name}]`)].join(' ')),
+    args: [...command.args, ...flags.map(({ name }): ArgSpec => ({ name, kind: 'word', choices: [name], optional: true }))],
+    options: [...command.options, ...modeOptions.flatMap(asOption)],
+  }
+}
+
+function asOption({ name, kind, choices, help }: DataOptionSpec): readonly OptionSpec[] {
+  switch (kind) {
+    case 'flag':
+      return []
+    case 'count':
+      return [{ name, kind, min: 1, max: MAX_SETTING_VALUE, help }]
+    case 'choice':
+    case 'text':
+      return [{ name, kind, help, ...(choices === undefined ? {} : { choices }) }]
+  }
+}
+
+/** Builds commands from the mode's own data operations. */
+export function modeDataCommands(mode: ModeSyntax): CoreCommand[] {
+  return (mode.dataCommands ?? []).map((spec) => {
+    const { value, ...words } = spec
+    const isWords = value?.kind === 'words'
+    return {
+      ...words,
+      group: 'data',
+      args: value?.kind === 'text' || isWords ? [KEY, VALUE] : [KEY],
+      options:
+        value?.kind === 'for'
+          ? [{ name: 'for', kind: 'duration', min: 1, help: value.help }, ...CLIENT_OPTIONS]
+          : isWords
+            ? OPTIONS_WITHOUT_VIA
+            : CLIENT_OPTIONS,
+      ...(isWords && { reads: 'free' }),
+      parse: (cursor) => ({
+        name: 'mode-data',
+        word: spec.name,
+        key: cursor.key(),
+        value: parseModeValue(spec, cursor),
+        options: parseDataOptions(cursor),
+      }),
+    }
+  })
+}
+
+function parseModeValue({ value }: DataCommandSpec, cursor: ArgumentCursor): string | null {
+  if (value === undefined) return null
+  if (value.kind === 'text') return labelledValue(cursor, value.label)
+  if (value.kind === 'words') return restOfLine(cursor)
+  const ms = cursor.number('for')
+  return ms === undefined ? value.defaultValue : formatDuration(ms)
+}
+
+/** Accepts a value that was pasted from an answer with its label and colon: `done jobs receipt 2.2:`. */
+function labelledValue(cursor: ArgumentCursor, label: string | undefined): string {
+  if (label === undefined) return cursor.value()
+  cursor.takeWord(label)
+  return cursor.value().replace(/:$/, '')
+}
+
+/** Returns the remaining tokens in their original order. Quotes are preserved, so that "null" differs from null. */
+function restOfLine(cursor: ArgumentCursor): string {
+  const words: Token[] = []
+  while (!cursor.atEnd) words.push(cursor.wordToken('a value'))
+  return [...words, ...cursor.settings]
+    .toSorted((a, b) => a.start - b.start)
+    .map((token) => asTyped(cursor.line.source, token))
+    .join(' ')
+}
+
+function asTyped(source: string, token: Token): string {
+  if (token.kind === 'option') return `${token.name}=${source.charAt(token.valueStart) === '"' ? quote(token.value) : token.value}`
+  return token.kind === 'quoted' ? quote(token.text) : token.text
+}
+
+export const dataCommands: readonly CoreCommand[] = [
+  {
+    name: 'put',
+    group: 'data',
+    usage: ['put K V'],
+    help: 'stores a value',
+    examples: ['put city Oslo', 'put city "New York" as=c2 timeout=1s'],
+    args: [KEY, VALUE],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'put', key: cursor.key(), value: cursor.value(), options: parseDataOptions(cursor) }),
+  },
+  {
+    name: 'get',
+    group: 'data',
+    usage: ['get K'],
+    help: 'reads a value; none if there is none',
+    examples: ['get city', 'get city via=n3'],
+    args: [KEY],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'get', key: cursor.key(), options: parseDataOptions(cursor) }),
+  },
+  {
+    name: 'del',
+    group: 'data',
+    usage: ['del K'],
+    help: 'removes a value',
+    examples: ['del city'],
+    args: [KEY],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'del', key: cursor.key(), options: parseDataOptions(cursor) }),
+  },
+  {
+    name: 'cas',
+    group: 'data',
+    usage: ['cas K OLD NEW'],
+    help: 'stores NEW only if the value is OLD; none stands for no value',
+    examples: ['cas seat none Ada', 'cas seat Ada Grace'],
+    args: [KEY, { name: 'OLD', kind: 'value' }, { name: 'NEW', kind: 'value' }],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({
+      name: 'cas',
+      key: cursor.key(),
+      old: cursor.valueOrNone('the old value'),
+      new: cursor.valueOrNone('the new value'),
+      options: parseDataOptions(cursor),
+    }),
+  },
+  {
+    name: 'add',
+    group: 'data',
+    usage: ['add K N'],
+    help: 'adds a number and answers the sum; no value counts as 0',
+    examples: ['add balance 10', 'add balance -2.5'],
+    args: [KEY, NUMBER],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'add', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
+  },
+  {
+    name: 'mul',
+    group: 'data',
+    usage: ['mul K N'],
+    help: 'multiplies by a number and answers the product',
+    examples: ['mul balance 1.05'],
+    args: [KEY, NUMBER],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'mul', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
+  },
+  {
+    name: 'append',
+    group: 'data',
+    usage: ['append K V'],
+    help: 'adds text at the end of the value and answers the whole',
+    examples: ['append log a'],
+    args: [KEY, VALUE],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'append', key: cursor.key(), value: cursor.value(), options: parseDataOptions(cursor) }),
+  },
+  {
+    name: 'resolve',
+    group: 'data',
+    usage: ['resolve K union', 'resolve K V'],
+    help: 'puts one value in the place of the siblings of a key; union keeps them all in it',
+    examples: ['resolve cart union', 'resolve cart milk'],
+    args: [KEY, { name: 'V', kind: 'value', choices: ['union'] }],
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({
+      name: 'resolve',
+      key: cursor.key(),
+      value: cursor.takeWord('union') ? null : cursor.value(),
+      options: parseDataOptions(cursor),
+    }),
+  },
+]

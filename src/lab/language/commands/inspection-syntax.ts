@@ -1,0 +1,111 @@
+/** Syntax and help of the read-only commands, such as `status`, `log`, `peek` and `check`. */
+
+import { checkNames, liveCheckNames, otherModeHint } from '../language-context.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { parseEventReference } from '../parser/event-references.ts'
+import { reject, rejectUnavailable } from '../parser/parse-errors.ts'
+import { joinWithOr } from '../setting-parser.ts'
+import { nearestWord } from '../spelling-suggestions.ts'
+import type { ArgSpec } from './command-spec.ts'
+import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
+
+const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
+
+function commandWithoutArgs(name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report', help: string): CoreCommand {
+  return { name, group: 'look', usage: [name], help, examples: [name], args: [], options: NO_OPTIONS, parse: () => ({ name }) }
+}
+
+export const inspectionCommands: readonly CoreCommand[] = [
+  commandWithoutArgs('status', 'how well the cluster works, and the faults in force'),
+  commandWithoutArgs('nodes', 'one line a node: state, role, log'),
+  commandWithoutArgs('links', 'the links that are cut or bent, and what passed'),
+  {
+    name: 'log',
+    group: 'look',
+    usage: ['log S'],
+    help: 'the replicated log of nodes',
+    examples: ['log leader'],
+    args: [NODES],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'log', nodes: cursor.nodes() }),
+  },
+  {
+    name: 'stderr',
+    group: 'look',
+    usage: ['stderr S'],
+    help: 'what node processes wrote on standard error',
+    examples: ['stderr n1'],
+    args: [NODES],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'stderr', nodes: cursor.nodes() }),
+  },
+  {
+    name: 'peek',
+    group: 'look',
+    usage: ['peek K [S]'],
+    help: "each node's own copy of a key, without asking the others",
+    examples: ['peek city', 'peek city n2'],
+    args: [
+      { name: 'K', kind: 'key' },
+      { ...NODES, optional: true },
+    ],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'peek', key: cursor.key(), nodes: cursor.atEnd ? null : cursor.nodes() }),
+  },
+  {
+    name: 'before',
+    group: 'look',
+    usage: ['before A B'],
+    help: 'whether event A happened before event B, or neither can have had an influence on the other; view 2 shows their names',
+    examples: ['before n1:42 n3:7'],
+    args: [
+      { name: 'A', kind: 'event' },
+      { name: 'B', kind: 'event' },
+    ],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'before', first: parseEventRef(cursor), second: parseEventRef(cursor) }),
+  },
+  {
+    name: 'offset',
+    group: 'look',
+    usage: ['offset A B'],
+    help: "how far the clock of B is ahead of A's: A asks B over the network, as NTP does it",
+    examples: ['offset n1 n2'],
+    args: [
+      { name: 'A', kind: 'nodes' },
+      { name: 'B', kind: 'nodes' },
+    ],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'offset', first: cursor.nodesWord(), second: cursor.nodesWord() }),
+  },
+  commandWithoutArgs('ops', 'the operations so far'),
+  commandWithoutArgs('events', 'what happened so far'),
+  commandWithoutArgs('metrics', 'counters of nodes and network'),
+  {
+    name: 'check',
+    group: 'look',
+    usage: ['check [NAME]'],
+    help: 'judges the history so far, and in some modes the copies themselves: did the store keep its promise?',
+    examples: ['check'],
+    args: [{ name: 'NAME', kind: 'check', optional: true }],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'check', checker: cursor.atEnd ? null : parseCheckName(cursor) }),
+  },
+  commandWithoutArgs('report', 'writes all that happened so far as one HTML page into the run folder'),
+]
+
+function parseEventRef(cursor: ArgumentCursor): string {
+  const { column } = cursor
+  const variable = cursor.variable()
+  return variable === null ? parseEventReference({ text: cursor.word('an event'), column }, cursor.context) : `$${variable}`
+}
+
+function parseCheckName(cursor: ArgumentCursor): string {
+  const { column } = cursor
+  const name = cursor.word('a check')
+  const names = checkNames(cursor.context)
+  if (names.includes(name)) return name
+  const elsewhere = otherModeHint(cursor.context, name, (mode) => liveCheckNames(mode).includes(name))
+  if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
+  reject(`unknown check ${name}; there is ${joinWithOr(names)}`, column, nearestWord(name, names))
+}

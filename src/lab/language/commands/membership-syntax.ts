@@ -1,0 +1,175 @@
+/** Syntax and help of `join`, `leave`, `remove`, `promote` and `transfer`, and of a mode's own administrative commands. */
+import { parseCount } from '../../../util/units.ts'
+import type { ModeSyntax } from '../language-context.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { reject } from '../parser/parse-errors.ts'
+import type { CoreCommand } from './core-command.ts'
+import { CLIENT_OPTIONS, MAX_TIMEOUT_MS, parseDataOptions } from './data-syntax.ts'
+
+/** A sanity limit on node names, far above what one host can run. */
+const MAX_NODE_NUMBER = 999
+
+export const membershipCommands: readonly CoreCommand[] = [
+  {
+    name: 'join',
+    group: 'members',
+    usage: ['join N [seed=S]'],
+    help: 'starts a node and brings it into the cluster; seed= tells it of the others',
+    examples: ['join n6', 'join n6 seed=n1'],
+    args: [{ name: 'N', kind: 'word' }],
+    options: [{ name: 'seed', kind: 'node', help: 'the node it asks first; the first live one by default' }],
+    parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: cursor.nodeOption('seed') ?? null, standby: false }),
+  },
+  {
+    name: 'leave',
+    group: 'members',
+    usage: ['leave S [via=S]'],
+    help: 'takes a node out of the cluster once others have its data, then stops it; waits for one that does not answer, and removes a dead one',
+    examples: ['leave n2', 'leave n2 via=n3'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: [
+      { name: 'via', kind: 'node', help: 'the node that is asked to see to it; the one that leaves by default, or another if it is down' },
+    ],
+    parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
+  },
+  {
+    name: 'remove',
+    group: 'members',
+    usage: ['remove S [via=S]'],
+    help: 'takes a node out at once, dead or alive, without its data: what no other node has is lost',
+    examples: ['remove n2', 'remove n2 via=n3'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: [{ name: 'via', kind: 'node', help: 'the node that is told; the first live one by default' }],
+    parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
+  },
+  {
+    name: 'promote',
+    group: 'members',
+    usage: ['promote S'],
+    help: 'lets a learner vote, once it has caught up',
+    examples: ['promote n5'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: [],
+    parse: (cursor) => ({ name: 'promote', nodes: cursor.nodes() }),
+  },
+  {
+    name: 'transfer',
+    group: 'members',
+    usage: ['transfer S'],
+    help: 'the leader hands over to this node, which is brought up to date first',
+    examples: ['transfer n3', 'transfer follower'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: [],
+    parse: (cursor) => ({ name: 'transfer', nodes: cursor.nodes() }),
+  },
+]
+
+const KEEP_PROCESS_OPTION: CoreCommand['options'][number] = {
+  name: 'process',
+  kind: 'choice',
+  choices: ['runs'],
+  help: 'it is not stopped, and goes on as one that has not heard that it was removed',
+}
+
+/** Variants for modes that keep membership in the replicated log. The leader handles every change, so there is no `seed=` or `via=`. */
+const LOG_BASED_COMMANDS: readonly CoreCommand[] = [
+  {
+    name: 'join',
+    group: 'members',
+    usage: ['join N [as=learner]'],
+    help: 'starts a node and brings it into the cluster: it gets the log, and votes once it has caught up',
+    examples: ['join n6', 'join n6 as=learner'],
+    args: [{ name: 'N', kind: 'word' }],
+    options: [{ name: 'as', kind: 'choice', choices: ['learner'], help: 'it gets the log and does not vote until promote' }],
+    parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: null, standby: cursor.text('as') === 'learner' }),
+  },
+  {
+    name: 'leave',
+    group: 'members',
+    usage: ['leave S [process=runs]'],
+    help: 'takes a node out of the cluster, dead or alive, then stops it; refused where too few would be left',
+    examples: ['leave n2', 'leave leader', 'leave n2 process=runs'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: [KEEP_PROCESS_OPTION],
+    parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: null, stays: cursor.text('process') === 'runs' }),
+  },
+  {
+    name: 'remove',
+    group: 'members',
+    usage: ['remove S [process=runs]'],
+    help: 'the same as leave: a majority of the others has what the node has',
+    examples: ['remove n2'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: [KEEP_PROCESS_OPTION],
+    parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: null, stays: cursor.text('process') === 'runs' }),
+  },
+]
+
+const TIMEOUT_OPTION: CoreCommand['options'][number] = {
+  name: 'timeout',
+  kind: 'duration',
+  min: 1,
+  max: MAX_TIMEOUT_MS,
+  help: 'how long to wait for the answer; the change may still happen after that',
+}
+
+export function withModeMembership(command: CoreCommand, { membershipInLog: logsMembers }: ModeSyntax): CoreCommand {
+  if (!membershipCommands.includes(command)) return command
+  const variant = (logsMembers === true ? LOG_BASED_COMMANDS.find(({ name }) => name === command.name) : undefined) ?? command
+  return {
+    ...variant,
+    options: [...variant.options, TIMEOUT_OPTION],
+    parse: (cursor, inner) => {
+      const timeoutMs = cursor.number('timeout')
+      return { ...variant.parse(cursor, inner), ...(timeoutMs !== undefined && { timeoutMs }) }
+    },
+  }
+}
+
+/** Builds commands from the mode's own administrative operations. A client sends them like data operations. */
+export function modeClusterCommands({ clusterCommands = [] }: ModeSyntax): CoreCommand[] {
+  return clusterCommands.map(({ name, usage, help, examples, argumentHints: words }) => ({
+    name,
+    group: 'members',
+    usage,
+    help,
+    examples,
+    args: words === undefined ? [{ name: 'S', kind: 'nodes' }] : words.map(() => ({ name: 'W', kind: 'word' })),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({
+      name: 'mode-cluster',
+      word: name,
+      about: words?.map((what) => cursor.word(what)) ?? cursor.nodes(),
+      options: parseDataOptions(cursor),
+    }),
+  }))
+}
+
+/** Lets `add g3` stand for the mode's add-group command, if the key matches its pattern and no amount follows. */
+export function withAlias(command: CoreCommand, { clusterCommands = [] }: ModeSyntax): CoreCommand {
+  const spec = clusterCommands.find(({ alias }) => alias?.command === command.name)
+  const like = spec?.alias?.pattern
+  if (command.name !== 'add' || spec === undefined || like === undefined) return command
+  const forms = spec.usage.map((form) => form.replace(spec.name, command.name))
+  return {
+    ...command,
+    usage: [...command.usage, ...forms],
+    also: `${forms.join(', ')}: ${spec.help}`,
+    args: command.args.map((arg, i) => (i === 0 ? arg : { ...arg, optional: true })),
+    parse: (cursor) => {
+      const key = cursor.key()
+      if (cursor.atEnd && like.test(key)) return { name: 'mode-cluster', word: spec.name, about: [key], options: parseDataOptions(cursor) }
+      return { name: 'add', key, amount: cursor.decimal(), options: parseDataOptions(cursor) }
+    },
+  }
+}
+
+function parseJoiningNode(cursor: ArgumentCursor): string | { readonly variable: string } {
+  const { column } = cursor
+  const variable = cursor.variable()
+  if (variable !== null) return { variable }
+  const word = cursor.word('a node')
+  const number = parseCount(word.replace(/^n/, ''))
+  if (number === null || number < 1 || number > MAX_NODE_NUMBER) reject(`a node that joins is named n6 or 6, not "${word}"`, column)
+  return `n${number}`
+}

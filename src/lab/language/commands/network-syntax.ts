@@ -1,0 +1,173 @@
+/** Syntax and help of `partition`, `isolate`, `cut`, `heal`, `hold`, `release` and `link`. */
+import type { LinkImpairmentChange, PartitionShape, SetExpr, SetItem, Topology } from '../command-ast.ts'
+import type { ModeSyntax } from '../language-context.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { listNodes } from '../parser/node-set-parser.ts'
+import { reject } from '../parser/parse-errors.ts'
+import type { OptionSpec } from './command-spec.ts'
+import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
+
+const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
+
+const IMPAIRMENT_OPTIONS: readonly OptionSpec[] = [
+  { name: 'delay', kind: 'duration', max: 60_000, help: 'every datagram takes this much longer' },
+  { name: 'jitter', kind: 'duration', max: 60_000, help: 'so much more or less, at random' },
+  { name: 'shape', kind: 'choice', choices: ['uniform', 'exp'], help: 'exp: each delay is drawn, exponential, with delay as its mean' },
+  { name: 'loss', kind: 'percent', help: 'how many are lost' },
+  { name: 'dup', kind: 'percent', help: 'how many arrive twice' },
+  { name: 'reorder', kind: 'percent', help: 'how many wait until the next one has passed' },
+  { name: 'corrupt', kind: 'percent', help: 'how many arrive with a changed byte' },
+  { name: 'rate', kind: 'bit-rate', help: 'at most this much passes; 0 means no limit' },
+]
+
+export const networkCommands: readonly CoreCommand[] = [
+  {
+    name: 'partition',
+    group: 'network',
+    usage: ['partition A B | C D', 'partition halves|bridge|ring'],
+    help: 'cuts the network into groups: nodes hear only those of their own group. Replaces the last partition',
+    examples: ['partition n1 n2 | rest', 'partition leader c0 | rest c1', 'partition halves'],
+    args: [{ name: 'GROUPS', kind: 'groups', choices: TOPOLOGIES }],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'partition', shape: parsePartition(cursor) }),
+  },
+  {
+    name: 'isolate',
+    group: 'network',
+    usage: ['isolate S'],
+    help: 'cuts each of these nodes from everyone',
+    examples: ['isolate leader'],
+    args: [{ name: 'S', kind: 'nodes' }],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'isolate', nodes: cursor.nodes() }),
+  },
+  {
+    name: 'cut',
+    group: 'network',
+    usage: ['cut A | B', 'cut A -> B'],
+    help: 'cuts links, both ways or one way. Earlier cuts stay',
+    examples: ['cut n1 | n2 n3', 'cut leader -> rest'],
+    args: [{ name: 'LINK', kind: 'groups' }],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'cut', link: parseLink(cursor) }),
+  },
+  {
+    name: 'heal',
+    group: 'network',
+    usage: ['heal'],
+    help: 'repairs all links that partition, isolate and cut have cut',
+    examples: ['heal'],
+    args: [],
+    options: NO_OPTIONS,
+    parse: () => ({ name: 'heal' }),
+  },
+  {
+    name: 'hold',
+    group: 'network',
+    usage: ['hold A -> B', 'hold A | B'],
+    help: 'messages wait until release, and arrive late',
+    examples: ['hold leader -> n3'],
+    args: [{ name: 'LINK', kind: 'groups' }],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'hold', link: parseLink(cursor) }),
+  },
+  {
+    name: 'release',
+    group: 'network',
+    usage: ['release'],
+    help: 'delivers the messages that wait because of hold',
+    examples: ['release'],
+    args: [],
+    options: NO_OPTIONS,
+    parse: () => ({ name: 'release' }),
+  },
+  {
+    name: 'link',
+    group: 'network',
+    usage: ['link A | B delay=50ms jitter=10ms shape=exp loss=5% dup=1% reorder=2% corrupt=1% rate=1mbit', 'link A -> B …', 'link clear'],
+    help: 'makes links slow or lossy; link clear makes all of them normal again',
+    examples: ['link n1 | rest delay=50ms jitter=10ms', 'link leader -> n2 loss=5%', 'link clear'],
+    args: [{ name: 'LINK', kind: 'groups', choices: ['clear'] }],
+    options: IMPAIRMENT_OPTIONS,
+    parse: (cursor) => ({ name: 'link', change: cursor.takeWord('clear') ? { kind: 'clear' } : parseImpairment(cursor) }),
+  },
+]
+
+function parsePartition(cursor: ArgumentCursor): PartitionShape {
+  const topology = TOPOLOGIES.find((candidate) => cursor.takeWord(candidate))
+  if (topology !== undefined) return { kind: 'named', topology }
+  const groups = [cursor.group()]
+  while (!cursor.atEnd) {
+    const bar = cursor.next('|')
+    if (bar.kind !== 'operator' || bar.text !== '|') reject('groups are separated by |', bar.start + 1)
+    groups.push(cursor.group())
+  }
+  if (groups.length < 2) reject('a partition needs two groups or more', cursor.column, `partition ${groups[0]?.text ?? 'n1'} | rest`)
+  rejectOverlap(groups, cursor)
+  rejectUncoveredNodes(groups, cursor)
+  return { kind: 'groups', groups }
+}
+
+/** Rejects a node that is named in two groups. Random choices and variables are checked when the command runs. */
+function rejectOverlap(groups: readonly SetExpr[], { context }: ArgumentCursor): void {
+  const owner = new Map<string, number>()
+  for (const [index, group] of groups.entries()) {
+    for (const item of group.items) {
+      const name = staticNameOf(item, context.mode)
+      if (name === null) continue
+      const other = owner.get(name)
+      if (other !== undefined && other !== index) reject(`${name} is in two groups`, group.column)
+      owner.set(name, index)
+    }
+  }
+}
+
+/** Returns null for a set item that can only be resolved against the running cluster. */
+function staticNameOf(item: SetItem, { leaderLabels: led }: ModeSyntax): string | null {
+  if (item.kind === 'node' || item.kind === 'client') return item.id
+  if (item.kind === 'lead') return led?.lead ?? null
+  return item.kind === 'rest' ? item.kind : null
+}
+
+function rejectUncoveredNodes(groups: readonly SetExpr[], cursor: ArgumentCursor): void {
+  const { nodes } = cursor.context
+  const items = groups.flatMap((group) => group.items)
+  if (nodes === undefined || items.some((item) => item.kind !== 'node' && item.kind !== 'client')) return
+  const named = new Set(items.map((item) => ('id' in item ? item.id : '')))
+  const left = nodes.filter((id) => !named.has(id))
+  if (left.length === 0) return
+  const text = `partition ${groups.map((group) => group.text).join(' | ')} | rest`
+  reject(`${listNodes(left)} ${left.length === 1 ? 'is' : 'are'} in no group`, cursor.column, text.length > 60 ? '| rest' : text)
+}
+
+function parseLink(cursor: ArgumentCursor): ReturnType<ArgumentCursor['link']> {
+  const link = cursor.link()
+  rejectOverlap([link.from, link.to], cursor)
+  return link
+}
+
+function parseImpairment(cursor: ArgumentCursor): { kind: 'bend'; link: ReturnType<ArgumentCursor['link']>; bend: LinkImpairmentChange } {
+  const link = parseLink(cursor)
+  const optionByField = {
+    delayMs: 'delay',
+    jitterMs: 'jitter',
+    loss: 'loss',
+    duplicate: 'dup',
+    reorder: 'reorder',
+    corrupt: 'corrupt',
+    rate: 'rate',
+  }
+  const bend: Record<string, number | string> = {}
+  for (const [field, option] of Object.entries(optionByField)) {
+    const value = cursor.number(option)
+    if (value !== undefined) bend[field] = value
+  }
+  const shape = cursor.text('shape')
+  if (shape !== undefined) bend.shape = shape
+  if (Object.keys(bend).length === 0) {
+    const operator = link.oneWay ? '->' : '|'
+    const options = IMPAIRMENT_OPTIONS.map(({ name }) => `${name}=`).join(' ')
+    reject(`how? Say one or more of ${options}`, cursor.column, `link ${link.from.text} ${operator} ${link.to.text} delay=50ms`)
+  }
+  return { kind: 'bend', link, bend }
+}

@@ -1,0 +1,92 @@
+/** Syntax and help of `wait`, `at`, `after`, `every` and `await`. */
+import { parseCount, parseDuration } from '../../../util/units.ts'
+import type { CommandBody } from '../command-ast.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { reject } from '../parser/parse-errors.ts'
+import type { ArgSpec } from './command-spec.ts'
+import { type CoreCommand, type NestedParser, NO_OPTIONS } from './core-command.ts'
+
+const TIME: ArgSpec = { name: 'T', kind: 'duration' }
+const COMMAND: ArgSpec = { name: 'CMD', kind: 'command' }
+const MAX_TIMES = 10_000
+
+export const timeCommands: readonly CoreCommand[] = [
+  {
+    name: 'wait',
+    group: 'time',
+    usage: ['wait T'],
+    help: 'waits',
+    examples: ['wait 3s'],
+    args: [TIME],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'wait', ms: cursor.durationWord() }),
+  },
+  {
+    name: 'at',
+    group: 'time',
+    usage: ['at T CMD'],
+    help: 'waits until T after the block began, then runs the command',
+    examples: ['at 3s kill follower'],
+    args: [TIME, COMMAND],
+    options: NO_OPTIONS,
+    reads: 'wraps',
+    parse: (_, inner) => ({ name: 'at', ...parseTimedCommand(inner, 'at T CMD') }),
+  },
+  {
+    name: 'after',
+    group: 'time',
+    usage: ['after T CMD'],
+    help: 'goes on at once, and runs the command after T',
+    examples: ['after 3s heal'],
+    args: [TIME, COMMAND],
+    options: NO_OPTIONS,
+    reads: 'wraps',
+    parse: (_, inner) => ({ name: 'after', ...parseTimedCommand(inner, 'after T CMD') }),
+  },
+  {
+    name: 'every',
+    group: 'time',
+    usage: ['every T CMD [times=N]', 'every stop'],
+    help: 'runs the command again and again, until every stop or the end of the block',
+    examples: ['every 2s kill follower times=5', 'every stop'],
+    args: [{ ...TIME, choices: ['stop'] }, COMMAND],
+    options: [{ name: 'times', kind: 'count', min: 1, max: MAX_TIMES, help: 'so often, then no more' }],
+    reads: 'wraps',
+    parse: parseEvery,
+  },
+  {
+    name: 'await',
+    group: 'time',
+    usage: ['await C', 'await all'],
+    help: 'waits until the pending operations of a client, or all, are answered',
+    examples: ['await c2', 'await all'],
+    args: [{ name: 'C', kind: 'client', choices: ['all'] }],
+    options: NO_OPTIONS,
+    parse: (cursor) => ({ name: 'await', client: cursor.takeWord('all') ? null : cursor.client() }),
+  },
+]
+
+function parseTimedCommand(inner: NestedParser, usage: string): { ms: number; command: ReturnType<NestedParser['command']> } {
+  const [time, ...rest] = inner.tokens
+  if (time === undefined) reject(`a duration is missing: ${usage}`, inner.end + 1)
+  const ms = time.kind === 'word' ? parseDuration(time.text) : null
+  if (ms === null) reject('here stands a duration: 250ms, 3s or 2m', time.start + 1)
+  if (rest.length === 0) reject(`a command is missing: ${usage}`, inner.end + 1)
+  return { ms, command: inner.command(rest, time.end + 1) }
+}
+
+function parseEvery(_: ArgumentCursor, inner: NestedParser): CommandBody {
+  const [first] = inner.tokens
+  if (first?.kind === 'word' && first.text === 'stop' && inner.tokens.length === 1) return { name: 'every-stop' }
+  const counts = inner.tokens.filter((token) => token.kind === 'option' && token.name === 'times')
+  const tokens = inner.tokens.filter((token) => !counts.includes(token))
+  const { ms, command } = parseTimedCommand({ ...inner, tokens }, 'every T CMD [times=N]')
+  if (ms < 1) reject('every needs a time over 0', inner.start + 1)
+  const [given, duplicate] = counts
+  if (duplicate !== undefined) reject('times= is given twice', duplicate.start + 1)
+  if (given?.kind !== 'option') return { name: 'every', ms, times: null, command }
+  const times = parseCount(given.value)
+  if (times === null || times < 1 || times > MAX_TIMES)
+    reject(`times= is a number from 1 to ${MAX_TIMES}, not "${given.value}"`, given.valueStart + 1)
+  return { name: 'every', ms, times, command }
+}

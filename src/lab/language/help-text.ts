@@ -1,0 +1,205 @@
+/** Generates the text of `help TOPIC` from the command table and the glossary, in lines of about 100 columns at most. */
+
+import { COURSE_TERMS, type CourseTerm, findCourseTerm, NO_LESSON } from '../../course/glossary/course-terms.ts'
+import { definitionsInModes, findScreenTerms, glossaryOf } from '../../course/glossary/screen-terms.ts'
+import type { GlossaryEntry } from '../../protocol/mode.ts'
+import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
+import { commandsOf, hasCommand } from './commands/command-table.ts'
+import type { LanguageContext, ModeSyntax } from './language-context.ts'
+import { describedChecks, modesOf, otherModeHint } from './language-context.ts'
+import { parseLine } from './parser/command-parser.ts'
+import { COMMON_SUBJECTS } from './parser/expectation-parser.ts'
+import { setWordsOf } from './parser/node-set-parser.ts'
+import { withModeRoleNames } from './role-names.ts'
+import { allSettings } from './setting-parser.ts'
+import { COMMAND_SYNONYMS, nearestWord } from './spelling-suggestions.ts'
+
+export type HelpResult =
+  | { readonly ok: true; readonly lines: readonly string[] }
+  | { readonly ok: false; readonly message: string; readonly nearest?: string }
+
+const OTHER_TOPICS = ['settings', 'expect', 'sets', 'faults', 'words'] as const
+/** The command groups that `help faults` lists. */
+const FAULT_GROUPS: readonly string[] = ['processes', 'network', 'clock and disk', 'chaos and load']
+/** Topics whose help pages exist only in the TUI. */
+const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
+
+/** Every topic that `help TOPIC` knows. */
+export function helpTopics(context: LanguageContext): string[] {
+  const groups = groupsOf(context.mode).map((group) => group.replaceAll(' ', '-'))
+  const words = [...glossaryTermsOf(context.mode).map(({ word }) => word), ...describedChecks(context).map(({ name }) => name)]
+  const others = [
+    ...COURSE_TERMS.flatMap(({ also = [] }) => also),
+    ...modesOf(context).flatMap(({ glossary = [] }) => glossary.map(({ word }) => word)),
+  ]
+  return [...new Set([...commandsOf(context.mode).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
+}
+
+/** A null topic returns the overview. */
+export function helpFor(topic: string | null, context: LanguageContext): HelpResult {
+  if (topic === null) return { ok: true, lines: overview(context.mode) }
+  const word = topic.trim().toLowerCase()
+  if (word === 'start') return { ok: true, lines: overview(context.mode) }
+  if (word === 'faults') return { ok: true, lines: faultsHelp(context.mode) }
+  if (SCREEN_TOPICS.includes(word))
+    return {
+      ok: true,
+      lines: [
+        `on the full screen, ? on an empty line shows ${word}: left and right turn the pages`,
+        ...findScreenTerms(context.mode, word).map(formatTerm),
+      ],
+    }
+  if (word === 'settings') return { ok: true, lines: settingsHelp(allSettings(context.mode, modesOf(context))) }
+  if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
+  const spec = commandsOf(context.mode).find(({ name }) => name === word)
+  if (spec !== undefined)
+    return {
+      ok: true,
+      lines:
+        word === 'expect'
+          ? [...commandHelp(spec, context), '', ...subjectsHelp(context)]
+          : [...commandHelp(spec, context), ...glossaryLinesFor(spec, context)],
+    }
+  const group = groupsOf(context.mode).find((item) => item === word || item.replaceAll(' ', '-') === word)
+  if (group !== undefined) return { ok: true, lines: groupHelp(group, context.mode) }
+  if (word === 'words') return { ok: true, lines: twoColumns(glossaryTermsOf(context.mode).map(({ word, means }) => [word, means])) }
+  const elsewhere = otherModeHint(context, word, (mode) => hasCommand(mode, word))
+  const lines = [...(elsewhere === undefined ? [] : [elsewhere]), ...wordHelp(word, context)]
+  if (lines.length > 0) return { ok: true, lines }
+  const setting = allSettings(context.mode, modesOf(context)).filter(({ name }) => name === word)
+  return setting.length > 0 ? { ok: true, lines: settingsHelp(setting) } : unknownTopic(word, context)
+}
+
+/** Explains a term from the mode's glossary, else from the course glossary, else from other modes. Returns no lines for an unknown term. */
+function wordHelp(word: string, context: LanguageContext): readonly string[] {
+  const course = findCourseTerm(word)
+  const own = findScreenTerms(context.mode, word)
+  const terms = own.length > 0 || course === undefined ? own : [course]
+  const lines = [...terms.map(formatTerm), ...(course === undefined ? [] : [exampleOf(course), lessonOf(course)])]
+  const check = describedChecks(context).find(({ name }) => name === word.replaceAll(' ', '-'))
+  if (check === undefined) return lines.length > 0 ? lines : definitionsInModes(modesOf(context), word)
+  // If a check has the same name, its description follows the glossary entry.
+  if (lines.length === 0) return [`${check.name}: ${check.help}`]
+  if (check.name === 'linearizable') return [...lines, `check ${check.name} looks for this: ${check.help}`]
+  // Other checks merely share a name with an unrelated term, such as `availability` and `queue`.
+  return [...lines, 'a check has this name too', `${check.name}: ${check.help}`]
+}
+
+/** Returns the mode's glossary, plus the course terms that it lacks. */
+function glossaryTermsOf(mode: ModeSyntax): readonly GlossaryEntry[] {
+  const terms = glossaryOf(mode)
+  return [...terms, ...COURSE_TERMS.filter(({ word }) => !terms.some((term) => term.word === word))]
+}
+
+/** Returns the glossary entry for a command whose name is also a course term. */
+function glossaryLinesFor({ name }: CommandSpec, context: LanguageContext): readonly string[] {
+  const course = findCourseTerm(name)
+  if (course === undefined) return []
+  // An example that parses as a command is already listed among the command's examples.
+  const example = canBeTyped(course.example, context) ? [] : [exampleOf(course)]
+  return [`the word ${formatTerm(course)}`, ...example, lessonOf(course)]
+}
+
+function formatTerm({ word, means }: GlossaryEntry): string {
+  return `${word}: ${means}`
+}
+
+function exampleOf({ example }: CourseTerm): string {
+  return `  for example: ${example}`
+}
+
+function lessonOf({ lesson }: CourseTerm): string {
+  return lesson === null ? `  ${NO_LESSON}` : `  a lesson that shows it: play ${lesson}`
+}
+
+function canBeTyped(line: string, { mode, modes }: LanguageContext): boolean {
+  return parseLine(line, modes === undefined ? { mode } : { mode, modes }).ok
+}
+
+function unknownTopic(word: string, context: LanguageContext): HelpResult {
+  const synonym = Object.hasOwn(COMMAND_SYNONYMS, word) ? COMMAND_SYNONYMS[word] : undefined
+  const near = synonym ?? nearestWord(word, helpTopics(context))
+  const message = `no help on "${word.slice(0, 40)}"; help lists all topics`
+  return near === undefined ? { ok: false, message } : { ok: false, message, nearest: near }
+}
+
+function groupsOf(mode: ModeSyntax): string[] {
+  const used = new Set(commandsOf(mode).map(({ group }) => group))
+  return COMMAND_GROUPS.filter((group) => used.has(group))
+}
+
+function overview(mode: ModeSyntax): string[] {
+  const rows = groupsOf(mode).map((group): [string, string] => {
+    const names = commandsOf(mode).filter((spec) => spec.group === group)
+    return [group, names.map(({ name }) => name).join(' ')]
+  })
+  return [
+    ...twoColumns(rows),
+    '',
+    'help COMMAND, help GROUP, help faults, help settings, help expect, help sets, help words',
+    ...(mode.banner === undefined ? [] : [`Try: ${mode.banner.tries.join(' · ')}`]),
+  ]
+}
+
+function groupHelp(group: string, mode: ModeSyntax): string[] {
+  return twoColumns(
+    commandsOf(mode)
+      .filter((spec) => spec.group === group)
+      .flatMap((spec) => spec.usage.map((form, i): [string, string] => [form, i === 0 ? withModeRoleNames(mode, spec.help) : ''])),
+  )
+}
+
+function faultsHelp(mode: ModeSyntax): string[] {
+  const groups = groupsOf(mode).filter((group) => FAULT_GROUPS.includes(group))
+  return groups.flatMap((group, at) => [...(at === 0 ? [] : ['']), ...groupHelp(group, mode)])
+}
+
+function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {
+  const { mode } = context
+  const lines = [...spec.usage, `  ${withModeRoleNames(mode, spec.help)}`, ...(spec.also === undefined ? [] : [`  ${spec.also}`])]
+  if (spec.options.length > 0) lines.push(...twoColumns(spec.options.map((option): [string, string] => [`${option.name}=`, option.help])))
+  const course = findCourseTerm(spec.name)
+  // Omit examples that do not parse in this mode, such as `kill leader` in a leaderless one.
+  const examples = [...spec.examples, ...(course === undefined ? [] : [course.example])]
+    .map((line) => withModeRoleNames(mode, line))
+    .filter((line) => canBeTyped(line, context))
+  if (examples.length > 0) lines.push('for example', ...examples.map((line) => `  ${line}`))
+  return lines
+}
+
+function subjectsHelp(context: LanguageContext): string[] {
+  const own = context.mode.subjects.map(({ name, args, help }): [string, string] => [args === 'node' ? `${name}(S)` : name, help])
+  const { keySubjects = [], liveChecks = [] } = context.mode
+  const keys = keySubjects.map(({ name, help }): [string, string] => [`${name}(K)`, help])
+  const live = liveChecks.map(({ name, help }): [string, string] => [name, `${help}; asked again until it is so`])
+  const checks = (context.checkers ?? []).map(({ name, help }): [string, string] => [name, help])
+  return twoColumns([...COMMON_SUBJECTS.map(([name, help]): [string, string] => [name, help]), ...own, ...keys, ...live, ...checks])
+}
+
+function setsHelp(mode: ModeSyntax): string[] {
+  const rows: [string, string][] = [
+    ['n1, 1', 'a node; several: n1 n2, or n1,n2'],
+    ...setWordsOf(mode).map(([word, help]): [string, string] => [word, help]),
+    ['$NAME', 'what let NAME = … named'],
+  ]
+  return twoColumns(rows)
+}
+
+function settingsHelp(settings: ReturnType<typeof allSettings>): string[] {
+  const rows = settings.map((setting): [string, string] => {
+    const choices = setting.choices === undefined || setting.choices.length > 8 ? '' : ` (${setting.choices.join(' ')})`
+    return [`${setting.name}=${setting.defaultValue}`, `${setting.help}${choices}${setting.live ? ' · live' : ''}`]
+  })
+  return [...twoColumns(rows), '', 'live ones: set NAME=VALUE; the others: reset NAME=VALUE']
+}
+
+const MAX_FIRST_COLUMN_WIDTH = 28
+
+/** Formats two columns. A first cell that is too wide gets its own line. */
+function twoColumns(rows: readonly (readonly [string, string])[]): string[] {
+  const width = Math.min(MAX_FIRST_COLUMN_WIDTH, Math.max(...rows.map(([left]) => left.length)))
+  return rows.flatMap(([left, right]) => {
+    if (right === '') return [`  ${left}`]
+    return left.length <= width ? [`  ${left.padEnd(width)}  ${right}`] : [`  ${left}`, `  ${' '.repeat(width)}  ${right}`]
+  })
+}

@@ -1,0 +1,175 @@
+/** Parses the YAML front matter of a lab file. Unknown keys are errors, reported with their line. */
+import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
+import { parseDuration } from '../../../util/units.ts'
+import type { SettingChange } from '../command-ast.ts'
+import type { ModeSyntax } from '../language-context.ts'
+import { tryParse } from '../parser/parse-errors.ts'
+import { allSettings, checkSetting, completeSettings, findSettingsConflict, requireMode } from '../setting-parser.ts'
+import { nearestWord } from '../spelling-suggestions.ts'
+import { normalizeFrontMatter } from './front-matter-normalizer.ts'
+
+export interface FrontMatter {
+  readonly title: string | null
+  readonly tags: readonly string[]
+  readonly language: string
+  readonly limitMs: number
+  readonly checks: boolean
+  readonly runs: readonly {
+    readonly mode: ModeSyntax
+    readonly given: readonly SettingChange[]
+    readonly settings: Readonly<Record<string, string>>
+  }[]
+}
+
+export type ProblemReporter = (line: number, message: string, nearest?: string) => void
+
+export const DEFAULT_LIMIT_MS = 120_000
+const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks']
+
+interface Entry {
+  readonly key: string
+  readonly line: number
+  readonly node: Node | null
+}
+
+/** Reports every problem, and returns null if no mode can be determined. `firstLine` is the line of the file on which `text` starts. */
+export function readFrontMatter(
+  text: string,
+  firstLine: number,
+  modes: readonly ModeSyntax[],
+  report: ProblemReporter,
+): FrontMatter | null {
+  const counter = new LineCounter()
+  const document = parseDocument(normalizeFrontMatter(text), { lineCounter: counter, prettyErrors: false, logLevel: 'silent' })
+  const lineAt = (offset: number): number => firstLine + Math.max(1, counter.linePos(offset).line) - 1
+  for (const error of document.errors) report(lineAt(error.pos[0]), `front matter: ${explainYamlError(error)}`)
+  if (document.errors.length > 0) return null
+  if (!isMap(document.contents)) {
+    report(firstLine, 'front matter holds lines like mode: raft')
+    return null
+  }
+  const entries = entriesOf(document.contents, lineAt)
+  const chosen = chooseModes(entries, firstLine, modes, report)
+  if (chosen.length === 0) return null
+  reportUnknown(entries, chosen, modes, report)
+  return {
+    title: textAt(entries, 'title', report),
+    tags: tagsAt(entries),
+    language: textAt(entries, 'language', report) ?? 'en',
+    limitMs: limitAt(entries, report),
+    checks: checksAt(entries, report),
+    runs: chosen.map((mode) => runOf(mode, entries, lineAt, modes, firstLine, report)),
+  }
+}
+
+/** Rewords a YAML parser error for authors who do not know YAML. */
+function explainYamlError({ code, message }: { readonly code: string; readonly message: string }): string {
+  if (code === 'DUPLICATE_KEY') return 'this key is there twice; keys are unique'
+  const example = 'a line reads like nodes: 5, and a text with signs such as : # [ { stands in quotes'
+  return `this cannot be read: ${example} (${message.split('\n')[0] ?? 'no YAML'})`
+}
+
+function entriesOf(map: YAMLMap, lineAt: (offset: number) => number): Entry[] {
+  return (map.items as Pair<Node, Node | null>[]).map(({ key, value }) => ({
+    key: scalarText(key) ?? String(key),
+    line: lineAt(key.range?.[0] ?? 0),
+    node: value,
+  }))
+}
+
+/** Returns the scalar's source text, so that YAML typing does not change a value such as `seed: 007`. */
+function scalarText(node: Node | null): string | null {
+  if (!isScalar(node) || node.value === null) return null
+  return typeof node.value === 'string' ? node.value : (node.source ?? String(node.value))
+}
+
+function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeSyntax[], report: ProblemReporter): ModeSyntax[] {
+  const entry = entries.find(({ key }) => key === 'mode')
+  if (entry === undefined) {
+    report(firstLine, `front matter needs a mode, for example mode: ${modes[0]?.name ?? 'raft'}`)
+    return []
+  }
+  const names = isSeq(entry.node) ? entry.node.items.map((item) => scalarText(item as Node)) : [scalarText(entry.node)]
+  const chosen: ModeSyntax[] = []
+  for (const name of names) {
+    const found = tryParse(() => requireMode(modes, (name ?? '').toLowerCase(), 1))
+    if (!found.ok) report(entry.line, found.error.message, found.error.nearest)
+    else if (chosen.includes(found.value)) report(entry.line, `mode ${found.value.name} is named twice`)
+    else chosen.push(found.value)
+  }
+  return chosen
+}
+
+function reportUnknown(
+  entries: readonly Entry[],
+  chosen: readonly ModeSyntax[],
+  modes: readonly ModeSyntax[],
+  report: ProblemReporter,
+): void {
+  const settings = chosen.flatMap((mode) => allSettings(mode, modes).map(({ name }) => name))
+  const known = [...new Set([...KEYS, ...settings, ...chosen.map(({ name }) => name)])]
+  for (const { key, line } of entries) {
+    if (known.includes(key)) continue
+    const elsewhere = modes.some(({ name }) => name === key) ? `; this lab's mode is ${chosen.map(({ name }) => name).join(', ')}` : ''
+    const near = elsewhere === '' ? nearestWord(key, known) : undefined
+    const all = elsewhere === '' && near === undefined ? `; the keys are ${known.join(' ')}` : ''
+    report(line, `unknown key ${key}${elsewhere}${all}`, near)
+  }
+}
+
+function textAt(entries: readonly Entry[], name: string, report: ProblemReporter): string | null {
+  const entry = entries.find(({ key }) => key === name)
+  if (entry === undefined) return null
+  const text = scalarText(entry.node)
+  if (text === null) report(entry.line, `${name} takes a text`)
+  return text
+}
+
+function tagsAt(entries: readonly Entry[]): string[] {
+  const node = entries.find(({ key }) => key === 'tags')?.node ?? null
+  const tags = isSeq(node) ? node.items.map((item) => scalarText(item as Node) ?? '') : (scalarText(node) ?? '').split(',')
+  return tags.map((tag) => tag.trim()).filter((tag) => tag !== '')
+}
+
+function limitAt(entries: readonly Entry[], report: ProblemReporter): number {
+  const entry = entries.find(({ key }) => key === 'limit')
+  if (entry === undefined) return DEFAULT_LIMIT_MS
+  const ms = parseDuration(scalarText(entry.node) ?? '')
+  if (ms === null || ms === 0) report(entry.line, `limit takes a duration like 60s or 2m, not "${scalarText(entry.node) ?? ''}"`)
+  return ms ?? DEFAULT_LIMIT_MS
+}
+
+function checksAt(entries: readonly Entry[], report: ProblemReporter): boolean {
+  const entry = entries.find(({ key }) => key === 'checks')
+  if (entry === undefined) return true
+  if (scalarText(entry.node) !== 'none') report(entry.line, "checks takes none; without it the mode's checks end the lab")
+  return false
+}
+
+function runOf(
+  mode: ModeSyntax,
+  entries: readonly Entry[],
+  lineAt: (offset: number) => number,
+  modes: readonly ModeSyntax[],
+  firstLine: number,
+  report: ProblemReporter,
+): FrontMatter['runs'][number] {
+  const settings = allSettings(mode, modes).filter(({ name }) => name !== 'mode')
+  const given: SettingChange[] = []
+  const addSetting = (entry: Entry): void => {
+    const value = scalarText(entry.node)
+    const checked = value === null ? null : checkSetting(settings, entry.key, value)
+    if (value === null || checked === null) report(entry.line, `${entry.key} takes one value`)
+    else if (checked.ok) given.push({ name: entry.key, value: checked.value })
+    else report(entry.line, checked.error.message, checked.error.nearest)
+  }
+  for (const entry of entries) if (settings.some(({ name }) => name === entry.key)) addSetting(entry)
+  const modeSection = entries.find(({ key }) => key === mode.name)
+  if (modeSection !== undefined && !isMap(modeSection.node)) report(modeSection.line, `${mode.name} takes its settings, {NAME: VALUE}`)
+  if (modeSection !== undefined && isMap(modeSection.node)) for (const entry of entriesOf(modeSection.node, lineAt)) addSetting(entry)
+  const complete = completeSettings(mode, given, modes)
+  if (!complete.ok) report(firstLine, complete.error.message, complete.error.nearest)
+  const why = complete.ok ? findSettingsConflict(mode, complete.value) : null
+  if (why !== null) report(firstLine, why)
+  return { mode, given, settings: complete.ok ? complete.value : {} }
+}

@@ -1,0 +1,297 @@
+/** Parses a lab file: Markdown with front matter and `lab` and `predict` blocks. All problems are reported together, each with its line. */
+
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { Settings } from '../../../protocol/mode.ts'
+import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
+import type { ParsedCommand } from '../command-ast.ts'
+import type { CheckDescription, LanguageContext, ModeSyntax } from '../language-context.ts'
+import { MODE_NAME_HINTS } from '../mode-name-hints.ts'
+import { parseLine } from '../parser/command-parser.ts'
+import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
+import { nearestWord } from '../spelling-suggestions.ts'
+import { type FrontMatter, type ProblemReporter, readFrontMatter } from './front-matter.ts'
+import type { BlockRole, LabBlock, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-file-types.ts'
+import { type Fence, type MarkdownPiece, readMarkdown, readSteps } from './markdown-pieces.ts'
+import { readPrediction } from './prediction-parser.ts'
+import { findSkippedBlocks } from './skipped-blocks.ts'
+import { parseViewDirective, type ViewName } from './view-directive.ts'
+
+export interface LabContext {
+  /** All available modes. */
+  readonly modes: readonly ModeSyntax[]
+  /** Checkers in addition to those of the modes. */
+  readonly checkers?: readonly CheckDescription[]
+}
+
+export type LabParseResult =
+  | { readonly ok: true; readonly lab: ParsedLab }
+  | { readonly ok: false; readonly problems: readonly LabProblem[] }
+
+const MAX_FILE_LENGTH = 2_000_000
+
+/** Matches the `mode` key in any YAML form: bare, quoted, or inside a `{…}` map. */
+const MODE_KEY = /^\s*(?:\{(?:[^,]*,)*\s*)?["']?mode["']?\s*:/i
+
+/** Whether the front matter has a `mode` key, which makes the file a lab when its folder is run. */
+export function isLabText(text: string): boolean {
+  const lines = splitLines(text.slice(0, MAX_FILE_LENGTH))
+  const front = findFrontMatter(lines)
+  // A file with misplaced front matter counts as a lab, so that the mistake is reported instead of skipped.
+  return front === null
+    ? findMisplacedFrontMatter(lines) !== null
+    : front.lines.some((line) => MODE_KEY.test(normalizeForComparison(line).normalize('NFKC')))
+}
+
+export function parseLab(text: string, file: string, context: LabContext): LabParseResult {
+  const problems: LabProblem[] = []
+  const reported = new Set<string>()
+  const report: ProblemReporter = (line, message, near) => {
+    if (reported.has(`${line} ${message}`)) return
+    reported.add(`${line} ${message}`)
+    problems.push(near === undefined ? { file, line, message } : { file, line, message, nearest: near })
+  }
+  if (text.length > MAX_FILE_LENGTH) report(1, `the file has ${text.length} characters; ${MAX_FILE_LENGTH} are the most`)
+  const lab = problems.length > 0 ? null : readLab(text, file, context, report)
+  if (lab !== null && problems.length === 0) return { ok: true, lab }
+  return { ok: false, problems: problems.sort((a, b) => a.line - b.line) }
+}
+
+function readLab(text: string, file: string, context: LabContext, report: ProblemReporter): ParsedLab | null {
+  const pieces = readMarkdown(text)
+  const first = pieces[0]
+  if (first?.kind !== 'front') {
+    const hidden = findMisplacedFrontMatter(splitLines(text))
+    const front = 'a lab begins with front matter: a line ---, lines like mode: raft, a line ---'
+    if (hidden === null) report(1, front)
+    else report(hidden, 'front matter stands at the very top of the file; move what is above it below it')
+    return null
+  }
+  if (!first.closed) {
+    report(first.line - 1, 'the front matter is never closed with a line ---')
+    return null
+  }
+  const front = readFrontMatter(first.text, first.line, context.modes, report)
+  if (front === null) return null
+  for (const { line, why, shown } of findSkippedBlocks(text)) if (!shown) report(line, why)
+  const title = front.title ?? headingOf(pieces) ?? file
+  const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
+  if (!runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab'))) report(first.line, 'a lab needs a ```lab block with commands')
+  const { tags, language, limitMs, checks } = front
+  return { file, title, tags, language, limitMs, checks, runs }
+}
+
+function headingOf(pieces: readonly MarkdownPiece[]): string | undefined {
+  const heading = pieces.find(({ kind }) => kind === 'heading')
+  return heading?.kind === 'heading' ? heading.text : undefined
+}
+
+function readRun(
+  run: FrontMatter['runs'][number],
+  front: FrontMatter,
+  title: string,
+  pieces: readonly MarkdownPiece[],
+  context: LabContext,
+  report: ProblemReporter,
+): LabRun {
+  const reader = new BlockParser(run.mode, run.settings, context, report)
+  const modes = front.runs.map(({ mode }) => mode.name)
+  const parts: LabPart[] = []
+  const exercise = pieces.some(isTodo)
+  let heading = title
+  for (const piece of pieces) {
+    if (piece.kind === 'heading') heading = piece.text
+    if (piece.kind === 'heading' || piece.kind === 'prose') parts.push(piece)
+    if (piece.kind !== 'fence') continue
+    const word = piece.info.split(/\s+/)[0]
+    if ((word === 'lab' || word === 'predict') && !piece.closed) report(piece.line, `this ${word} block is never closed`)
+    if (word !== 'predict' && word !== 'lab') parts.push(fenceAsProse(piece))
+    if (word === 'predict') parts.push(readPrediction(piece, heading, report, exercise))
+    if (word === 'lab') {
+      const block = reader.block(piece, heading, modes)
+      if (block !== null) parts.push(block)
+    }
+  }
+  reportUnmatchedChecks(parts, report)
+  const { seed } = run.settings
+  return {
+    mode: run.mode.name,
+    nodes: Number(run.settings.nodes ?? 5),
+    seed: seed === undefined || seed === 'random' ? null : seed,
+    settings: run.settings,
+    given: run.given,
+    parts,
+  }
+}
+
+/** Any other fenced block is treated as prose. */
+function fenceAsProse({ info, line, body }: Fence): LabPart {
+  return { kind: 'prose', text: [`~~~~~~${info}`, ...body, '~~~~~~'].join('\n'), line }
+}
+
+/** Whether the piece is a `lab todo` block, which makes the file an exercise. */
+function isTodo(piece: MarkdownPiece): boolean {
+  return piece.kind === 'fence' && /^lab\s(?:\S+\s+)?todo\b/.test(piece.info)
+}
+
+function reportUnmatchedChecks(parts: readonly LabPart[], report: ProblemReporter): void {
+  const todos: string[] = []
+  for (const part of parts) {
+    if (part.kind !== 'lab' || part.role.kind === 'steps') continue
+    const { kind, name } = part.role
+    if (kind === 'todo' && todos.includes(name)) report(part.line, `there are two blocks lab todo ${name}`)
+    if (kind === 'todo') todos.push(name)
+    else if (!todos.includes(name)) report(part.line, `lab check ${name} has no lab todo ${name} above it`, nearestWord(name, todos))
+  }
+}
+
+/** The comment lines above a command in a lab block. */
+interface StepComment {
+  readonly line: number
+  readonly words: string
+  readonly yours: boolean
+  readonly view?: ViewName
+}
+
+/** `# you: Kill the leader.` is a task for the student, and `# view: log` selects a view. Other consecutive comment lines are joined. */
+function parseStepComment(source: string, line: number, before: StepComment | null): StepComment | null {
+  const words = source.replace(/^[\s#]+/, '').trim()
+  if (words === '') return before
+  const current = before ?? { line, words: '', yours: false }
+  const view = parseViewDirective(words)
+  if (view !== null) return { ...current, view }
+  const task = /^you:\s*/i.exec(words)
+  if (task !== null) return { ...current, line, words: words.slice(task[0].length), yours: true }
+  return { ...current, words: `${current.words} ${words}`.trimStart() }
+}
+
+function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view'> {
+  if (pendingComment === null) return {}
+  const { words, yours, view } = pendingComment
+  return { ...((words !== '' || yours) && { says: words }), ...(yours && { yours }), ...(view !== undefined && { view }) }
+}
+
+const MAX_POINTS = 1000
+
+/** Returns the value of `points=N`, or null if it is missing or out of range. */
+function pointsOf(words: readonly string[]): number | null {
+  const points = Number(/^points=([1-9]\d{0,3})$/.exec(words[0] ?? '')?.[1] ?? 0)
+  return points >= 1 && points <= MAX_POINTS ? points : null
+}
+
+/** Parses the blocks for one mode in order, because `let`, `join` and `reset` change what later lines may name. */
+class BlockParser {
+  readonly #mode: ModeSyntax
+  /** The mode whose syntax currently applies; `reset mode=` changes it. */
+  #currentMode: ModeSyntax
+  readonly #context: LabContext
+  readonly #report: ProblemReporter
+  readonly #variables: string[] = []
+  #nodes: readonly string[]
+  /** Number of nodes after a `reset`. */
+  #initialNodeCount: number
+  #settings: Settings
+
+  constructor(mode: ModeSyntax, settings: Settings, context: LabContext, report: ProblemReporter) {
+    const nodes = Number(settings.nodes ?? 5)
+    this.#settings = settings
+    this.#mode = mode
+    this.#currentMode = mode
+    this.#context = context
+    this.#report = report
+    this.#nodes = nodeIds(nodes)
+    this.#initialNodeCount = nodes
+  }
+
+  /** Returns null for a block that is restricted to another mode. */
+  block(fence: Fence, heading: string, modes: readonly string[]): LabBlock | null {
+    const [, ...words] = fence.info.split(/\s+/)
+    const all = this.#context.modes.map(({ name }) => name)
+    const blockMode =
+      words[0] !== undefined && (all.includes(words[0]) || Object.hasOwn(MODE_NAME_HINTS, words[0])) ? words.shift() : undefined
+    if (blockMode !== undefined && !modes.includes(blockMode))
+      this.#report(fence.line, `this block is for ${blockMode}, which is not among the lab's modes (${modes.join(', ')})`)
+    const role = this.#role(words, fence.line)
+    if (blockMode !== undefined && blockMode !== this.#mode.name) return null
+    const steps = this.#steps(fence, role.kind === 'todo')
+    return { kind: 'lab', line: fence.line, heading, role, steps }
+  }
+
+  #role(words: readonly string[], line: number): BlockRole {
+    const [kind, name, ...more] = words
+    if (kind === undefined) return { kind: 'steps' }
+    if (kind !== 'todo' && kind !== 'check') {
+      this.#report(
+        line,
+        `after lab stands a mode, todo NAME or check NAME, not ${kind}`,
+        nearestWord(kind, ['todo', 'check', ...this.#context.modes.map((mode) => mode.name)]),
+      )
+      return { kind: 'steps' }
+    }
+    const hidden = kind === 'check' && more.includes('hidden')
+    const others = hidden ? more.filter((word) => word !== 'hidden') : more
+    const points = kind === 'check' ? pointsOf(others) : null
+    if (name === undefined || others.length > (points === null ? 0 : 1))
+      this.#report(
+        line,
+        kind === 'check' ? `lab check takes one name, and points=1 to points=${MAX_POINTS} and hidden` : 'lab todo takes one name',
+      )
+    if (kind === 'todo') return { kind, name: name ?? '' }
+    return { kind, name: name ?? '', points: points ?? 1, ...(hidden ? { hidden } : {}) }
+  }
+
+  #steps(fence: Fence, mayBeEmpty: boolean): LabStep[] {
+    const { steps: raw, stray } = readSteps(fence)
+    for (const { line, text } of stray) {
+      const message = text.startsWith('>')
+        ? 'a command line begins with "> ", a blank after the sign'
+        : 'this line is neither a command ("> …") nor the answer to one'
+      this.#report(line, message)
+    }
+    const steps: LabStep[] = []
+    let pendingComment: StepComment | null = null
+    for (const { line, source, before, expected } of raw) {
+      const parsed = parseLine(source, this.#language())
+      if (!parsed.ok) {
+        this.#report(line, `${parsed.error.message} (column ${parsed.error.column + before})`, parsed.error.nearest)
+        continue
+      }
+      if (parsed.command.name === 'nothing') {
+        if (expected.length > 0) this.#report(line, 'an answer stands below a comment; a command begins with "> "')
+        pendingComment = parseStepComment(source, line, pendingComment)
+        continue
+      }
+      this.#trackEffects(parsed.command)
+      steps.push({ line, command: parsed.command, expected: expected.map(({ text }) => text), ...commentFields(pendingComment) })
+      pendingComment = null
+    }
+    if (pendingComment?.yours === true)
+      this.#report(pendingComment.line, 'a task for the student stands above its command, and there is none below this one')
+    if (raw.length === 0 && stray.length === 0 && !mayBeEmpty)
+      this.#report(fence.line, 'this lab block holds no command; commands begin with "> "')
+    return steps
+  }
+
+  #language(): LanguageContext {
+    const { checkers, modes } = this.#context
+    const base = { mode: this.#currentMode, modes, nodes: this.#nodes, variables: this.#variables }
+    return checkers === undefined ? base : { ...base, checkers }
+  }
+
+  #trackEffects(command: ParsedCommand): void {
+    if (command.name === 'let') this.#variables.push(command.variable)
+    if (command.name === 'reset') {
+      this.#currentMode = this.#context.modes.find(({ name }) => name === command.mode) ?? this.#currentMode
+      this.#initialNodeCount = command.nodes ?? this.#initialNodeCount
+      this.#nodes = nodeIds(this.#initialNodeCount)
+      this.#settings = { ...this.#settings, ...Object.fromEntries(command.settings.map(({ name, value }) => [name, value])) }
+    }
+    // Whether a join succeeds is known only at run time, so accept the node's name from here on.
+    if (command.name === 'join' && typeof command.node === 'string' && !this.#nodes.includes(command.node))
+      this.#nodes = [...this.#nodes, command.node]
+    if (command.name === 'mode-cluster' && Array.isArray(command.about)) {
+      const spec = this.#currentMode.clusterCommands?.find(({ name }) => name === command.word)
+      this.#nodes = [...this.#nodes, ...(spec?.nodesToStart?.(command.about[0], this.#nodes, this.#settings) ?? [])]
+    }
+    if (command.name === 'at') this.#trackEffects(command.command)
+  }
+}

@@ -1,0 +1,88 @@
+/** The types of a parsed lab file. */
+import type { ParsedCommand, SettingChange } from '../command-ast.ts'
+import type { ViewName } from './view-directive.ts'
+
+/** A parsed lab file. `runs` has one entry per mode: the same text, parsed with that mode's syntax. */
+export interface ParsedLab {
+  readonly file: string
+  readonly title: string
+  readonly tags: readonly string[]
+  readonly language: string
+  /** The lab's time limit. */
+  readonly limitMs: number
+  /** Whether the mode's checks run at the end of the lab. */
+  readonly checks: boolean
+  readonly runs: readonly LabRun[]
+}
+
+export interface LabRun {
+  readonly mode: string
+  readonly nodes: number
+  /** The seed; null means that a random one is drawn and reported. */
+  readonly seed: string | null
+  /** All settings, in normalized form. */
+  readonly settings: Readonly<Record<string, string>>
+  /** Only the settings that the file names. Command-line flags are applied on top of them. */
+  readonly given: readonly SettingChange[]
+  readonly parts: readonly LabPart[]
+}
+
+export type LabPart =
+  | { readonly kind: 'heading'; readonly level: number; readonly text: string; readonly line: number }
+  | { readonly kind: 'prose'; readonly text: string; readonly line: number }
+  | Prediction
+  | LabBlock
+
+export interface Prediction {
+  readonly kind: 'predict'
+  readonly line: number
+  readonly heading: string
+  readonly question: string
+  /** `unclear` is an unrecognized mark in a student's checkbox. `why` explains why a choice is wrong. */
+  readonly choices: readonly { readonly text: string; readonly right: boolean; readonly unclear?: string; readonly why?: string }[]
+  readonly because: string
+}
+
+export interface LabBlock {
+  readonly kind: 'lab'
+  readonly line: number
+  /** The nearest heading above the block, or the lab's title. */
+  readonly heading: string
+  readonly role: BlockRole
+  readonly steps: readonly LabStep[]
+}
+
+/**
+ * A student fills in a `todo` block. A `check` block tests the todo of the same name, and is worth `points` in `splitbrain mark`. A
+ * `hidden` check is left out of the handout.
+ */
+export type BlockRole =
+  | { readonly kind: 'steps' }
+  | { readonly kind: 'todo'; readonly name: string }
+  | { readonly kind: 'check'; readonly name: string; readonly points: number; readonly hidden?: true }
+
+export interface LabStep {
+  readonly line: number
+  readonly command: ParsedCommand
+  /** Patterns for `matchAnswer`. If there are none, the answer's status must be ok. */
+  readonly expected: readonly string[]
+  /** The comment above the command, which `play` shows. */
+  readonly says?: string
+  /** Set if the student must type this step in `play`; `says` is then the task. */
+  readonly yours?: true
+  /** The view that `play` switches to at this step. */
+  readonly view?: ViewName
+}
+
+export interface LabProblem {
+  readonly file: string
+  readonly line: number
+  readonly message: string
+  readonly nearest?: string
+}
+
+/** Formats a problem on one line: `labs/smoke.md:4: unknown key nods. Did you mean nodes?` */
+export function describeLabProblem(problem: LabProblem): string {
+  const hint = problem.nearest === undefined ? '' : `. Did you mean ${problem.nearest}?`
+  return `${problem.file}:${problem.line}: ${problem.message}${hint}`
+}

@@ -1,0 +1,151 @@
+/** Converts an interactive session to a lab file, for `save`. The output is parsed again, so a saved lab is always valid. */
+
+import { formatDuration } from '../../../util/units.ts'
+import { asPattern } from '../answers/answer-matching.ts'
+import type { ParsedCommand, SettingChange } from '../command-ast.ts'
+import { innermostCommand } from '../command-classification.ts'
+import { parseLine } from '../parser/command-parser.ts'
+import { describeProblem } from '../parser/parse-errors.ts'
+import { DEFAULT_LIMIT_MS } from './front-matter.ts'
+import { type LabContext, parseLab } from './lab-file-parser.ts'
+import { describeLabProblem } from './lab-file-types.ts'
+
+export interface TranscriptEntry {
+  /** The command as typed. */
+  readonly text: string
+  /** The times of the command's start and of its answer, on the same clock. */
+  readonly startMs: number
+  readonly endMs: number
+  readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
+  /** The answer as printed. */
+  readonly answer: readonly string[]
+}
+
+export interface SessionToSave {
+  readonly title: string
+  readonly mode: string
+  readonly nodes: number
+  /** The seed in use, even if it was drawn at random. */
+  readonly seed: string
+  /** The settings that differ from the defaults. */
+  readonly settings: readonly SettingChange[]
+  readonly transcript: readonly TranscriptEntry[]
+  /** Numeric variables that `let` defined before the transcript starts. */
+  readonly measured?: ReadonlyMap<string, number>
+}
+
+export type SaveResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
+
+/** A shorter pause is typing time, and is not saved as a `wait`. */
+const MIN_PAUSE_MS = 500
+/** Longer pauses are capped: the user was away. */
+const MAX_PAUSE_MS = 3_600_000
+/** Added to the lab's time limit, for slower hosts and for startup and checks. */
+const TIME_LIMIT_MARGIN_MS = 60_000
+/** Commands that concern the session and are not part of the experiment. */
+const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit']
+/** Commands whose answer is saved as the expected output. Other answers are specific to one run. */
+const WITH_VALUE = ['get', 'add', 'mul', 'append']
+
+export function saveLab(session: SessionToSave, context: LabContext): SaveResult {
+  const mode = context.modes.find(({ name }) => name === session.mode)
+  if (mode === undefined) return { ok: false, why: `there is no mode ${session.mode}` }
+  const unparsable: string[] = []
+  const steps = session.transcript.flatMap((entry) => {
+    const parsed = parseLine(entry.text, { ...context, mode })
+    if (!parsed.ok) unparsable.push(`${entry.text}: ${describeProblem(parsed.error)}`)
+    return parsed.ok && !NOT_SAVED.includes(parsed.command.name) ? [{ entry, command: parsed.command }] : []
+  })
+  // Do not drop a line that fails to parse: it could be the check that the lab exists for.
+  if (unparsable[0] !== undefined) return { ok: false, why: `a line that was typed does not read any more: ${unparsable[0]}` }
+  if (steps.length === 0) return { ok: false, why: 'there is nothing to save yet' }
+  const measured = new Map(session.measured)
+  const { lines, lengthMs } = scriptOf(steps, measured)
+  const text = `${frontMatter(session, lengthMs + TIME_LIMIT_MARGIN_MS)}\n# ${heading(session.title)}\n\n\`\`\`lab\n${lines.join('\n')}\n\`\`\`\n`
+  const parsed = parseLab(text, 'saved', context)
+  if (parsed.ok) return { ok: true, text }
+  const older = [...measured.keys()].find((name) => text.includes(`$${name}`))
+  if (older !== undefined) return { ok: false, why: `$${older} was measured before the last reset, and only what followed it can be saved` }
+  const [problem] = parsed.problems
+  return { ok: false, why: `what it would write does not read: ${problem === undefined ? 'unknown' : describeLabProblem(problem)}` }
+}
+
+interface SavedStep {
+  readonly entry: TranscriptEntry
+  readonly command: ParsedCommand
+}
+
+/** Returns the step lines and an upper bound on their duration; overlapping commands are counted separately. */
+function scriptOf(
+  steps: readonly SavedStep[],
+  measured: Map<string, number>,
+): { readonly lines: readonly string[]; readonly lengthMs: number } {
+  const lines: string[] = []
+  let before: TranscriptEntry | null = null
+  let lengthMs = 0
+  let overlapped = false
+  for (const [i, { entry, command }] of steps.entries()) {
+    if (before !== null) {
+      const pauseMs = entry.startMs - (overlapped ? before.startMs : before.endMs)
+      const waitMs = Math.min(MAX_PAUSE_MS, Math.round(pauseMs / 100) * 100)
+      if (pauseMs > MIN_PAUSE_MS) lines.push(`> wait ${formatDuration(waitMs)}`)
+      lengthMs += Math.max(0, waitMs)
+    }
+    lengthMs += entry.endMs - entry.startMs
+    const next = steps[i + 1]?.entry
+    overlapped = command.background || (next !== undefined && next.startMs < entry.endMs && mayOverlap(command))
+    lines.push(...stepLines(entry, command, inlineMeasuredValues(command, measured), overlapped))
+    before = entry
+  }
+  return { lines, lengthMs }
+}
+
+/** Commands that order or configure the script are never saved as background commands. */
+function mayOverlap(command: ParsedCommand): boolean {
+  return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always'].includes(command.name)
+}
+
+/** Replaces a variable with its value if the `let` that defined it is not saved. Removes redefined variables from `measured`. */
+function inlineMeasuredValues(command: ParsedCommand, measured: Map<string, number>): string {
+  const { text } = command
+  const inner = innermostCommand(command)
+  if (inner.name === 'let') measured.delete(inner.variable)
+  if (inner.name !== 'expect' && inner.name !== 'always') return text
+  const { claim } = inner.expectation
+  if (claim.kind !== 'comparison' || claim.operand.kind !== 'variable') return text
+  const { name } = claim.operand
+  const at = text.lastIndexOf(`$${name}`)
+  return `${text.slice(0, at)}${measured.get(name) ?? `$${name}`}${text.slice(at + 1 + name.length)}`
+}
+
+function stepLines(entry: TranscriptEntry, command: ParsedCommand, text: string, overlapped: boolean): string[] {
+  const line = `> ${text}${overlapped ? ' &' : ''}`
+  if (entry.status !== 'ok') return [line, '*']
+  return WITH_VALUE.includes(command.name) && entry.answer.length > 0 ? [line, ...entry.answer.map(asPattern)] : [line]
+}
+
+function frontMatter(session: SessionToSave, limitMs: number): string {
+  const rows: [string, string][] = [
+    ['title', session.title],
+    ['mode', session.mode],
+    ['nodes', String(session.nodes)],
+    ['seed', session.seed],
+    ...(limitMs > DEFAULT_LIMIT_MS ? [['limit', limitOf(limitMs)] as [string, string]] : []),
+    ...session.settings
+      .filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name))
+      .map(({ name, value }): [string, string] => [name, value]),
+  ]
+  return `---\n${rows.map(([name, value]) => `${name}: ${name === 'title' || !SAFE_YAML_SCALAR.test(value) ? JSON.stringify(value) : value}`).join('\n')}\n---`
+}
+
+/** Matches values that need no quotes in YAML. */
+const SAFE_YAML_SCALAR = /^[\w.,/%+-]+$/
+
+/** Rounds up to whole minutes, capped at one day, the longest duration that parses. */
+function limitOf(ms: number): string {
+  return `${Math.min(24 * 60, Math.ceil(ms / 60_000))}m`
+}
+
+function heading(title: string): string {
+  return title.replace(/[\r\n]+/g, ' ').trim() || 'A session'
+}

@@ -1,0 +1,129 @@
+/** The context that a line is parsed in: the mode's additions to the language, and the known nodes, variables and checkers. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type {
+  BugSpec,
+  ClusterCommandSpec,
+  DataCommandSpec,
+  DataOptionSpec,
+  GlossaryEntry,
+  HelperKind,
+  KeySubjectSpec,
+  LeaderLabels,
+  LiveCheckSpec,
+  Mode,
+  ModeBanner,
+  SettingSpec,
+  ViewCommandSpec,
+} from '../../protocol/mode.ts'
+
+/** The syntax of a fact that a mode adds to `expect` and `let`, without the code that reads it. */
+export interface SubjectSyntax {
+  readonly name: string
+  readonly args: 'none' | 'node'
+  readonly help: string
+}
+
+/** The syntax of a mode's command, without the code that runs it. */
+export type ModeCommandSyntax = Omit<ViewCommandSpec, 'run'>
+
+/** Everything that a mode adds to the language, as data. Every `Mode` satisfies this interface. */
+export interface ModeSyntax {
+  readonly name: string
+  readonly settings: readonly SettingSpec[]
+  readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
+  readonly defaultNodeCount?: number
+  readonly bugs: readonly BugSpec[]
+  /** The data commands that the mode's clients support. */
+  readonly operations: readonly string[]
+  readonly unsupported?: Readonly<Record<string, string>>
+  readonly subjects: readonly SubjectSyntax[]
+  /** The checkers that run at the end of a lab in this mode. */
+  readonly finalChecks: readonly string[]
+  /** The mode's inspection commands. Their names must differ from the built-in ones. */
+  readonly viewCommands?: readonly ModeCommandSyntax[]
+  readonly dataCommands?: readonly DataCommandSpec[]
+  readonly clusterCommands?: readonly ClusterCommandSpec[]
+  readonly dataOptions?: readonly DataOptionSpec[]
+  readonly loadMix?: Mode['loadMix'] | undefined
+  readonly keySubjects?: readonly Omit<KeySubjectSpec, 'read'>[]
+  readonly liveChecks?: readonly Omit<LiveCheckSpec, 'withinMs' | 'evaluate'>[]
+  /** Present if keys have preference lists, which enables sets such as `home(K,1)`. */
+  readonly homes?: Mode['homes'] | undefined
+  /** Kinds of helper process, such as `b0`, that run beside the nodes under some settings. */
+  readonly helperKinds?: readonly HelperKind[]
+  readonly groups?: Mode['groups'] | undefined
+  /** The mode's names for leader, follower and term. Present only in leader-based modes. */
+  readonly leaderLabels?: LeaderLabels
+  readonly validateSettings?: Mode['validateSettings'] | undefined
+  readonly membershipInLog?: Mode['membershipInLog'] | undefined
+  readonly banner?: ModeBanner
+  readonly glossary?: readonly GlossaryEntry[]
+}
+
+export interface LanguageContext {
+  readonly mode: ModeSyntax
+  /** All modes, for `reset mode=`. Defaults to the current mode alone. */
+  readonly modes?: readonly ModeSyntax[]
+  /** The cluster's nodes, so that `kill n9` is rejected at parse time. If omitted, any node is accepted. */
+  readonly nodes?: readonly EndpointId[]
+  /** The variables defined by `let`. If omitted, any name is accepted. */
+  readonly variables?: readonly string[]
+  /** All history checkers. If omitted, only the mode's own are known. */
+  readonly checkers?: readonly CheckDescription[]
+}
+
+/** A check's name, and a description of what a `valid` verdict means. */
+export interface CheckDescription {
+  readonly name: string
+  readonly help: string
+}
+
+/** Returns the names of all history checkers and live checks. */
+export function checkNames(context: LanguageContext): string[] {
+  return [...new Set([...liveCheckNames(context.mode), ...context.mode.finalChecks, ...describedChecks(context).map(({ name }) => name)])]
+}
+
+/** Returns the checks that have a help text. */
+export function describedChecks({ mode, checkers = [] }: LanguageContext): readonly CheckDescription[] {
+  return [...(mode.liveChecks ?? []), ...checkers]
+}
+
+export function liveCheckNames(mode: ModeSyntax): string[] {
+  return (mode.liveChecks ?? []).map(({ name }) => name)
+}
+
+/**
+ * Builds the error text for a word that only other modes have (`ring belongs to dynamo`), with the command that switches mode. Returns
+ * undefined if no other mode has the word.
+ */
+export function otherModeHint(
+  context: LanguageContext,
+  word: string,
+  has: (mode: ModeSyntax) => boolean,
+  instead?: string,
+): string | undefined {
+  const owners = otherModesWith(context, has)
+  const [first] = owners
+  if (first === undefined) return undefined
+  const { unsupported = {} } = context.mode
+  const why = Object.hasOwn(unsupported, word) ? unsupported[word] : instead
+  return `${ownershipText(word, owners)}${why === undefined ? '' : `: ${why}`}; for a new cluster with it, type: reset mode=${first.name}`
+}
+
+/** Like `otherModeHint`, for a helper such as `b0`. It suggests no `reset`, because the helper also depends on settings. */
+export function otherModeHelperHint(context: LanguageContext, word: string, has: (mode: ModeSyntax) => boolean): string | undefined {
+  const owners = otherModesWith(context, has)
+  return owners.length === 0 ? undefined : ownershipText(word, owners)
+}
+
+function otherModesWith(context: LanguageContext, has: (mode: ModeSyntax) => boolean): readonly ModeSyntax[] {
+  return modesOf(context).filter((mode) => mode !== context.mode && has(mode))
+}
+
+function ownershipText(word: string, owners: readonly ModeSyntax[]): string {
+  return `${word} belongs to ${owners.map(({ name }) => name).join(', ')}`
+}
+
+export function modesOf(context: LanguageContext): readonly ModeSyntax[] {
+  return context.modes ?? [context.mode]
+}

@@ -1,0 +1,229 @@
+/** Resolves node set expressions to endpoint ids. A set is resolved once, when its command runs. */
+
+import { compareIds, isNode } from '../../protocol/endpoint-ids.ts'
+import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { LeaderLabels } from '../../protocol/mode.ts'
+import type { Random } from '../../protocol/random.ts'
+import type { SetExpr, SetItem } from './command-ast.ts'
+import { listNodes } from './parser/node-set-parser.ts'
+
+export interface SetContext {
+  /** Every node of the cluster, dead ones included. */
+  readonly members: readonly EndpointId[]
+  readonly leader: EndpointId | null
+  /** The mode's names for leader and follower, for error messages. */
+  readonly led?: LeaderLabels
+  /** The nodes that `follower` may select, which excludes learners and non-members. Defaults to all nodes. */
+  readonly voters?: readonly EndpointId[]
+  state(id: EndpointId): 'live' | 'asleep' | 'dead' | 'restarting'
+  /** The nodes of the last fault command. */
+  readonly last: readonly EndpointId[]
+  /** The lab's seeded random stream, which makes choices reproducible. */
+  readonly random: Random
+  /** Returns the value of a `let` variable, or undefined if it is not defined. */
+  variable(name: string): readonly EndpointId[] | string | number | null | undefined
+  /** Helper processes such as `b0`. A set includes them only if it names them. */
+  readonly helpers?: readonly EndpointId[]
+  /** Helpers that have a disk; `dead` and `asleep` include them. */
+  readonly keepers?: readonly EndpointId[]
+  /** Whether this helper reports that another one of its kind is the active one. */
+  isStandby?(id: EndpointId): boolean
+  readonly groups?: ReadonlyMap<string, readonly EndpointId[]>
+  /** The clients that currently exist. */
+  readonly clients?: readonly EndpointId[]
+  /** Returns the key's preference list; `fallbacks` returns its fallback nodes. Both are absent in modes without preference lists. */
+  homes?(key: string): readonly EndpointId[]
+  fallbacks?(key: string): readonly EndpointId[]
+}
+
+export type SetResolution =
+  | {
+      readonly ok: true
+      /** The distinct ids, sorted by number; never empty. */
+      readonly ids: readonly EndpointId[]
+      /** The ids that were named individually. If the command cannot apply to one of them it is refused; other ids are just skipped. */
+      readonly exact: readonly EndpointId[]
+      /** Whether all ids come from plural words such as `followers`, `dead` or `all`. */
+      readonly plural: boolean
+    }
+  | { readonly ok: false; readonly why: string }
+
+export type GroupResolution =
+  | { readonly ok: true; readonly groups: readonly (readonly EndpointId[])[] }
+  | { readonly ok: false; readonly why: string }
+
+type ItemResolution = { readonly ids: readonly EndpointId[] } | { readonly why: string }
+
+export function resolveSet(set: SetExpr, context: SetContext): SetResolution {
+  const ids: EndpointId[] = []
+  const exact = new Set<EndpointId>()
+  for (const item of inOrder(set.items)) {
+    const picked = pick(item, context, new Set(ids))
+    if ('why' in picked) return { ok: false, why: picked.why }
+    for (const id of picked.ids) {
+      if (!ids.includes(id)) ids.push(id)
+      if (isExact(item, picked.ids)) exact.add(id)
+    }
+  }
+  return { ok: true, ids: ids.sort(compareIds), exact: [...exact].sort(compareIds), plural: exact.size === 0 }
+}
+
+/**
+ * Resolves the groups of `partition` (with `cover`, every node must be in exactly one), or the two sides of `cut`, `hold` or `link`, which
+ * may overlap. `random` and `follower` choose among nodes that no other item took, and `rest` takes the remainder.
+ */
+export function resolveGroups(groups: readonly SetExpr[], context: SetContext, cover: boolean): GroupResolution {
+  const found: EndpointId[][] = groups.map(() => [])
+  const named = new Set<EndpointId>()
+  const work = groups.flatMap((group, index) => group.items.map((item) => ({ item, index })))
+  work.sort((a, b) => resolutionOrder(a.item) - resolutionOrder(b.item))
+  for (const { item, index } of work) {
+    const picked = pick(item, context, new Set(named))
+    if ('why' in picked) return { ok: false, why: picked.why }
+    for (const id of picked.ids) {
+      const group = found[index] ?? []
+      if (group.includes(id)) continue
+      if (cover && named.has(id)) return { ok: false, why: `${id} is in two groups` }
+      named.add(id)
+      group.push(id)
+    }
+  }
+  const left = context.members.filter((id) => !named.has(id))
+  if (cover && left.length > 0) {
+    return { ok: false, why: `${listNodes(left)} ${left.length === 1 ? 'is' : 'are'} in no group; end with | rest` }
+  }
+  return { ok: true, groups: found.map((group) => group.sort(compareIds)) }
+}
+
+/** Explicit ids resolve first, then keywords, then random choices, then `rest`, so that a choice never takes a named node. */
+function resolutionOrder(item: SetItem): number {
+  if (item.kind === 'rest') return 3
+  if (item.kind === 'random' || item.kind === 'follow' || item.kind === 'followAll') return 2
+  return item.kind === 'node' || item.kind === 'client' || item.kind === 'helper' ? 0 : 1
+}
+
+function inOrder(items: readonly SetItem[]): SetItem[] {
+  return [...items].sort((a, b) => resolutionOrder(a) - resolutionOrder(b))
+}
+
+function isExact(item: SetItem, ids: readonly EndpointId[]): boolean {
+  switch (item.kind) {
+    case 'node':
+    case 'client':
+    case 'helper':
+    case 'lead':
+    case 'follow':
+    case 'home':
+      return true
+    case 'variable':
+    case 'role':
+      return ids.length === 1
+    default:
+      return false
+  }
+}
+
+function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>): ItemResolution {
+  const { members, leader, state, led: roleNames = DEFAULT_LEADER_LABELS } = context
+  const free = members.filter((id) => state(id) === 'live' && !taken.has(id))
+  const followers = free.filter((id) => id !== leader && (context.voters?.includes(id) ?? true))
+  switch (item.kind) {
+    case 'client':
+      return { ids: [item.id] }
+    case 'clients':
+      return nonEmpty(context.clients ?? [], 'there is no client yet')
+    case 'node':
+      return members.includes(item.id) ? { ids: [item.id] } : { why: `there is no ${item.id}; the nodes are ${listNodes(members)}` }
+    case 'helper':
+      return pickHelper(item.id, context)
+    case 'group':
+      return pickGroup(item.name, context)
+    case 'role':
+      return pickRole(item, context)
+    case 'lead':
+      return leader === null ? { why: `there is no ${roleNames.lead} now` } : { ids: [leader] }
+    case 'follow':
+      return choose(followers, 1, ['live', roleNames.follow, roleNames.followAll], context.random)
+    case 'followAll':
+      if (item.count === null) return nonEmpty(followers, `no ${roleNames.follow} is live`)
+      return choose(followers, item.count, ['live', roleNames.follow, roleNames.followAll], context.random)
+    case 'random':
+      return choose(free, item.count, ['live', 'node', 'nodes'], context.random)
+    case 'dead':
+    case 'asleep':
+      return nonEmpty(
+        [...members, ...(context.keepers ?? [])].filter((id) => state(id) === item.kind),
+        `no node is ${item.kind}`,
+      )
+    case 'last':
+      return nonEmpty(context.last, 'no fault command named nodes yet')
+    case 'all':
+      return { ids: members }
+    case 'rest':
+      return nonEmpty(
+        members.filter((id) => !taken.has(id)),
+        'no node is left for rest',
+      )
+    case 'variable':
+      return fromVariable(item.name, context)
+    case 'home':
+      return replicaAt(item.key, item.place, context)
+    case 'homes':
+      return nonEmpty(context.homes?.(item.key) ?? [], `nobody knows the homes of ${item.key} now`)
+    case 'fallback':
+      return nonEmpty(context.fallbacks?.(item.key) ?? [], `no node stands in for a home of ${item.key} now`)
+  }
+}
+
+function pickHelper(id: EndpointId, { helpers = [] }: SetContext): ItemResolution {
+  if (helpers.includes(id)) return { ids: [id] }
+  return { why: helpers.length === 0 ? `there is no ${id} under these settings` : `there is no ${id}; there is ${helpers.join(' ')}` }
+}
+
+function pickGroup(name: string, { groups = new Map() }: SetContext): ItemResolution {
+  return nonEmpty(groups.get(name) ?? [], `there is no group ${name}; the groups are ${[...groups.keys()].join(' ')}`)
+}
+
+/** The only helper of a role is selected in any state, so that `restart monitor` undoes `kill monitor`. */
+function pickRole(
+  { name, letter, all }: Extract<SetItem, { kind: 'role' }>,
+  { helpers = [], state, isStandby }: SetContext,
+): ItemResolution {
+  const ids = helpers.filter((id) => id.startsWith(letter))
+  if (all || ids.length <= 1) return nonEmpty(ids, `there is no ${name} under these settings`)
+  const active = ids.filter((id) => state(id) === 'live' && isStandby?.(id) !== true)
+  if (active.length === 1) return { ids: active }
+  const why = active.length === 0 ? `no ${name} is at work now` : `${active.length} ${name}s are at work`
+  return { why: `${why}; name one of ${ids.join(' ')}` }
+}
+
+type NounForms = readonly [adjective: string, singular: string, plural: string]
+
+function choose(from: readonly EndpointId[], count: number, [adjective, singular, plural]: NounForms, random: Random): ItemResolution {
+  if (from.length >= count) return { ids: random.shuffle(from).slice(0, count) }
+  if (from.length === 0) return { why: `there is no ${adjective} ${singular}` }
+  return { why: from.length === 1 ? `there is only 1 ${adjective} ${singular}` : `there are only ${from.length} ${adjective} ${plural}` }
+}
+
+function nonEmpty(ids: readonly EndpointId[], why: string): ItemResolution {
+  return ids.length === 0 ? { why } : { ids }
+}
+
+function fromVariable(name: string, context: SetContext): ItemResolution {
+  const value = context.variable(name)
+  if (value === undefined) return { why: `nothing is named $${name}` }
+  const ids = typeof value === 'string' ? (context.groups?.get(value) ?? [value]) : value
+  const { members, helpers = [] } = context
+  if (Array.isArray(ids) && ids.length > 0 && ids.every((id) => isNode(id) || helpers.includes(id))) {
+    const gone = ids.find((id) => isNode(id) && !members.includes(id))
+    return gone === undefined ? { ids } : { why: `$${name} is ${gone}, which this cluster does not have` }
+  }
+  return { why: `$${name} is ${value === null ? 'none' : String(value)}, not a node` }
+}
+
+function replicaAt(key: string, place: number, context: SetContext): ItemResolution {
+  const homes = context.homes?.(key) ?? []
+  const id = homes[place - 1]
+  return id === undefined ? { why: `${key} has ${homes.length} homes, so no home ${place}` } : { ids: [id] }
+}

@@ -1,0 +1,42 @@
+/** Parses references to events (`n1:42`, or a variable `$a`) and the facts `order`, `lamport` and `sent`. */
+import { parseEventName } from '../../../protocol/event-stamps.ts'
+import type { Fact } from '../command-ast.ts'
+import type { LanguageContext } from '../language-context.ts'
+import type { ExpressionLexer, ExprToken } from './expression-lexer.ts'
+import { variableName } from './node-set-parser.ts'
+import { reject } from './parse-errors.ts'
+
+/** Validates an event reference and returns it as typed, including a variable's `$`. */
+export function parseEventReference({ text, column }: Pick<ExprToken, 'text' | 'column'>, context: LanguageContext): string {
+  if (text.startsWith('$')) return `$${variableName(text, column, context)}`
+  if (parseEventName(text) === null)
+    reject(`"${text}" is no event; their names are like n1:42, and view 2 shows them`, column, 'let a = sent(c1)')
+  return text
+}
+
+export function parseOrder(expression: ExpressionLexer, context: LanguageContext): Fact {
+  const usage = 'order takes two events, order($a, $b)'
+  expression.need('(', usage)
+  const first = parseEventReference(expression.next(), context)
+  expression.need(',', usage)
+  const second = parseEventReference(expression.next(), context)
+  expression.need(')', usage)
+  return { kind: 'order', first, second }
+}
+
+export function parseLamport(expression: ExpressionLexer, context: LanguageContext): Fact {
+  const usage = 'lamport takes an event, lamport($a)'
+  expression.need('(', usage)
+  const event = parseEventReference(expression.next(), context)
+  expression.need(')', usage)
+  return { kind: 'lamport', event }
+}
+
+export function parseSent(expression: ExpressionLexer): Fact {
+  const usage = 'sent takes a client or a server, sent(c1)'
+  expression.need('(', usage)
+  const { text, column } = expression.next()
+  if (!/^[a-z]\d{1,4}$/.test(text)) reject(usage, column)
+  expression.need(')', usage)
+  return { kind: 'sent', from: text }
+}

@@ -1,0 +1,348 @@
+/** Parses `[not] SUBJECT [= != < <= > >= VALUE] [within T] [for T]` into a typed claim, and the fact on the right side of `let`. */
+
+import { normalizeDecimal } from '../../../util/decimal.ts'
+import { parseDuration } from '../../../util/units.ts'
+import {
+  type Claim,
+  COUNTS,
+  type ComparisonOp,
+  type CountName,
+  type Expectation,
+  type Fact,
+  LATENCIES,
+  type Operand,
+  type SetExpr,
+  type Statement,
+} from '../command-ast.ts'
+import type { NestedParser } from '../commands/core-command.ts'
+import { checkNames, type LanguageContext, liveCheckNames, type ModeSyntax, otherModeHint } from '../language-context.ts'
+import { rejectForeignRoleName } from '../role-names.ts'
+import { joinWithOr } from '../setting-parser.ts'
+import { nearestCommand, nearestWord } from '../spelling-suggestions.ts'
+import { parseLamport, parseOrder, parseSent } from './event-references.ts'
+import { ExpressionLexer, type ExprToken } from './expression-lexer.ts'
+import { exampleNodeSet, parseBracketSet, type SetRules, variableName } from './node-set-parser.ts'
+import { reject, rejectUnavailable } from './parse-errors.ts'
+import { normalizeKey } from './unicode-normalizer.ts'
+
+/** The default `within` time of a comparison. */
+export const DEFAULT_WITHIN_MS = 2000
+/** Health claims get a longer default: a probe response stays valid for two seconds, so an outage shows only after that. */
+const HEALTH_WITHIN_MS = 4000
+
+const HEALTH_STATES = ['healthy', 'degraded', 'unhealthy'] as const
+const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']
+
+/** The `expect` subjects of every mode, with their help texts. Modes and checkers add more. */
+export const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
+  ['healthy', 'the cluster answers through every node (observed)'],
+  ['degraded', 'it answers through some (observed)'],
+  ['unhealthy', 'it answers through none (observed)'],
+  ['predicted', 'what the faults in force mean: predicted = degraded'],
+  ['failed', 'how many nodes are dead or asleep'],
+  ['local(K,S)', "a node's own copy of a key, no protocol involved"],
+  ['elections', 'elections since the block or mark'],
+  ['acked(C)', 'operations answered ok to a client since the block or mark'],
+  ['unknown(C)', 'operations with an unknown outcome since the block or mark'],
+  ['failed-ops', 'operations that failed since the block or mark'],
+  ['ended-ops', 'operations that are over, whatever became of them, since the block or mark'],
+  ['faults', 'fault commands since the block or mark'],
+  ['messages', 'messages between nodes since the block or mark'],
+  ['metric(NAME)', 'a counter of the metrics command'],
+  ['order(A,B)', 'how event A stands to event B: before, after or concurrent; events are called n1:42, or $a after let a = sent(c1)'],
+  ['sent(C)', 'the name of the newest message that a client or a server sent'],
+  ['lamport(A)', 'the Lamport time of an event'],
+  ['offset(A,B)', "how far the clock of B is ahead of A's, in ms, asked over the network as NTP does it"],
+  ['latency(p99)', 'how long answered operations took since the block or mark, in ms; also mean p50 p90 p99.9'],
+  ['ratio($a,$b)', 'of two numbers that let named, the first divided by the second'],
+  ['ribbon', 'observed states since mark, in order: ribbon = healthy degraded'],
+  ['used COMMAND', 'the command was used (in lab check blocks)'],
+]
+
+/** Parses the text after `expect` or `always`. Error columns refer to the whole line. */
+export function parseExpectation(
+  source: string,
+  { start, end, commands }: Pick<NestedParser, 'start' | 'end' | 'commands'>,
+  word: 'expect' | 'always',
+  context: LanguageContext,
+): Expectation {
+  const expression = new ExpressionLexer(source, start, end)
+  const not = expression.take('not')
+  const claim = parseClaim(source, expression, word, context, commands)
+  const time = parseTime(expression, word, claim)
+  expression.finish(`the ${word}`)
+  return { not, claim, time, text: source.slice(start, end).trim() }
+}
+
+/** Parses a fact for `let`, such as `commit(leader)` or `term`. */
+export function parseFactAlone(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
+  const token = expression.next()
+  const subject = parseSubject(source, token, expression, context)
+  if ('statement' in subject)
+    reject(`${token.text} is no fact with a value; let takes a set of nodes or a fact like ${exampleFacts(context.mode)}`, token.column)
+  return subject.fact
+}
+
+/** Returns example facts of the mode for error messages, such as `term or commit(leader)`. */
+function exampleFacts(mode: ModeSyntax): string {
+  const { leaderLabels: led, subjects } = mode
+  const clusterFact = led?.term ?? subjects.find(({ args }) => args === 'none')?.name ?? 'failed'
+  const nodeFact = subjects.find(({ name }) => name === 'commit') ?? subjects.find(({ args }) => args === 'node')
+  return nodeFact === undefined ? clusterFact : `${clusterFact} or ${nodeFact.name}(${exampleNodeSet(mode)})`
+}
+
+function parseClaim(
+  source: string,
+  expression: ExpressionLexer,
+  word: string,
+  context: LanguageContext,
+  commands: NestedParser['commands'],
+): Claim {
+  const token = expression.next()
+  if (token.kind === 'end') reject(`${word} what? For example: ${word} healthy`, token.column)
+  if (token.text === 'used') return { kind: 'statement', statement: parseUsed(expression, commands()) }
+  const subject = parseSubject(source, token, expression, context)
+  const operatorToken = expression.peek()
+  const op = operatorToken.kind === 'punct' ? OPS.find((item) => item === operatorToken.text) : undefined
+  if ('statement' in subject) {
+    if (op !== undefined) reject(`${token.text} is so or not; it takes no ${op}`, operatorToken.column)
+    return { kind: 'statement', statement: subject.statement }
+  }
+  if (op === undefined) {
+    const written = source.slice(token.column - 1, operatorToken.column - 1).trim()
+    reject(`${written} needs a comparison`, operatorToken.column, `${word} ${written} ${exampleComparison(subject.fact, context.mode)}`)
+  }
+  expression.next()
+  return { kind: 'comparison', fact: subject.fact, op, operand: parseOperand(expression, subject.fact, op, context) }
+}
+
+function exampleComparison(fact: Fact, { leaderLabels: led }: ModeSyntax): string {
+  if (fact.kind === 'predicted' || fact.kind === 'ribbon') return '= healthy'
+  return fact.kind === 'mode' && fact.name === led?.lead ? '!= none' : '= 1'
+}
+
+/** Rejects an unknown command name, for which `not used` would always hold. */
+function parseUsed(expression: ExpressionLexer, commands: readonly string[]): Statement {
+  const token = expression.next()
+  if (token.kind !== 'word') reject('used which command? For example: expect not used restart', token.column)
+  if (!commands.includes(token.text)) reject(`there is no command ${token.text}`, token.column, nearestCommand(token.text, commands))
+  return { kind: 'used', command: token.text }
+}
+
+type Subject = { readonly fact: Fact } | { readonly statement: Statement }
+
+function parseSubject(source: string, token: ExprToken, expression: ExpressionLexer, context: LanguageContext): Subject {
+  const name = token.text
+  if (token.kind !== 'word') reject(`"${name}" is no subject`, token.column)
+  const health = HEALTH_STATES.find((state) => state === name)
+  if (health !== undefined) return { statement: { kind: 'health', state: health } }
+  const subjectSyntax = context.mode.subjects.find((item) => item.name === name)
+  if (subjectSyntax !== undefined) {
+    const nodes = subjectSyntax.args === 'node' ? bracketNodes(source, name, expression, context) : null
+    return { fact: { kind: 'mode', name, nodes } }
+  }
+  const count = COUNTS.find((item) => item === name)
+  if (count !== undefined) return { fact: { kind: 'count', name: count satisfies CountName } }
+  if (context.mode.keySubjects?.some((item) => item.name === name) === true) {
+    return { fact: { kind: 'key', name, key: bracketKey(name, expression) } }
+  }
+  if (liveCheckNames(context.mode).includes(name)) return { statement: { kind: 'live', check: name } }
+  if (checkNames(context).includes(name)) return { statement: { kind: 'verdict', checker: name } }
+  switch (name) {
+    case 'predicted':
+    case 'failed':
+    case 'ribbon':
+      return { fact: { kind: name } }
+    case 'acked':
+    case 'unknown':
+      return { fact: { kind: name, client: bracketClient(name, expression) } }
+    case 'metric':
+      return { fact: { kind: 'metric', name: bracketName(name, expression) } }
+    case 'order':
+      return { fact: parseOrder(expression, context) }
+    case 'lamport':
+      return { fact: parseLamport(expression, context) }
+    case 'offset':
+      return { fact: parseOffset(source, expression, context) }
+    case 'sent':
+      return { fact: parseSent(expression) }
+    case 'latency':
+      return { fact: parseLatency(expression) }
+    case 'ratio':
+      return { fact: parseRatio(expression, context) }
+    case 'local':
+      return { fact: parseLocal(source, expression, context) }
+    default:
+      return unknownSubject(token, context)
+  }
+}
+
+function unknownSubject(token: ExprToken, context: LanguageContext): never {
+  rejectForeignRoleName(token.text, token.column, context)
+  const elsewhere = otherModeHint(context, token.text, (mode) => modeSubjectNames(mode).includes(token.text))
+  if (elsewhere !== undefined) rejectUnavailable(elsewhere, token.column)
+  const common = COMMON_SUBJECTS.map(([written]) => written.replace(/[( ].*/, ''))
+  const all = [...common, ...modeSubjectNames(context.mode), ...checkNames(context)]
+  reject(`unknown subject ${token.text}; help expect lists them`, token.column, nearestWord(token.text, all))
+}
+
+function modeSubjectNames(mode: ModeSyntax): string[] {
+  return [...mode.subjects, ...(mode.keySubjects ?? []), ...(mode.liveChecks ?? [])].map(({ name }) => name)
+}
+
+function bracketKey(name: string, expression: ExpressionLexer): string {
+  expression.need('(', `${name} takes a key, ${name}(city)`)
+  const key = expression.next()
+  if (key.kind !== 'word' && key.kind !== 'quoted') reject(`${name} takes a key, ${name}(city)`, key.column)
+  expression.need(')', `after ${name}(${key.text}`)
+  return normalizeKey(key.text)
+}
+
+function bracketNodes(source: string, name: string, expression: ExpressionLexer, context: LanguageContext): SetExpr {
+  expression.need('(', `${name} takes a node, ${name}(${exampleNodeSet(context.mode)})`)
+  const nodes = parseBracketSet(source, expression, setRules(context))
+  expression.need(')', `after ${name}(${nodes.text}`)
+  return nodes
+}
+
+function parseLocal(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
+  expression.need('(', 'local takes a key and a node, local(city, n3)')
+  const key = expression.next()
+  if (key.kind !== 'word' && key.kind !== 'quoted') reject('local takes a key and a node, local(city, n3)', key.column)
+  expression.need(',', 'local takes a key and a node, local(city, n3)')
+  const nodes = parseBracketSet(source, expression, setRules(context))
+  expression.need(')', `after local(${key.text}, ${nodes.text}`)
+  return { kind: 'local', key: normalizeKey(key.text), nodes }
+}
+
+function parseOffset(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
+  const usage = 'offset takes two nodes, offset(n1, n2)'
+  expression.need('(', usage)
+  const node = (): SetExpr => {
+    // Parse a single word, because the comma here separates the two arguments, not the items of a set.
+    const { column, end } = expression.next()
+    return parseBracketSet(source, new ExpressionLexer(source, column - 1, end), setRules(context))
+  }
+  const first = node()
+  expression.need(',', usage)
+  const second = node()
+  expression.need(')', usage)
+  return { kind: 'offset', first, second }
+}
+
+function setRules(context: LanguageContext): SetRules {
+  return { context, clients: false, rest: false }
+}
+
+function bracketClient(name: string, expression: ExpressionLexer): string | null {
+  if (!expression.take('(')) return null
+  const token = expression.next()
+  if (!/^[cl]\d{1,3}$/.test(token.text)) reject(`${name} takes a client like c2, not "${token.text}"`, token.column)
+  expression.need(')', `after ${name}(${token.text}`)
+  return token.text
+}
+
+function bracketName(name: string, expression: ExpressionLexer): string {
+  expression.need('(', `${name} takes a name, ${name}(datagrams-in)`)
+  const token = expression.next()
+  if (token.kind !== 'word' && token.kind !== 'quoted') reject(`${name} takes a name`, token.column)
+  expression.need(')', `after ${name}(${token.text}`)
+  return token.text
+}
+
+function parseLatency(expression: ExpressionLexer): Fact {
+  expression.need('(', 'latency takes what is to be told, latency(mean) or latency(p99.9)')
+  const token = expression.next()
+  const of = LATENCIES.find((name) => name === token.text)
+  if (of === undefined)
+    reject(`latency takes ${joinWithOr(LATENCIES)}, not "${token.text}"`, token.column, nearestWord(token.text, LATENCIES))
+  expression.need(')', `after latency(${of}`)
+  return { kind: 'latency', of }
+}
+
+function parseRatio(expression: ExpressionLexer, context: LanguageContext): Fact {
+  const usage = 'ratio takes two names that let gave, ratio($slow, $fast)'
+  expression.need('(', usage)
+  const over = parseNumberName(expression, usage, context)
+  expression.need(',', usage)
+  const under = parseNumberName(expression, usage, context)
+  expression.need(')', usage)
+  return { kind: 'ratio', over, under }
+}
+
+function parseNumberName(expression: ExpressionLexer, usage: string, context: LanguageContext): string {
+  const token = expression.next()
+  if (!token.text.startsWith('$')) reject(usage, token.column)
+  return variableName(token.text, token.column, context)
+}
+
+function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp, context: LanguageContext): Operand {
+  const token = expression.peek()
+  if (fact.kind === 'ribbon') return parseRibbon(expression, op)
+  if (token.kind !== 'word' && token.kind !== 'quoted') reject(`a value is missing after ${op}`, token.column)
+  expression.next()
+  if (token.kind === 'quoted') {
+    if (isOrdering(op)) reject(`${op} compares numbers, and "${token.text}" in quotes is text`, token.column)
+    return { kind: 'text', text: token.text, exact: true }
+  }
+  if (token.text.startsWith('$')) return { kind: 'variable', name: variableName(token.text, token.column, context) }
+  if (fact.kind === 'predicted') parseHealthState(token)
+  if (token.text === 'none') {
+    if (isOrdering(op)) reject(`${op} compares numbers, and none is absence`, token.column)
+    return { kind: 'none' }
+  }
+  if (isOrdering(op) && normalizeDecimal(token.text) === null) reject(`${op} compares numbers, not "${token.text}"`, token.column)
+  return { kind: 'text', text: token.text, exact: false }
+}
+
+function isOrdering(op: ComparisonOp): boolean {
+  return op !== '=' && op !== '!='
+}
+
+function parseHealthState(token: ExprToken): (typeof HEALTH_STATES)[number] {
+  const state = HEALTH_STATES.find((item) => item === token.text)
+  if (state === undefined)
+    reject(`a state is ${joinWithOr(HEALTH_STATES)}, not "${token.text}"`, token.column, nearestWord(token.text, HEALTH_STATES))
+  return state
+}
+
+function parseRibbon(expression: ExpressionLexer, op: ComparisonOp): Operand {
+  const first = expression.peek()
+  if (isOrdering(op)) reject(`a ribbon is compared with = or !=, not ${op}`, first.column)
+  const states: (typeof HEALTH_STATES)[number][] = []
+  while (expression.peek().kind === 'word' && !isTimeKeyword(expression.peek())) states.push(parseHealthState(expression.next()))
+  if (states.length === 0) reject('a ribbon is a list of states, ribbon = healthy degraded', first.column)
+  return { kind: 'ribbon', states }
+}
+
+function isTimeKeyword(token: ExprToken): boolean {
+  return token.kind === 'word' && (token.text === 'within' || token.text === 'for')
+}
+
+function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim: Claim): Expectation['time'] {
+  const kind = claim.kind === 'statement' ? claim.statement.kind : 'comparison'
+  const verdict = kind === 'verdict' || kind === 'used'
+  const token = expression.peek()
+  if (!isTimeKeyword(token)) {
+    const untimed = word === 'always' || verdict || kind === 'live'
+    return untimed ? null : { kind: 'within', ms: kind === 'health' ? HEALTH_WITHIN_MS : DEFAULT_WITHIN_MS }
+  }
+  if (verdict) reject(`a verdict is asked once; it takes no ${token.text}`, token.column)
+  if (word === 'always' && token.text === 'for') reject('always is armed until the end; it takes no for', token.column)
+  const ms = takeDuration(expression)
+  if (token.text === 'for') {
+    const next = expression.peek()
+    if (isTimeKeyword(next) && next.text === 'within') reject('within comes before for: within 8s for 2s', next.column)
+    return { kind: 'for', ms }
+  }
+  if (word === 'always' || !isTimeKeyword(expression.peek()) || expression.peek().text !== 'for') return { kind: 'within', ms }
+  return { kind: 'within', ms, steadyMs: takeDuration(expression) }
+}
+
+/** Consumes the keyword `within` or `for`, and its duration. */
+function takeDuration(expression: ExpressionLexer): number {
+  const { text } = expression.next()
+  const duration = expression.next()
+  const given = duration.text === '' ? '' : `, not "${duration.text}"`
+  return parseDuration(duration.text) ?? reject(`${text} takes a duration like 250ms or 3s${given}`, duration.column)
+}

@@ -1,0 +1,251 @@
+/**
+ * Parses node sets: `n1 3`, `n1,n2`, `random(2)`, `rest`, `$old`; in leader-based modes `leader` and `followers(2)`; with preference lists
+ * `home(K,1)`.
+ */
+
+import type { LeaderLabels } from '../../../protocol/mode.ts'
+import { parseCount } from '../../../util/units.ts'
+import type { SetExpr, SetItem } from '../command-ast.ts'
+import { type LanguageContext, type ModeSyntax, otherModeHelperHint, otherModeHint } from '../language-context.ts'
+import { rejectForeignRoleName, roleNamesInOtherMode, setRoleOf } from '../role-names.ts'
+import { nearestWord } from '../spelling-suggestions.ts'
+import { ExpressionLexer } from './expression-lexer.ts'
+import { reject, rejectDefinitely, rejectUnavailable } from './parse-errors.ts'
+import type { Token } from './tokenizer.ts'
+import { normalizeKey } from './unicode-normalizer.ts'
+
+type SetWord = readonly [word: string, meaning: string]
+
+/** Set keywords of every mode. */
+const COMMON_WORDS: readonly SetWord[] = [
+  ['random', 'one live node by the seed; random(2): two'],
+  ['dead', 'nodes that do not run'],
+  ['asleep', 'nodes that sleep'],
+  ['last', 'the nodes of the last fault command'],
+  ['rest', 'all nodes that the other groups leave out'],
+  ['all', 'every node'],
+  ['clients', 'in network commands: every client there is now, those of the load too'],
+]
+
+/** Set keywords of modes whose keys have preference lists. */
+const REPLICA_WORDS: readonly SetWord[] = [
+  ['home(K,1)', 'the first home of a key; home(K,2) the second'],
+  ['homes(K)', 'the nodes that keep a key'],
+  ['fallback(K)', 'the nodes that stand in for a home of it now'],
+]
+
+const GROUP_WORD: SetWord = ['g1', 'the servers of a group; g2 is the next group']
+
+/** Set keywords of leader-based modes. */
+function leaderSetWords({ lead, follow, followAll, term }: LeaderLabels): readonly SetWord[] {
+  return [
+    [lead, `the ${lead}, the one of the highest ${term}`],
+    [follow, 'one live node that does not lead'],
+    [followAll, `all live nodes that do not lead; ${followAll}(2): two of them`],
+  ]
+}
+
+/** Returns the mode's set keywords, for help and completion. */
+export function setWordsOf(mode: ModeSyntax): readonly SetWord[] {
+  const { leaderLabels: roleNames, homes, groups } = mode
+  return [
+    ...(roleNames === undefined ? [] : leaderSetWords(roleNames)),
+    ...(groups === undefined ? [] : [GROUP_WORD]),
+    ...roleItems(mode).map(([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; of several, the one at work`]),
+    ...COMMON_WORDS,
+    ...(homes === undefined ? [] : REPLICA_WORDS),
+  ]
+}
+
+/** Each helper kind has a singular and a plural keyword: `balancer` and `balancers` for `load balancer`. */
+function roleItems({ helperKinds = [] }: ModeSyntax): readonly (readonly [word: string, item: Extract<SetItem, { kind: 'role' }>])[] {
+  return helperKinds.flatMap(({ name, letter }) => {
+    const word = name.slice(name.lastIndexOf(' ') + 1)
+    return [false, true].map((all) => [all ? `${word}s` : word, { kind: 'role', name, letter, all }] as const)
+  })
+}
+
+/** The set that a group name or a helper's role stands for in this mode. */
+function namedItem(mode: ModeSyntax, text: string): SetItem | undefined {
+  if (mode.groups !== undefined && /^g[1-9]\d{0,2}$/.test(text)) return { kind: 'group', name: text }
+  return roleItems(mode).find(([word]) => word === text)?.[1]
+}
+
+/** Whether the word starts a node set in this or any other mode. */
+export function isSetWord(text: string, context: LanguageContext): boolean {
+  if (/^(?:n?\d+|\$.*|home|homes|fallback)$/.test(text)) return true
+  // A role that is also an `expect` subject, such as `controller`, parses as the subject, which is `none` while no helper is active.
+  if (namedItem(context.mode, text) !== undefined) return !context.mode.subjects.some(({ name }) => name === text)
+  return setWordsOf(context.mode).some(([word]) => word === text) || roleNamesInOtherMode(context, text) !== undefined
+}
+
+/** Returns a typical single-node set of this mode, for error messages. */
+export function exampleNodeSet({ leaderLabels: roleNames, homes }: ModeSyntax): string {
+  if (roleNames !== undefined) return roleNames.lead
+  return homes === undefined ? 'random' : 'home(city,1)'
+}
+
+/** A sanity limit on counts in set expressions. */
+const MAX_SET_COUNT = 99
+
+export interface SetRules {
+  readonly context: LanguageContext
+  /** Whether clients are allowed. They are network endpoints, but not processes. */
+  readonly clients: boolean
+  /** Whether `rest` is allowed, which needs other groups to complement. */
+  readonly rest: boolean
+  /** Keywords that may follow the set, offered as spelling suggestions. */
+  readonly after?: readonly string[]
+}
+
+/** Parses a set from tokens. Rejects an empty set. */
+export function parseSet(source: string, tokens: readonly Token[], column: number, rules: SetRules): SetExpr {
+  const first = tokens[0]
+  const last = tokens.at(-1)
+  if (first === undefined || last === undefined)
+    reject(`a node or a set of nodes is missing here, for example n1 or ${exampleNodeSet(rules.context.mode)}`, column)
+  const items: SetItem[] = []
+  for (const token of tokens) {
+    if (token.kind === 'quoted') reject(`a quoted word is never a set: write ${token.text} without quotes`, token.start + 1)
+    if (token.kind === 'operator') reject(`unexpected ${token.text}`, token.start + 1)
+    const expression = new ExpressionLexer(source, token.start, token.end)
+    while (expression.peek().kind !== 'end') {
+      items.push(parseItem(expression, rules))
+      if (expression.peek().kind !== 'end') expression.need(',', 'between two nodes')
+    }
+  }
+  return { items, text: source.slice(first.start, last.end), column: first.start + 1 }
+}
+
+/** Parses a set inside brackets, without consuming the closing bracket. */
+export function parseBracketSet(source: string, expression: ExpressionLexer, rules: SetRules): SetExpr {
+  const start = expression.column
+  const items: SetItem[] = []
+  let end = start
+  do {
+    items.push(parseItem(expression, rules))
+    end = expression.column
+  } while (expression.take(','))
+  return { items, text: source.slice(start - 1, end - 1).trim(), column: start }
+}
+
+function parseItem(expression: ExpressionLexer, rules: SetRules): SetItem {
+  const token = expression.next()
+  const { text, column } = token
+  if (token.kind === 'end') reject(`a node is missing here, for example n1 or ${exampleNodeSet(rules.context.mode)}`, column)
+  if (token.kind === 'quoted') reject(`a quoted word is never a set: write ${text} without quotes`, column)
+  const node = /^n?([1-9]\d{0,3})$/.exec(text)
+  if (node !== null) return { kind: 'node', id: requireKnownNode(`n${node[1]}`, column, rules.context) }
+  if (text.startsWith('$')) return { kind: 'variable', name: variableName(text, column, rules.context) }
+  if (hasHelper(rules.context.mode, text)) return { kind: 'helper', id: text }
+  const named = namedItem(rules.context.mode, text)
+  if (named !== undefined) return named
+  if (/^[cl]\d{1,3}$/.test(text)) {
+    if (!rules.clients) reject(`${text} is a client; nodes are meant here`, column)
+    return { kind: 'client', id: text }
+  }
+  const role = setRoleOf(rules.context.mode, text)
+  if (role !== undefined) return role === 'followAll' ? { kind: role, count: countArgument(expression, text) } : { kind: role }
+  switch (text) {
+    case 'dead':
+    case 'asleep':
+    case 'last':
+    case 'all':
+      return { kind: text }
+    case 'rest':
+      if (!rules.rest) reject('rest means the nodes that other groups leave out; there are no groups here', column)
+      return { kind: 'rest' }
+    case 'clients':
+      if (!rules.clients) reject('clients are no nodes; nodes are meant here', column)
+      return { kind: 'clients' }
+    case 'random':
+      return { kind: 'random', count: countArgument(expression, text) ?? 1 }
+    case 'home':
+    case 'homes':
+    case 'fallback':
+      return parseReplicaSet(text, expression, column, rules.context)
+    default:
+      return unknownWord(text, column, rules)
+  }
+}
+
+function requireKnownNode(id: string, column: number, context: LanguageContext): string {
+  const { nodes } = context
+  if (nodes !== undefined && !nodes.includes(id)) {
+    rejectDefinitely(`unknown node ${id}; the nodes are ${listNodes(nodes)}`, column)
+  }
+  return id
+}
+
+/** Whether the id fits one of the mode's helper kinds. Whether that helper exists is checked when the command runs. */
+function hasHelper({ helperKinds = [] }: ModeSyntax, id: string): boolean {
+  return /^[a-z]\d+$/.test(id) && helperKinds.some(({ letter }) => id.startsWith(letter))
+}
+
+export function listNodes(nodes: readonly string[]): string {
+  if (nodes.length <= 3) return nodes.join(', ')
+  const contiguous = nodes.every((id, i) => id === `n${i + 1}`)
+  return contiguous ? `n1 … ${nodes.at(-1)}` : nodes.join(', ')
+}
+
+/** Strips the `$` from a variable. Rejects a name that no `let` has defined. */
+export function variableName(text: string, column: number, context: LanguageContext): string {
+  const name = text.slice(1)
+  if (!/^[A-Za-z][A-Za-z0-9_-]*$/.test(name)) reject(`${text} is no name: letters, digits, - and _ after the $`, column)
+  const { variables } = context
+  if (variables !== undefined && !variables.includes(name)) {
+    const near = nearestWord(name, variables)
+    reject(`nothing is named $${name} yet; let ${name} = … names it`, column, near === undefined ? undefined : `$${near}`)
+  }
+  return name
+}
+
+function countArgument(expression: ExpressionLexer, word: string): number | null {
+  if (!expression.take('(')) return null
+  const token = expression.next()
+  const count = parseCount(token.text)
+  if (count === null || count < 1 || count > MAX_SET_COUNT) reject(`${word}(N) takes a number from 1, not "${token.text}"`, token.column)
+  expression.need(')', `after ${word}(${count}`)
+  return count
+}
+
+function parseReplicaSet(
+  word: 'home' | 'homes' | 'fallback',
+  expression: ExpressionLexer,
+  column: number,
+  context: LanguageContext,
+): SetItem {
+  if (context.mode.homes === undefined) {
+    const elsewhere = otherModeHint(context, word, ({ homes }) => homes !== undefined)
+    if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
+    reject(`${word} is no set here: ${context.mode.name} gives keys no homes`, column)
+  }
+  expression.need('(', `${word} takes a key`)
+  const key = expression.next()
+  if (key.kind !== 'word' && key.kind !== 'quoted') reject(`${word} takes a key`, key.column)
+  let place = 1
+  if (word === 'home') {
+    expression.need(',', 'home takes a key and a place, home(K, 1)')
+    const token = expression.next()
+    place = parseCount(token.text) ?? 0
+    if (place < 1 || place > MAX_SET_COUNT) reject(`the place is a number from 1, not "${token.text}"`, token.column)
+  }
+  expression.need(')', `after ${word}(…`)
+  return word === 'home' ? { kind: word, key: normalizeKey(key.text), place } : { kind: word, key: normalizeKey(key.text) }
+}
+
+function unknownWord(text: string, column: number, rules: SetRules): never {
+  const { context } = rules
+  const helper = otherModeHelperHint(context, text, (mode) => hasHelper(mode, text) || namedItem(mode, text) !== undefined)
+  if (helper !== undefined) rejectUnavailable(helper, column)
+  const roleNames = roleNamesInOtherMode(context, text)
+  if (roleNames !== undefined) {
+    rejectForeignRoleName(text, column, context)
+    const { name, unsupported = {} } = context.mode
+    if (Object.hasOwn(unsupported, roleNames.lead))
+      rejectUnavailable(`${name} has no single ${roleNames.lead}: ${unsupported[roleNames.lead]}`, column)
+    rejectUnavailable(`${name} has no ${roleNames.lead}; try ${exampleNodeSet(context.mode)} or n1`, column)
+  }
+  const words = setWordsOf(context.mode).map(([word]) => word.replace(/\(.*/, ''))
+  rejectDefinitely(`unknown node or set "${text}"`, column, nearestWord(text, [...words, ...(rules.after ?? [])]))
+}

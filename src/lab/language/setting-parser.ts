@@ -1,0 +1,231 @@
+/** Validates and normalizes settings. Front matter, `--flags`, `reset` and `set` all use the same kebab-case names. */
+
+import { MAX_SETTING_VALUE } from '../../modes/shared/setting-parsers.ts'
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
+import type { SettingSpec } from '../../protocol/mode.ts'
+import {
+  formatDuration,
+  formatDurationRange,
+  formatSize,
+  parseCount,
+  parseDuration,
+  parseDurationRange,
+  parseSize,
+} from '../../util/units.ts'
+import type { SettingChange } from './command-ast.ts'
+import type { ModeSyntax } from './language-context.ts'
+import { lookUpNameHint, MODE_NAME_HINTS } from './mode-name-hints.ts'
+import { type ParseOutcome, reject, tryParse } from './parser/parse-errors.ts'
+import { nearestWord } from './spelling-suggestions.ts'
+
+export type Setting = SettingSpec
+
+export const MAX_NODES = 128
+
+const NODE_LIST = /^n[1-9]\d*(,n[1-9]\d*)*$/
+const NODE_GROUPS = /^n[1-9]\d*([,/]n[1-9]\d*)*$/
+
+/** Returns the settings of every mode. `mode` and `preset` determine the other settings and their defaults. */
+export function generalSettings(mode: ModeSyntax, modes: readonly ModeSyntax[] = [mode]): Setting[] {
+  const presets = Object.keys(mode.presets)
+  return [
+    { name: 'mode', kind: 'choice', choices: modes.map(({ name }) => name), defaultValue: mode.name, live: false, help: 'the protocol' },
+    {
+      name: 'nodes',
+      kind: 'count',
+      min: 1,
+      max: MAX_NODES,
+      defaultValue: String(mode.defaultNodeCount ?? 5),
+      live: false,
+      help: 'how many nodes start',
+    },
+    {
+      name: 'seed',
+      kind: 'count',
+      min: 0,
+      keyword: 'random',
+      defaultValue: 'random',
+      live: false,
+      help: 'decides every random choice of the lab',
+    },
+    {
+      name: 'sync',
+      kind: 'choice',
+      choices: ['always', 'batch', 'never'],
+      defaultValue: 'always',
+      live: false,
+      help: 'when a write is on disk: before its answer (batch: every 10 ms), or some time after',
+    },
+    {
+      name: 'preset',
+      kind: 'choice',
+      choices: withFirst('default', presets),
+      defaultValue: 'default',
+      live: false,
+      help: 'several settings at once',
+    },
+    {
+      name: 'bug',
+      kind: 'choice',
+      choices: withFirst(
+        'none',
+        mode.bugs.map(({ name }) => name),
+      ),
+      defaultValue: 'none',
+      live: false,
+      help: 'adds a known bug, to show that a check finds it',
+    },
+    { name: 'bug-on', kind: 'nodes', defaultValue: 'all', live: false, help: 'the nodes that have the bug' },
+  ]
+}
+
+function withFirst(first: string, names: readonly string[]): string[] {
+  return [first, ...names.filter((name) => name !== first)]
+}
+
+/** Returns the general settings, followed by the mode's own. */
+export function allSettings(mode: ModeSyntax, modes?: readonly ModeSyntax[]): Setting[] {
+  return [...generalSettings(mode, modes), ...mode.settings]
+}
+
+/** Throws LanguageError for an unknown setting (at `column`) or an invalid value (at `valueColumn`). */
+export function readSetting(settings: readonly Setting[], name: string, value: string, column: number, valueColumn: number): SettingChange {
+  const setting = settings.find((item) => item.name === name)
+  if (setting === undefined)
+    reject(
+      `unknown setting ${name}`,
+      column,
+      nearestWord(
+        name,
+        settings.map((item) => item.name),
+      ),
+    )
+  return { name, value: normalise(setting, value, valueColumn) }
+}
+
+/** Like `readSetting`, but returns a result instead of throwing. */
+export function checkSetting(settings: readonly Setting[], name: string, value: string): ParseOutcome<string> {
+  return tryParse(() => readSetting(settings, name, value, 1, 1).value)
+}
+
+/**
+ * Returns every setting of the mode in normalized form (`100ms`, `300-600ms`, `64kb`, `on`). Given values override the preset, which
+ * overrides the defaults.
+ */
+export function completeSettings(
+  mode: ModeSyntax,
+  given: readonly SettingChange[],
+  modes?: readonly ModeSyntax[],
+): ParseOutcome<Record<string, string>> {
+  return tryParse(() => {
+    const settings = allSettings(mode, modes)
+    const values: Record<string, string> = {}
+    for (const setting of settings) values[setting.name] = normalise(setting, setting.defaultValue, 1)
+    const changes = given.map(({ name, value }) => readSetting(settings, name, value, 1, 1))
+    const preset = changes.findLast(({ name }) => name === 'preset')?.value
+    for (const [name, value] of Object.entries(preset === undefined ? {} : (mode.presets[preset] ?? {}))) {
+      values[name] = readSetting(settings, name, value, 1, 1).value
+    }
+    for (const { name, value } of changes) values[name] = value
+    return values
+  })
+}
+
+/** Returns why individually valid settings cannot start a cluster, or null if they can. `values` comes from `completeSettings`. */
+export function findSettingsConflict(mode: ModeSyntax, values: Readonly<Record<string, string>>): string | null {
+  const nodes = Number(values.nodes)
+  const nodeNames = nodeIds(nodes)
+  for (const { name, kind, choices = ['all'] } of allSettings(mode)) {
+    const value = values[name] ?? ''
+    if (kind !== 'nodes' || choices.includes(value)) continue
+    const unknownNode = value.split(',').find((id) => !nodeNames.includes(id))
+    if (unknownNode !== undefined) return `${name} names ${unknownNode}; the nodes are n1 to n${nodes}`
+  }
+  return mode.validateSettings?.(values, nodes) ?? null
+}
+
+function normalise(setting: Setting, value: string, column: number): string {
+  if (setting.keyword !== undefined && value === setting.keyword) return value
+  switch (setting.kind) {
+    case 'on-off':
+      return onOff(setting, value, column)
+    case 'choice': {
+      const choices = setting.choices ?? []
+      const elsewhere = setting.unsupportedChoices?.[value]
+      if (elsewhere !== undefined) reject(`${setting.name}=${value} does not exist in this mode: ${elsewhere}`, column)
+      if (!choices.includes(value)) reject(`${setting.name} is ${joinWithOr(choices)}, not "${value}"`, column, nearestWord(value, choices))
+      return value
+    }
+    case 'count':
+      return String(checkRange(setting, parseCount(value), value, column, 'a whole number', String))
+    case 'duration':
+      return `${checkRange(setting, parseDuration(value), value, column, 'a duration like 250ms or 3s', formatDuration)}ms`
+    case 'counts':
+    case 'durations': {
+      const kind = setting.kind === 'counts' ? 'count' : 'duration'
+      return value
+        .split(',')
+        .map((item) => normalise({ ...setting, kind }, item, column))
+        .join(',')
+    }
+    case 'duration-range': {
+      const range = parseDurationRange(value)
+      if (range === null || range.lowMs < (setting.min ?? 1)) {
+        reject(`${setting.name} takes two durations, low first, like 300-600 or 300ms-600ms, not "${value}"`, column)
+      }
+      return formatDurationRange(range)
+    }
+    case 'nodes':
+    case 'groups': {
+      const words = setting.choices ?? (setting.kind === 'nodes' ? ['all'] : [])
+      if (words.includes(value)) return value
+      const wanted = setting.kind === 'nodes' ? 'nodes like n2 or n1,n3' : 'groups of nodes like n1,n2/n3,n4,n5'
+      if (!(setting.kind === 'nodes' ? NODE_LIST : NODE_GROUPS).test(value))
+        reject(`${setting.name} is ${joinWithOr([...words, wanted])}, not "${value}"`, column)
+      return value
+    }
+    case 'text':
+      return value.trim()
+    case 'size':
+      return formatSize(checkRange(setting, parseSize(value), value, column, 'a size like 64kb', formatSize))
+  }
+}
+
+function onOff(setting: Setting, value: string, column: number): string {
+  if (value === 'on' || value === 'true' || value === 'yes') return 'on'
+  if (value === 'off' || value === 'false' || value === 'no') return 'off'
+  reject(`${setting.name} is on or off, not "${value}"`, column)
+}
+
+function checkRange(
+  setting: Setting,
+  parsed: number | null,
+  value: string,
+  column: number,
+  what: string,
+  format: (n: number) => string,
+): number {
+  if (parsed === null)
+    reject(
+      `${setting.name} takes ${joinWithOr([what, ...(setting.keyword === undefined ? [] : [setting.keyword])])}, not "${value}"`,
+      column,
+    )
+  const { min = 1, max = MAX_SETTING_VALUE } = setting
+  if (parsed < min) reject(`${setting.name} is at least ${format(min)}, not ${value}`, column)
+  if (parsed > max) reject(`${setting.name} is at most ${format(max)}, not ${value}`, column)
+  return parsed
+}
+
+/** Joins words as `a, b or c`. */
+export function joinWithOr(words: readonly string[]): string {
+  return words.length < 2 ? (words[0] ?? 'nothing') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`
+}
+
+/** Throws LanguageError for an unknown mode. */
+export function requireMode(modes: readonly ModeSyntax[], name: string, column: number): ModeSyntax {
+  const found = modes.find((mode) => mode.name === name)
+  if (found !== undefined) return found
+  const hint = lookUpNameHint(MODE_NAME_HINTS, name)
+  const names = modes.map((mode) => mode.name)
+  reject(hint ?? `unknown mode ${name}; there is ${joinWithOr(names)}`, column, hint === undefined ? nearestWord(name, names) : undefined)
+}

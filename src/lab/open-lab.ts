@@ -1,0 +1,69 @@
+/** Opens a lab from a user's request: mode, node count, seed and unparsed settings. */
+import type { StopSignal } from '../api-types.ts'
+import { findMode, modes } from '../modes/registry.ts'
+import type { Mode } from '../protocol/mode.ts'
+import { Lab } from './lab.ts'
+import type { SettingChange } from './language/command-ast.ts'
+import { nearestWord } from './language/spelling-suggestions.ts'
+import { loadRecordedRun, type RecordedRun } from './resume/recorded-run.ts'
+import { settingsForResume } from './resume/resume-settings.ts'
+import { optionsFromSettings } from './run/options-from-settings.ts'
+import type { RunOptions } from './run/run-options.ts'
+import { UsageError } from './usage-error.ts'
+
+export interface LabRequest {
+  readonly mode?: string
+  readonly nodes?: number
+  /** An earlier run to resume: `latest`, a run name or a folder. It supplies the defaults for the other fields. */
+  readonly resume?: string
+  /** A non-negative integer; random by default. */
+  readonly seed?: number
+  /** Settings as typed: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never', bug: 'double-vote' }`. */
+  readonly settings?: Readonly<Record<string, string>>
+  /** The directory in which `.splitbrain/` is created. Defaults to the working directory. */
+  readonly baseDir?: string
+  /** A factor on operation and `within` timeouts. Defaults to 1. */
+  readonly patience?: number
+  /** Whether `splitbrain top` may attach. Defaults to true. */
+  readonly attach?: boolean
+  readonly signal?: StopSignal
+}
+
+/** Rejects with UsageError for unknown or invalid settings, and with EnvironmentFailure if the host cannot run the cluster. */
+export async function openLabFor(request: LabRequest): Promise<Lab> {
+  const { signal } = request
+  const { resume, baseDir = process.cwd() } = request
+  const lab = await Lab.open(runOptionsOf(request, resume === undefined ? undefined : await loadRecordedRun(baseDir, resume)))
+  const close = (): void => void lab.close()
+  // The signal may outlive many labs, so remove the listener when this one closes.
+  lab.stopped.addEventListener('abort', () => signal?.removeEventListener('abort', close), { once: true })
+  signal?.addEventListener('abort', close, { once: true })
+  if (signal?.aborted === true) close()
+  return lab
+}
+
+export function runOptionsOf(request: LabRequest, goesOnFrom?: RecordedRun): RunOptions {
+  const mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? 'raft')
+  if (goesOnFrom !== undefined && mode.name !== goesOnFrom.mode) {
+    throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
+  }
+  const given = Object.entries(request.settings ?? {}).map(([name, value]): SettingChange => ({ name, value }))
+  if (request.nodes !== undefined) given.push({ name: 'nodes', value: String(request.nodes) })
+  if (request.seed !== undefined) given.push({ name: 'seed', value: String(request.seed) })
+  return {
+    ...optionsFromSettings(mode, goesOnFrom === undefined ? given : settingsForResume(goesOnFrom, mode, given)),
+    resumeFrom: goesOnFrom,
+    baseDir: request.baseDir ?? process.cwd(),
+    patience: request.patience ?? 1,
+    attach: request.attach ?? true,
+  }
+}
+
+function findModeOrThrow(name: string): Mode {
+  const mode = findMode(name)
+  if (mode !== null) return mode
+  const close = nearestWord(name, [...modes.keys()])
+  throw new UsageError(
+    `unknown mode ${name}; there is ${[...modes.keys()].join(', ')}${close === undefined ? '' : `. Did you mean ${close}?`}`,
+  )
+}

@@ -1,0 +1,59 @@
+/** Converts the initial reads of a resumed cluster into the synthetic writes that start its history. */
+import type { EarlierWrite } from '../../history/earlier-run-writes.ts'
+import type { OperationResult } from '../../protocol/machine.ts'
+import { type RecordedWrite, recordedWrites } from './recorded-writes.ts'
+
+export interface InitialReadResults {
+  readonly found: ReadonlyMap<string, OperationResult>
+  /** Keys whose initial read failed. */
+  readonly unread: ReadonlySet<string>
+  /** Queues of the earlier run, whose jobs may still be delivered. */
+  readonly queues: ReadonlySet<string>
+}
+
+/**
+ * A key that was read starts with that value; an unread key may hold any value ever written to it. The earlier history in `file` is read
+ * again for siblings, unread keys and queues, and the promise rejects if that fails.
+ */
+export async function buildInitialWrites(file: string, { found, unread, queues }: InitialReadResults): Promise<EarlierWrite[]> {
+  const writes: EarlierWrite[] = []
+  /** The key of each sibling version. A read does not say which value belongs to which version. */
+  const siblingVersions = new Map<string, string>()
+  for (const [key, result] of found) {
+    const seen = result.lineage?.seen ?? []
+    if (seen.length > 1) for (const name of seen) siblingVersions.set(name, key)
+    else writes.push(...writesForReadValue(key, result))
+  }
+  if (siblingVersions.size + unread.size + queues.size === 0) return writes
+  for await (const write of recordedWrites(file)) {
+    const made = write.completion?.lineage?.made
+    if (made !== undefined && siblingVersions.delete(made)) writes.push(siblingWrite(write))
+    else if (write.invoke.f === 'push' || unread.has(write.key)) writes.push(indeterminateWrite(write))
+  }
+  // The remaining versions are missing from the history, because the earlier lab was killed before recording them.
+  for (const [made, key] of siblingVersions) writes.push({ f: 'resolve', key, value: null, lineage: { made, over: [] } })
+  return writes
+}
+
+function writesForReadValue(key: string, { value = null, lineage }: OperationResult): EarlierWrite[] {
+  const put = { f: 'put', key, value, answer: value }
+  if (lineage === undefined) return value === null ? [] : [put]
+  // An absent key needs a version too: it may result from a delete whose tombstone was purged.
+  const [made = `earlier-run.${key}`] = lineage.seen ?? []
+  return [{ ...put, lineage: { made, over: [] } }]
+}
+
+function siblingWrite({ invoke, completion }: RecordedWrite): EarlierWrite {
+  const { f, key, value } = invoke
+  const lineage = { made: completion?.lineage?.made ?? '', over: [] }
+  const wrote = f === 'put' || f === 'del' || value === null ? value : completion?.type === 'ok' ? completion.value : undefined
+  return typeof wrote === 'string' || wrote === null
+    ? { f: 'put', key, value: wrote, answer: wrote, lineage }
+    : { f: 'resolve', key, value: null, lineage }
+}
+
+function indeterminateWrite({ invoke, completion }: RecordedWrite): EarlierWrite {
+  const { f, key, value } = invoke
+  const lineage = completion?.lineage
+  return { f, key, value, ...(lineage === undefined ? {} : { lineage }) }
+}

@@ -1,0 +1,46 @@
+/**
+ * Checks that a resumed cluster still has every write that the earlier run acknowledged, by appending the initial reads to that run's
+ * history.
+ */
+import { appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs'
+import type { Verdict } from '../../checkers/checker.ts'
+import { finalReadClients } from '../../history/final-reads.ts'
+import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
+import type { OperationResult } from '../../protocol/machine.ts'
+import { checkInThread } from '../expect/checks/checker-thread.ts'
+
+const LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
+/** Process numbers for the appended reads start above any that a recorder assigns. */
+const FIRST_PROCESS = 2 ** 32
+/** How far back to search for the last line feed. Only a line with a very large value is longer. */
+const MAX_LAST_LINE_BYTES = 1_000_000
+
+/** Appends the reads to `file` at `endNs`, a time on the earlier run's clock, and runs the `nothing-lost` checker. */
+export async function checkEarlierWrites(file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<Verdict> {
+  truncatePartialLine(file)
+  const [client = ''] = finalReadClients
+  const lines = [...found].flatMap(([key, result], at) => {
+    const request = { f: 'get', key, value: null, timeoutMs: 0 }
+    const process = FIRST_PROCESS + at
+    return [
+      { ...invokeEvent(client, request, endNs), process },
+      { ...completionEvent(client, request, result, endNs), process },
+    ]
+  })
+  appendFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
+  return checkInThread({ path: file, checker: 'nothing-lost', limits: LIMITS })
+}
+
+/** Removes an incomplete last line, which a lab leaves if it is killed during a write. */
+function truncatePartialLine(file: string): void {
+  const fd = openSync(file, 'r+')
+  try {
+    const { size } = fstatSync(fd)
+    const end = Buffer.alloc(Math.min(size, MAX_LAST_LINE_BYTES))
+    readSync(fd, end, 0, end.length, size - end.length)
+    const completeLength = end.lastIndexOf('\n') + 1
+    if (completeLength < end.length) ftruncateSync(fd, size - end.length + completeLength)
+  } finally {
+    closeSync(fd)
+  }
+}

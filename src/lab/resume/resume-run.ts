@@ -1,0 +1,61 @@
+/**
+ * Resumes a cluster: seeds the new history with the store's current contents, so that verdicts cover only this run, and reports
+ * acknowledged writes of the earlier run that are missing.
+ */
+import { existsSync, rmSync } from 'node:fs'
+import type { OperationResult } from '../../protocol/machine.ts'
+import { messageOf } from '../../util/io/errors.ts'
+import { clusterPortOf } from '../run/cluster-port.ts'
+import type { Run } from '../run/run.ts'
+import { earlierHistoryPath } from './data-copy.ts'
+import { buildInitialWrites } from './initial-history.ts'
+import { readInitialValues } from './initial-reads.ts'
+import { checkEarlierWrites } from './lost-write-check.ts'
+import type { RecordedRun } from './recorded-run.ts'
+import { recordedWrites } from './recorded-writes.ts'
+
+/** Rejects if the earlier history cannot be read, or a client cannot open a socket. */
+export async function resumeRun(run: Run, { name, cutOff }: RecordedRun): Promise<void> {
+  const file = earlierHistoryPath(run.folder.path)
+  const hasHistory = existsSync(file)
+  const keys = new Set<string>()
+  const queues = new Set<string>()
+  let endNs = 0
+  if (hasHistory) {
+    for await (const { key, invoke, completion } of recordedWrites(file)) {
+      if (invoke.f === 'push') queues.add(key)
+      else keys.add(key)
+      endNs = Math.max(endNs, (completion ?? invoke).time)
+    }
+  }
+  if (cutOff || !hasHistory) for (const key of (await run.mode.recentKeys?.(clusterPortOf(run))) ?? []) keys.add(key)
+  const found = await readInitialValues(run, [...keys])
+  const unread = new Set([...keys].filter((key) => !found.has(key)))
+  run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues }))
+  run.events.emit('note', `goes on from ${name}: ${summary(run, found, unread.size)}`)
+  if (!hasHistory) return
+  reportLostWrites(run, file, found, endNs).catch((error: unknown) => {
+    run.events.emit('note', `whether all is there that the earlier run had acknowledged, nobody can say: ${messageOf(error)}`)
+  })
+}
+
+function summary({ cluster, mode }: Run, found: ReadonlyMap<string, OperationResult>, unread: number): string {
+  const keyCount = [...found.values()].filter(({ value }) => value !== null && value !== undefined).length
+  const servers = `${cluster.ids.length} ${cluster.ids.length === 1 ? 'server' : 'servers'}`
+  const parts = [`${servers}, ${mode.name}, ${keyCount} ${keyCount === 1 ? 'key' : 'keys'}`]
+  if (unread > 0) parts.push(`${unread} more did not answer, so that a check takes any of their earlier values`)
+  for (const id of [...cluster.ids, ...cluster.helperIds]) {
+    const exit = cluster.lastExit(id)
+    if (exit !== null) parts.push(`${id} did not start: ${exit.why}`)
+  }
+  return parts.join('; ')
+}
+
+/** Runs in the background while the user continues. */
+async function reportLostWrites(run: Run, file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<void> {
+  const { verdict, why, missed } = await checkEarlierWrites(file, found, endNs)
+  rmSync(file, { force: true })
+  if (verdict !== 'invalid') return
+  const caveat = missed === true ? '; a copy that was not read may still have it' : ''
+  run.events.emit('note', `not all is there that the earlier run had acknowledged: ${why}${caveat}`)
+}

@@ -1,0 +1,42 @@
+/** Computes the settings of a resumed cluster: those of the earlier run, overridden by the ones given now. */
+import type { Mode } from '../../protocol/mode.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import { allSettings, checkSetting, completeSettings } from '../language/setting-parser.ts'
+import { UsageError } from '../usage-error.ts'
+import type { RecordedRun } from './recorded-run.ts'
+
+/** Settings that come from the recorded run's own fields, not from its settings map. */
+const HANDLED_SEPARATELY: readonly string[] = ['mode', 'nodes', 'seed']
+
+/**
+ * Returns the earlier run's non-default settings, followed by `given`. Throws UsageError if `given` changes a setting that the stored data
+ * depend on.
+ */
+export function settingsForResume(from: RecordedRun, mode: Mode, given: readonly SettingChange[]): SettingChange[] {
+  const { name, nodes, seed, settings } = from
+  const specs = allSettings(mode)
+  const { preset = 'default' } = settings
+  const chosen = mode.presets[preset] === undefined ? [] : [{ name: 'preset', value: preset }]
+  const presetSettings = completeSettings(mode, chosen)
+  const defaults = presetSettings.ok ? presetSettings.value : {}
+  const recorded = specs.flatMap((spec): SettingChange[] => {
+    const value = settings[spec.name]
+    return value === undefined || HANDLED_SEPARATELY.includes(spec.name) || value === defaults[spec.name]
+      ? []
+      : [{ name: spec.name, value }]
+  })
+  for (const { name: settingName, value } of given) {
+    const spec = specs.find((candidate) => candidate.name === settingName)
+    const wanted = checkSetting(specs, settingName, value)
+    const previous = settingName === 'nodes' ? String(nodes) : settings[settingName]
+    const fixed = settingName === 'nodes' || spec?.fixedOnResume === true
+    if (fixed && wanted.ok && previous !== undefined && wanted.value !== previous) {
+      throw new UsageError(
+        settingName === 'nodes'
+          ? `${name} began with nodes=${previous}, and goes on with the servers that it has now: leave nodes out; join and leave change who belongs to it`
+          : `${name} goes on with ${settingName}=${previous}, as its data were written, not ${value}: leave ${settingName} out`,
+      )
+    }
+  }
+  return [{ name: 'nodes', value: String(nodes) }, { name: 'seed', value: String(seed) }, ...chosen, ...recorded, ...given]
+}

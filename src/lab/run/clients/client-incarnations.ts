@@ -1,0 +1,49 @@
+/**
+ * Persistent counters for client incarnations and load epochs. Dynamo clients derive write ids from them, and writes with the same id count
+ * as one, so a resumed run must continue the numbering.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
+import { EnvironmentFailure, messageOf } from '../../../util/io/errors.ts'
+
+export interface IncarnationCounters {
+  readonly clients: number
+  readonly loads: number
+}
+
+export class ClientIncarnations {
+  readonly #folder: string
+  #last: IncarnationCounters
+
+  constructor(folder: string, before: IncarnationCounters = { clients: 0, loads: 0 }) {
+    this.#folder = folder
+    this.#last = before
+  }
+
+  /** Increments and stores a counter. Throws EnvironmentFailure if it cannot be written. */
+  next(of: keyof IncarnationCounters): number {
+    this.#last = { ...this.#last, [of]: this.#last[of] + 1 }
+    // A deleted run folder cannot be resumed, so there is no need to store the counter.
+    if (!existsSync(this.#folder)) return this.#last[of]
+    try {
+      writeFileAtomically(counterFileIn(this.#folder), `${JSON.stringify(this.#last)}\n`)
+    } catch (error) {
+      throw new EnvironmentFailure(`cannot write the run folder ${this.#folder}: ${messageOf(error)}`, error)
+    }
+    return this.#last[of]
+  }
+}
+
+/** Returns null for a run from a version that did not store the counters. */
+export function readClientIncarnations(folder: string): IncarnationCounters | null {
+  const file = counterFileIn(folder)
+  if (!existsSync(file)) return null
+  const { clients, loads } = JSON.parse(readFileSync(file, 'utf8'))
+  if (!Number.isSafeInteger(clients) || !Number.isSafeInteger(loads)) throw new RangeError(`${file} has no numbers of lives`)
+  return { clients, loads }
+}
+
+function counterFileIn(folder: string): string {
+  return join(folder, 'clients.json')
+}

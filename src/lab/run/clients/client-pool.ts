@@ -1,0 +1,64 @@
+/** The clients of a run. Each is opened on first use, and contacts only the nodes on its side of a partition. */
+
+import type { NetworkPlan } from '../../../network/fault-plan.ts'
+import type { Shim } from '../../../network/types.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { type ClientOptions, openClient } from '../../../workload/client.ts'
+import type { Client } from '../../../workload/types.ts'
+
+export class ClientPool {
+  readonly #options: () => Omit<ClientOptions, 'id' | 'incarnation'>
+  readonly #plan: NetworkPlan
+  readonly #shim: Shim
+  readonly #nextIncarnation: () => number
+  readonly #clients = new Map<EndpointId, Promise<Client>>()
+
+  /** `options` is a function because membership changes. `nextIncarnation` must return a number that no client of this cluster has used. */
+  constructor(options: () => Omit<ClientOptions, 'id' | 'incarnation'>, plan: NetworkPlan, shim: Shim, nextIncarnation: () => number) {
+    this.#options = options
+    this.#plan = plan
+    this.#shim = shim
+    this.#nextIncarnation = nextIncarnation
+  }
+
+  get ids(): readonly EndpointId[] {
+    return [...this.#clients.keys()]
+  }
+
+  /** Rejects if the client's socket cannot be opened. */
+  get(id: EndpointId): Promise<Client> {
+    const existing = this.#clients.get(id)
+    if (existing !== undefined) return existing
+    const opening = this.#open(id)
+    this.#clients.set(id, opening)
+    opening.catch(() => this.#clients.delete(id))
+    return opening
+  }
+
+  /** Updates each client's reachable nodes after the fault plan changed. */
+  async reach(): Promise<void> {
+    for (const opening of this.#clients.values()) this.#updateReach(await opening)
+  }
+
+  /** Forwards a changed live setting to the open clients. Later clients get it from `options`. */
+  async set(name: string, value: string): Promise<void> {
+    for (const opening of this.#clients.values()) (await opening).set(name, value)
+  }
+
+  async close(): Promise<void> {
+    const results = await Promise.allSettled(this.#clients.values())
+    await Promise.all(results.map((result) => (result.status === 'fulfilled' ? result.value.close() : undefined)))
+  }
+
+  async #open(id: EndpointId): Promise<Client> {
+    this.#plan.addEndpoint(id)
+    const client = await openClient({ ...this.#options(), id, incarnation: this.#nextIncarnation() })
+    await this.#shim.apply(this.#plan.takeUpdates())
+    this.#updateReach(client)
+    return client
+  }
+
+  #updateReach(client: Client): void {
+    client.setReachable(this.#plan.reachableFrom(client.id, this.#options().nodes))
+  }
+}

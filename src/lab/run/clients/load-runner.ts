@@ -1,0 +1,89 @@
+/** Starts and stops the load generator of a run, one load at a time. Its operations go into the run's history. */
+
+import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { type LoadGenerator, type LoadOptions, startLoad } from '../../../workload/load/load-generator.ts'
+import type { LoadPlan, LoadReport } from '../../../workload/types.ts'
+import { Refusal } from '../../commands/command-outcome.ts'
+
+export type LoadEnvironment = Omit<LoadOptions, 'epoch' | 'onReport'>
+
+interface ActiveLoad {
+  readonly load: LoadGenerator
+  readonly clients: readonly EndpointId[]
+  readonly source: RecorderSource
+}
+
+export class LoadRunner {
+  readonly #environment: () => LoadEnvironment
+  readonly #recorder: HistoryRecorder
+  readonly #nextEpoch: () => number
+  #active: Promise<ActiveLoad> | null = null
+  #ending: Promise<LoadReport> | null = null
+
+  /** `nextEpoch` must return a number that no earlier load on this cluster has used. */
+  constructor(environment: () => LoadEnvironment, recorder: HistoryRecorder, nextEpoch: () => number) {
+    this.#environment = environment
+    this.#recorder = recorder
+    this.#nextEpoch = nextEpoch
+  }
+
+  /** Stays true while the load is stopping, because its last operations are not yet in the history. */
+  get running(): boolean {
+    return this.#active !== null
+  }
+
+  /** Waits for a stopping load to end, and resolves once the new load's clients are running. */
+  async start(plan: LoadPlan): Promise<void> {
+    await this.#ending?.catch(() => {})
+    if (this.#active !== null) throw new Refusal('a load is running already; load stop ends it')
+    this.#active = this.#start(plan)
+    try {
+      await this.#active
+    } catch (error) {
+      this.#active = null
+      throw error
+    }
+  }
+
+  /** Tells each load client which nodes it may contact; null means all. */
+  async reach(reachOf: (client: EndpointId) => readonly EndpointId[] | null): Promise<void> {
+    const active = await this.#active
+    for (const client of active?.clients ?? []) active?.load.setReachable(client, reachOf(client))
+  }
+
+  /** Forwards a changed live setting to the load. */
+  async set(name: string, value: string): Promise<void> {
+    const active = await this.#active
+    active?.load.set(name, value)
+  }
+
+  /** Stops the load and resolves to its totals. Concurrent callers get the same report. */
+  async stop(): Promise<LoadReport> {
+    if (this.#active === null) throw new Refusal('no load is running')
+    this.#ending ??= this.#end(this.#active)
+    return this.#ending
+  }
+
+  async #end(active: Promise<ActiveLoad>): Promise<LoadReport> {
+    try {
+      const { load, source } = await active
+      return await load.stop().finally(() => source.close())
+    } finally {
+      this.#active = null
+      this.#ending = null
+    }
+  }
+
+  async #start(plan: LoadPlan): Promise<ActiveLoad> {
+    const epoch = this.#nextEpoch()
+    const source = this.#recorder.source(`load${epoch}`)
+    const onReport = (report: LoadReport): void => source.push(report.events, report.upToNs)
+    try {
+      return { load: await startLoad(plan, { ...this.#environment(), epoch, onReport }), clients: plan.clients, source }
+    } catch (error) {
+      source.close()
+      throw error
+    }
+  }
+}

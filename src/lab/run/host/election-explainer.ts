@@ -1,0 +1,75 @@
+/** Explains elections that happen without any fault. They look like a bug, so a host stall at the same time is reported as the cause. */
+import type { LabEvent } from '../../../history/event-types.ts'
+import { commandNameOfLine } from '../../language/command-classification.ts'
+import { typeOfNodeEvent } from '../../session.ts'
+
+/**
+ * Maximum time between a stall and the election that it explains, in either order. Stalls are reported when they end, the shim's up to a
+ * second later.
+ */
+const CORRELATION_WINDOW_NS = 1.5e9
+/** A fault change, or an earlier explanation, accounts for all elections within this time. */
+const EXPLAINED_NS = 5e9
+
+export interface ElectionExplainerContext {
+  /** The event type with which a node announces that it became leader. */
+  readonly elected: string
+  /** The shortest stall that can cause an election. */
+  minStallMs(): number
+  hasActiveFault(): boolean
+  /**
+   * The time of the last fault change. Events cannot supply it: they are emitted when the command ends, and `recover` ends after the
+   * elections that it caused.
+   */
+  lastFaultChangeNs(): number
+  /** Whether the command changes roles on purpose, as `transfer` does. */
+  changesRoles(word: string): boolean
+  report(text: string): void
+}
+
+export class ElectionExplainer {
+  readonly #context: ElectionExplainerContext
+  /** Starts at infinity, because the initial election needs no explanation. */
+  #explainedNs = Number.POSITIVE_INFINITY
+  #electionNs = Number.NEGATIVE_INFINITY
+  /** Whether this mode's nodes report the start of an election. Otherwise an election is detected by its end. */
+  #reportsElectionStart = false
+  #stall = { atNs: Number.NEGATIVE_INFINITY, ms: 0, stopped: false }
+
+  constructor(context: ElectionExplainerContext) {
+    this.#context = context
+  }
+
+  onEvent(event: LabEvent): void {
+    const { type, time, ms, text } = event
+    if (type === 'fault' || type === 'undone') this.#explainedNs = time
+    else if (type === 'command' && text !== undefined && this.#context.changesRoles(commandNameOfLine(text))) this.#explainedNs = time
+    else if (type === 'stall' && typeof ms === 'number') this.#onStall(time, ms, event.stopped === true)
+    else if (type === 'node') this.#onNodeEvent(time, typeOfNodeEvent(event))
+  }
+
+  #onNodeEvent(atNs: number, eventType: string | null): void {
+    if (eventType === this.#context.elected && this.#explainedNs === Number.POSITIVE_INFINITY) this.#explainedNs = atNs
+    if (eventType === 'election-started') this.#reportsElectionStart = true
+    else if (eventType !== this.#context.elected || this.#reportsElectionStart) return
+    this.#electionNs = atNs
+    this.#explainIfCorrelated(atNs)
+  }
+
+  /** Several processes report the same host stall separately; keep the longest. */
+  #onStall(atNs: number, ms: number, stopped: boolean): void {
+    if (ms < this.#context.minStallMs()) return
+    if (atNs - this.#stall.atNs > CORRELATION_WINDOW_NS || ms > this.#stall.ms) this.#stall = { atNs, ms, stopped }
+    this.#explainIfCorrelated(atNs)
+  }
+
+  #explainIfCorrelated(nowNs: number): void {
+    if (Math.abs(this.#electionNs - this.#stall.atNs) > CORRELATION_WINDOW_NS || this.#electionNs - this.#explainedNs < EXPLAINED_NS) return
+    if (this.#context.hasActiveFault() || this.#electionNs - this.#context.lastFaultChangeNs() < EXPLAINED_NS) return
+    this.#explainedNs = nowNs
+    const { ms, stopped } = this.#stall
+    this.#context.report(
+      `an election without a fault: ${stopped ? 'the lab was stopped' : 'your computer was busy'} for ${Math.round(ms)} ms`,
+    )
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Tracks nodes that were asked to leave the ring. Reports what each is waiting for, and stops its process once its handoff is complete,
+ * even if no command is still waiting.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { LeaveProgress, NodeView } from '../../../protocol/mode.ts'
+import type { Run } from '../run.ts'
+import { retireNode } from './node-lifecycle.ts'
+
+const POLL_MS = 200
+/** The reason for a wait is reported once it has been unchanged for this many polls. */
+const POLLS_BEFORE_REPORT = 10
+/** A member that has not started to leave after this many polls is considered unreachable. */
+const POLLS_BEFORE_SILENT = 50
+
+/** How a leave ended, as observed from node statuses instead of the protocol's reply. `silent` means that the node is still a member. */
+export type LeaveOutcome = 'left' | 'silent' | 'dead' | 'removed' | 'back'
+
+interface LeavingNode {
+  /** Callbacks of the commands that wait for this node. Empty if all were cancelled or timed out. */
+  readonly waiters: Set<(end: LeaveOutcome) => void>
+  /** Number of consecutive polls in which the node had not started to leave. */
+  silentPolls: number
+  waitingFor: string
+  /** Number of consecutive polls in which `waitingFor` did not change. */
+  unchangedPolls: number
+}
+
+export class LeaveTracker {
+  readonly #run: Run
+  readonly #leavers = new Map<EndpointId, LeavingNode>()
+  #timer: NodeJS.Timeout | null = null
+
+  constructor(run: Run) {
+    this.#run = run
+  }
+
+  /** Watches a leave; `ended` may never resolve. `stop` only ends the wait, and the node may still leave. */
+  watch(node: EndpointId): { readonly ended: Promise<LeaveOutcome>; stop(): void } {
+    const leaver = this.#leavers.get(node) ?? { waiters: new Set(), silentPolls: 0, waitingFor: '', unchangedPolls: 0 }
+    this.#leavers.set(node, leaver)
+    leaver.silentPolls = 0
+    this.#timer ??= setInterval(() => this.#poll(), POLL_MS).unref()
+    let end: (end: LeaveOutcome) => void = () => {}
+    const ended = new Promise<LeaveOutcome>((resolve) => {
+      end = resolve
+    })
+    leaver.waiters.add(end)
+    return { ended, stop: () => leaver.waiters.delete(end) }
+  }
+
+  forget(node: EndpointId): void {
+    this.#leavers.delete(node)
+  }
+
+  /** Cancels a leave because the node was removed or is rejoining, and ends the commands that wait for it. */
+  cancel(node: EndpointId, outcome: 'removed' | 'back'): void {
+    const leaver = this.#leavers.get(node)
+    this.forget(node)
+    if (leaver !== undefined) notifyWaiters(leaver, outcome)
+  }
+
+  /** Whether the node is out of the ring and only handing off its data. */
+  isDraining(node: EndpointId): boolean {
+    const view = this.#run.views().find(({ id }) => id === node)
+    return view !== undefined && this.#departureOf(view) !== null
+  }
+
+  /** The nodes that are draining or were just asked to leave. */
+  get nodes(): readonly EndpointId[] {
+    return [...this.#leavers].flatMap(([id, { waiters: ends }]) => (ends.size > 0 || this.isDraining(id) ? [id] : []))
+  }
+
+  /** Describes what the node is waiting for, such as `n4, which is dead`. Returns null for an unknown node. */
+  waitsFor(node: EndpointId): string | null {
+    const view = this.#run.views().find(({ id }) => id === node)
+    return view === undefined ? null : this.#describeWait(view)
+  }
+
+  #departureOf({ status }: NodeView): LeaveProgress | null {
+    return this.#run.mode.leaveProgress?.(status) ?? null
+  }
+
+  #poll(): void {
+    const run = this.#run
+    if ((this.#leavers.size === 0 || run.ending.aborted) && this.#timer !== null) {
+      clearInterval(this.#timer)
+      this.#timer = null
+      return
+    }
+    const views = new Map(run.views().map((view) => [view.id, view]))
+    for (const [id, leaver] of this.#leavers) {
+      const view = views.get(id)
+      if (view === undefined) {
+        this.forget(id)
+        notifyWaiters(leaver, 'removed')
+      } else if (view.state === 'dead') notifyWaiters(leaver, 'dead')
+      else if (this.#departureOf(view)?.done === true) this.#onDrained(id, leaver)
+      else this.#trackProgress(view, leaver)
+    }
+  }
+
+  #onDrained(id: EndpointId, leaver: LeavingNode): void {
+    if (leaver.waiters.size > 0) {
+      notifyWaiters(leaver, 'left')
+      return
+    }
+    this.forget(id)
+    const run = this.#run
+    void run.turns.runExclusive([id], async () => {
+      if (!run.cluster.ids.includes(id) || !this.isDraining(id)) return
+      await retireNode(run, id)
+      run.events.emit('note', `${id} has left: others have all it had, and its process is stopped`)
+    })
+  }
+
+  #trackProgress(view: NodeView, leaver: LeavingNode): void {
+    const isSilent = this.#run.mode.leaveProgress !== undefined && this.#departureOf(view) === null
+    leaver.silentPolls = isSilent ? leaver.silentPolls + 1 : 0
+    if (leaver.silentPolls >= POLLS_BEFORE_SILENT * this.#run.options.patience) notifyWaiters(leaver, 'silent')
+    const waits = this.#describeWait(view)
+    leaver.unchangedPolls = waits === leaver.waitingFor ? leaver.unchangedPolls + 1 : 0
+    leaver.waitingFor = waits
+    if (leaver.unchangedPolls === POLLS_BEFORE_REPORT && leaver.waiters.size > 0)
+      this.#run.events.emit('note', `leave ${view.id} waits for ${waits}`)
+  }
+
+  /** If the node is not live or has not started to leave, the wait is for the node itself. */
+  #describeWait(view: NodeView): string {
+    const awaited = view.state === 'live' ? (this.#departureOf(view)?.waitsFor ?? [view.id]) : [view.id]
+    const states = new Map(this.#run.views().map(({ id, state }) => [id, state]))
+    const stopped = awaited.filter((id) => states.get(id) !== 'live')
+    if (stopped.length > 0) return stopped.map((id) => `${id}, which is ${states.get(id) ?? 'gone'}`).join(', and ')
+    return awaited.length === 0 ? 'others to take over its data' : awaited.join(' ')
+  }
+}
+
+function notifyWaiters({ waiters: ends }: LeavingNode, outcome: LeaveOutcome): void {
+  for (const end of ends) end(outcome)
+}

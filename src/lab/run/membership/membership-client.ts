@@ -1,0 +1,66 @@
+/** Sends membership changes (join, leave and so on) to the cluster over the network, using dedicated clients. */
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { Run } from '../run.ts'
+
+export type MembershipOperation = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
+
+/**
+ * A client runs one operation at a time, so membership requests get their own pool and block neither user operations, final reads nor each
+ * other. Users cannot name these clients: `as=` takes c0 to c99.
+ */
+const CLIENTS: readonly EndpointId[] = Array.from({ length: 20 }, (_, i) => `c${100 + i}`)
+
+export interface MembershipRequest {
+  readonly node: EndpointId
+  /** The node to contact. Defaults to `node`. */
+  readonly via?: EndpointId
+  readonly seed?: EndpointId
+  /** The role in which the node joins. */
+  readonly as?: 'learner'
+  readonly timeoutMs: number
+  /** Aborting stops the retries, so that a node that has rejoined is not made to leave again. */
+  readonly until?: AbortSignal
+}
+
+export class MembershipClient {
+  readonly #run: Run
+  /** Number of pending requests per client. */
+  readonly #pendingCounts = new Map<EndpointId, number>()
+  /**
+   * The causal context of each node's last membership change. It goes with the next request, whose receiver may not know of that change
+   * yet.
+   */
+  readonly #lastContext = new Map<EndpointId, string>()
+
+  constructor(run: Run) {
+    this.#run = run
+  }
+
+  /** Membership requests are not data operations, so they are not recorded in the history. */
+  async send(f: MembershipOperation, { node, via, seed, as, timeoutMs, until }: MembershipRequest): Promise<OperationResult> {
+    const context = this.#lastContext.get(node)
+    const id = this.#leastBusyClient()
+    this.#pendingCounts.set(id, this.#pendingCountOf(id) + 1)
+    try {
+      const client = await this.#run.client(id)
+      const options = { ...(context !== undefined && { context }), ...(as !== undefined && { as }) }
+      const extras = { ...(via !== undefined && { via }), ...(Object.keys(options).length > 0 && { options }) }
+      const giveUp = (): void => client.giveUp()
+      until?.addEventListener('abort', giveUp, { once: true })
+      const result = await client.invoke({ f, key: node, value: seed ?? null, timeoutMs, ...extras }, { recorded: false })
+      until?.removeEventListener('abort', giveUp)
+      if (result.context !== undefined) this.#lastContext.set(node, result.context)
+      return result
+    } finally {
+      this.#pendingCounts.set(id, this.#pendingCountOf(id) - 1)
+    }
+  }
+
+  #pendingCountOf(id: EndpointId): number {
+    return this.#pendingCounts.get(id) ?? 0
+  }
+
+  #leastBusyClient(): EndpointId {
+    return CLIENTS.reduce((best, id) => (this.#pendingCountOf(id) < this.#pendingCountOf(best) ? id : best))
+  }
+}

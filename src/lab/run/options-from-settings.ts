@@ -1,0 +1,40 @@
+/** Builds run options from settings as the user typed them. */
+import { randomInt } from 'node:crypto'
+import { modes } from '../../modes/registry.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import { describeProblemWithoutColumn } from '../language/parser/parse-errors.ts'
+import { completeSettings, findSettingsConflict } from '../language/setting-parser.ts'
+import { UsageError } from '../usage-error.ts'
+import type { RunOptions } from './run-options.ts'
+
+/** Throws UsageError for an invalid setting or an invalid combination. */
+export function optionsFromSettings(mode: Mode, given: readonly SettingChange[]): Omit<RunOptions, 'baseDir' | 'patience'> {
+  const completed = completeSettings(mode, given, [...modes.values()])
+  if (!completed.ok) throw new UsageError(describeProblemWithoutColumn(completed.error))
+  const { value: settings } = completed
+  const nodes = Number(settings.nodes)
+  const conflict = findSettingsConflict(mode, settings)
+  if (conflict !== null) throw new UsageError(conflict)
+  return {
+    mode,
+    nodes,
+    seed: settings.seed === 'random' ? randomInt(0, 1_000_000) : Number(settings.seed),
+    sync: parseSyncMode(settings.sync),
+    bug: settings.bug ?? 'none',
+    bugNodes: parseBugNodes(settings['bug-on'] ?? 'all'),
+    settings,
+    // Keep only the last value of each setting, so that a saved lab or a reproduction command names it once.
+    given: [...new Map(given.map((change) => [change.name, change])).values()],
+  }
+}
+
+function parseSyncMode(text: string | undefined): SyncMode {
+  return text === 'batch' || text === 'never' ? text : 'always'
+}
+
+/** Returns the nodes that run the known-bad variant; empty means all. */
+function parseBugNodes(text: string): readonly string[] {
+  return text === 'all' ? [] : text.split(',')
+}

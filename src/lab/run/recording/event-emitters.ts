@@ -1,0 +1,72 @@
+/** Translates samples, cluster events and health events into events of the run's stream. */
+import type { Cluster } from '../../../cluster/cluster.ts'
+import type { HealthEvent, HealthMonitor } from '../../../cluster/health/health-monitor.ts'
+import type { ClusterEvent } from '../../../cluster/options-and-events.ts'
+import type { SampleEvent } from '../../../events/event-types.ts'
+import type { InvariantRow } from '../../../protocol/display-types.ts'
+import type { DisplayLabels } from '../../../protocol/leader-labels.ts'
+import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import { formatStall } from '../host/stall-detector.ts'
+import type { RunOptions } from '../run-options.ts'
+import type { EventStream } from './event-stream.ts'
+
+export function emitSample(events: EventStream, { type, ...fields }: SampleEvent): void {
+  events.emit(type, undefined, fields)
+}
+
+/** A violated live invariant does not fail a script or lab: those request their own verdict, and may expect the violation. */
+export function emitViolation(events: EventStream, { name, why }: InvariantRow): void {
+  events.emit('broken', `BROKEN ${name}: ${why}`)
+}
+
+export function emitClusterEvent(events: EventStream, mode: Mode, event: ClusterEvent): void {
+  switch (event.type) {
+    case 'node':
+      events.emit('node', mode.describeEvent(event.node, event.event) ?? describeRuntimeEvent(event.node, event.event), {
+        node: event.node,
+        event: event.event,
+      })
+      return
+    case 'exit':
+      events.emit('exit', `${event.node} ${event.reason}: ${event.why}`, { node: event.node, reason: event.reason })
+      return
+    case 'stall':
+      events.emit('stall', formatStall(event.ms, event.node), { where: event.node, ms: event.ms })
+      return
+    case 'watchdog':
+      events.emit('note', event.why)
+      return
+  }
+}
+
+/** Returns the fields of the `started` event, which initializes the scene. */
+export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'start'>, { observed }: Pick<HealthMonitor, 'observed'>) {
+  const { mode, nodes, seed, settings, bug, bugNodes, sync } = options
+  const { boundMs, readyMs } = start
+  const { banner, leaderLabels: led } = mode
+  const tolerates = mode.faultTolerance?.(nodes) ?? null
+  const fields = { nodes, seed, settings, bug, bugNodes, sync, boundMs, readyMs, tolerates, observed }
+  return { mode: mode.name, ...fields, ...(banner === undefined ? {} : { banner }), ...(led === undefined ? {} : { led: roleLabels(led) }) }
+}
+
+function roleLabels({ lead, term }: DisplayLabels): DisplayLabels {
+  return { lead, term }
+}
+
+/** Describes events that the node runtime emits in every mode. */
+function describeRuntimeEvent(node: EndpointId, event: MachineEvent): string | undefined {
+  if (event.type !== 'torn-tail') return undefined
+  return `${node} cut a torn tail of ${event.bytes} bytes off its ${event.stream}: never synced`
+}
+
+export function emitHealthEvent(events: EventStream, event: Exclude<HealthEvent, { type: 'probe-failed' }>): void {
+  switch (event.type) {
+    case 'health':
+      events.emit('health', `${event.which === 'predicted' ? 'predicted ' : ''}${event.state}: ${event.why}`, { ...event })
+      return
+    case 'finding':
+      events.emit('finding', `FINDING ${event.text}`)
+      return
+  }
+}

@@ -1,0 +1,94 @@
+/** The event stream of a run: delivers events to listeners and appends them to events.jsonl, for reports and replay. */
+import { closeSync, openSync, write } from 'node:fs'
+import { isSample } from '../../../events/event-types.ts'
+import type { LabEvent } from '../../answer-types.ts'
+
+const MAX_RECENT_EVENTS = 5_000
+/** The flush interval, which bounds the events lost if the lab is killed. */
+const FLUSH_EVERY_MS = 250
+/** If a stalled disk lets the buffer grow beyond this, samples are dropped from the file. Other events never are. */
+const MAX_BUFFERED_CHARS = 4_000_000
+
+export class EventStream {
+  readonly #file: number
+  readonly #nowNs: () => number
+  readonly #listeners = new Set<(event: LabEvent) => void>()
+  readonly #recent: LabEvent[] = []
+  readonly #timer: NodeJS.Timeout
+  #buffered = ''
+  #writing: Promise<void> | null = null
+  #closing: Promise<void> | null = null
+
+  constructor(path: string, nowNs: () => number) {
+    this.#file = openSync(path, 'w')
+    this.#nowNs = nowNs
+    this.#timer = setInterval(() => this.#flush(), FLUSH_EVERY_MS)
+    this.#timer.unref()
+  }
+
+  /** Emits an event; `fields.time` overrides its timestamp. Events emitted after `close` are ignored. */
+  emit(type: string, text?: string, fields: Readonly<Record<string, unknown>> = {}): void {
+    if (this.#closing !== null) return
+    const event: LabEvent = { time: this.#nowNs(), type, ...(text === undefined ? {} : { text }), ...fields }
+    const sample = isSample(type)
+    if (!sample) this.#remember(event)
+    if (!sample || this.#buffered.length < MAX_BUFFERED_CHARS) this.#buffered += `${JSON.stringify(event)}\n`
+    for (const listener of this.#listeners) listener(event)
+  }
+
+  /** Returns a function that stops listening. */
+  listen(listener: (event: LabEvent) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Returns the most recent events, oldest first, without samples. */
+  recent(count = MAX_RECENT_EVENTS): readonly LabEvent[] {
+    return this.#recent.slice(-count)
+  }
+
+  /** Resolves when every event emitted so far is in the file. */
+  async settle(): Promise<void> {
+    await this.#writing
+    if (this.#closing === null) this.#flush()
+    await this.#writing
+  }
+
+  /** Flushes and closes the file. Write errors are ignored. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    clearInterval(this.#timer)
+    await this.#writing
+    if (this.#buffered !== '') await this.#write(Buffer.from(this.#buffered), 0)
+    closeSync(this.#file)
+  }
+
+  #remember(event: LabEvent): void {
+    this.#recent.push(event)
+    if (this.#recent.length > MAX_RECENT_EVENTS) this.#recent.splice(0, MAX_RECENT_EVENTS / 5)
+  }
+
+  /** Writes asynchronously, one batch at a time, so that a slow disk delays neither timers nor key presses. */
+  #flush(): void {
+    if (this.#buffered === '' || this.#writing !== null) return
+    const bytes = Buffer.from(this.#buffered)
+    this.#buffered = ''
+    this.#writing = this.#write(bytes, 0).finally(() => {
+      this.#writing = null
+    })
+  }
+
+  /** A write error loses events but does not fail the run, because the checkers use the separate history file. */
+  #write(bytes: Buffer, from: number): Promise<void> {
+    return new Promise((resolve) => {
+      write(this.#file, bytes, from, bytes.length - from, null, (error, written) => {
+        if (error !== null || from + written >= bytes.length) resolve()
+        else void this.#write(bytes, from + written).then(resolve)
+      })
+    })
+  }
+}

@@ -1,0 +1,94 @@
+/** The operation history of a run: kept in memory for `expect`, and written to history.jsonl for checkers and reports. */
+import { appendFileSync, closeSync, openSync } from 'node:fs'
+import type { EventColumns } from '../../../history/event-columns.ts'
+import { HistoryRecorder, type RecorderOptions } from '../../../history/recorder.ts'
+import { EnvironmentFailure, messageOf } from '../../../util/io/errors.ts'
+
+const WRITE_EVERY_MS = 200
+
+export interface HistoryLogOptions extends Omit<RecorderOptions, 'sink'> {
+  /** Called once, on the first write error. Later verdicts would rest on an incomplete history. */
+  onUnwritable(error: Error): void
+}
+
+export class HistoryLog {
+  readonly path: string
+  readonly recorder: HistoryRecorder
+  readonly #timer: NodeJS.Timeout
+  readonly #file: number
+  readonly #onUnwritable: (error: Error) => void
+  #lines = ''
+  #bytes = 0
+  #writeError: Error | null = null
+
+  constructor(path: string, { onUnwritable, ...options }: HistoryLogOptions) {
+    this.path = path
+    this.#file = openSync(path, 'w')
+    this.#onUnwritable = onUnwritable
+    this.recorder = new HistoryRecorder({ ...options, sink: { write: (line) => this.#bufferLine(line) } })
+    this.#timer = setInterval(() => this.#tick(), WRITE_EVERY_MS)
+  }
+
+  /** Returns the events in time order, up to the point that the slowest recording thread has reported. */
+  events(): EventColumns {
+    return this.recorder.events()
+  }
+
+  /** Returns the live, growing list, slightly behind `events`. It forces no flush, so frequent polling does not affect the history. */
+  writtenEvents(): EventColumns {
+    return this.recorder.written()
+  }
+
+  /** Like `events`, but also writes everything to the file. Throws on a write error. */
+  settle(): EventColumns {
+    const events = this.recorder.events()
+    this.#write()
+    return events
+  }
+
+  /** Number of bytes in the file, counting only complete lines. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** Throws if the remaining lines cannot be written. */
+  close(): void {
+    clearInterval(this.#timer)
+    this.recorder.close()
+    try {
+      this.#write()
+    } finally {
+      closeSync(this.#file)
+    }
+  }
+
+  /** Stops buffering after a write error. */
+  #bufferLine(line: string): void {
+    if (this.#writeError !== null) return
+    this.#lines += `${line}\n`
+  }
+
+  #tick(): void {
+    this.recorder.flush()
+    if (this.#writeError !== null) return
+    try {
+      this.#write()
+    } catch (error) {
+      if (error instanceof Error) this.#onUnwritable(error)
+    }
+  }
+
+  /** A write error is permanent, because the file may end in a partial line. */
+  #write(): void {
+    if (this.#writeError !== null) throw this.#writeError
+    if (this.#lines === '') return
+    try {
+      appendFileSync(this.#file, this.#lines)
+    } catch (error) {
+      this.#writeError = new EnvironmentFailure(`${this.path} cannot be written: ${messageOf(error)}`, error)
+      throw this.#writeError
+    }
+    this.#bytes += Buffer.byteLength(this.#lines)
+    this.#lines = ''
+  }
+}

@@ -1,0 +1,137 @@
+/** Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Twenty finished runs are kept, with priority for failed ones. */
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, relative } from 'node:path'
+import { latestRun } from '../../../report/run-lookup.ts'
+import { shellQuote } from '../../../util/io/command-hint.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../../util/io/errors.ts'
+import { makeFolder } from '../../../util/io/make-folder.ts'
+import { ownerMark, ownerStateOf } from '../../../util/io/process-identity.ts'
+
+const MAX_KEPT_RUNS = 20
+/** A run from another host or container counts as ended if its event file is this old. A running lab writes at least twice a second. */
+const ABANDONED_AFTER_MS = 3_600_000
+
+export interface RunFolder {
+  readonly path: string
+  readonly events: string
+  readonly history: string
+  readonly nodes: string
+}
+
+let folderCount = 0
+
+/** Makes a fresh run folder under `base`. Throws EnvironmentFailure where it cannot be written. */
+export function makeRunFolder(base: string, seed: number, now: Date): RunFolder {
+  const stamp = now.toISOString().replace(/[-:]/g, '').replace('T', '-').slice(0, 19)
+  const runs = join(base, '.splitbrain', 'runs')
+  let path = runs
+  try {
+    makeFolder(runs)
+    path = newFolder(runs, `${stamp}-${seed}-${process.pid}`)
+    makeFolder(join(path, 'nodes'))
+    writeFileSync(join(path, 'pid'), ownerMark())
+  } catch (cause) {
+    const advice = '--folder PATH keeps runs in another place (baseDir in a program)'
+    throw new EnvironmentFailure(`cannot write the run folder ${path}: ${systemReasonOf(cause)}; ${advice}`, cause)
+  }
+  updateLatestLink(runs, path)
+  prune(runs)
+  return { path, events: join(path, 'events.jsonl'), history: join(path, 'history.jsonl'), nodes: join(path, 'nodes') }
+}
+
+/** Creates the folder exclusively, because containers that share the directory may have the same pid. */
+function newFolder(runs: string, name: string): string {
+  for (;;) {
+    const path = join(runs, `${name}.${++folderCount}`)
+    try {
+      mkdirSync(path)
+      return path
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    }
+  }
+}
+
+/** Marks the folder as no longer in use, so that it may be pruned. */
+export function releaseRunFolder(path: string): void {
+  rmSync(join(path, 'pid'), { force: true })
+}
+
+/** Deletes a run folder, and points `latest` at the newest remaining run. */
+export function removeRunFolder(path: string): void {
+  rmSync(path, { recursive: true, force: true })
+  const runs = dirname(path)
+  const [newest] = readdirSync(runs).sort().reverse()
+  if (newest !== undefined) updateLatestLink(runs, join(runs, newest))
+  else rmSync(join(dirname(runs), 'latest'), { force: true })
+}
+
+/**
+ * Returns the argument that selects this run in `replay` and `report`: empty for the latest run, else its name, or its path if it is under
+ * another directory.
+ */
+export function runArgumentFor(path: string, cwd = process.cwd()): string {
+  const base = baseOfRun(path)
+  if (base === null) return basename(path)
+  if (relative(cwd, base) !== '') return shellQuote(path)
+  return basename(latestRun(base) ?? '') === basename(path) ? '' : basename(path)
+}
+
+/** Returns the `--folder` flag that keeps runs under `base`; empty if `base` is the working directory. */
+export function folderFlagFor(base: string | null, cwd = process.cwd()): string {
+  return base === null || relative(cwd, base) === '' ? '' : ` --folder ${shellQuote(base)}`
+}
+
+/** Returns the base directory of a run folder, or null if `makeRunFolder` did not create the path. */
+export function baseOfRun(path: string): string | null {
+  const runs = dirname(path)
+  return runs.endsWith(join('.splitbrain', 'runs')) ? dirname(dirname(runs)) : null
+}
+
+/** Updates the `latest` symlink. On file systems without symlinks, such as exFAT, readers fall back to the newest run. */
+function updateLatestLink(runs: string, path: string): void {
+  const link = join(dirname(runs), 'latest')
+  try {
+    rmSync(link, { force: true })
+    symlinkSync(relative(dirname(link), path), link)
+  } catch {
+    // This also fails if two labs start at once; either may then be the latest.
+  }
+}
+
+/** Deletes old runs. A run that cannot be deleted is skipped, so that pruning never blocks a new run. */
+function prune(runs: string): void {
+  const finished = readdirSync(runs)
+    .filter((name) => !isRunOpen(join(runs, name)))
+    .sort()
+    .reverse()
+  if (finished.length <= MAX_KEPT_RUNS) return
+  const keepFirst = [...finished.filter((name) => hasFailed(join(runs, name))), ...finished.filter((name) => !hasFailed(join(runs, name)))]
+  for (const name of keepFirst.slice(MAX_KEPT_RUNS)) {
+    try {
+      rmSync(join(runs, name), { recursive: true, force: true })
+    } catch {
+      // The folder probably belongs to another user.
+    }
+  }
+}
+
+/** Whether the run's lab appears to be still running. */
+export function isRunOpen(path: string): boolean {
+  try {
+    const marked = ownerStateOf(readFileSync(join(path, 'pid'), 'utf8'))
+    return marked === 'elsewhere' ? Date.now() - statSync(join(path, 'events.jsonl')).mtimeMs < ABANDONED_AFTER_MS : marked === 'running'
+  } catch {
+    return false
+  }
+}
+
+/** A run without result.json does not count as failed. */
+function hasFailed(path: string): boolean {
+  try {
+    const result: unknown = JSON.parse(readFileSync(join(path, 'result.json'), 'utf8'))
+    return typeof result === 'object' && result !== null && 'status' in result && result.status === 'failed'
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,57 @@
+/** Maintains the current scene of a run by reducing its events, and owns the sampler that feeds them. */
+
+import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
+import { emptyScene, reduceScene, type Scene } from '../../../events/scene/scene.ts'
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import { RunSampler } from '../../sampling/run-sampler.ts'
+import type { HostMonitor } from '../host/host-monitor.ts'
+import type { Run } from '../run.ts'
+import type { RunOptions } from '../run-options.ts'
+import type { EventStream } from './event-stream.ts'
+
+export class SceneTracker {
+  #scene: Scene
+  #sampler: RunSampler | null = null
+  /** The index of named events, for happened-before queries. */
+  readonly book = new StampedEventIndex()
+
+  /** Construct this before adding other listeners, so that they see an up-to-date scene. */
+  constructor(events: EventStream, { mode, nodes }: Pick<RunOptions, 'mode' | 'nodes'>) {
+    this.#scene = emptyScene(mode.name, nodeIds(nodes), mode.banner)
+    events.listen((event) => {
+      this.#scene = reduceScene(this.#scene, event)
+      this.book.add(event)
+    })
+  }
+
+  get scene(): Scene {
+    return this.#scene
+  }
+
+  /** Starts periodic sampling once the run is open. Returns a function that stops it. */
+  startSampling(run: Run, watch: HostMonitor): () => void {
+    const sampler = new RunSampler(run)
+    this.#sampler = sampler
+    watch.onReport((report) => sampler.onShimReport(report))
+    return () => sampler.close()
+  }
+
+  /** Samples immediately, after a fault was injected or undone. */
+  sampleNow(): void {
+    this.#sampler?.sampleNow()
+  }
+
+  /** Resolves when all messages sent so far have been sampled. */
+  async catchUp(): Promise<void> {
+    await this.#sampler?.catchUp()
+  }
+
+  noteMentionedKeys(keys: readonly string[]): void {
+    this.#sampler?.noteMentionedKeys(keys)
+  }
+
+  /** Called when a command reads or writes the value of `key`. */
+  noteAccessedKey(key: string): void {
+    this.#sampler?.noteAccessedKey(key)
+  }
+}

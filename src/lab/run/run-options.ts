@@ -1,0 +1,38 @@
+/** The options for opening a run. */
+
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import type { RecordedRun } from '../resume/recorded-run.ts'
+
+export interface RunOptions {
+  readonly mode: Mode
+  readonly nodes: number
+  readonly seed: number
+  readonly settings: Settings
+  /** The explicitly given settings, in order. All others have their defaults. */
+  readonly given: readonly SettingChange[]
+  readonly sync: SyncMode
+  readonly bug: string
+  readonly bugNodes: readonly EndpointId[]
+  /** The earlier run whose data this cluster resumes from. */
+  readonly resumeFrom?: RecordedRun | undefined
+  /** The directory under which run folders are created. */
+  readonly baseDir: string
+  /** A factor on operation timeouts. */
+  readonly patience: number
+  /** Maximum number of history events; later ones are not checked. Defaults to the recorder's limit. */
+  readonly historyEvents?: number
+  /** Whether dashboards may attach. Defaults to true. */
+  readonly attach?: boolean
+  /** Protects the run folder from pruning after the run closes, until `releaseRunFolder` is called. */
+  readonly holdFolder?: boolean | undefined
+  /** The stack of lab files being run, each started by a `run` command in the previous one. The last is this run's file. */
+  readonly files?: readonly string[] | undefined
+  /** Overrides the program and arguments of a node process. */
+  readonly command?: readonly string[]
+}
+
+/** The prompt's default client. Nodes know its virtual address from the start. */
+export const FIRST_CLIENT = 'c0'

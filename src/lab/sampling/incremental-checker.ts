@@ -1,0 +1,102 @@
+/**
+ * Reruns a checker on the growing history during a run, in the checker thread. A violation is permanent; a valid verdict states how many
+ * operations it covers. Once the history is too long, the verdict stays limited to a prefix.
+ */
+import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
+import type { CheckRequest } from '../../checkers/checker-worker.ts'
+import type { InvariantRow } from '../../protocol/display-types.ts'
+import { checkInThread } from '../expect/checks/checker-thread.ts'
+
+/** The part of the history that is certain to be in its file. */
+export interface HistoryPrefix {
+  readonly path: string
+  readonly events: number
+  readonly bytes: number
+}
+
+/** Limits for one incremental check. */
+const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
+/** Short enough for a stale read to show up quickly. */
+const MIN_INTERVAL_MS = 1_500
+/** After a check, wait this many times its duration, so that checking takes at most 5 % of a core from the cluster. */
+const IDLE_FACTOR = 20
+/** Only this many events are checked incrementally. The `check` command covers the whole history. */
+const MAX_EVENTS = 20_000
+
+/** `onStart` is called when checking begins, so that thread startup is not counted as checking time. */
+export type CheckFunction = (request: CheckRequest, onStart: () => void) => Promise<Verdict>
+
+export class IncrementalChecker {
+  readonly #checker: string
+  readonly #check: CheckFunction
+  #row: InvariantRow
+  /** Length of the last checked prefix. It is in bytes, because an event may be counted before it is written. */
+  #checkedBytes = 0
+  /** The longest prefix seen that is within MAX_EVENTS. */
+  #longestPrefix: HistoryPrefix | null = null
+  /** Number of operations in the last prefix that was valid. */
+  #validOperations: number | null = null
+  #running = false
+  readonly #nowMs: () => number
+  #nextMs: number
+
+  constructor(checker: string, check: CheckFunction = checkInThread, nowMs: () => number = () => performance.now()) {
+    this.#checker = checker
+    this.#check = check
+    this.#nowMs = nowMs
+    this.#nextMs = nowMs() + MIN_INTERVAL_MS
+    this.#row = { name: `${checker} so far`, holds: null, why: 'no operation was acknowledged' }
+  }
+
+  get row(): InvariantRow {
+    return this.#row
+  }
+
+  /** Runs the checker if it is due and the history has grown. Never rejects. */
+  async poll(written: HistoryPrefix): Promise<void> {
+    if (written.bytes === 0) return
+    if (written.events <= MAX_EVENTS) this.#longestPrefix = written
+    if (this.#running || this.#row.holds === false || this.#nowMs() < this.#nextMs) return
+    if (this.#longestPrefix !== null && this.#longestPrefix.bytes !== this.#checkedBytes) await this.#checkPrefix(this.#longestPrefix)
+    else if (written.events > MAX_EVENTS) this.#setRow(null, this.#tooLongText())
+  }
+
+  async #checkPrefix({ path, bytes }: HistoryPrefix): Promise<void> {
+    this.#running = true
+    this.#checkedBytes = bytes
+    let fromMs = this.#nowMs()
+    try {
+      const request = { path, checker: this.#checker, limits: LIMITS, bytes }
+      const onStart = (): void => {
+        fromMs = this.#nowMs()
+      }
+      this.#applyVerdict(await this.#check(request, onStart))
+    } catch (error) {
+      this.#setRow(null, `the checker broke: ${error instanceof Error ? error.message : String(error)}`)
+    }
+    const nowMs = this.#nowMs()
+    this.#nextMs = nowMs + Math.max(MIN_INTERVAL_MS, IDLE_FACTOR * (nowMs - fromMs))
+    this.#running = false
+  }
+
+  #applyVerdict({ verdict, why, operations }: Verdict): void {
+    if (verdict === 'invalid') this.#setRow(false, why)
+    else if (verdict === 'unknown') this.#setRow(null, why)
+    else if (operations > 0) {
+      this.#validOperations = operations
+      this.#setRow(true, `${operations} operation${operations === 1 ? '' : 's'}`)
+    }
+  }
+
+  /** The row's text once the history exceeds MAX_EVENTS. */
+  #tooLongText(): string {
+    const rest = `check ${this.#checker} judges`
+    return this.#validOperations === null
+      ? `more than is judged while it runs; ${rest} it`
+      : `the first ${this.#validOperations} operations are; ${rest} all`
+  }
+
+  #setRow(holds: boolean | null, why: string): void {
+    this.#row = { name: this.#row.name, holds, why }
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Samples the invariants that are monitored during a run: the mode's own, the incremental checkers, no spontaneous crash, and health as
+ * predicted.
+ */
+
+import type { SampleEvent } from '../../events/event-types.ts'
+import { LiveInvariant } from '../../modes/shared/live-invariant.ts'
+import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
+import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
+import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import type { LabEvent } from '../answer-types.ts'
+import { type HistoryPrefix, IncrementalChecker } from './incremental-checker.ts'
+
+/** Checkers that can judge a prefix of the history and need no final reads. */
+const LIVE_CHECKERS = ['linearizable']
+/** The detail text of a passing invariant changes constantly, so it is emitted at most this often. */
+const DETAIL_REFRESH_MS = 2_000
+
+export interface InvariantSource {
+  readonly settings: Settings
+  readonly mode: Pick<Mode, 'createInvariantWatch' | 'finalChecks'>
+  /** Returns the disk damage that the lab caused on a node, which explains a halt, or undefined. */
+  damage(node: EndpointId): string | undefined
+}
+
+export class InvariantSampler {
+  readonly #run: InvariantSource
+  readonly #watch: InvariantWatch | null
+  readonly #verdicts: readonly IncrementalChecker[]
+  readonly #noCrashRule = new LiveInvariant('no server crashes on its own', '')
+  readonly #healthRule = new LiveInvariant('works as well as the faults allow', '')
+  #lastJson = ''
+  #lastStatuses = ''
+  #lastSampleMs = Number.NEGATIVE_INFINITY
+  readonly #reportedViolations = new Set<string>()
+
+  constructor(run: InvariantSource, verdict: (checker: string) => IncrementalChecker = (checker) => new IncrementalChecker(checker)) {
+    this.#run = run
+    this.#watch = run.mode.createInvariantWatch?.(run.settings) ?? null
+    this.#verdicts = LIVE_CHECKERS.filter((name) => run.mode.finalChecks.includes(name)).map(verdict)
+    this.#noCrashRule.markHeld('none did')
+    this.#healthRule.markHeld('no finding')
+  }
+
+  onEvent(event: LabEvent): void {
+    const { type, text = type, node } = event
+    if (type === 'node') this.#watch?.onEvent(String(node), event.event as MachineEvent)
+    if (type === 'finding') this.#healthRule.markViolated(text)
+    if (type !== 'exit') return
+    const damage = this.#run.damage(String(node))
+    if (event.reason === 'halted' && damage !== undefined) this.#noCrashRule.markHeld(`${String(node)} halted, as it must: ${damage}`)
+    else this.#noCrashRule.markViolated(text)
+  }
+
+  /** Returns a sample if an invariant's status changed, or if its detail text is due for a refresh; otherwise null. */
+  sample(nodes: readonly NodeView[], written: HistoryPrefix, nowMs: number): Extract<SampleEvent, { type: 'invariants' }> | null {
+    this.#watch?.checkStatuses(nodes)
+    for (const verdict of this.#verdicts) void verdict.poll(written)
+    const rows = this.#rows()
+    const statuses = rows.map(({ holds }) => holds).join()
+    if (statuses === this.#lastStatuses && nowMs - this.#lastSampleMs < DETAIL_REFRESH_MS) return null
+    const json = JSON.stringify(rows)
+    if (json === this.#lastJson) return null
+    this.#lastStatuses = statuses
+    this.#lastJson = json
+    this.#lastSampleMs = nowMs
+    return { type: 'invariants', rows }
+  }
+
+  /** Returns the invariants violated since the last call. Findings and crashes are excluded, because they have their own events. */
+  newlyBroken(): readonly InvariantRow[] {
+    const broken = this.#checkedRows().filter(({ name, holds }) => holds === false && !this.#reportedViolations.has(name))
+    for (const { name } of broken) this.#reportedViolations.add(name)
+    return broken
+  }
+
+  #rows(): readonly InvariantRow[] {
+    return [...this.#checkedRows(), this.#healthRule.row, this.#noCrashRule.row]
+  }
+
+  #checkedRows(): readonly InvariantRow[] {
+    return [...(this.#watch?.rows() ?? []), ...this.#verdicts.map(({ row }) => row)]
+  }
+}

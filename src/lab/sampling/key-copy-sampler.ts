@@ -1,0 +1,52 @@
+/** Samples each node's copy of the most recently used key. Nodes include it in their status, so sampling sends no queries. */
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { ReplicaValues, SampleEvent } from '../../events/event-types.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
+
+export interface KeyCopySource {
+  readonly mode: Pick<Mode, 'readSource'>
+  readonly settings: Settings
+  readonly cluster: Pick<Cluster, 'watchKey' | 'copyOf'>
+  views(): readonly NodeView[]
+}
+
+export class KeyCopySampler {
+  #key: string | null = null
+  #lastJson = ''
+
+  watchKey(run: KeyCopySource, key: string): void {
+    if (run.mode.readSource === undefined || key === this.#key) return
+    this.#key = key
+    run.cluster.watchKey(key)
+  }
+
+  /** Returns null if nothing changed since the last sample. */
+  sample(run: KeyCopySource): Extract<SampleEvent, { type: 'copies' }> | null {
+    const { mode, settings, cluster } = run
+    const key = this.#key
+    if (key === null || mode.readSource === undefined) return null
+    const live = run.views().flatMap(({ id, state }) => (state === 'live' ? [id] : []))
+    const reported = live.flatMap((id) => copyOf(cluster, id, key))
+    // Right after a switch to another key no node has reported it yet, so keep the previous sample.
+    if (reported.length === 0 && live.length > 0) return null
+    const held = reported.flatMap(({ id, value, elsewhere }) => (elsewhere ? [] : [[id, value] as const]))
+    const copies: ReplicaValues = { key, readsFrom: mode.readSource(settings), held }
+    const json = JSON.stringify(copies)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
+    return { type: 'copies', copies }
+  }
+}
+
+interface ReportedCopy {
+  readonly id: EndpointId
+  readonly value: string | null
+  readonly elsewhere: boolean
+}
+
+/** Returns an empty list if the node has not reported this key yet. */
+function copyOf(cluster: KeyCopySource['cluster'], id: EndpointId, key: string): readonly ReportedCopy[] {
+  const copy = cluster.copyOf(id)
+  return copy?.key === key ? [{ id, value: copy.value ?? copy.hinted, elsewhere: copy.elsewhere }] : []
+}

@@ -1,0 +1,65 @@
+/** Samples the blocked and impaired links, each with a text label. */
+
+import type { ImpairedLink, SampleEvent } from '../../events/event-types.ts'
+import type { NetworkPlan } from '../../network/fault-plan.ts'
+import type { LinkRules } from '../../network/types.ts'
+import { formatShortDecimal } from '../../util/short-decimal.ts'
+
+/** A hundred nodes have 9,900 links, plus those of clients. The views need every blocked link to draw the partition groups. */
+const MAX_LINKS = 12_000
+
+export class LinkFaultSampler {
+  #lastPlanKey = ''
+
+  /** Returns all impaired links, or null if nothing changed since the last sample. */
+  sample(plan: NetworkPlan): Extract<SampleEvent, { type: 'links' }> | null {
+    // Scanning all links is quadratic, so do it only if the plan's description or its endpoints changed.
+    const planKey = plan.endpoints.length === 0 ? '' : [...plan.describe(), plan.endpoints.join()].join('\n')
+    if (planKey === this.#lastPlanKey) return null
+    const first = this.#lastPlanKey === ''
+    this.#lastPlanKey = planKey
+    const bent = impairedLinks(plan)
+    return first && bent.length === 0 ? null : { type: 'links', bent }
+  }
+}
+
+function impairedLinks(plan: NetworkPlan): readonly ImpairedLink[] {
+  if (plan.describe().length === 0) return []
+  const bent: ImpairedLink[] = []
+  for (const from of plan.endpoints) {
+    for (const to of plan.endpoints) {
+      const rules = plan.rules(from, to)
+      const words = describeLinkRules(rules)
+      if (words !== null && bent.length < MAX_LINKS) bent.push({ from, to, cut: rules.cut, words })
+    }
+  }
+  return bent
+}
+
+/** Returns a label such as `cut`, `held` or `50 ms ± 10, 5 % loss`, or null for an unimpaired link. */
+export function describeLinkRules(rules: LinkRules): string | null {
+  if (rules.cut) return 'cut'
+  const { hold, delayMs, jitterMs, shape, loss, duplicate, reorder, corrupt, rate } = rules
+  const words = [
+    ...(hold ? ['held'] : []),
+    ...(delayMs > 0 || jitterMs > 0
+      ? [`${formatShortDecimal(delayMs)} ms${jitterMs > 0 ? ` ± ${formatShortDecimal(jitterMs)}` : ''}${shape === 'exp' ? ' exp' : ''}`]
+      : []),
+    ...percentLabel(loss, 'loss'),
+    ...percentLabel(duplicate, 'dup'),
+    ...percentLabel(reorder, 'reorder'),
+    ...percentLabel(corrupt, 'corrupt'),
+    ...(rate > 0 ? [formatBitRate(rate)] : []),
+  ]
+  return words.length === 0 ? null : words.join(', ')
+}
+
+function percentLabel(probability: number, label: string): readonly string[] {
+  return probability > 0 ? [`${formatShortDecimal(probability * 100)} % ${label}`] : []
+}
+
+function formatBitRate(bytes: number): string {
+  const bits = bytes * 8
+  if (bits >= 1e6) return `${formatShortDecimal(bits / 1e6)} mbit/s`
+  return bits >= 1e3 ? `${formatShortDecimal(bits / 1e3)} kbit/s` : `${formatShortDecimal(bits)} bit/s`
+}

@@ -1,0 +1,107 @@
+/** Samples recent messages for the views. It polls the shim's trace a few times a second, off the packet path. */
+
+import { messageKind } from '../../events/causality/message-kind.ts'
+import type { MessageRecord } from '../../events/event-types.ts'
+import type { Shim, TraceRecord } from '../../network/types.ts'
+import { isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
+import { describeDatagram, stampOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
+import type { EventStream } from '../run/recording/event-stream.ts'
+
+const POLL_MS = 250
+/** Limits per sample: all records, dropped messages, and delivered messages of common types. */
+export const MAX_RECORDS = 150
+export const MAX_DROPPED = 60
+export const MAX_COMMON = 40
+/** A limit per message type, so that heartbeats and vote requests do not crowd out their replies. */
+export const MAX_PER_TYPE = 10
+/** The quota for messages of the user's clients, which are the ones users ask about. */
+export const MAX_CLIENT_RECORDS = 40
+/** A message type counts as rare if a sample has at most this many of it. */
+const MAX_RARE_COUNT = 6
+
+export class MessageSampler {
+  readonly #shim: Pick<Shim, 'trace'>
+  readonly #events: Pick<EventStream, 'emit'>
+  readonly #timer: NodeJS.Timeout
+  #polling: Promise<void> | null = null
+
+  constructor(shim: Pick<Shim, 'trace'>, events: Pick<EventStream, 'emit'>) {
+    this.#shim = shim
+    this.#events = events
+    this.#timer = setInterval(() => void this.poll(), POLL_MS)
+  }
+
+  /** At most one trace request is in flight, so a slow shim gets no extra load. */
+  poll(): Promise<void> {
+    this.#polling ??= this.#fetchTrace().finally(() => {
+      this.#polling = null
+    })
+    return this.#polling
+  }
+
+  /** Resolves when all messages sent so far have been emitted. */
+  async catchUp(): Promise<void> {
+    await this.#polling
+    await this.poll()
+  }
+
+  async #fetchTrace(): Promise<void> {
+    // A dead shim is reported through its failure listener, so ignore the error here.
+    const trace = await this.#shim.trace().catch(() => null)
+    if (trace === null) return
+    const { records, left } = sampleMessages(trace.records, trace.lost)
+    if (records.length > 0 || left > 0) this.#events.emit('messages', undefined, { records, left })
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+  }
+}
+
+export interface MessageSample {
+  readonly records: readonly MessageRecord[]
+  readonly left: number
+}
+
+/**
+ * Selects up to MAX_RECORDS records, returned oldest first. Priority: dropped messages, user clients' messages, rare types, then the oldest
+ * of each other type, which keeps requests with their replies. Probe traffic is excluded. `lost` is the number of records that the trace
+ * missed.
+ */
+export function sampleMessages(trace: readonly TraceRecord[], lost = 0): MessageSample {
+  const traced = trace.filter(({ from, to }) => from !== PROBE && to !== PROBE)
+  const types = traced.map(({ head, bytes }) => describeDatagram(head, bytes))
+  const kinds = types.map(messageKind)
+  const counts = new Map<string, number>()
+  for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1)
+  const chosen = new Set<number>()
+  const choose = (limit: number, wanted: (record: TraceRecord, kind: string) => boolean): void => {
+    let remaining = Math.min(limit, MAX_RECORDS - chosen.size)
+    for (let i = 0; i < traced.length && remaining > 0; i++) {
+      const record = traced[i]
+      if (record === undefined || chosen.has(i) || !wanted(record, kinds[i] ?? '?')) continue
+      chosen.add(i)
+      remaining--
+    }
+  }
+  choose(MAX_DROPPED, ({ fate }) => fate !== 'passed')
+  choose(MAX_CLIENT_RECORDS, ({ from, to }) => isUserClient(from) || isUserClient(to))
+  choose(MAX_RECORDS, ({ fate }, kind) => fate === 'passed' && (counts.get(kind) ?? 0) <= MAX_RARE_COUNT)
+  const countsByKind = new Map<string, number>()
+  choose(MAX_COMMON, ({ fate }, kind) => {
+    if (fate !== 'passed') return false
+    const count = (countsByKind.get(kind) ?? 0) + 1
+    countsByKind.set(kind, count)
+    return count <= MAX_PER_TYPE
+  })
+  const records = [...chosen].sort((a, b) => a - b).flatMap((i) => recordOf(traced[i], types[i]))
+  return { records, left: lost + traced.length - records.length }
+}
+
+function recordOf(record: TraceRecord | undefined, type = '?'): readonly MessageRecord[] {
+  if (record === undefined) return []
+  const { time, from, to, fate, left, head, damaged } = record
+  const fields = [Math.round(time / 1e3), from, to, type, fate, left === undefined ? 0 : Math.round((left - time) / 1e3)] as const
+  const stamp = damaged ? null : stampOfDatagram(from, head)
+  return [stamp === null ? fields : [...fields, stamp]]
+}

@@ -1,0 +1,30 @@
+/** Samples the consistent-hashing ring, and the preference lists of recently mentioned keys. */
+
+import type { KeyPlacement, SampleEvent } from '../../events/event-types.ts'
+import type { ClusterInspector, Mode } from '../../protocol/mode.ts'
+
+const MAX_KEYS = 5
+
+export class RingSampler {
+  /** Recently mentioned keys, newest first. */
+  #keys: readonly string[] = []
+  #lastJson = ''
+
+  mention(keys: readonly string[]): void {
+    for (const key of keys) this.#keys = [key, ...this.#keys.filter((other) => other !== key)].slice(0, MAX_KEYS)
+  }
+
+  /** Returns null if nothing changed since the last sample, or if the mode has neither a ring nor preference lists. */
+  sample(
+    { ringLayout: ring, homes }: Pick<Mode, 'ringLayout' | 'homes'>,
+    port: ClusterInspector,
+  ): Extract<SampleEvent, { type: 'ring' }> | null {
+    if (ring === undefined && homes === undefined) return null
+    const keys = homes === undefined ? [] : this.#keys.map((key): KeyPlacement => ({ key, ...homes(port, key) }))
+    const sample = { type: 'ring', ring: ring?.(port.nodes(), port.settings) ?? null, keys } as const
+    const json = JSON.stringify(sample)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
+    return sample
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Samples a run a few times a second and emits the changes as events, from which all views are drawn. It reads cached statuses and never
+ * queries a node, so it does not disturb the cluster.
+ */
+
+import type { SampleEvent } from '../../events/event-types.ts'
+import type { ShimReport } from '../../network/types.ts'
+import { clusterPortOf } from '../run/cluster-port.ts'
+import { emitSample, emitViolation } from '../run/recording/event-emitters.ts'
+import type { EventStream } from '../run/recording/event-stream.ts'
+import type { Run } from '../run/run.ts'
+import { InvariantSampler } from './invariant-sampler.ts'
+import { KeyCopySampler } from './key-copy-sampler.ts'
+import { LinkFaultSampler } from './link-fault-sampler.ts'
+import { MessageSampler } from './message-sampler.ts'
+import { RingSampler } from './ring-sampler.ts'
+import { SentMessageCounter } from './sent-message-counter.ts'
+import { ShardMapSampler } from './shard-map-sampler.ts'
+import { StatusRowSampler } from './status-row-sampler.ts'
+import { TaskSampler } from './task-sampler.ts'
+import { ThroughputMeter } from './throughput-meter.ts'
+import { TrafficMeter } from './traffic-meter.ts'
+
+const SAMPLE_MS = 250
+/** Large clusters are sampled less often: with a hundred nodes, each reports its status only once a second. */
+const SAMPLE_MS_PER_NODE = 10
+const TRAFFIC_MS = 1_000
+/** The interval of throughput samples while no operation is running. */
+const IDLE_THROUGHPUT_MS = 2_000
+/** Tolerance for timer jitter. */
+const SLACK_MS = 50
+
+/** Returns the interval of shim reports: 500 ms for smooth traffic charts, or 1 s for clusters with many links. */
+export function reportEveryMs(nodes: number): number {
+  return nodes <= 25 ? 500 : 1_000
+}
+
+export class RunSampler {
+  readonly #run: Run
+  readonly #events: EventStream
+  readonly #timer: NodeJS.Timeout
+  readonly #statusRows = new StatusRowSampler()
+  readonly #links = new LinkFaultSampler()
+  readonly #throughput = new ThroughputMeter()
+  readonly #traffic = new TrafficMeter()
+  readonly #sent = new SentMessageCounter()
+  readonly #ring = new RingSampler()
+  readonly #shardMap = new ShardMapSampler()
+  readonly #tasks = new TaskSampler()
+  readonly #copies = new KeyCopySampler()
+  readonly #invariants: InvariantSampler
+  readonly #messages: MessageSampler
+  readonly #unlisten: readonly (() => void)[]
+  #lastClusterJson = ''
+  #throughputMs = performance.now()
+  #trafficMs = performance.now()
+
+  /** The run must be open, with its cluster, health monitor and shim running. */
+  constructor(run: Run) {
+    this.#run = run
+    this.#events = run.events
+    this.#invariants = new InvariantSampler({ settings: run.settings, mode: run.mode, damage: (id) => run.damaged.get(id) })
+    this.#messages = new MessageSampler(run.shim, run.events)
+    for (const event of run.events.recent()) this.#invariants.onEvent(event)
+    this.#unlisten = [
+      run.events.listen((event) => this.#invariants.onEvent(event)),
+      run.history.recorder.listen((event) => this.#throughput.record(event)),
+    ]
+    this.#timer = setInterval(() => this.sampleNow(), Math.max(SAMPLE_MS, SAMPLE_MS_PER_NODE * run.options.nodes))
+    this.sampleNow()
+  }
+
+  /** Takes a sample. Called by the timer, and immediately after a fault change. */
+  sampleNow(): void {
+    const run = this.#run
+    const nowMs = performance.now()
+    this.#emit(this.#statusRows.sample(run, nowMs))
+    this.#emit(this.#sampleCluster())
+    this.#emit(this.#links.sample(run.plan))
+    this.#emit(this.#ring.sample(run.mode, clusterPortOf(run)))
+    this.#emit(this.#shardMap.sample(run.mode, run.processViews(), run.settings))
+    this.#emit(this.#tasks.sample(run.mode, run.processViews()))
+    this.#emit(this.#copies.sample(run))
+    const { path, bytes } = run.history
+    this.#emit(this.#invariants.sample(run.views(), { path, bytes, events: run.history.writtenEvents().length }, nowMs))
+    for (const rule of this.#invariants.newlyBroken()) emitViolation(this.#events, rule)
+  }
+
+  /** Emits throughput and traffic samples, paced by the shim's reports. */
+  onShimReport(report: ShimReport): void {
+    const nowMs = performance.now()
+    this.#traffic.update(report)
+    const elapsedMs = nowMs - this.#throughputMs
+    if (this.#throughput.busy || elapsedMs >= IDLE_THROUGHPUT_MS - SLACK_MS) {
+      this.#throughputMs = nowMs
+      const hosts = this.#run.processViews().map(({ id }) => [id, this.#run.cluster.hostStatus(id)] as const)
+      const counts = { ...this.#throughput.take(), sent: this.#sent.take(hosts) }
+      this.#emit({ type: 'tempo', ms: Math.round(elapsedMs), ...counts })
+    }
+    const gatheredMs = nowMs - this.#trafficMs
+    if (gatheredMs < TRAFFIC_MS - SLACK_MS) return
+    this.#trafficMs = nowMs
+    this.#emit({ type: 'traffic', ms: Math.round(gatheredMs), ...this.#traffic.takeLinks() })
+  }
+
+  /** Resolves when all messages sent so far are in the event stream. */
+  catchUp(): Promise<void> {
+    return this.#messages.catchUp()
+  }
+
+  noteMentionedKeys(keys: readonly string[]): void {
+    this.#ring.mention(keys)
+  }
+
+  /** Called when a command reads or writes the value of `key`. */
+  noteAccessedKey(key: string): void {
+    this.#copies.watchKey(this.#run, key)
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+    this.#messages.close()
+    for (const unlisten of this.#unlisten) unlisten()
+  }
+
+  #sampleCluster(): Extract<SampleEvent, { type: 'cluster' }> | null {
+    const { leader, term, facts = null, tolerates } = this.#run.summary()
+    const { state, uncertain, spare, why } = this.#run.health.lastPredicted
+    const sample = {
+      type: 'cluster',
+      leader,
+      term,
+      facts,
+      ...(tolerates !== undefined && { tolerates }),
+      predicted: { state, uncertain, spare, why },
+      why: this.#run.health.observed.why,
+      faults: this.#run.faults(),
+      answering: this.#run.health.answering,
+    } as const
+    const json = JSON.stringify(sample)
+    if (json === this.#lastClusterJson) return null
+    this.#lastClusterJson = json
+    return sample
+  }
+
+  #emit(sample: SampleEvent | null): void {
+    if (sample !== null) emitSample(this.#events, sample)
+  }
+}

@@ -1,0 +1,89 @@
+/** Samples the status row of each process: the mode's facts, plus its state, resource usage, and disk and clock faults. */
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { SampledStatusRow, SampleEvent } from '../../events/event-types.ts'
+import type { NodeStatusRow } from '../../protocol/display-types.ts'
+import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import type { ClockFault, DiskFault } from '../../runtime/process/ipc-messages.ts'
+import { formatShortDecimal } from '../../util/short-decimal.ts'
+import { ResourceUsageTracker } from './resource-usage.ts'
+
+export interface StatusRowSource {
+  readonly mode: Pick<Mode, 'statusRow' | 'helperKinds'>
+  readonly settings: Settings
+  readonly cluster: Pick<Cluster, 'hostStatus' | 'diskOf' | 'clockOf'>
+  views(): readonly NodeView[]
+  processViews(): readonly NodeView[]
+  lostForGood(id: EndpointId): boolean
+}
+
+const EMPTY_STATUS_ROW: NodeStatusRow = { role: null, weight: 'none', facts: [], strip: null }
+
+export class StatusRowSampler {
+  readonly #resourceUsage = new ResourceUsageTracker()
+  /** The last emitted row of each process, as JSON. */
+  readonly #lastJson = new Map<EndpointId, string>()
+  #ids = ''
+  readonly #started = new Set<EndpointId>()
+
+  /** Returns the rows that changed since the last sample, or null if none did. */
+  sample(run: StatusRowSource, nowMs: number): Extract<SampleEvent, { type: 'faces' }> | null {
+    const views = run.processViews()
+    const ids = views.map(({ id }) => id)
+    this.#forget(ids)
+    const { settings } = run
+    const nodes = run.views()
+    const faces = views.map((view) => this.#statusRow(run, view, nodes, settings, nowMs)).filter((row) => this.#hasChanged(row))
+    const listed = ids.join()
+    if (faces.length === 0 && listed === this.#ids) return null
+    this.#ids = listed
+    return { type: 'faces', ids, faces }
+  }
+
+  #statusRow(run: StatusRowSource, view: NodeView, nodes: readonly NodeView[], settings: Settings, nowMs: number): SampledStatusRow {
+    const { id, state } = view
+    if (state !== 'restarting') this.#started.add(id)
+    const { cluster, mode } = run
+    const row = mode.statusRow?.(view, nodes, settings) ?? EMPTY_STATUS_ROW
+    return {
+      id,
+      state: state === 'restarting' && !this.#started.has(id) ? 'starting' : state,
+      ...row,
+      // A helper's role is fixed, so show it even while the helper is down.
+      role: row.role ?? helperKindOf(mode, id)?.name ?? null,
+      ...this.#resourceUsage.read(id, state === 'dead' ? null : cluster.hostStatus(id), nowMs),
+      disk: run.lostForGood(id) ? 'lost' : diskFaultLabel(cluster.diskOf(id)),
+      clock: clockFaultLabel(cluster.clockOf(id)),
+    }
+  }
+
+  #hasChanged(row: SampledStatusRow): boolean {
+    const json = JSON.stringify(row)
+    if (this.#lastJson.get(row.id) === json) return false
+    this.#lastJson.set(row.id, json)
+    return true
+  }
+
+  #forget(ids: readonly EndpointId[]): void {
+    this.#resourceUsage.retainOnly(ids)
+    for (const id of this.#lastJson.keys()) if (!ids.includes(id)) this.#lastJson.delete(id)
+    for (const id of this.#started) if (!ids.includes(id)) this.#started.delete(id)
+  }
+}
+
+/** Returns a label such as `slow 200 ms`, `full` or `fails`, or null if the disk has no fault. */
+export function diskFaultLabel({ slowMs, full, fail }: DiskFault): string | null {
+  const labels = [...(fail ? ['fails'] : []), ...(full ? ['full'] : []), ...(slowMs > 0 ? [`slow ${slowMs} ms`] : [])]
+  return labels.length === 0 ? null : labels.join(', ')
+}
+
+/** Returns a label such as `+60 s`, `-250 ms` or `drift 1 %`, or null if the clock has no fault. */
+export function clockFaultLabel({ skewMs, drift }: ClockFault): string | null {
+  const skew = Math.abs(skewMs) >= 1_000 ? `${formatShortDecimal(skewMs / 1_000)} s` : `${skewMs} ms`
+  const labels = [
+    ...(skewMs === 0 ? [] : [`${skewMs > 0 ? '+' : ''}${skew}`]),
+    ...(drift === 0 ? [] : [`drift ${formatShortDecimal(drift * 100)} %`]),
+  ]
+  return labels.length === 0 ? null : labels.join(', ')
+}

@@ -1,0 +1,53 @@
+/** Measures throughput and latency between samples. It counts events as they are recorded, so it keeps working when the history is full. */
+
+import type { SampleEvent } from '../../events/event-types.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { percentile } from '../../util/percentile.ts'
+
+type ThroughputSample = Extract<SampleEvent, { type: 'tempo' }>
+export type ThroughputCounts = Pick<ThroughputSample, 'ok' | 'fail' | 'info' | 'p50Ms' | 'p99Ms'>
+
+/** A bound on tracked pending operations. Each process has at most one, so it is not normally reached. */
+const MAX_PENDING = 10_000
+/** Percentiles use only the first this many latencies of a sample interval. */
+const MAX_LATENCY_SAMPLES = 100_000
+
+export class ThroughputMeter {
+  /** The invocation time of each pending operation, by process. */
+  readonly #invokedNs = new Map<number, number>()
+  #ended = { ok: 0, fail: 0, info: 0 }
+  #latenciesNs: number[] = []
+
+  /** Whether any operation is pending, or has completed since the last `take`. */
+  get busy(): boolean {
+    const { ok, fail, info } = this.#ended
+    return ok + fail + info > 0 || this.#invokedNs.size > 0
+  }
+
+  /** The events of each process must arrive in order: the invocation, then its completion. */
+  record({ type, process, time }: Pick<HistoryEvent, 'type' | 'process' | 'time'>): void {
+    if (type === 'invoke') {
+      if (this.#invokedNs.size < MAX_PENDING) this.#invokedNs.set(process, time)
+      return
+    }
+    this.#ended[type]++
+    const startNs = this.#invokedNs.get(process)
+    this.#invokedNs.delete(process)
+    if (type === 'ok' && startNs !== undefined && this.#latenciesNs.length < MAX_LATENCY_SAMPLES) this.#latenciesNs.push(time - startNs)
+  }
+
+  /** Returns the counts since the last call, and resets them. */
+  take(): ThroughputCounts {
+    const sorted = this.#latenciesNs.sort((a, b) => a - b)
+    const ended = { ...this.#ended, p50Ms: percentileMs(sorted, 0.5), p99Ms: percentileMs(sorted, 0.99) }
+    this.#ended = { ok: 0, fail: 0, info: 0 }
+    this.#latenciesNs = []
+    return ended
+  }
+}
+
+/** Returns milliseconds, rounded to microseconds. */
+function percentileMs(sortedNs: readonly number[], quantile: number): number | null {
+  const ns = percentile(sortedNs, quantile)
+  return ns === null ? null : Math.round(ns / 1e3) / 1e3
+}

@@ -1,0 +1,143 @@
+/** The state of a lab block while it runs: compares answers with the expected lines, and builds the block's result. */
+
+import { abortedCommand, describeStall, significantStalls } from '../../report/formats/shared-text.ts'
+import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
+import type { Answer, LabEvent } from '../answer-types.ts'
+import { rephraseForDisplay } from '../language/answers/answer-format.ts'
+import type { RecordedAnswer } from '../language/answers/answer-matching.ts'
+import { matchWithLegacyForms } from '../language/answers/legacy-matching.ts'
+import { innermostCommand, VERDICT_COMMANDS } from '../language/command-classification.ts'
+import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
+
+const MAX_KEPT_EVENTS = 10
+/** A stall is reported when it ends, which may be shortly after the block. */
+const STALL_SLACK_NS = 1e8
+
+/** `compare`: answers must match the file. `rewrite`: answers are collected for `--update`, and only `expect` and `check` can fail. */
+export type AnswerRule = 'compare' | 'rewrite'
+
+export class BlockState {
+  readonly file: string
+  readonly block: LabBlock
+  /** Number of background commands that are still running. */
+  waiting = 0
+  /** The answers collected for `--update`, except those of `expect` and `check`. */
+  readonly answers: RecordedAnswer[] = []
+  readonly #rule: AnswerRule
+  #status: CaseStatus = 'skipped'
+  #why: string | null = null
+  #commands: CommandResult[] = []
+  #events: readonly LabEvent[] = []
+  #startNs: number | null = null
+  #endNs: number | null = null
+  readonly #stopping = new AbortController()
+
+  constructor(file: string, block: LabBlock, rule: AnswerRule) {
+    this.file = file
+    this.block = block
+    this.#rule = rule
+  }
+
+  get status(): CaseStatus {
+    return this.#status
+  }
+
+  get wrong(): boolean {
+    return this.#status === 'failed' || this.#status === 'unknown' || this.#status === 'environment'
+  }
+
+  /** Whether the host or the lab itself failed, as opposed to a command. */
+  get broken(): boolean {
+    return this.#status === 'environment'
+  }
+
+  /** Whether all commands have ended, including background ones. */
+  get over(): boolean {
+    return this.#endNs !== null && this.waiting === 0
+  }
+
+  get begun(): boolean {
+    return this.#startNs !== null
+  }
+
+  /** Aborted by `stop`, which cancels all of the block's commands, including background ones. */
+  get stopped(): AbortSignal {
+    return this.#stopping.signal
+  }
+
+  /** Cancels the block and marks it as failed, since it can no longer be shown to pass. */
+  stop(why: string): void {
+    this.fail('failed', why)
+    this.#stopping.abort()
+  }
+
+  /** A block that was stopped before it began stays failed. */
+  begin(nowNs: number): void {
+    this.#startNs = nowNs
+    if (!this.wrong) this.#status = 'passed'
+  }
+
+  /** Compares an answer with the expected lines. `cut` means that the run was being stopped, so the answer is not judged. */
+  judge(
+    step: LabStep,
+    answer: Answer,
+    lines: readonly string[],
+    timing: Pick<CommandResult, 'ms' | 'lateMs'>,
+    cut: boolean,
+  ): CommandResult {
+    const isVerdict = VERDICT_COMMANDS.includes(innermostCommand(step.command).name)
+    const isRewriting = this.#rule === 'rewrite' && !isVerdict
+    const match = matchWithLegacyForms(step.expected, lines)
+    const passed = !cut && (isRewriting || (step.expected.length > 0 ? match.ok : answer.status === 'ok'))
+    const expected = step.expected.length > 0 ? step.expected.join('\n') : null
+    if (isRewriting && !cut) this.answers.push({ line: step.line, answer: lines })
+    const result = { line: step.line, command: step.command.text, passed, expected, actual: lines.join('\n'), ...timing }
+    this.#commands.push(result)
+    if (passed || cut) return result
+    const why = match.ok ? rephraseForDisplay(lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
+    // An `unknown` from `expect` or `check` is a verdict, not a failure.
+    this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${step.command.text}: ${why}`)
+    return result
+  }
+
+  /** Only the first failure is recorded. */
+  fail(status: 'failed' | 'unknown' | 'environment', why: string): void {
+    if (this.wrong) return
+    this.#status = status
+    this.#why = why
+  }
+
+  /**
+   * `begunNs` is on the clock of `events`. `cut` names what interrupted the block; it is then skipped, not failed, because the run's
+   * outcome reports the interruption.
+   */
+  end(nowNs: number, events: readonly LabEvent[], begunNs: number, cut: string | null): void {
+    this.#endNs = nowNs
+    const withText = events.filter((event) => event.text !== undefined).slice(-MAX_KEPT_EVENTS)
+    const check = events.findLast(({ type, time }) => type === 'check' && time >= begunNs)
+    this.#events = events.filter((event) => event === check || withText.includes(event))
+    if (cut === null || this.wrong) return
+    this.#status = 'skipped'
+    const running = abortedCommand(this.#commands)
+    this.#why = `${cut} came before its end${running === null ? '' : `, during ${running.command}`}`
+  }
+
+  result(stalls: readonly Stall[]): CaseResult {
+    const startNs = this.#startNs ?? 0
+    const endNs = this.#endNs ?? startNs
+    const blockStalls = this.#startNs === null ? [] : stalls.filter(({ time }) => time >= startNs && time <= endNs + STALL_SLACK_NS)
+    const longest = significantStalls(blockStalls).toSorted((a, b) => b.ms - a.ms)[0]
+    const stalled = this.wrong && longest !== undefined ? `; ${describeStall(longest)}` : ''
+    return {
+      file: this.file,
+      line: this.block.line,
+      heading: this.block.heading,
+      status: this.#status,
+      why: this.#why === null ? null : `${this.#why}${stalled}`,
+      commands: [...this.#commands].sort((a, b) => a.line - b.line),
+      events: this.#events,
+      stalls: blockStalls,
+      ms: (endNs - startNs) / 1e6,
+    }
+  }
+}

@@ -1,0 +1,43 @@
+/** Resolves the names of the labs bundled with the package, from any working directory. */
+import { existsSync, realpathSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { packagePath } from '../../package.ts'
+import { movedLessons } from './lesson-index.ts'
+
+export function labsFolder(): string {
+  return packagePath('labs/')
+}
+
+/** Returns a name such as `election/split-vote` for a file in the bundled labs folder, or null for any other file. */
+export function bundledLabName(file: string): string | null {
+  const name = relative(labsFolder(), file)
+  return name.startsWith('..') ? null : name.replace(/\.md$/, '')
+}
+
+/** Returns `path` if it exists; otherwise the bundled lab or theme of that name, following renames. */
+export function resolveLabPath(path: string): string {
+  return existsSync(path) ? path : (findBundledLab(path) ?? renamedLabPath(resolve(path)) ?? path)
+}
+
+/** Matches what cannot be a lab name: an absolute path, a `.` or `..` segment, or a trailing slash. */
+const EXPLICIT_PATH = /^\/|(?:^|\/)\.\.?(?:\/|$)|\/$/
+
+/**
+ * A bundled lab must not replace a project's missing one, or its CI would pass on our lessons. So `labs/…` never resolves to a bundled
+ * folder, and resolves to a bundled file only if the project has no `labs` folder.
+ */
+function findBundledLab(path: string): string | undefined {
+  if (EXPLICIT_PATH.test(path)) return undefined
+  const name = path.replace(/^labs(?:\/|$)/, '')
+  const bundled = join(labsFolder(), name)
+  const found = [bundled, `${bundled}.md`].find((file) => existsSync(file)) ?? renamedLabPath(bundled)
+  if (name === path) return found
+  const hasOwnLabs = existsSync('labs') && realpathSync('labs') !== realpathSync(labsFolder())
+  return name !== '' && found?.endsWith('.md') === true && !hasOwnLabs ? found : undefined
+}
+
+/** Returns the current path of a bundled lab that was renamed. */
+function renamedLabPath(file: string): string | undefined {
+  const name = movedLessons().get(bundledLabName(file) ?? '')
+  return name === undefined ? undefined : join(labsFolder(), `${name}.md`)
+}

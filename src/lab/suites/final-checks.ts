@@ -1,0 +1,84 @@
+/** The checks at the end of a lab: recovery from all faults, live checks, history checkers, and the `always` rules. */
+import type { CheckResult } from '../../report/result.ts'
+import { abortableDelay } from '../commands/command-scope.ts'
+import { alwaysResultToCheck } from '../expect/always-monitor.ts'
+import { checksInUse, runCheck } from '../expect/checks/check-runner.ts'
+import { checkTermination } from '../expect/checks/termination-check.ts'
+import type { Lab } from '../lab.ts'
+import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import type { Run } from '../run/run.ts'
+
+/** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
+const CHECK_TIMEOUT_MS = 180_000
+
+/**
+ * With `modeChecks` false (`checks: none`), only the `always` rules are judged. If `signal` aborts, returns the results so far. `onCheck`
+ * reports progress before each check.
+ */
+export async function runFinalChecks(
+  lab: Lab,
+  modeChecks: boolean,
+  labRun: LabRun,
+  signal: AbortSignal,
+  onCheck: (name: string, done: number, of: number) => void = () => {},
+): Promise<readonly CheckResult[]> {
+  const results: CheckResult[] = []
+  const { run } = lab
+  const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience
+  const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
+    if (!signal.aborted) results.push(...((await withTimeout(timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
+  }
+  if (modeChecks) {
+    if (run.load.running) await lab.typeAs('lab', 'load stop')
+    // A known-bad variant may never become healthy, so skip the termination check unless there are faults to undo.
+    const hasFaults = run.chaos !== null || run.faults().length > 0
+    const checks = checksInUse(run)
+    onCheck('termination', 0, 1 + checks.length)
+    if (run.options.bug === 'none' || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab)])
+    else lab.session.cancelScheduledFaults()
+    const [termination] = results
+    // Run live checks first, because the checkers' final reads trigger read repair. Skip them if the lab's own damage keeps nodes down.
+    const live = termination?.verdict === 'invalid' && termination.passed ? [] : (run.mode.liveChecks ?? [])
+    const names = [...live.map((spec) => spec.name), ...checks]
+    for (const [at, name] of names.entries()) {
+      onCheck(name, 1 + at, 1 + names.length)
+      await runWithTimeout(name, async () => {
+        const verdict = await runCheck(run, name)
+        return [{ name, ...verdict, passed: verdict.verdict === (expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid') }]
+      })
+    }
+  }
+  await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
+  return results
+}
+
+/** Resolves to null if the timeout expires or `signal` aborts first. */
+async function withTimeout<T>(ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
+  const done = new AbortController()
+  try {
+    return await Promise.race([work, abortableDelay(ms, AbortSignal.any([signal, done.signal])).then(() => null)])
+  } finally {
+    done.abort()
+  }
+}
+
+function timedOutResult(name: string, ms: number): CheckResult {
+  return { name, verdict: 'unknown', why: `no verdict within ${ms / 1000} s`, witness: [], operations: 0, open: 0, passed: false }
+}
+
+/**
+ * Whether the lab expects this checker to find a violation. Only `expect not` after the last `reset` counts. For a live check it counts
+ * only with a known-bad variant, since a correct store may just not have converged yet.
+ */
+export function expectsViolation({ options }: Run, { parts }: LabRun, checker: string): boolean {
+  const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
+  const last = steps.slice(steps.findLastIndex(({ command }) => command.name === 'reset') + 1)
+  return last.some(({ command }) => {
+    if (command.name !== 'expect') return false
+    const { not, claim } = command.expectation
+    if (!not || claim.kind !== 'statement') return false
+    const { statement } = claim
+    if (statement.kind === 'live') return options.bug !== 'none' && statement.check === checker
+    return statement.kind === 'verdict' && statement.checker === checker
+  })
+}

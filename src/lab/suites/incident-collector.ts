@@ -1,0 +1,102 @@
+/**
+ * Collects what happens during a suite besides the answers: stalls, node exits, health findings, verdicts and datagrams dropped by the
+ * host.
+ */
+import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
+import type { LabEvent } from '../answer-types.ts'
+import type { Lab } from '../lab.ts'
+import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import type { Run } from '../run/run.ts'
+
+/** The limit applies separately to explained and to unexplained incidents. */
+const MAX_INCIDENTS = 100
+
+export class IncidentCollector {
+  readonly stalls: Stall[] = []
+  readonly incidents: Incident[] = []
+  readonly #verdicts = new Map<string, NamedVerdict['verdict']>()
+  /** Number of datagrams that the host dropped, by receiver. */
+  readonly #lost = new Map<string, number>()
+  readonly #amnesiac: boolean
+  readonly #nowNs: () => number
+  #run: Run | null = null
+
+  /** `nowNs` must continue across `reset`, unlike a run's own clock. */
+  constructor({ parts }: LabRun, nowNs: () => number) {
+    const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
+    this.#amnesiac = steps.some(({ command }) => /\bwipe\b.*\bamnesiac\b/.test(command.text))
+    this.#nowNs = nowNs
+  }
+
+  get hostLoss(): readonly HostLoss[] {
+    return [...this.#lost].map(([where, datagrams]) => ({ where, datagrams }))
+  }
+
+  /** The latest verdict of each check. */
+  get verdicts(): readonly NamedVerdict[] {
+    return [...this.#verdicts].map(([name, verdict]) => ({ name, verdict }))
+  }
+
+  /** Returns a function that unsubscribes. */
+  subscribe(lab: Lab): () => void {
+    this.#catchUp(lab.run)
+    return lab.on('event', (event) => {
+      // After a reset, replay the events that the new run emitted before the lab subscribed to it.
+      if (lab.run !== this.#run) this.#catchUp(lab.run)
+      else this.#onEvent(lab.run, event)
+      const { type, ms, name } = event
+      const verdictValue = type === 'check' ? verdictValueOf(event.verdict) : null
+      if (verdictValue !== null) this.#verdicts.set(String(name), verdictValue)
+      if (type === 'stall' && typeof ms === 'number') this.stalls.push(stallOf(event, this.#nowNs()))
+    })
+  }
+
+  #catchUp(run: Run): void {
+    this.#run = run
+    for (const event of run.events.recent()) this.#onEvent(run, event)
+  }
+
+  #onEvent(run: Run, event: LabEvent): void {
+    const { type, text = type } = event
+    if (type === 'exit') this.#addIncident('death', text, this.#explainExit(run, String(event.node), event.reason === 'halted'))
+    if (type === 'host-loss') this.#addHostLoss(String(event.where), Number(event.datagrams))
+    if (type === 'finding') this.#addIncident('finding', text, explainFinding(run))
+  }
+
+  #addHostLoss(where: string, datagrams: number): void {
+    this.#lost.set(where, (this.#lost.get(where) ?? 0) + datagrams)
+  }
+
+  #addIncident(kind: Incident['kind'], text: string, explained: string | null): void {
+    const sameCategory = this.incidents.filter((incident) => (incident.explained === null) === (explained === null))
+    if (sameCategory.length < MAX_INCIDENTS) this.incidents.push({ time: this.#nowNs(), kind, text, explained })
+  }
+
+  /**
+   * Returns what explains a node's exit, or null. The lab's faults can explain a deliberate halt, but only a known-bad variant explains a
+   * crash.
+   */
+  #explainExit(run: Run, node: string, halted: boolean): string | null {
+    if (run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
+    if (!halted) return null
+    if (this.#amnesiac) return 'wipe amnesiac, which breaks the rules on purpose'
+    if (run.options.sync === 'never') return 'sync=never, which promises what no disk holds'
+    return run.damaged.get(node) ?? null
+  }
+}
+
+function verdictValueOf(verdict: unknown): NamedVerdict['verdict'] | null {
+  const verdictValue = typeof verdict === 'object' && verdict !== null && 'verdict' in verdict ? verdict.verdict : null
+  return verdictValue === 'valid' || verdictValue === 'invalid' || verdictValue === 'unknown' ? verdictValue : null
+}
+
+/** Health prediction ignores `bug` and `set`, so name them as likely causes. */
+function explainFinding({ options, changed }: Run): string | null {
+  if (options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
+  return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`
+}
+
+/** Converts an event of type `stall`. */
+export function stallOf({ ms, where, stopped }: LabEvent, time: number): Stall {
+  return { time, ms: Number(ms), where: String(where), ...(stopped === true && { stopped }) }
+}

@@ -1,0 +1,116 @@
+/** Finds, reads and parses lab files, and reports all their problems before any cluster starts. */
+import { accessSync, constants, statSync } from 'node:fs'
+import { relative } from 'node:path'
+import { checkers } from '../../checkers/registry.ts'
+import { modes } from '../../modes/registry.ts'
+import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
+import { isLabText, type LabContext, parseLab } from '../language/lab-file/lab-file-parser.ts'
+import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
+import { firstNonAsciiCommandLine, isLabFence, readMarkdown } from '../language/lab-file/markdown-pieces.ts'
+import { findSkippedBlocks } from '../language/lab-file/skipped-blocks.ts'
+import { nearestWord } from '../language/spelling-suggestions.ts'
+import { UsageError } from '../usage-error.ts'
+import { resolveLabPath } from './bundled-labs.ts'
+import { findMarkdownFiles, pathKindOf } from './markdown-files.ts'
+import { readTextFile, type TextFile } from './text-file.ts'
+
+export interface LabSource {
+  /** The path for display: relative to the working directory, or `-` for standard input. */
+  readonly file: string
+  readonly text: string
+  readonly lab: LabText
+}
+
+export interface LabSelection {
+  /** Files, folders, or names of bundled labs. `-` stands for the text in `stdin`. */
+  readonly paths: readonly string[]
+  readonly stdin: string | null
+  /** Selects the labs that have one of these tags; empty selects all. */
+  readonly tags: readonly string[]
+  /** Receives a warning for each block or file that looks like a lab but does not run. */
+  readonly note?: (text: string) => void
+}
+
+export const labContext: LabContext = { modes: [...modes.values()], checkers: [...checkers.values()] }
+
+/** Throws a UsageError with one `file:line:` message per problem. */
+export function readLabs(selection: LabSelection): readonly LabSource[] {
+  const problems: string[] = []
+  const sources: LabSource[] = []
+  for (const { file, text, foreign } of selection.paths.flatMap((path) => readLabFilesAt(path, selection))) {
+    const parsed = parseLab(text, file, labContext)
+    const ambiguousLine = foreign ? firstNonAsciiCommandLine(text) : null
+    if (ambiguousLine !== null)
+      problems.push(
+        `${file}:${ambiguousLine}: this line has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`,
+      )
+    else if (parsed.ok) sources.push({ file, text, lab: parsed.lab })
+    else problems.push(...parsed.problems.map(describeLabProblem))
+  }
+  if (problems.length > 0) throw new UsageError(problems.join('\n'))
+  const chosen = sources.filter(({ lab }) => selection.tags.length === 0 || lab.tags.some((tag) => selection.tags.includes(tag)))
+  if (chosen.length === 0) throw new UsageError(emptySelectionMessage(selection, sources))
+  const { note } = selection
+  if (note !== undefined)
+    for (const { file, text } of chosen) for (const { line, why } of findSkippedBlocks(text)) note(`${file}:${line}: ${why}`)
+  return chosen
+}
+
+function emptySelectionMessage({ paths, tags }: LabSelection, sources: readonly LabSource[]): string {
+  if (sources.length === 0) return `no labs in ${paths.join(' ')}: a lab is a .md file whose front matter has mode`
+  const known = [...new Set(sources.flatMap(({ lab }) => lab.tags))].sort()
+  const close = nearestWord(tags[0] ?? '', known)
+  return `no lab has the tag ${tags.join(' or ')}${close === undefined ? `; there are ${known.join(', ') || 'none'}` : `. Did you mean ${close}?`}`
+}
+
+interface LabFile extends TextFile {
+  readonly file: string
+}
+
+function readLabFilesAt(named: string, { stdin, note }: LabSelection): readonly LabFile[] {
+  if (named === '-') return [{ file: '-', text: stdin ?? '', foreign: false }]
+  // An empty path usually comes from an unset shell variable, and would otherwise select every bundled lab.
+  if (named === '') throw new UsageError('a path is empty; which lab?')
+  const path = resolveLabPath(named)
+  try {
+    if (!statSync(path).isDirectory()) return labFileAt(path, 'refuse')
+    accessSync(path, constants.R_OK)
+    return findMarkdownFiles(path).flatMap((file) => labInFolder(file, note))
+  } catch (error) {
+    if (error instanceof UsageError) throw error
+    const { code } = error as NodeJS.ErrnoException
+    throw new UsageError(code === 'ENOENT' ? `there is no ${path}` : `cannot read ${path}: ${code ?? String(error)}`)
+  }
+}
+
+/** Folders may hold binary files named like labs, such as `._lab.md` from macOS. Undecodable text may be a lab, so it is never skipped. */
+function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] {
+  try {
+    return [{ file: displayPath(path), ...readTextFile(path) }]
+  } catch (error) {
+    if (!(error instanceof TextDecodingError)) throw error
+    if (error.kind === 'binary' && binary === 'skip') return []
+    throw new UsageError(error.in(displayPath(path)))
+  }
+}
+
+/** Skips Markdown files that are not labs, with a note if one may have been meant as a lab. */
+function labInFolder(path: string, note: LabSelection['note']): readonly LabFile[] {
+  const file = displayPath(path)
+  if (pathKindOf(path) !== 'file') {
+    note?.(`${file} is left out: it is not a file or folder that can be read`)
+    return []
+  }
+  const [read] = labFileAt(path, 'skip')
+  if (read === undefined) return []
+  if (isLabText(read.text)) return [read]
+  const block = readMarkdown(read.text).find(isLabFence)
+  if (block !== undefined) note?.(`${file}:${block.line}: this block does not run: the file has no front matter with a mode`)
+  return []
+}
+
+/** Returns the path relative to the working directory if it lies inside it, otherwise unchanged. */
+export function displayPath(path: string): string {
+  const short = relative(process.cwd(), path)
+  return short === '' || short.startsWith('..') ? path : short
+}

@@ -1,0 +1,96 @@
+/** Writes `result.json` and `lab.md` to the run folder, for reports and other tools. */
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { packageVersion } from '../../package.ts'
+import { exit, exitOfSuite } from '../../report/exit-codes.ts'
+import { RESULT_FORMAT } from '../../report/formats/json.ts'
+import type { SuiteResult } from '../../report/result.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
+import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
+import { sessionChecks } from '../expect/checks/verdict-coverage.ts'
+import { resumeCommandLine } from '../resume/resume-command-line.ts'
+import type { Run } from '../run/run.ts'
+import { stallOf } from './incident-collector.ts'
+import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
+
+/** The stored status also decides which run folders are pruned last. */
+export function writeSuiteResult(result: SuiteResult): void {
+  if (result.folder !== null) writeResultFile(result.folder, 'lab', result)
+}
+
+/** Stores the lab's text as it ran, so that a report stays correct if the source file changes. */
+export function writeLabText(folder: string, text: string): void {
+  write(join(folder, 'lab.md'), text)
+}
+
+/** Writes the run's result, including its `always` rules, and closes the run even if writing fails. */
+export async function endSession(run: Run, alwaysResults: readonly AlwaysResult[]): Promise<void> {
+  try {
+    if (!run.judged) writeSessionResult(run, alwaysResults)
+  } finally {
+    await run.close()
+  }
+}
+
+/** Writes the result of an interactive session, a test, or a cluster replaced by `reset`. A suite overwrites it with its own. */
+function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): void {
+  const { mode, nodes, seed, given } = run.options
+  const settings = Object.fromEntries(
+    given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value]),
+  )
+  const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${value}`)
+  const nowNs = run.clock.nowNs()
+  const events = run.events.recent()
+  writeResultFile(run.folder.path, 'session', {
+    file: '',
+    title: `A session of ${mode.name}`,
+    mode: mode.name,
+    nodes,
+    seed: String(seed),
+    settings,
+    round: 1,
+    cases: [],
+    checks: [...sessionChecks(run.checked, run.history.events()), ...alwaysResults.map(alwaysResultToCheck)],
+    verdicts: [],
+    operations: operationCountsOf({ run }),
+    ribbon: healthTimelineOf({ run }, 0),
+    stalls: events.flatMap((event) => (event.type === 'stall' ? [stallOf(event, event.time)] : [])),
+    incidents: [],
+    hostLoss: [],
+    cut: 'none',
+    reproduce: resumeCommandLine(run.options) || `splitbrain --mode ${mode.name} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
+    folder: run.folder.path,
+    ms: nowNs / 1e6,
+  })
+}
+
+/** Does nothing if the folder is gone: another lab may have pruned it, or the user deleted it. */
+function writeResultFile(folder: string, kind: 'lab' | 'session', result: SuiteResult): void {
+  if (!existsSync(folder)) return
+  const status = exitOfSuite(result) === 0 ? 'passed' : 'failed'
+  const { version, platform, arch } = process
+  const header = {
+    format: RESULT_FORMAT,
+    kind,
+    status: kind === 'session' ? sessionStatus(result) : status,
+    version: packageVersion(),
+    node: version,
+    platform: `${platform} ${arch}`,
+  }
+  write(join(folder, 'result.json'), `${JSON.stringify({ ...header, ...result }, null, 2)}\n`)
+}
+
+function write(file: string, text: string): void {
+  try {
+    writeFileSync(file, text)
+  } catch (cause) {
+    throw new EnvironmentFailure(`${file} cannot be written: ${systemReasonOf(cause)}`, cause)
+  }
+}
+
+/** A session passes only if it ran at least one check, and all of its checks are valid for the whole history. */
+function sessionStatus(result: SuiteResult): 'passed' | 'failed' | 'unknown' {
+  const code = exitOfSuite(result)
+  if (code === exit.unknown || (code === exit.passed && result.checks.length === 0)) return 'unknown'
+  return code === exit.passed ? 'passed' : 'failed'
+}

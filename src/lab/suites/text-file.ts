@@ -1,0 +1,30 @@
+/** Reads and edits lab files and submissions in their own encoding. Text that is not UTF-8 or UTF-16 is read as Windows-1252. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/io/text-decoding.ts'
+
+export interface TextFile {
+  /** The text, including any byte-order mark, because the fingerprints in mark tables cover it. */
+  readonly text: string
+  /** Whether the file is in a single-byte encoding, which makes its non-ASCII characters a guess. */
+  readonly foreign: boolean
+}
+
+/** Throws BadText if the file is not text. */
+export function readTextFile(path: string): TextFile {
+  const decoded = decodeText(readFileSync(path), 'windows-1252')
+  return { text: withBom(decoded), foreign: decoded.encoding === 'windows-1252' }
+}
+
+/**
+ * Applies `change` to the file's text, preserving all other bytes. Throws if the file no longer holds `expectedText`, or if its encoding
+ * cannot represent the new text.
+ */
+export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
+  const before = decodeText(readFileSync(path), 'windows-1252')
+  if (withBom(before) !== expectedText) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)
+  const text = change(before.text)
+  if (text === before.text) return
+  const bytes = encodeText({ ...before, text })
+  if (bytes === null) throw new Error(`${path} stays as it is: ${SAVE_AS_UTF8}`)
+  writeFileSync(path, bytes)
+}

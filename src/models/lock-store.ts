@@ -1,0 +1,105 @@
+/**
+ * The lock state machine. A lock has one holder at a time, until its lease ends, and each grant increments its fencing token. A holder
+ * paused past its lease does not know that it lost the lock; its stale token stops its writes (fencing-token.ts).
+ */
+import { AssertionFailed } from '../protocol/assert.ts'
+import type { EndpointId, ResultFacts } from '../protocol/machine.ts'
+import { SortedMap } from '../util/sorted-map.ts'
+import { formatDuration } from '../util/units.ts'
+import { durationMsOf } from './operations.ts'
+import type { SnapshotRow, StateMachine, StoreCommand, StoreResponse } from './state-machine.ts'
+
+interface Lock {
+  /** The newest fencing token issued; 0 if none. Kept after release, because the next token must be greater. */
+  readonly token: number
+  /** The last holder, or null if the lock was released. */
+  readonly holder: EndpointId | null
+  /** The holder's session at the time of the grant. An unlock from an older session is a delayed one, meant for an earlier lease. */
+  readonly session: number
+  /** The end of the lease, in log time. */
+  readonly untilMs: number
+}
+
+const NEVER_GRANTED: Lock = { token: 0, holder: null, session: 0, untilMs: 0 }
+
+export class LockStore implements StateMachine {
+  readonly #locks = new SortedMap<Lock>()
+  readonly #bug: string
+
+  constructor(bug: string) {
+    this.#bug = bug
+  }
+
+  apply(command: StoreCommand): StoreResponse {
+    const { f, key, atMs } = command
+    const lock = this.#locks.get(key) ?? NEVER_GRANTED
+    const held = isHeld(lock, atMs)
+    const isOwner = held && lock.holder === command.client && lock.session <= command.session
+    switch (f) {
+      case 'lock':
+        // The holder may lock again, in case it missed the reply. It gets a new token, which fences off writes with the old one.
+        return held && !isOwner ? refusal('held', lock, atMs) : this.#grant(command, lock.token + 1)
+      case 'renew':
+        return isOwner ? this.#grant(command, lock.token) : refusal('not-held', lock, atMs)
+      case 'unlock':
+        if (!isOwner) return refusal('not-held', lock, atMs)
+        if (this.#bug === 'token-goes-back') this.#locks.delete(key)
+        else this.#locks.set(key, { ...lock, holder: null })
+        return { status: 'ok', value: null, facts: factsOf(lock, atMs) }
+      case 'holder':
+        return this.read(key, atMs)
+      default:
+        throw new AssertionFailed(`locks have no operation ${f}`)
+    }
+  }
+
+  /** Returns 0 if the lock has never issued a token. */
+  newestToken(key: string): number {
+    return this.#locks.get(key)?.token ?? 0
+  }
+
+  read(key: string, atMs: number): StoreResponse {
+    const lock = this.#locks.get(key) ?? NEVER_GRANTED
+    return { status: 'ok', value: isHeld(lock, atMs) ? describeHolder(lock, atMs) : 'none', facts: factsOf(lock, atMs) }
+  }
+
+  snapshot(): Iterable<SnapshotRow> {
+    return this.#locks.snapshot((key, { token, holder, session, untilMs }) => [key, token, holder, session, untilMs])
+  }
+
+  restore(rows: Iterable<SnapshotRow>): void {
+    this.#locks.clear()
+    for (const [key, token, holder, session, untilMs] of rows) {
+      const holderId = holder === null ? null : String(holder)
+      this.#locks.set(String(key), { token: Number(token), holder: holderId, session: Number(session), untilMs: Number(untilMs) })
+    }
+  }
+
+  #grant({ client, session, key, value, atMs }: StoreCommand, token: number): StoreResponse {
+    const lock = { token, holder: client, session, untilMs: atMs + durationMsOf(value) }
+    this.#locks.set(key, lock)
+    return { status: 'ok', value: `token ${token}`, facts: factsOf(lock, atMs) }
+  }
+}
+
+function isHeld({ holder, untilMs }: Lock, atMs: number): boolean {
+  return holder !== null && atMs < untilMs
+}
+
+function factsOf({ token, holder, untilMs }: Lock, atMs: number): ResultFacts {
+  return { atMs, token, ...(holder === null ? {} : { holder, untilMs }) }
+}
+
+function describeHolder({ holder, token, untilMs }: Lock, atMs: number): string {
+  return `${holder}, token ${token}, for ${formatDuration(untilMs - atMs)} more`
+}
+
+function refusal(status: 'held' | 'not-held', lock: Lock, atMs: number): StoreResponse {
+  return { status, value: null, why: describeRefusal(lock, atMs), facts: factsOf(lock, atMs) }
+}
+
+function describeRefusal(lock: Lock, atMs: number): string {
+  if (lock.holder === null) return 'nobody holds it'
+  if (atMs < lock.untilMs) return `${lock.holder} has it, token ${lock.token}, for ${formatDuration(lock.untilMs - atMs)} more`
+  return `the lease of ${lock.holder} ended ${formatDuration(atMs - lock.untilMs)} ago`
+}

@@ -1,0 +1,55 @@
+/**
+ * The interface of a replicated state machine. It is deterministic, without clock or randomness: the same commands in the same order give
+ * the same state and responses on every node. Retries are deduplicated outside it, by client sessions.
+ */
+import type { EndpointId, ResultFacts } from '../protocol/machine.ts'
+import type { OperationValue } from '../protocol/size-limits.ts'
+
+/** A client operation, as stored in the log. */
+export interface StoreCommand {
+  readonly client: EndpointId
+  /**
+   * The client's session. A client opens a new one after an indeterminate operation, so a command from an older session is a delayed one.
+   */
+  readonly session: number
+  readonly f: string
+  readonly key: string
+  readonly value: OperationValue
+  /** The client's operation id, which is the same in every replica group. Set only in sharded stores. */
+  readonly op?: string
+  /** Log time in milliseconds: the same on every node, and monotonic. */
+  readonly atMs: number
+}
+
+export interface StoreResponse {
+  /** `ok`, or a failure code such as `conflict` or `held`, in which case nothing changed. */
+  readonly status: string
+  /** The result, if any. On failure, the conflicting value that a cas found. */
+  readonly value: string | null
+  /** One sentence that explains a failure, where the code is not enough. */
+  readonly why?: string
+  /** The response as structured data, for checkers and scripts. */
+  readonly facts?: ResultFacts
+}
+
+/** One row of a snapshot: plain data that the codec can encode. */
+export type SnapshotRow = readonly unknown[]
+
+export interface StateMachine {
+  apply(command: StoreCommand): StoreResponse
+  /** Reads a key at the given log time, without changing state. */
+  read(key: string, atMs: number): StoreResponse
+  /** Returns a point-in-time view, unaffected by changes made during iteration. Equal states give equal rows in equal order. */
+  snapshot(): Iterable<SnapshotRow>
+  /** Replaces the whole state. Must consume all rows; there may be none. */
+  restore(rows: Iterable<SnapshotRow>): void
+}
+
+/** The state machine that tracks which shards a replica group owns, and moves them between groups. */
+export interface ShardOwner extends StateMachine {
+  /** Returns the response to give instead of applying the command, or null if the command may run in this group. */
+  intercept(command: StoreCommand): StoreResponse | null
+  recordApplied(command: StoreCommand, response: StoreResponse): void
+  /** Returns a refusal if this group does not serve the key, and null otherwise. */
+  interceptRead(key: string): StoreResponse | null
+}

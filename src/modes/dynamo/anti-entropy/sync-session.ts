@@ -1,0 +1,302 @@
+/**
+ * The initiator's side of a sync session, used by both anti-entropy and partition transfer (Dynamo §4.7). It compares one partition with a
+ * peer by Merkle tree, and exchanges the differing copies in bounded messages that are acknowledged once durable. The responder is in
+ * sync-server.ts.
+ */
+
+import { assert } from '../../../protocol/assert.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { readCount, readEndpoint, readList, readPair, readText } from '../../shared/schema-readers.ts'
+import type { MessageBody, NodeContext } from '../core/node-context.ts'
+import type { PartitionNames } from '../ring/partition-names.ts'
+import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, parseRefusedIndexes, takeBatch } from '../rpc/copy-batches.ts'
+import { situations } from '../situations.ts'
+import { isPurgeable } from '../versions/tombstones.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import { type ChildHashes, MerkleComparison } from './merkle-comparison.ts'
+import { MAX_PATHS_PER_REQUEST } from './sync-server.ts'
+
+export interface SyncGoal {
+  readonly peer: EndpointId
+  /** The partition's stable name. */
+  readonly partition: string
+  readonly cause: 'merkle' | 'transfer'
+  /** `pull` fetches the peer's differing copies, and `push` sends the local ones. */
+  readonly pull: boolean
+  readonly push: boolean
+  /** Whether to proceed if the peer's partition is incomplete. */
+  readonly allowsIncomplete: boolean
+}
+
+export type SyncOutcome =
+  | SyncSuccess
+  | { readonly kind: 'failed'; readonly why: 'silent' | 'map' | 'busy' | 'not-home' | 'partial' | 'restarted' | 'malformed' }
+
+/** All copies that differed at the time of the comparison have been exchanged. */
+interface SyncSuccess {
+  readonly kind: 'equal'
+  /** The local Merkle root at the start of the comparison. */
+  readonly root: string
+  readonly moved: number
+  /** Number of copies skipped as malformed. */
+  readonly skipped: number
+  /** The largest R that the peer counted towards when the session opened, and its own unmerged sources. */
+  readonly peerMaxR: number
+  readonly peerUnmerged: readonly EndpointId[]
+}
+
+/** A key whose digests differ. `theirs` is null if the peer lacks the key. */
+interface Difference {
+  readonly key: string
+  readonly theirs: string | null
+}
+
+/** A request is resent after this timeout, so that one lost message does not abort the session. */
+const TIMEOUT_US = 600_000
+const MAX_TRIES = 4
+const MAX_UNMERGED_SOURCES = 256
+/** Retry delay when admission control admits no background work. */
+const THROTTLE_RETRY_US = 50_000
+
+/** Starts a session, and calls `done` once, asynchronously. `id` must be unique among this node's sessions. */
+export function startSyncSession(
+  ctx: NodeContext,
+  names: PartitionNames,
+  id: string,
+  goal: SyncGoal,
+  done: (outcome: SyncOutcome) => void,
+): void {
+  new SyncSession(ctx, names, id, goal, done).start()
+}
+
+class SyncSession {
+  readonly #ctx: NodeContext
+  readonly #names: PartitionNames
+  readonly #id: string
+  readonly #goal: SyncGoal
+  readonly #done: (outcome: SyncOutcome) => void
+  readonly #mapDigest: string
+  #root = ''
+  /** The incarnation in the peer's first reply. */
+  #peerIncarnation: unknown = null
+  #peerMaxR = 0
+  #peerUnmerged: readonly EndpointId[] = []
+  #moved = 0
+  #skipped = 0
+  #ended = false
+
+  constructor(ctx: NodeContext, names: PartitionNames, id: string, goal: SyncGoal, done: (outcome: SyncOutcome) => void) {
+    this.#ctx = ctx
+    this.#names = names
+    this.#id = id
+    this.#goal = goal
+    this.#done = done
+    this.#mapDigest = ctx.membership.ring.digest
+  }
+
+  start(): void {
+    this.#ctx.count('sync-sessions')
+    // Do not retry a peer that has left the ring, since it may be gone for good.
+    const tries = this.#ctx.membership.peers.includes(this.#goal.peer) ? MAX_TRIES : 1
+    const opened = (reply: MessageBody, partition: number) => {
+      const [root, counts, misses] = [
+        readText(reply.root),
+        readCount(reply.counts),
+        readList(reply.misses, readEndpoint, MAX_UNMERGED_SOURCES),
+      ]
+      if (root === undefined || counts === undefined || misses === undefined) return this.#fail('malformed')
+      if (reply.partial === true && !this.#goal.allowsIncomplete) return this.#fail('partial')
+      this.#root = this.#ctx.copies.tree(partition).root
+      this.#peerMaxR = counts
+      this.#peerUnmerged = misses
+      this.#descend(new MerkleComparison(this.#root, root))
+    }
+    this.#call('sync-open', { push: this.#goal.push }, opened, tries)
+  }
+
+  // -- comparing
+
+  #descend(comparison: MerkleComparison): void {
+    const next = comparison.next()
+    if ('differing' in next) {
+      this.#ctx.count('merkle-hashes', comparison.hashes)
+      this.#diffLeaves(next.differing, [])
+      return
+    }
+    this.#call('sync-children', { paths: next.ask }, (reply, partition) => {
+      const theirs = readList(reply.children, parseHashes, MAX_PATHS_PER_REQUEST)
+      const tree = this.#ctx.copies.tree(partition)
+      const mine: readonly ChildHashes[] = next.ask.map((path) => tree.children(path))
+      if (theirs === undefined || !comparison.addAnswers(mine, theirs)) return this.#fail('malformed')
+      this.#descend(comparison)
+    })
+  }
+
+  /** Collects the keys that differ in these leaves, one batch of leaves per request. */
+  #diffLeaves(leaves: readonly string[], found: readonly Difference[]): void {
+    if (leaves.length === 0) {
+      this.#exchange(found)
+      return
+    }
+    const asked = leaves.slice(0, MAX_PATHS_PER_REQUEST)
+    this.#call('sync-keys', { paths: asked }, (reply, partition) => {
+      const theirs = readList(reply.leaves, parseDigests, asked.length)
+      if (theirs === undefined || theirs.length === 0) return this.#fail('malformed')
+      const tree = this.#ctx.copies.tree(partition)
+      const differ = theirs.flatMap((digests, i) => diffDigests(new Map(tree.keys(asked[i] ?? '')), new Map(digests)))
+      this.#ctx.count(
+        'merkle-keys',
+        theirs.reduce((sum, digests) => sum + digests.length, 0),
+      )
+      this.#diffLeaves(leaves.slice(theirs.length), [...found, ...differ])
+    })
+  }
+
+  // -- exchanging
+
+  #exchange(differ: readonly Difference[]): void {
+    if (differ.length === 0) {
+      const [root, moved, skipped] = [this.#root, this.#moved, this.#skipped]
+      this.#end({ kind: 'equal', root, moved, skipped, peerMaxR: this.#peerMaxR, peerUnmerged: this.#peerUnmerged })
+      return
+    }
+    const admitted = this.#ctx.admission.admit(Math.min(MAX_BATCH_ITEMS, differ.length))
+    if (admitted === 0) {
+      this.#ctx.after(THROTTLE_RETRY_US, () => this.#exchange(differ))
+      return
+    }
+    reached(situations.syncExchange)
+    const batch = differ.slice(0, admitted)
+    const keys = this.#goal.pull ? batch.filter(({ theirs }) => theirs !== null).map(({ key }) => key) : []
+    this.#fetch(keys, () => {
+      const items = this.#goal.push ? batch.flatMap((difference) => this.#itemsToPush(difference)) : []
+      this.#push(items, () => this.#exchange(differ.slice(admitted)))
+    })
+  }
+
+  #fetch(keys: readonly string[], then: () => void): void {
+    if (keys.length === 0) {
+      then()
+      return
+    }
+    this.#call('sync-fetch', { keys }, (reply) => {
+      const parsed = parseCopyItems(reply.items)
+      const handled = readCount(reply.told)
+      if (parsed === undefined || handled === undefined || handled === 0 || handled > keys.length) return this.#fail('malformed')
+      const asked = new Set(keys)
+      for (const [key, copy] of parsed.items) if (asked.has(key)) this.#mergeCopy(key, copy)
+      this.#skip(parsed.bad.length)
+      this.#fetch(keys.slice(handled), then)
+    })
+  }
+
+  #mergeCopy(key: string, copy: KeyCopy): void {
+    if (this.#goal.cause === 'merkle' && this.#ctx.copies.get(key) === null && this.#isPurgeable(copy)) return
+    this.#ctx.copies.merge(key, copy, this.#goal.cause, true)
+    this.#moved++
+  }
+
+  #itemsToPush({ key, theirs }: Difference): readonly CopyItem[] {
+    const copy = this.#ctx.copies.get(key)
+    if (copy === null || (theirs !== null && this.#ctx.versioning.digest(copy) === theirs)) return []
+    if (this.#goal.cause === 'merkle' && theirs === null && this.#isPurgeable(copy)) return []
+    return [[key, copy]]
+  }
+
+  #isPurgeable(copy: KeyCopy): boolean {
+    const { wallMs, options } = this.#ctx
+    return isPurgeable(copy, wallMs, options.graceUs)
+  }
+
+  #push(items: readonly CopyItem[], then: () => void): void {
+    if (items.length === 0) {
+      then()
+      return
+    }
+    const sent = takeBatch(items)
+    this.#call('sync-give', { items: sent, cause: this.#goal.cause }, (reply) => {
+      const refused = parseRefusedIndexes(reply.refused)
+      if (refused === undefined) return this.#fail('malformed')
+      this.#skip(refused.size)
+      this.#moved += sent.length - refused.size
+      this.#push(items.slice(sent.length), then)
+    })
+  }
+
+  #skip(count: number): void {
+    this.#skipped += count
+    if (count > 0) this.#ctx.count('sync-skipped', count)
+  }
+
+  // -- requests and completion
+
+  #call(
+    type: string,
+    body: Readonly<Record<string, unknown>>,
+    then: (reply: MessageBody, partition: number) => void,
+    tries = MAX_TRIES,
+  ): void {
+    const { peer, partition } = this.#goal
+    if (this.#ctx.membership.ring.digest !== this.#mapDigest) {
+      this.#fail('map')
+      return
+    }
+    const request = { ...body, type, session: this.#id, partition, map: this.#mapDigest }
+    this.#ctx.call(peer, request, TIMEOUT_US, (reply) => {
+      if (reply === null) return tries > 1 ? this.#call(type, body, then, tries - 1) : this.#fail('silent')
+      if (reply.type === 'sync-refused') return this.#onRefused(reply.why)
+      this.#peerIncarnation ??= reply.life
+      // A restarted peer may have lost its disk, so its earlier replies say nothing about the data that it has now.
+      if (reply.life !== this.#peerIncarnation) return this.#fail('restarted')
+      const partitionIndex = this.#names.find(partition)
+      if (this.#ctx.membership.ring.digest !== this.#mapDigest || partitionIndex === null) return this.#fail('map')
+      then(reply, partitionIndex)
+    })
+  }
+
+  #onRefused(why: unknown): void {
+    if (why === 'map') this.#ctx.membership.reconcileWith(this.#goal.peer)
+    this.#fail(why === 'map' || why === 'busy' || why === 'not-home' ? why : 'malformed')
+  }
+
+  #fail(why: Extract<SyncOutcome, { kind: 'failed' }>['why']): void {
+    if (why === 'restarted') reached(situations.syncPeerRestarted)
+    if (why === 'map') reached(situations.syncMapChanged)
+    this.#ctx.count('sync-failed')
+    this.#end({ kind: 'failed', why })
+  }
+
+  #end(outcome: SyncOutcome): void {
+    assert(!this.#ended, 'a session ends once')
+    this.#ended = true
+    const { peer, partition, cause } = this.#goal
+    if (this.#moved > 0) this.#ctx.emit('sync', { peer, partition, cause, moved: this.#moved, whole: outcome.kind === 'equal' })
+    this.#ctx.send(peer, { type: 'sync-close', session: this.#id })
+    this.#ctx.after(0, () => this.#done(outcome))
+  }
+}
+
+function diffDigests(mine: ReadonlyMap<string, string>, theirs: ReadonlyMap<string, string>): readonly Difference[] {
+  const found: Difference[] = []
+  for (const [key, digest] of theirs) if (mine.get(key) !== digest) found.push({ key, theirs: digest })
+  for (const key of mine.keys()) if (!theirs.has(key)) found.push({ key, theirs: null })
+  return found
+}
+
+function parseHashes(raw: unknown): readonly string[] | undefined {
+  return readList(raw, (item) => readText(item), 16)
+}
+
+function parseDigests(raw: unknown): readonly (readonly [string, string])[] | undefined {
+  return readList(
+    raw,
+    (item) =>
+      readPair(
+        item,
+        (key) => readText(key),
+        (digest) => readText(digest),
+      ),
+    100_000,
+  )
+}

@@ -1,0 +1,184 @@
+/**
+ * The Dynamo client. It runs one operation at a time and sends its causal context with every write (Dynamo §4.4). Retries repeat the same
+ * request, so an operation takes effect once.
+ */
+import { assert, unreachable } from '../../../protocol/assert.ts'
+import type { Control, EndpointId, InspectQuery, Operation } from '../../../protocol/machine.ts'
+import type { ClientMachineOptions } from '../../../protocol/mode.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { DisklessMachine } from '../../shared/diskless-machine.ts'
+import { readFields } from '../../shared/schema-readers.ts'
+import type { MessageBody } from '../core/node-context.ts'
+import type { DynamoRequest } from '../rpc/client-messages.ts'
+import { IncarnationFencing } from '../rpc/incarnation-fencing.ts'
+import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
+import { type DynamoOptions, parseDynamoOptions, withTimeoutSetting } from '../settings.ts'
+import { ContextCache } from './context-cache.ts'
+import { MembershipPoller } from './membership-poller.ts'
+import { planOperation } from './operation-parser.ts'
+import { OperationRunner } from './operation-runner.ts'
+import { LOAD_BALANCER_ID, RequestRouter } from './request-router.ts'
+import { type RequestOutcome, RetryingRequest } from './retrying-request.ts'
+
+const MAX_QUEUED = 1_024
+
+export class DynamoClient extends DisklessMachine {
+  readonly #id: EndpointId
+  #options: DynamoOptions
+  readonly #random: Random
+  readonly #router: RequestRouter
+  readonly #poller: MembershipPoller
+  readonly #contexts = new ContextCache()
+  readonly #fencing = new IncarnationFencing((to, body, timeoutUs, done) => this.#rpc?.call(to, body, timeoutUs, done))
+  readonly #queue: Operation[] = []
+  #rpc: DynamoRpcCaller | null = null
+  #incarnation = 1
+  #writeCount = 0
+  #current: Operation | null = null
+  #activeRequest: RetryingRequest | null = null
+
+  constructor({ id, nodes, settings, random }: ClientMachineOptions) {
+    super()
+    assert(nodes.length > 0, 'a client needs a node')
+    this.#id = id
+    this.#options = parseDynamoOptions(settings)
+    this.#random = random
+    this.#router = new RequestRouter(nodes, this.#options, random)
+    this.#poller = new MembershipPoller({
+      route: this.#router,
+      everyUs: this.#options.mapPollUs,
+      timers: this.timers,
+      ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
+    })
+  }
+
+  inspect(query: InspectQuery): unknown {
+    if (query.what !== 'status') return null
+    return { queued: this.#queue.length, busy: this.#current !== null, writes: this.#writeCount, map: this.#router.digest }
+  }
+
+  protected override start(incarnation: number): void {
+    this.#incarnation = incarnation
+    this.#rpc = new DynamoRpcCaller({
+      idPrefix: `${this.#id}.${incarnation}.${this.#random.between(0, 0xffffff).toString(36)}`,
+      timers: this.timers,
+      send: (to, message) => this.output.send.push({ to, message }),
+      onReply: () => {},
+    })
+  }
+
+  protected override receive(from: EndpointId, message: unknown): void {
+    const body = readFields(message)
+    if (body !== undefined && typeof body.type === 'string') this.#rpc?.receive(from, body as MessageBody)
+  }
+
+  protected override control(control: Control): void {
+    switch (control.type) {
+      case 'reach':
+        this.#router.restrictTo(control.nodes)
+        if (this.#current?.via === undefined) this.#activeRequest?.onReachChanged((node) => this.#router.isReachable(node))
+        return
+      case 'nodes':
+        this.#router.addNodes(control.nodes)
+        return
+      case 'invoke':
+        this.#invoke(control.operation)
+        return
+      case 'give-up':
+        this.#activeRequest?.giveUp()
+        return
+      case 'set':
+        this.#set(control.name, control.value)
+        return
+      case 'chore-done':
+        return
+      default:
+        unreachable(control)
+    }
+  }
+
+  /** Only timeouts can be set on a client. The nodes apply the current R, W and quorum type unless an operation overrides them. */
+  #set(name: string, value: string): void {
+    this.#options = withTimeoutSetting(this.#options, name, value)
+  }
+
+  #invoke(operation: Operation): void {
+    const plan = planOperation(operation, this.#options)
+    const refusal = plan.kind === 'refused' ? plan : this.#queue.length >= MAX_QUEUED ? QUEUE_FULL : null
+    if (refusal === null) this.#queue.push(operation)
+    else this.output.results.push({ id: operation.id, outcome: 'fail', code: refusal.code, why: refusal.why, attempts: 0 })
+  }
+
+  /** Starts queued operations until one of them has to wait. */
+  protected override work(): void {
+    while (this.#current === null) {
+      const operation = this.#queue.shift()
+      if (operation === undefined) return
+      this.#current = operation
+      this.#begin(operation)
+    }
+  }
+
+  #begin(operation: Operation): void {
+    const plan = planOperation(operation, this.#options)
+    assert(plan.kind !== 'refused', 'what cannot be done is not queued')
+    const deadlineUs = this.nowUs + operation.timeoutUs
+    const runner = new OperationRunner(operation, plan, {
+      session: this.#contexts,
+      nextOp: () => this.#nextOp(),
+      mapDigest: () => this.#router.digest,
+      sendWithRetry: (request, end) => {
+        this.#activeRequest = this.#sendWithRetry(operation, deadlineUs, request, end)
+      },
+      finish: (result) => {
+        this.#current = null
+        this.#activeRequest = null
+        this.output.results.push(result)
+      },
+    })
+    if (fixedTargetOf(operation) === null) this.#poller.whenReady(operation.timeoutUs / 8, () => runner.begin())
+    else runner.begin()
+  }
+
+  #sendWithRetry(operation: Operation, deadlineUs: number, request: DynamoRequest, end: (end: RequestOutcome) => void): RetryingRequest {
+    const target = fixedTargetOf(operation)
+    const { detectorUs, forwardUs } = this.#options
+    return new RetryingRequest({
+      request,
+      deadlineUs,
+      attemptTimeoutUs: detectorUs + forwardUs,
+      random: this.#random,
+      now: () => this.nowUs,
+      candidates: () => (target === null ? this.#router.candidatesFor(operation.key, this.nowUs) : [target]),
+      ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
+      after: (delayUs, run) => this.timers.after(delayUs, run),
+      onTimeout: (node) => this.#router.recordTimeout(node, this.nowUs),
+      onReply: (node, { map }) => {
+        this.#router.recordReply(node)
+        if (map !== undefined) this.#poller.noteDigest(node, map)
+      },
+      onEnd: end,
+    })
+  }
+
+  #call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    assert(this.#rpc !== null, 'a client starts before it asks')
+    // The load balancer picks the node, so it also does the incarnation fencing.
+    if (to === LOAD_BALANCER_ID) this.#rpc.call(to, body, timeoutUs, done)
+    else this.#fencing.call(to, body, timeoutUs, done)
+  }
+
+  /** Returns the next write id. After a restart it includes the incarnation, because the counter starts again. */
+  #nextOp(): string {
+    this.#writeCount++
+    return this.#incarnation === 1 ? `${this.#id}.${this.#writeCount}` : `${this.#id}.${this.#incarnation}.${this.#writeCount}`
+  }
+}
+
+/** Returns the node to which the operation is pinned, or null if it is routed by key. */
+function fixedTargetOf({ f, key, via }: Operation): EndpointId | null {
+  if (f === 'join') return key
+  return via ?? (f === 'leave' ? key : null)
+}
+
+const QUEUE_FULL = { code: 'overloaded', why: 'too many operations wait for this client' }

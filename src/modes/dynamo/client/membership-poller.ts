@@ -1,0 +1,95 @@
+/**
+ * Keeps a client's membership map fresh (Dynamo §6.4). The map is fetched before the first operation, periodically, and whenever a reply
+ * carries a different digest.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Timers } from '../../shared/timers.ts'
+import type { MessageBody } from '../core/node-context.ts'
+import { parseClientReply } from './reply-parser.ts'
+import type { RequestRouter } from './request-router.ts'
+
+export interface MembershipPollerOptions {
+  readonly route: RequestRouter
+  readonly everyUs: number
+  readonly timers: Timers
+  ask(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
+}
+
+/** Timeout of a fetch that blocks the first operation. */
+const INITIAL_TIMEOUT_US = 150_000
+/** Timeout of a background fetch. It is long, so that a client with high latency to all nodes still gets the map. */
+const TIMEOUT_US = 2_000_000
+/** Number of nodes to try before the first operation proceeds without a map. */
+const INITIAL_ATTEMPTS = 2
+
+export class MembershipPoller {
+  readonly #options: MembershipPollerOptions
+  /** The last digest from each node, so that a node with a stale map is not asked repeatedly. */
+  readonly #lastDigests = new Map<EndpointId, string>()
+  #isPolling = false
+  #isFetching = false
+
+  constructor(options: MembershipPollerOptions) {
+    this.#options = options
+  }
+
+  /** Calls `run` once a map has been fetched or the attempts have failed. Only the first operation has to wait. */
+  whenReady(timeoutUs: number, run: () => void): void {
+    const { route } = this.#options
+    if (this.#isPolling || !route.needsMap) {
+      run()
+      return
+    }
+    this.#isPolling = true
+    this.#schedulePoll()
+    const asked = new Set<EndpointId>()
+    const next = (): void => {
+      const node = this.#pickNode(asked)
+      if (route.digest !== null || node === null || asked.size >= INITIAL_ATTEMPTS) {
+        run()
+        return
+      }
+      asked.add(node)
+      this.#fetch(node, Math.min(INITIAL_TIMEOUT_US, timeoutUs), next)
+    }
+    next()
+  }
+
+  /** Fetches the map from `node` if the digest in its reply is new. */
+  noteDigest(node: EndpointId, digest: string): void {
+    const { route } = this.#options
+    if (!route.needsMap || digest === route.digest || this.#lastDigests.get(node) === digest || this.#isFetching) return
+    this.#lastDigests.set(node, digest)
+    this.#isFetching = true
+    this.#fetch(node, TIMEOUT_US, () => {
+      this.#isFetching = false
+    })
+  }
+
+  #schedulePoll(): void {
+    const { timers, everyUs } = this.#options
+    timers.after(everyUs, () => {
+      const node = this.#pickNode(new Set())
+      if (node !== null) this.#fetch(node, TIMEOUT_US, () => {})
+      this.#schedulePoll()
+    })
+  }
+
+  #pickNode(excluded: ReadonlySet<EndpointId>): EndpointId | null {
+    const { route, timers } = this.#options
+    return route.candidatesFor(null, timers.nowUs).find((node) => !excluded.has(node)) ?? null
+  }
+
+  #fetch(node: EndpointId, timeoutUs: number, done: () => void): void {
+    const { route, ask, timers } = this.#options
+    ask(node, { type: 'map' }, timeoutUs, (body) => {
+      const reply = body === null ? null : parseClientReply(body)
+      if (body === null) route.recordTimeout(node, timers.nowUs)
+      if (reply?.type === 'map') {
+        route.recordReply(node)
+        route.mergeHistory(reply.history)
+      }
+      done()
+    })
+  }
+}

@@ -1,0 +1,142 @@
+/** Validates a client operation with its options, and turns it into a plan or a one-line rejection. */
+
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { Operation } from '../../../protocol/machine.ts'
+import { fitsInBytes, isTooLarge, MAX_VALUE_BYTES } from '../../../protocol/size-limits.ts'
+import { parseMembershipHistory } from '../ring/membership-history.ts'
+import type { RingChange } from '../ring/ring.ts'
+import type { QuorumOverrides } from '../rpc/client-messages.ts'
+import type { DynamoOptions } from '../settings.ts'
+import { type ClientContext, decodeContext } from './context-token.ts'
+
+/** The source of a write's causal context. With `fresh`, the client reads first unless its session has a context. */
+export type ContextSource = { readonly from: 'session' | 'nothing' | 'fresh' } | { readonly from: 'text'; readonly held: ClientContext }
+
+export type OperationPlan =
+  | { readonly kind: 'get'; readonly wanted: QuorumOverrides }
+  | { readonly kind: 'put'; readonly wanted: QuorumOverrides; readonly value: string | null; readonly context: ContextSource }
+  /** `append` and `resolve` are read-modify-write operations. A null `text` resolves to the union of the siblings. */
+  | { readonly kind: 'append'; readonly wanted: QuorumOverrides; readonly text: string }
+  | { readonly kind: 'resolve'; readonly wanted: QuorumOverrides; readonly text: string | null }
+  /** `known` is the part of the membership history that the caller has already seen. */
+  | { readonly kind: 'join'; readonly seed: string | null; readonly known: readonly RingChange[] }
+  | { readonly kind: 'leave' | 'remove'; readonly known: readonly RingChange[] }
+
+export interface RejectedOperation {
+  readonly kind: 'refused'
+  readonly code: 'too-large' | 'bad-context' | 'malformed' | 'unsupported'
+  readonly why: string
+}
+
+export const DYNAMO_OPERATIONS = ['put', 'get', 'del', 'append', 'resolve', 'join', 'leave', 'remove'] as const
+
+export const UNSUPPORTED_OPERATIONS: Readonly<Record<string, string>> = {
+  cas: 'no node may decide alone what the value is: get, then put with the context read',
+  add: 'two sides of a partition would count from one value and lose a sum: append, or get and put',
+  mul: 'two sides of a partition would count from one value and lose a product: get and put',
+  lock: 'two sides of a partition would give it to two clients',
+  take: 'two sides of a partition would give one job to two workers',
+}
+
+const ALLOWED_OPTIONS: Readonly<Record<(typeof DYNAMO_OPERATIONS)[number], readonly string[]>> = {
+  get: ['r', 'quorum'],
+  put: ['w', 'quorum', 'blind', 'context'],
+  del: ['r', 'w', 'quorum', 'blind', 'context'],
+  append: ['r', 'w', 'quorum'],
+  resolve: ['r', 'w', 'quorum'],
+  join: ['context'],
+  leave: ['context'],
+  remove: ['context'],
+}
+
+export function planOperation(
+  { f, key, value, options: given = {} }: Operation,
+  options: DynamoOptions,
+): OperationPlan | RejectedOperation {
+  if (isTooLarge(key, value)) return TOO_LARGE
+  if (Object.hasOwn(UNSUPPORTED_OPERATIONS, f)) return reject('unsupported', `${f}: ${UNSUPPORTED_OPERATIONS[f]}`)
+  const name = DYNAMO_OPERATIONS.find((operation) => operation === f)
+  if (name === undefined) return reject('unsupported', `dynamo has no operation ${f}`)
+  const unknownOption = Object.keys(given).find((option) => !ALLOWED_OPTIONS[name].includes(option))
+  if (unknownOption !== undefined) return reject('malformed', `${f} takes no option ${unknownOption}`)
+  if (typeof value === 'object' && value !== null) return invalidValue(f)
+  const wanted = parseQuorumOverrides(given, options)
+  if (typeof wanted === 'string') return reject('malformed', wanted)
+  switch (name) {
+    case 'get':
+      return { kind: 'get', wanted }
+    case 'put':
+    case 'del': {
+      if ((value === null) !== (name === 'del')) return invalidValue(f)
+      const context = contextSourceOf(key, given, name)
+      return 'code' in context ? context : { kind: 'put', wanted, value, context }
+    }
+    case 'append':
+      return value === null ? invalidValue(f) : { kind: 'append', wanted, text: value }
+    case 'resolve':
+      return { kind: 'resolve', wanted, text: value }
+    case 'join':
+    case 'leave':
+    case 'remove':
+      return planMembershipChange(name, key, value, parseMembershipHistory(given.context ?? ''))
+  }
+}
+
+function planMembershipChange(
+  kind: 'join' | 'leave' | 'remove',
+  node: string,
+  seed: string | null,
+  known: readonly RingChange[],
+): OperationPlan | RejectedOperation {
+  if (!isNode(node)) return reject('malformed', `${node} is no node`)
+  if (kind !== 'join') return seed === null ? { kind, known } : invalidValue(kind)
+  return seed === null || isNode(seed) ? { kind, seed, known } : reject('malformed', `${seed} is no node`)
+}
+
+/** A delete defaults to reading first, because it needs a context to say which versions it removes. */
+function contextSourceOf(key: string, given: Readonly<Record<string, string>>, f: 'put' | 'del'): ContextSource | RejectedOperation {
+  const { blind = 'off', context: text } = given
+  if (blind !== 'off' && text !== undefined) return reject('malformed', 'blind means without a context: give one or the other')
+  if (blind !== 'off') return { from: 'nothing' }
+  if (text === undefined) return { from: f === 'del' ? 'fresh' : 'session' }
+  const held = decodeContext(key, text)
+  return held === null ? reject('bad-context', 'this context is not of this key, or not whole') : { from: 'text', held }
+}
+
+function parseQuorumOverrides(given: Readonly<Record<string, string>>, { n }: DynamoOptions): QuorumOverrides | string {
+  const wanted: { r?: number; w?: number; quorum?: 'sloppy' | 'strict' } = {}
+  for (const name of ['r', 'w'] as const) {
+    const text = given[name]
+    if (text === undefined) continue
+    if (!/^[1-9]\d{0,5}$/.test(text) || Number(text) > n) return `${name}=${text}: expected 1 to ${n}, for n=${n}`
+    wanted[name] = Number(text)
+  }
+  const { quorum } = given
+  if (quorum === undefined) return wanted
+  if (quorum !== 'sloppy' && quorum !== 'strict') return `quorum=${quorum}: expected sloppy or strict`
+  return { ...wanted, quorum }
+}
+
+/**
+ * Merges siblings as comma-separated sets. As in the shopping cart of Dynamo §4.4, an add is never lost, but a removed element may
+ * reappear.
+ */
+export function mergeAsSets(values: readonly string[]): string {
+  return values.length === 1
+    ? (values[0] ?? '')
+    : [...new Set(values.flatMap((value) => value.split(',')))].filter(Boolean).sort().join(',')
+}
+
+export const TOO_LARGE: RejectedOperation = reject('too-large', 'keys take 256 bytes and values 64 kB')
+
+export function isValueTooLong(value: string): boolean {
+  return !fitsInBytes(value, MAX_VALUE_BYTES)
+}
+
+function invalidValue(f: string): RejectedOperation {
+  return reject('malformed', `not a value for ${f}`)
+}
+
+function reject(code: RejectedOperation['code'], why: string): RejectedOperation {
+  return { kind: 'refused', code, why }
+}

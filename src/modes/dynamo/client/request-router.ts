@@ -1,0 +1,93 @@
+/**
+ * Chooses the nodes to which a client sends a request (Dynamo §6.4): the key's preference list with recently unresponsive nodes last, or
+ * any known node while there is no map. With server-driven coordination it is always the load balancer.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { MAX_MEMBERSHIP_CHANGES, mergeHistories } from '../membership/history-merge.ts'
+import type { Ring, RingChange } from '../ring/ring.ts'
+import { buildRing } from '../ring/ring-builder.ts'
+import type { DynamoOptions } from '../settings.ts'
+
+export const LOAD_BALANCER_ID: EndpointId = 'b0'
+
+/** A node that timed out is tried last for this long. Each further timeout doubles the period. */
+const INITIAL_SUSPECT_US = 1_000_000
+const MAX_SUSPECT_US = 8_000_000
+
+export class RequestRouter {
+  #nodes: readonly EndpointId[]
+  readonly #options: DynamoOptions
+  readonly #random: Random
+  readonly #suspicions = new Map<EndpointId, { readonly untilUs: number; readonly us: number }>()
+  #reachable: readonly EndpointId[] | null = null
+  #history: readonly RingChange[] = []
+  #ring: Ring | null = null
+
+  constructor(nodes: readonly EndpointId[], options: DynamoOptions, random: Random) {
+    this.#nodes = nodes
+    this.#options = options
+    this.#random = random
+  }
+
+  /** The digest of the client's membership map, or null if it has none. */
+  get digest(): string | null {
+    return this.#ring?.digest ?? null
+  }
+
+  get needsMap(): boolean {
+    return this.#options.coordination === 'client'
+  }
+
+  restrictTo(nodes: readonly EndpointId[] | null): void {
+    this.#reachable = nodes
+  }
+
+  /** Adds running nodes, whether or not they are ring members. */
+  addNodes(nodes: readonly EndpointId[]): void {
+    const fresh = nodes.filter((id) => !this.#nodes.includes(id))
+    if (fresh.length > 0) this.#nodes = [...this.#nodes, ...fresh]
+  }
+
+  isReachable(node: EndpointId): boolean {
+    return node === LOAD_BALANCER_ID || this.#reachable === null || this.#reachable.includes(node)
+  }
+
+  /** Merges a node's membership history into the client's by set union, as the nodes do. */
+  mergeHistory(changes: readonly RingChange[]): void {
+    const history = mergeHistories(this.#history, changes)
+    if (history.length === this.#history.length || history.length > MAX_MEMBERSHIP_CHANGES) return
+    this.#history = history
+    this.#ring = buildRing(history, this.#options, { distinct: true })
+  }
+
+  /** Returns the reachable nodes, best first. `key` is null for a request that concerns no key. */
+  candidatesFor(key: string | null, nowUs: number): readonly EndpointId[] {
+    if (!this.needsMap) return [LOAD_BALANCER_ID]
+    const all = this.#nodesFor(key)
+    const nodes = this.#reachable === null ? all : all.filter((node) => this.isReachable(node))
+    if (this.#suspicions.size === 0) return nodes
+    return [...nodes.filter((node) => !this.#isSuspected(node, nowUs)), ...nodes.filter((node) => this.#isSuspected(node, nowUs))]
+  }
+
+  recordTimeout(node: EndpointId, nowUs: number): void {
+    const us = Math.min((this.#suspicions.get(node)?.us ?? INITIAL_SUSPECT_US / 2) * 2, MAX_SUSPECT_US)
+    this.#suspicions.set(node, { untilUs: nowUs + us, us })
+  }
+
+  recordReply(node: EndpointId): void {
+    this.#suspicions.delete(node)
+  }
+
+  #nodesFor(key: string | null): readonly EndpointId[] {
+    const ring = this.#ring
+    if (ring === null || ring.members.length === 0) return this.#random.shuffle(this.#nodes)
+    const members = key === null ? this.#random.shuffle(ring.members) : ring.preferenceListOf(ring.partitionOf(key))
+    // Add the other known nodes, because the map may be so stale that all its members are gone.
+    return [...members, ...this.#nodes.filter((id) => !members.includes(id))]
+  }
+
+  #isSuspected(node: EndpointId, nowUs: number): boolean {
+    return (this.#suspicions.get(node)?.untilUs ?? 0) > nowUs
+  }
+}

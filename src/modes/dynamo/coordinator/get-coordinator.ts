@@ -1,0 +1,206 @@
+/**
+ * Coordinates a read (Dynamo §4.5): queries N nodes, waits for R replies, returns all causally unrelated versions, and repairs stale
+ * replicas (§5).
+ */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { readCount, readEndpoint, readFlag, readList, readNullable } from '../../shared/schema-readers.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import type { DynamoReply } from '../rpc/client-messages.ts'
+import { situations } from '../situations.ts'
+import { distinctWrites } from '../versions/siblings.ts'
+import { parseCopy } from '../versions/version-parsers.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import { confirmedMapDigest, FormerReplicas, type MapMismatch, parseMapMismatch } from './map-mismatch.ts'
+import { quorumTallyOf } from './quorum-tally.ts'
+import { ReadRepair, type ReadResponder } from './read-repair.ts'
+import { MAX_SUBSTITUTES, type ReplicaReadRequest, type ReplicaReadResult, readLocally } from './replica-handlers.ts'
+import { callWithRetry, MAX_FALLBACKS } from './replica-retry.ts'
+import type { ValidRequest } from './request-parser.ts'
+import type { QuorumTarget, TargetPlan } from './target-selection.ts'
+
+export type GetRequest = Extract<ValidRequest, { type: 'get' }>
+
+export function coordinateGet(ctx: NodeContext, request: GetRequest, plan: TargetPlan, done: (response: DynamoReply) => void): void {
+  new GetCoordinator(ctx, request, plan, done).begin()
+}
+
+class GetCoordinator {
+  readonly #ctx: NodeContext
+  readonly #request: GetRequest
+  readonly #plan: TargetPlan
+  readonly #done: (response: DynamoReply) => void
+  /** The nodes to query. A strict quorum leaves out fallback nodes. */
+  readonly #targets: readonly QuorumTarget[]
+  readonly #responders: ReadResponder[] = []
+  /** The targets that count towards R. A replica with an incomplete partition counts if a former replica answered for it. */
+  #counting: readonly QuorumTarget[] = []
+  /** The counted targets that are replicas and replied themselves. */
+  readonly #directReplicas = new Set<QuorumTarget>()
+  readonly #formerReplicas: FormerReplicas
+  /** Targets with possibly incomplete data. A sloppy read counts them only if too few others reply. */
+  readonly #lastResort: QuorumTarget[] = []
+  readonly #asked = new Set<EndpointId>()
+  readonly #spares: EndpointId[]
+  #merged: KeyCopy
+  #outstanding = 0
+  #hasReplied = false
+  #repair: ReadRepair | null = null
+
+  constructor(ctx: NodeContext, request: GetRequest, plan: TargetPlan, done: (response: DynamoReply) => void) {
+    this.#ctx = ctx
+    this.#request = request
+    this.#plan = plan
+    this.#done = done
+    this.#formerReplicas = new FormerReplicas(ctx, plan.replicas)
+    this.#merged = ctx.versioning.empty
+    this.#targets = request.terms.strict ? plan.targets.filter(({ hintFor: home }) => home === null) : plan.targets
+    this.#spares = request.terms.strict ? [] : [...plan.spares]
+  }
+
+  begin(): void {
+    this.#outstanding = this.#targets.length
+    for (const { node } of this.#targets) this.#asked.add(node)
+    for (const target of this.#targets) this.#query(target, target, 0)
+  }
+
+  /** Queries `target` on behalf of `slot`, one of the N. `sources` are other nodes that may have the data that the slot lacks. */
+  #query(target: QuorumTarget, slot: QuorumTarget, substitutes: number, sources: readonly EndpointId[] = []): void {
+    if (target.node === this.#ctx.id) {
+      this.#onReading(target, slot, readLocally(this.#ctx, this.#request.key), sources)
+      return
+    }
+    const asReplica = target.hintFor === null && target.node === slot.node
+    const message: ReplicaReadRequest = { type: 'read', key: this.#request.key, asHome: asReplica, map: confirmedMapDigest(this.#ctx) }
+    callWithRetry(this.#ctx, target.node, { ...message }, (response) => {
+      const reply = response === null ? null : parseReadReply(response)
+      if (reply === null) {
+        this.#substitute(target, substitutes)
+        return
+      }
+      this.#formerReplicas.recordReply(target.node, reply.other)
+      // Ignore the sources named by a node with an older membership map: they may have missed all later writes.
+      const isBehind = reply.other !== null && reply.other.changes < this.#ctx.membership.history.length
+      this.#onReading(target, slot, isBehind ? { ...reply, arriving: null } : reply, sources)
+    })
+  }
+
+  #onReading(
+    target: QuorumTarget,
+    slot: QuorumTarget,
+    { copy, arriving, counts, countsIfSloppy }: ReplicaReadResult,
+    sources: readonly EndpointId[],
+  ): void {
+    const { versioning } = this.#ctx
+    const isSource = target.node !== slot.node
+    if (copy !== null) this.#merged = this.#ctx.copies.withoutSupersededDuplicates(this.#request.key, versioning.merge(this.#merged, copy))
+    if (!isSource) this.#responders.push({ ...target, digest: copy === null ? null : versioning.digest(copy) })
+    // A fallback node counts even if it never held the partition.
+    if (counts >= this.#request.terms.r || target.hintFor !== null) {
+      this.#counting = [...this.#counting, slot]
+      if (!isSource && target.hintFor === null) this.#directReplicas.add(slot)
+      this.#finishSlot()
+      return
+    }
+    if (countsIfSloppy && !this.#request.terms.strict) this.#lastResort.push(slot)
+    // This replica may lack writes from before it got the partition. Merge its reply, but query a source to count in its place.
+    const candidates = [...sources, ...(arriving ?? [])]
+    const source = candidates.find((node) => !this.#asked.has(node) && (node === this.#ctx.id || this.#ctx.detector.isUp(node)))
+    if (source === undefined) {
+      this.#finishSlot()
+      return
+    }
+    reached(situations.readFromSource)
+    this.#asked.add(source)
+    this.#query({ node: source, hintFor: null }, slot, MAX_FALLBACKS, candidates)
+  }
+
+  /** Replaces an unresponsive target with the next fallback node. A source is not replaced. */
+  #substitute(failed: QuorumTarget, substitutes: number): void {
+    const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
+    if (next === null) {
+      this.#finishSlot()
+      return
+    }
+    const target: QuorumTarget = { node: next, hintFor: failed.hintFor ?? failed.node }
+    reached(situations.readSubstituted)
+    this.#asked.add(next)
+    this.#query(target, target, substitutes + 1)
+  }
+
+  #nextFallback(): EndpointId | null {
+    for (;;) {
+      const next = this.#spares.shift()
+      if (next === undefined) return null
+      if (this.#ctx.detector.isUp(next)) return next
+    }
+  }
+
+  #finishSlot(): void {
+    this.#outstanding--
+    if (this.#outstanding === 0) this.#takeLastResort()
+    if (this.#request.terms.strict) this.#excludeFormerReplicas()
+    if (!this.#hasReplied && this.#counting.length >= this.#request.terms.r) this.#replyToClient()
+    else if (!this.#hasReplied && this.#outstanding === 0) this.#failQuorum(this.#request.terms.r, this.#counting)
+    if (this.#outstanding === 0) this.#repairStaleReplicas()
+  }
+
+  /** A node that is not a replica under a newer membership map may have missed writes. */
+  #excludeFormerReplicas(): void {
+    this.#counting = this.#counting.filter((slot) => !(this.#directReplicas.has(slot) && this.#formerReplicas.has(slot.node)))
+  }
+
+  #takeLastResort(): void {
+    const unused = new Set(this.#lastResort.filter((slot) => !this.#counting.includes(slot)))
+    const lacking = Math.max(0, this.#request.terms.r - this.#counting.length)
+    this.#counting = [...this.#counting, ...[...unused].slice(0, lacking)]
+  }
+
+  #replyToClient(): void {
+    this.#hasReplied = true
+    const { options } = this.#ctx
+    const copy = this.#merged
+    const counting = this.#counting
+    const sendReply = (): void => {
+      const versions = distinctWrites(copy.versions).map(({ op, value }) => ({ op, value }))
+      this.#done({ type: 'done', ...quorumTallyOf(this.#ctx, counting), context: this.#ctx.versioning.contextOf(copy), versions })
+    }
+    if (options.readRepair !== 'blocking' || copy.versions.length === 0) {
+      sendReply()
+      return
+    }
+    // Blocking read repair: a write quorum must hold this value before the client sees it, so that no later read returns an older one.
+    this.#repair = new ReadRepair(this.#ctx, this.#request.key, copy)
+    this.#repair.repairBlocking(this.#responders, this.#targets, options.w, (holders) => {
+      if (holders.length >= options.w) sendReply()
+      else this.#failQuorum(options.w, holders)
+    })
+  }
+
+  /** Reports a definite failure, since a read changes nothing. */
+  #failQuorum(needed: number, counting: readonly QuorumTarget[]): void {
+    this.#hasReplied = true
+    const missing = this.#plan.replicas.filter((replica) => !counting.some(({ node }) => node === replica))
+    this.#done({ type: 'unmet', ...quorumTallyOf(this.#ctx, counting), needed, missing, maybe: false })
+  }
+
+  /** Once all targets have replied or timed out, sends the merged copy to the stale ones. */
+  #repairStaleReplicas(): void {
+    if (this.#ctx.options.readRepair === 'off') return
+    const repair = new ReadRepair(this.#ctx, this.#request.key, this.#merged)
+    repair.repairAsync(this.#responders.filter(({ node }) => this.#repair?.hasSent(node, this.#merged) !== true))
+  }
+}
+
+function parseReadReply(body: Readonly<Record<string, unknown>>): (ReplicaReadResult & { readonly other: MapMismatch | null }) | null {
+  if (body.type !== 'copy') return null
+  const [copy, arriving] = [
+    readNullable(body.copy, parseCopy),
+    readNullable(body.arriving, (raw) => readList(raw, readEndpoint, MAX_SUBSTITUTES)),
+  ]
+  const [counts, countsIfSloppy, other] = [readCount(body.counts), readFlag(body.countsIfSloppy), parseMapMismatch(body.other)]
+  if (copy === undefined || arriving === undefined || counts === undefined || countsIfSloppy === undefined || other === undefined)
+    return null
+  return { copy, arriving, counts, countsIfSloppy, other }
+}

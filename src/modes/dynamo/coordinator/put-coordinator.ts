@@ -1,0 +1,224 @@
+/**
+ * Coordinates a write (Dynamo §4.5): creates the new version on the local copy, sends the whole copy to N nodes, and replies after W
+ * acknowledgements. An unresponsive replica is replaced by a fallback node (§4.6).
+ */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { readCount } from '../../shared/schema-readers.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import type { DynamoReply } from '../rpc/client-messages.ts'
+import { MAX_COPY_BYTES, roughWireSizeOf, wireSizeOf } from '../rpc/copy-batches.ts'
+import { situations } from '../situations.ts'
+import { hasDot, lastCounterOf } from '../versions/causal-context.ts'
+import { countSiblings } from '../versions/siblings.ts'
+import type { CausalContext, KeyCopy, ValueVersion } from '../versions/version-types.ts'
+import { sanitizeForDisplay } from '../view/text-format.ts'
+import { confirmedMapDigest, FormerReplicas, parseMapMismatch } from './map-mismatch.ts'
+import { quorumTallyOf } from './quorum-tally.ts'
+import { localCopyOf, maxWriteQuorumFor, type ReplicateRequest, storeCopyOrHint } from './replica-handlers.ts'
+import { callWithRetry, MAX_FALLBACKS } from './replica-retry.ts'
+import type { ValidRequest } from './request-parser.ts'
+import type { QuorumTarget, TargetPlan } from './target-selection.ts'
+
+export type PutRequest = Extract<ValidRequest, { type: 'put' }>
+
+export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: TargetPlan, done: (reply: DynamoReply) => void): void {
+  const { key, op, value, context } = request
+  const hintFor = plan.targets.find(({ node }) => node === ctx.id)?.hintFor ?? null
+  if (hintFor !== null && !ctx.hints.accepts(hintFor)) {
+    // The coordinator must store the version that it creates. Otherwise a retry could mistake that version for superseded.
+    done({ type: 'refused', code: 'not-here', why: `${ctx.id} keeps no more hints for ${hintFor}`, maybe: false })
+    return
+  }
+  const base = localCopyOf(ctx, key) ?? ctx.versioning.empty
+  const actor = ctx.copies.actorFor(key, base)
+  if (context !== null && isForeignContext(ctx, context, base, actor)) {
+    done({
+      type: 'refused',
+      code: 'malformed',
+      why: `the context is not one of ${sanitizeForDisplay(key, 24)}: it holds events that ${ctx.id} has not made`,
+      maybe: false,
+    })
+    return
+  }
+  // If the key has no versions, a tombstone that has since been purged may have superseded this write.
+  const baseline = base.versions.length > 0 ? base : (ctx.copies.purgedTombstoneOf(key) ?? base)
+  const replaced = findSupersededVersion(ctx, key, op, baseline)
+  const write = { context, value, op, actor, wallMs: ctx.wallMs }
+  if (replaced !== null) {
+    reached(situations.replacedWriteRepeated)
+    // This is a late retry of a superseded write. A new version would resurrect a value that was overwritten on purpose.
+    const { context: newContext } = ctx.versioning.write({ ...baseline, versions: [...baseline.versions, replaced] }, write)
+    new PutCoordinator(ctx, request, plan, baseline, newContext, done).begin()
+    return
+  }
+  const written = ctx.versioning.write(base, write)
+  const why = checkLimits(ctx, key, base, written.copy)
+  if (why !== null) {
+    done({ type: 'refused', code: 'siblings', why, maybe: false })
+    return
+  }
+  const created = written.copy.versions.find((version) => version.op === op && version.dot.actor === actor)
+  if (created !== undefined) ctx.copies.recordVersion(key, created)
+  new PutCoordinator(ctx, request, plan, ctx.copies.withoutSupersededDuplicates(key, written.copy), written.context, done).begin()
+}
+
+/** Returns why the write exceeds the sibling or size limit, or null. A write that does not grow the copy is always allowed. */
+function checkLimits({ options }: NodeContext, key: string, base: KeyCopy, written: KeyCopy): string | null {
+  const siblings = countSiblings(written)
+  if (siblings > options.siblingLimit && siblings > countSiblings(base)) {
+    return `${sanitizeForDisplay(key, 24)} would have ${siblings} siblings, the limit is ${options.siblingLimit}`
+  }
+  // Try the cheap upper bound on the size first. It nearly always suffices.
+  if (siblings < 2 || roughWireSizeOf(key, written) <= MAX_COPY_BYTES) return null
+  const bytes = wireSizeOf(key, written)
+  if (bytes <= MAX_COPY_BYTES || bytes <= wireSizeOf(key, base)) return null
+  return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MAX_COPY_BYTES / 1024}`
+}
+
+/**
+ * Returns the version that an earlier attempt of this write created, if it has been superseded: `base` has seen its dot but no longer holds
+ * it.
+ */
+function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: KeyCopy): ValueVersion | null {
+  if (base.versions.length === 0 || base.versions.some((version) => version.op === op)) return null
+  const earlier = ctx.copies.findRecentWrite(key, op)
+  // Last-write-wins copies track no causality, so whatever is stored now has won over the write.
+  return earlier !== null && (ctx.options.versions === 'lww' || hasDot(base.seen, earlier.dot)) ? earlier : null
+}
+
+/** Whether the context has dots of this node's actor that the node never created for this key, so that it must belong to another key. */
+function isForeignContext(ctx: NodeContext, context: CausalContext, base: KeyCopy, actor: string): boolean {
+  if (ctx.options.versions !== 'dotted' || ctx.bug === 'no-incarnation') return false
+  return lastCounterOf(context, actor) > lastCounterOf(base.seen, actor)
+}
+
+class PutCoordinator {
+  readonly #ctx: NodeContext
+  readonly #request: PutRequest
+  readonly #plan: TargetPlan
+  readonly #copy: KeyCopy
+  readonly #context: CausalContext
+  readonly #done: (reply: DynamoReply) => void
+  readonly #acknowledged: QuorumTarget[] = []
+  /** The acknowledgements that count towards a strict quorum: those of replicas whose membership map enough peers have confirmed. */
+  readonly #countable = new Set<QuorumTarget>()
+  readonly #formerReplicas: FormerReplicas
+  readonly #spares: EndpointId[]
+  /** Number of targets that have neither acknowledged nor been given up. */
+  #outstanding: number
+  #hasReplied = false
+
+  constructor(
+    ctx: NodeContext,
+    request: PutRequest,
+    plan: TargetPlan,
+    copy: KeyCopy,
+    context: CausalContext,
+    done: (reply: DynamoReply) => void,
+  ) {
+    this.#ctx = ctx
+    this.#request = request
+    this.#plan = plan
+    this.#copy = copy
+    this.#context = context
+    this.#done = done
+    this.#formerReplicas = new FormerReplicas(ctx, plan.replicas)
+    this.#spares = [...plan.spares]
+    this.#outstanding = plan.targets.length
+  }
+
+  begin(): void {
+    const { targets } = this.#plan
+    const durable = this.#pickDurableTarget()
+    for (const target of targets) {
+      if (target.node === this.#ctx.id) this.#storeLocally(target, target === durable)
+      else this.#send(target, target === durable, 0)
+    }
+  }
+
+  /** With `durability=one`, picks the replica that fsyncs before it acknowledges, preferably not the coordinator (Dynamo §6.1). */
+  #pickDurableTarget(): QuorumTarget | null {
+    const { id, options, random } = this.#ctx
+    if (options.durability !== 'one') return null
+    const { targets } = this.#plan
+    const others = targets.filter(({ node }) => node !== id)
+    return others.length > 0 ? random.pick(others) : (targets[0] ?? null)
+  }
+
+  #storeLocally(target: QuorumTarget, durable: boolean): void {
+    const stored = storeCopyOrHint(this.#ctx, this.#request.key, this.#copy, target.hintFor, 'write', durable)
+    if (stored === null) this.#giveUpSlot()
+    else if (stored.position === null) this.#ackLocally(target)
+    else this.#ctx.whenDurable(stored.position, () => this.#ackLocally(target), stored.stream)
+  }
+
+  #send(target: QuorumTarget, durable: boolean, substitutes: number): void {
+    const { key } = this.#request
+    const map = confirmedMapDigest(this.#ctx)
+    const body: ReplicateRequest = { type: 'replicate', key, copy: this.#copy, home: target.hintFor, durable, cause: 'replicate', map }
+    callWithRetry(this.#ctx, target.node, { ...body }, (reply) => {
+      const [other, counts] = reply?.type === 'replicated' ? [parseMapMismatch(reply.other), readCount(reply.counts)] : []
+      if (other === undefined || counts === undefined) {
+        this.#substitute(target, durable, substitutes)
+        return
+      }
+      this.#formerReplicas.recordReply(target.node, other)
+      this.#ack(target, counts)
+    })
+  }
+
+  /** Sends the write as a hint to the next healthy node. This continues after the reply to the client, to reach N copies. */
+  #substitute(failed: QuorumTarget, durable: boolean, substitutes: number): void {
+    const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
+    if (next === null) {
+      this.#giveUpSlot()
+      return
+    }
+    reached(situations.writeSubstituted)
+    this.#send({ node: next, hintFor: failed.hintFor ?? failed.node }, durable, substitutes + 1)
+  }
+
+  #nextFallback(): EndpointId | null {
+    if (!this.#ctx.options.hintedHandoff) return null
+    for (;;) {
+      const next = this.#spares.shift()
+      if (next === undefined) return null
+      if (next !== this.#ctx.id && this.#ctx.detector.isUp(next)) return next
+    }
+  }
+
+  #ackLocally(target: QuorumTarget): void {
+    this.#ack(target, maxWriteQuorumFor(this.#ctx, this.#request.key))
+  }
+
+  #ack(target: QuorumTarget, counts: number): void {
+    this.#outstanding--
+    this.#acknowledged.push(target)
+    if (target.hintFor === null && counts >= this.#request.terms.w) this.#countable.add(target)
+    this.#replyIfDecided()
+  }
+
+  #giveUpSlot(): void {
+    this.#outstanding--
+    this.#replyIfDecided()
+  }
+
+  #replyIfDecided(): void {
+    if (this.#hasReplied) return
+    const { terms } = this.#request
+    const counting = terms.strict
+      ? this.#acknowledged.filter((target) => this.#countable.has(target) && !this.#formerReplicas.has(target.node))
+      : this.#acknowledged
+    if (counting.length < terms.w && this.#outstanding > 0) return
+    this.#hasReplied = true
+    const tally = quorumTallyOf(this.#ctx, counting)
+    if (counting.length >= terms.w) {
+      this.#done({ type: 'done', ...tally, context: this.#context, versions: null })
+      return
+    }
+    const missing = this.#plan.replicas.filter((replica) => !this.#acknowledged.some(({ node }) => node === replica))
+    this.#done({ type: 'unmet', ...tally, needed: terms.w, missing, maybe: true })
+  }
+}

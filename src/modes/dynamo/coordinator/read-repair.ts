@@ -1,0 +1,110 @@
+/** Read repair (Dynamo §5): sends the merged result of a read to the replicas that returned a stale copy. */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import { situations } from '../situations.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import { type ReplicateRequest, storeCopyOrHint } from './replica-handlers.ts'
+import { callWithRetry } from './replica-retry.ts'
+import type { QuorumTarget } from './target-selection.ts'
+
+/** A target that has replied to a read. */
+export interface ReadResponder extends QuorumTarget {
+  /** The digest of the copy that it returned, or null if it has none. */
+  readonly digest: string | null
+}
+
+export class ReadRepair {
+  readonly #ctx: NodeContext
+  readonly #key: string
+  readonly #copy: KeyCopy
+  readonly #digest: string
+  readonly #sent = new Set<EndpointId>()
+
+  constructor(ctx: NodeContext, key: string, copy: KeyCopy) {
+    this.#ctx = ctx
+    this.#key = key
+    this.#copy = copy
+    this.#digest = ctx.versioning.digest(copy)
+  }
+
+  /** Repairs the stale responders without waiting for them. */
+  repairAsync(responders: readonly ReadResponder[]): void {
+    for (const responder of responders) if (this.#isStale(responder)) this.#send(responder, () => {})
+  }
+
+  /** Repairs before the client gets its reply. Calls `done` with the nodes that hold the copy, once `needed` do or no more can. */
+  repairBlocking(
+    responders: readonly ReadResponder[],
+    targets: readonly QuorumTarget[],
+    needed: number,
+    done: (holders: readonly QuorumTarget[]) => void,
+  ): void {
+    const holders: QuorumTarget[] = responders.filter((responder) => !this.#isStale(responder))
+    if (holders.length >= needed) {
+      done(holders)
+      return
+    }
+    const stale = responders.filter((responder) => this.#isStale(responder))
+    // Include the targets that have not replied yet only if the responders are too few.
+    const unanswered = targets.filter(({ node }) => !responders.some((responder) => responder.node === node))
+    const lacking = holders.length + stale.length < needed ? [...stale, ...unanswered] : stale
+    if (lacking.length === 0) {
+      done(holders)
+      return
+    }
+    reached(situations.blockingRepair)
+    this.#ctx.count('blocking-repairs')
+    let outstanding = lacking.length
+    let isDone = false
+    for (const target of lacking) {
+      this.#send(target, (isStored) => {
+        outstanding--
+        if (isStored) holders.push(target)
+        if (isDone || (holders.length < needed && outstanding > 0)) return
+        isDone = true
+        done(holders)
+      })
+    }
+  }
+
+  /** Whether this repair has already sent exactly this copy to the node. */
+  hasSent(node: EndpointId, copy: KeyCopy): boolean {
+    return this.#sent.has(node) && this.#ctx.versioning.digest(copy) === this.#digest
+  }
+
+  #isStale({ digest }: ReadResponder): boolean {
+    return digest !== this.#digest && !(digest === null && this.#isEmptyOrPurgeable)
+  }
+
+  /** Whether the copy is empty or has only tombstones past the grace period. A replica without such a copy is not stale. */
+  get #isEmptyOrPurgeable(): boolean {
+    const { wallMs, options } = this.#ctx
+    return this.#copy.versions.every((version) => version.value === null && wallMs - version.wallMs > options.graceUs / 1_000)
+  }
+
+  #send(target: QuorumTarget, done: (isStored: boolean) => void): void {
+    this.#sent.add(target.node)
+    reached(situations.readRepair)
+    this.#ctx.count('read-repairs')
+    if (target.node === this.#ctx.id) {
+      const stored = storeCopyOrHint(this.#ctx, this.#key, this.#copy, target.hintFor, 'read-repair', false)
+      if (stored === null) done(false)
+      else if (stored.position === null) done(true)
+      else this.#ctx.whenDurable(stored.position, () => done(true), stored.stream)
+      return
+    }
+    const { digest: map } = this.#ctx.membership.ring
+    const body: ReplicateRequest = {
+      type: 'replicate',
+      key: this.#key,
+      copy: this.#copy,
+      home: target.hintFor,
+      durable: false,
+      cause: 'read-repair',
+      map,
+    }
+    callWithRetry(this.#ctx, target.node, { ...body }, (reply) => done(reply?.type === 'replicated'))
+  }
+}

@@ -1,0 +1,141 @@
+/** The replica's side of reads and writes: storing a copy for a coordinator, and returning the local one. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { readEndpoint, readKey, readNullable } from '../../shared/schema-readers.ts'
+import type { MessageBody, NodeContext, Respond, UpdateCause } from '../core/node-context.ts'
+import { servePeers, servePeerWrites } from '../rpc/peer-handlers.ts'
+import { parseCopy } from '../versions/version-parsers.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import { type MapMismatch, mapMismatchOf } from './map-mismatch.ts'
+
+export interface ReplicateRequest {
+  readonly type: 'replicate'
+  readonly key: string
+  readonly copy: KeyCopy
+  /** The unavailable replica for which the receiver stores a hint, or null if the receiver is itself a replica. */
+  readonly home: EndpointId | null
+  /** With `durability=one`, whether this receiver must fsync before it acknowledges. */
+  readonly durable: boolean
+  readonly cause: 'replicate' | 'read-repair'
+  /** The coordinator's `confirmedMapDigest`. */
+  readonly map: string | null
+}
+
+/** `counts` is the largest strict W that the acknowledgement may count towards. */
+export type ReplicateReply =
+  | { readonly type: 'replicated'; readonly other: MapMismatch | null; readonly counts: number }
+  | { readonly type: 'declined' }
+
+/** `asHome` is true if the receiver is a replica of the key in the coordinator's ring. */
+export interface ReplicaReadRequest {
+  readonly type: 'read'
+  readonly key: string
+  readonly asHome: boolean
+  /** The coordinator's `confirmedMapDigest`. */
+  readonly map: string | null
+}
+
+export interface ReplicaReadResult {
+  readonly copy: KeyCopy | null
+  /** Nodes that may have the data that this replica has not received yet, or null if its partition is complete. */
+  readonly arriving: readonly EndpointId[] | null
+  /** The largest R that this reply may count towards. */
+  readonly counts: number
+  /** Whether this reply may count as a last resort in a sloppy read. */
+  readonly countsIfSloppy: boolean
+}
+
+export type ReplicaReadReply = ReplicaReadResult & { readonly type: 'copy'; readonly other: MapMismatch | null }
+
+/** Maximum number of substitute nodes listed in a reply, which is more than a coordinator ever queries. */
+export const MAX_SUBSTITUTES = 16
+
+/** The stream position that must be durable before a stored copy is acknowledged. With a null position there is nothing to wait for. */
+export interface StoredAt {
+  readonly stream: 'log' | 'bulk'
+  readonly position: number | null
+}
+
+export function serveReplica(ctx: NodeContext): void {
+  servePeerWrites(ctx, 'replicate', (body, reply) => replicate(ctx, body, reply))
+  servePeers(ctx, 'read', (_from, body, reply) => {
+    const key = readKey(body.key)
+    if (key === undefined) {
+      ctx.drop('malformed')
+      return
+    }
+    const reading = body.asHome === true && !isReplica(ctx, key) ? readAsNonReplica(ctx, key) : readLocally(ctx, key)
+    reply({ type: 'copy', ...reading, other: mapMismatchOf(ctx, key, body.map) } satisfies ReplicaReadReply)
+  })
+}
+
+function replicate(ctx: NodeContext, body: MessageBody, reply: Respond): void {
+  const [key, copy, hintFor] = [readKey(body.key), parseCopy(body.copy), readNullable(body.home, readEndpoint)]
+  if (key === undefined || copy === undefined || copy.versions.length === 0 || hintFor === undefined) {
+    ctx.drop('malformed')
+    return
+  }
+  const cause = body.cause === 'read-repair' ? 'read-repair' : 'replicate'
+  const stored = storeCopyOrHint(ctx, key, copy, hintFor, cause, body.durable === true)
+  if (stored === null) reply({ type: 'declined' } satisfies ReplicateReply)
+  else {
+    const [other, counts] = [mapMismatchOf(ctx, key, body.map), maxWriteQuorumFor(ctx, key)]
+    reply({ type: 'replicated', other, counts } satisfies ReplicateReply, stored.position, stored.stream)
+  }
+}
+
+/** Returns the largest strict W that this node may count towards for the key. */
+export function maxWriteQuorumFor({ membership, transfers }: NodeContext, key: string): number {
+  return transfers.maxWriteQuorum(membership.ring.partitionOf(key))
+}
+
+function isReplica({ membership, id }: NodeContext, key: string): boolean {
+  return membership.ring.replicasOf(membership.ring.partitionOf(key)).includes(id)
+}
+
+/** Stores the copy as this node's own, or as a hint for the replica `hintFor`. Returns null if it is refused. */
+export function storeCopyOrHint(
+  ctx: NodeContext,
+  key: string,
+  copy: KeyCopy,
+  hintFor: EndpointId | null,
+  cause: UpdateCause,
+  durable: boolean,
+): StoredAt | null {
+  const { ring } = ctx.membership
+  // A node that left and lost its disk has no ring, so it could never hand the copy off. Peers with a stale map may still send to it.
+  if (ring.members.length === 0) return null
+  // Maps can differ: a node that the coordinator treats as a fallback may know that it is a replica.
+  if (hintFor === null || hintFor === ctx.id || isReplica(ctx, key)) {
+    return { stream: 'log', position: ctx.copies.merge(key, copy, cause, durable) }
+  }
+  const { kept, position } = ctx.hints.add(hintFor, key, copy)
+  if (!kept) return null
+  return { stream: 'bulk', position: ctx.options.durability === 'all' || durable ? position : null }
+}
+
+/** Returns this node's reply to a read: its own copy merged with its hints. */
+export function readLocally(ctx: NodeContext, key: string): ReplicaReadResult {
+  const { membership, transfers } = ctx
+  const partition = membership.ring.partitionOf(key)
+  // The coordinator may have chosen this node by a newer or an outdated ring. In that case a missing copy proves nothing.
+  const holdsPartition = isReplica(ctx, key) || (membership.wasReplicaOf(key) && !transfers.hasHandedOff(partition))
+  if (!holdsPartition) return readAsNonReplica(ctx, key)
+  const arriving = transfers.substitutesFor(partition)?.slice(0, MAX_SUBSTITUTES) ?? null
+  const [counts, countsIfSloppy] = [transfers.maxReadQuorum(partition), transfers.countsInSloppyRead(partition)]
+  return { copy: localCopyOf(ctx, key), arriving, counts, countsIfSloppy }
+}
+
+/** Replies for a key that this node does not replicate. The reply does not count towards R, and refers the coordinator to the replicas. */
+function readAsNonReplica(ctx: NodeContext, key: string): ReplicaReadResult {
+  const { ring } = ctx.membership
+  const replicas = ring.replicasOf(ring.partitionOf(key)).slice(0, MAX_SUBSTITUTES)
+  return { copy: localCopyOf(ctx, key), arriving: replicas, counts: 0, countsIfSloppy: true }
+}
+
+/** Returns the merge of the node's own copy and its hints for the key, or null if it has neither. */
+export function localCopyOf(ctx: NodeContext, key: string): KeyCopy | null {
+  const own = ctx.copies.get(key)
+  const hinted = ctx.hints.mergedCopyOf(key)
+  if (hinted === null) return own
+  return ctx.copies.withoutSupersededDuplicates(key, own === null ? hinted : ctx.versioning.merge(own, hinted))
+}

@@ -1,0 +1,182 @@
+/**
+ * The entry point for client reads and writes: validates each request, then coordinates it or forwards it to a node that can (Dynamo §4.5).
+ */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { MessageBody, NodeContext } from '../core/node-context.ts'
+import type { DynamoReply, RefusalCode } from '../rpc/client-messages.ts'
+import { situations } from '../situations.ts'
+import { coordinateGet } from './get-coordinator.ts'
+import { coordinatePut } from './put-coordinator.ts'
+import { quorumTallyOf } from './quorum-tally.ts'
+import { type ForwardOutcome, MAX_HOPS, RequestForwarder } from './request-forwarder.ts'
+import { parseRequest, type ValidRequest } from './request-parser.ts'
+import { type QuorumTarget, selectTargets, type TargetPlan } from './target-selection.ts'
+
+/** Load shedding: further concurrent requests are refused, so that clients fail fast and the node can recover. */
+const MAX_RUNNING = 2_048
+
+type Done = (result: DynamoReply) => void
+
+/** The routing state of one request on this node. */
+interface RoutedRequest {
+  readonly request: ValidRequest
+  readonly body: MessageBody
+  /** The nodes that the request has already visited. */
+  readonly path: readonly EndpointId[]
+  /** The nodes that declined the forwarded request or timed out. */
+  readonly tried: Set<EndpointId>
+  /** Whether one of the tried nodes may have executed the request. */
+  maybe: boolean
+  readonly done: Done
+}
+
+export function serveClientRequests(ctx: NodeContext): void {
+  const dispatcher = new RequestDispatcher(ctx)
+  for (const type of ['put', 'get']) {
+    ctx.serve(type, (_from, body, result) => {
+      // Fencing: a delayed duplicate must not execute a write that an earlier incarnation refused (incarnation-fencing.ts).
+      if (typeof body.life === 'number' && body.life !== ctx.incarnation) {
+        reached(situations.otherIncarnation)
+        result({ type: 'other-life', life: ctx.incarnation })
+      } else dispatcher.dispatch(body, [], (outcome) => result({ ...outcome }))
+    })
+  }
+}
+
+class RequestDispatcher {
+  readonly #ctx: NodeContext
+  readonly #forwarder: RequestForwarder
+  #running = 0
+
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    this.#forwarder = new RequestForwarder(ctx, (_from, body, path, done) => {
+      if (!ctx.membership.isMember || this.#running >= MAX_RUNNING) return false
+      this.dispatch(body, path, done)
+      return true
+    })
+  }
+
+  dispatch(body: MessageBody, path: readonly EndpointId[], reply: Done): void {
+    const ctx = this.#ctx
+    const map = ctx.membership.ring.digest
+    const refuse = (code: RefusalCode, why: string): void => {
+      ctx.count(`refused-${code}`)
+      reply({ type: 'refused', code, why, maybe: false, map })
+    }
+    const parsed = parseRequest(ctx, body)
+    if (!parsed.ok) refuse(parsed.code, parsed.why)
+    else if (!ctx.membership.isMember) refuse('not-here', `${ctx.id} is no member of the ring`)
+    else if (this.#running >= MAX_RUNNING) refuse('overloaded', `${this.#running} operations are under way`)
+    else {
+      this.#running++
+      const done: Done = (result) => {
+        this.#running--
+        reply({ map: ctx.membership.ring.digest, ...result })
+      }
+      this.#route({ request: parsed.request, body, path, tried: new Set(), maybe: false, done })
+    }
+  }
+
+  #route(routed: RoutedRequest): void {
+    const ctx = this.#ctx
+    const { request, path, tried, done } = routed
+    const plan = selectTargets(ctx, request.key, NO_NODES)
+    const unmet = this.#checkQuorumPossible(routed, plan)
+    if (unmet !== null) {
+      done(unmet)
+      return
+    }
+    const eligible = plan.targets.filter((target) => target.hintFor === null || !this.#excludesFallbacks(request))
+    if (eligible.some(({ node }) => node === ctx.id)) {
+      this.#coordinate(routed, plan)
+      return
+    }
+    const next =
+      path.length + 1 < MAX_HOPS && tried.size < ctx.options.n
+        ? eligible.find(({ node }) => !path.includes(node) && !tried.has(node))
+        : undefined
+    if (next !== undefined) this.#forward(routed, next.node)
+    else this.#coordinateAsFallback(routed)
+  }
+
+  #forward(routed: RoutedRequest, to: EndpointId): void {
+    const { body, path, tried, done } = routed
+    const { id: _id, ...request } = body
+    this.#forwarder.send(to, request, [...path, this.#ctx.id], (outcome: ForwardOutcome) => {
+      // Even a node that declined the write may execute a delayed duplicate of it after a restart.
+      routed.maybe ||= body.type === 'put'
+      if (outcome !== 'declined' && outcome !== 'silent') {
+        done(routed.maybe && 'maybe' in outcome ? { ...outcome, maybe: true } : outcome)
+        return
+      }
+      reached(situations.forwardUnanswered)
+      tried.add(to)
+      this.#route(routed)
+    })
+  }
+
+  /** No target accepted the request, so this node coordinates it as a fallback node, if the quorum type allows that. */
+  #coordinateAsFallback(routed: RoutedRequest): void {
+    const ctx = this.#ctx
+    const { request, tried, done } = routed
+    if (request.type === 'put' && this.#excludesFallbacks(request)) {
+      done(this.#quorumFailure(routed, selectTargets(ctx, request.key, tried), []))
+      return
+    }
+    reached(situations.lastResort)
+    const plan = selectTargets(ctx, request.key, tried)
+    const unmet = this.#checkQuorumPossible(routed, plan)
+    if (unmet !== null) done(unmet)
+    else this.#coordinate(routed, request.type === 'put' ? withSelf(plan, ctx) : plan)
+  }
+
+  #coordinate({ request, maybe, done }: RoutedRequest, plan: TargetPlan): void {
+    const ctx = this.#ctx
+    const startUs = ctx.nowUs
+    const finish: Done = (result) => {
+      ctx.admission.recordLatency(ctx.nowUs - startUs)
+      ctx.count(COUNTERS[request.type][result.type])
+      done(maybe && 'maybe' in result ? { ...result, maybe: true } : result)
+    }
+    if (request.type === 'put') coordinatePut(ctx, request, plan, finish)
+    else coordinateGet(ctx, request, plan, finish)
+  }
+
+  /** Returns a failure reply if too few eligible nodes are up, before anything is stored. Otherwise returns null. */
+  #checkQuorumPossible(routed: RoutedRequest, plan: TargetPlan): DynamoReply | null {
+    const { request } = routed
+    const needed = request.type === 'put' ? request.terms.w : request.terms.r
+    const counting = plan.targets.filter(({ hintFor }) => hintFor === null || !this.#excludesFallbacks(request))
+    return counting.length >= needed ? null : this.#quorumFailure(routed, plan, counting)
+  }
+
+  #quorumFailure({ request, maybe }: RoutedRequest, plan: TargetPlan, counting: readonly QuorumTarget[]): DynamoReply {
+    const needed = request.type === 'put' ? request.terms.w : request.terms.r
+    return { type: 'unmet', ...quorumTallyOf(this.#ctx, counting), needed, missing: plan.absent, maybe }
+  }
+
+  /** Whether only replicas count: with a strict quorum, or for a write without hinted handoff. */
+  #excludesFallbacks({ type, terms }: ValidRequest): boolean {
+    return terms.strict || (type === 'put' && !this.#ctx.options.hintedHandoff)
+  }
+}
+
+const NO_NODES: ReadonlySet<EndpointId> = new Set()
+
+/** Counter names, precomputed to avoid building a string per request. */
+const COUNTERS: Readonly<Record<ValidRequest['type'], Readonly<Record<DynamoReply['type'], string>>>> = {
+  put: { done: 'put-done', unmet: 'put-unmet', refused: 'put-refused', map: 'put-map', changed: 'put-changed' },
+  get: { done: 'get-done', unmet: 'get-unmet', refused: 'get-refused', map: 'get-map', changed: 'get-changed' },
+}
+
+/** Replaces the last target with this node, because a coordinator must store the version that it creates. */
+function withSelf(plan: TargetPlan, { id, options }: NodeContext): TargetPlan {
+  if (plan.targets.some(({ node }) => node === id)) return plan
+  const [kept, displaced] = [plan.targets.slice(0, options.n - 1), plan.targets[options.n - 1]]
+  const hintFor = displaced?.hintFor ?? displaced?.node ?? plan.absent[0] ?? null
+  const targets: QuorumTarget[] = [{ node: id, hintFor }, ...kept]
+  return { ...plan, targets, spares: plan.spares.filter((node) => node !== id) }
+}

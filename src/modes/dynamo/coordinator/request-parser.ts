@@ -1,0 +1,58 @@
+/** Validates a client's read or write request, and resolves its R, W and quorum type. */
+
+import { readKey, readNullable, readValue } from '../../shared/schema-readers.ts'
+import type { MessageBody, NodeContext } from '../core/node-context.ts'
+import type { QuorumOverrides, RefusalCode } from '../rpc/client-messages.ts'
+import { parseCausalContext, parseWriteId } from '../versions/version-parsers.ts'
+import type { CausalContext } from '../versions/version-types.ts'
+
+export interface QuorumSpec {
+  readonly r: number
+  readonly w: number
+  /** Whether the quorum is strict, so that fallback nodes do not count. */
+  readonly strict: boolean
+}
+
+export type ValidRequest = { readonly key: string; readonly terms: QuorumSpec } & (
+  | { readonly type: 'put'; readonly value: string | null; readonly op: string; readonly context: CausalContext | null }
+  | { readonly type: 'get' }
+)
+
+export type RequestParseResult =
+  | { readonly ok: true; readonly request: ValidRequest }
+  | { readonly ok: false; readonly code: RefusalCode; readonly why: string }
+
+export function parseRequest(ctx: NodeContext, body: MessageBody): RequestParseResult {
+  const { type } = body
+  const key = readKey(body.key)
+  if (typeof body.key !== 'string' || key === '') return malformed('a request names a key')
+  if (key === undefined) return { ok: false, code: 'too-large', why: 'keys take 256 bytes' }
+  const terms = quorumSpecOf(ctx, body)
+  if (typeof terms === 'string') return malformed(terms)
+  if (type === 'get') return { ok: true, request: { type, key, terms } }
+  const [value, op, context] = [readValue(body.value), parseWriteId(body.op), readNullable(body.context ?? null, parseCausalContext)]
+  if (value === undefined && typeof body.value === 'string') return { ok: false, code: 'too-large', why: 'values take 64 kB' }
+  if (value === undefined) return malformed('a value is text')
+  if (op === undefined) return malformed('a write has a name')
+  if (context === undefined) return malformed('the context is not one of ours')
+  return { ok: true, request: { type: 'put', key, terms, value, op, context } }
+}
+
+/** Returns the request's quorum parameters with the settings as defaults, or an error text. */
+function quorumSpecOf({ options }: NodeContext, body: MessageBody): QuorumSpec | string {
+  const { r = options.r, w = options.w, quorum = options.quorum } = body as QuorumOverrides
+  for (const [name, count] of [['r', r] as const, ['w', w] as const]) {
+    if (!Number.isInteger(count) || count < 1) return `${name}=${formatValue(count)}: expected a whole number from 1 on`
+    if (count > options.n) return `${name}=${count} is more than n=${options.n}`
+  }
+  if (quorum !== 'sloppy' && quorum !== 'strict') return 'quorum is sloppy or strict'
+  return { r, w, strict: quorum === 'strict' }
+}
+
+function formatValue(value: unknown): string {
+  return typeof value === 'number' || typeof value === 'string' ? String(value).slice(0, 20) : typeof value
+}
+
+function malformed(why: string): RequestParseResult {
+  return { ok: false, code: 'malformed', why }
+}

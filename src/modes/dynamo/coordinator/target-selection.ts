@@ -1,0 +1,49 @@
+/**
+ * Selects the nodes that serve a request (Dynamo §4.5, §4.6): the first N healthy nodes of the preference list in this node's view. A
+ * target that is not a replica of the key is a fallback node for one that is down.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import type { Ring } from '../ring/ring.ts'
+
+export interface QuorumTarget {
+  readonly node: EndpointId
+  /** The unavailable replica that this fallback node replaces, or null if the node is itself a replica. */
+  readonly hintFor: EndpointId | null
+}
+
+export interface TargetPlan {
+  readonly partition: number
+  readonly replicas: readonly EndpointId[]
+  readonly targets: readonly QuorumTarget[]
+  /** Replicas that are not among the targets. Some may have a fallback node there. */
+  readonly absent: readonly EndpointId[]
+  /** The remaining healthy nodes in preference order, to be used as further fallback nodes. */
+  readonly spares: readonly EndpointId[]
+}
+
+/** Cache of plans by ring and partition, for the common case in which all nodes are up. */
+const HEALTHY_PLANS = new WeakMap<Ring, Map<number, TargetPlan>>()
+
+/** `avoid` lists nodes that just failed to respond. They are skipped even if the failure detector considers them up. */
+export function selectTargets(ctx: NodeContext, key: string, avoid: ReadonlySet<EndpointId>): TargetPlan {
+  const { ring } = ctx.membership
+  const partition = ring.partitionOf(key)
+  if (avoid.size > 0 || !ctx.detector.allUp) return computePlan(ctx, ring, partition, avoid)
+  const plans = HEALTHY_PLANS.get(ring) ?? new Map<number, TargetPlan>()
+  HEALTHY_PLANS.set(ring, plans)
+  const plan = plans.get(partition) ?? computePlan(ctx, ring, partition, avoid)
+  plans.set(partition, plan)
+  return plan
+}
+
+function computePlan(ctx: NodeContext, ring: Ring, partition: number, avoid: ReadonlySet<EndpointId>): TargetPlan {
+  const replicas = ring.replicasOf(partition)
+  const isHealthy = (node: EndpointId): boolean => node === ctx.id || (ctx.detector.isUp(node) && !avoid.has(node))
+  const healthy = ring.preferenceListOf(partition).filter(isHealthy)
+  const first = healthy.slice(0, ctx.options.n)
+  const absent = replicas.filter((replica) => !first.includes(replica))
+  let fallbacks = 0
+  const targets = first.map((node): QuorumTarget => ({ node, hintFor: replicas.includes(node) ? null : (absent[fallbacks++] ?? null) }))
+  return { partition, replicas, targets, absent, spares: healthy.slice(first.length) }
+}

@@ -1,0 +1,26 @@
+/** The lifecycle of a node's components, and the factories that build them. Tests can substitute their own factories. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
+import type { RecordSubject } from '../storage/live-records.ts'
+import type { AdmissionControl, DynamoRecord, HintStorage, NodeContext, RingMembership, TransferState } from './node-context.ts'
+
+/** At startup a component gets all recovered records in order, and then one call of `begin`. */
+export interface NodeComponent {
+  /** Replays a record from the disk. A component ignores the kinds that it does not own. */
+  recover?(record: DynamoRecord): void
+  /** Returns the subject's current record for compaction: null if it was deleted, undefined if another component owns it. */
+  currentRecordOf?(subject: RecordSubject): DynamoRecord | null | undefined
+  /** Called after recovery, when all components exist, to start timers. `lostDisk` is true if an earlier incarnation's data is gone. */
+  begin?(lostDisk: boolean): void
+}
+
+export interface ComponentFactories {
+  /** `founders` are the initial members. They exclude this node if it was started to join later. */
+  membership(ctx: NodeContext, founders: readonly EndpointId[]): RingMembership & NodeComponent
+  hints(ctx: NodeContext): HintStorage & NodeComponent
+  transfers(ctx: NodeContext): TransferState & NodeComponent
+  admission(ctx: NodeContext): AdmissionControl & NodeComponent
+  /** Components that no other component calls, such as anti-entropy and tombstone collection. */
+  readonly background: readonly ((ctx: NodeContext) => NodeComponent)[]
+  tree(): MerkleTree
+}

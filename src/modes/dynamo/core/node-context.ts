@@ -1,0 +1,195 @@
+/** The interfaces between the components of a Dynamo node. node.ts builds the components and gives each the same `NodeContext`. */
+import type { EndpointId, Message, Stream } from '../../../protocol/machine.ts'
+import type { LeaveProgress } from '../../../protocol/mode.ts'
+import type { Random } from '../../../protocol/random.ts'
+import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
+import type { DynamoBug } from '../bugs.ts'
+import type { RingChange } from '../ring/ring.ts'
+import type { PartitionedRing } from '../ring/ring-builder.ts'
+import type { DynamoOptions } from '../settings.ts'
+import type { KeyCopy, ValueVersion, Versioning } from '../versions/version-types.ts'
+
+/** A message without its envelope. It is untrusted: each field is validated where it is read. */
+export type MessageBody = Message & Readonly<Record<string, unknown>>
+
+/** Replies to a request, at most once. With `after`, the reply is held until that position of `stream` (default: the log) is durable. */
+export type Respond = (body: MessageBody, after?: number | null, stream?: Stream) => void
+
+export interface NodeContext {
+  readonly id: EndpointId
+  /** The current settings. Do not cache them, because `set` replaces the object. */
+  readonly options: DynamoOptions
+  readonly versioning: Versioning
+  readonly bug: DynamoBug
+  readonly random: Random
+  /** Number of times this node has started, including the current run. */
+  readonly incarnation: number
+  readonly nowUs: number
+  readonly wallMs: number
+  readonly membership: RingMembership
+  readonly copies: ReplicaStore
+  readonly hints: HintStorage
+  readonly detector: PeerFailureDetector
+  readonly transfers: TransferState
+  readonly admission: AdmissionControl
+
+  /** Sends a request, and calls `done` once with the reply or with null on timeout. Also feeds the failure detector. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
+  /** Registers the single handler for requests of this type. */
+  serve(type: string, serve: (from: EndpointId, body: MessageBody, reply: Respond) => void): void
+  /** Sends a one-way message. */
+  send(to: EndpointId, body: MessageBody): void
+  /** Schedules `run` after at least `delayUs`, and returns a function that cancels it. */
+  after(delayUs: number, run: () => void): () => void
+  /** Appends a record and returns its position. Hint records go to the bulk stream, all others to the log. */
+  store(record: DynamoRecord): number
+  /** Calls `run` when this position of `stream` (default: the log) is durable, synchronously if it already is. */
+  whenDurable(position: number, run: () => void, stream?: Stream): void
+  /** Emits an event to the event stream. */
+  emit(type: string, fields?: Readonly<Record<string, unknown>>): void
+  /** Increments a named counter, as read by `metric(read-repairs)`. */
+  count(name: string, by?: number): void
+  /** Counts an invalid message that was dropped. */
+  drop(reason: string): void
+}
+
+/** A record on a node's disk. Recovery replays the log first, then the hints. */
+export type DynamoRecord =
+  | { readonly kind: 'copy'; readonly key: string; readonly copy: KeyCopy }
+  /** Removes a key. `reaped` is its tombstone if the removal was a purge. */
+  | { readonly kind: 'drop'; readonly key: string; readonly reaped: KeyCopy | null }
+  /** A purged tombstone rewritten by compaction. Unlike `drop`, it does not remove a newer copy of the key. */
+  | { readonly kind: 'reaped'; readonly key: string; readonly copy: KeyCopy }
+  /** A snapshot of `RecentWrites`, written before compaction drops the copy records that it was built from. */
+  | { readonly kind: 'made'; readonly writes: unknown }
+  /** The full membership history; the newest record wins. `arriving` encodes the incomplete partitions. */
+  | { readonly kind: 'map'; readonly history: unknown; readonly arriving: unknown }
+  | { readonly kind: 'hint'; readonly home: EndpointId; readonly key: string; readonly copy: KeyCopy; readonly sinceMs: number }
+  | { readonly kind: 'hint-gone'; readonly home: EndpointId; readonly key: string }
+
+/** This node's view of the ring membership. Other nodes' views may differ until gossip converges. */
+export interface RingMembership {
+  readonly ring: PartitionedRing
+  /** All ring members except this node. */
+  readonly peers: readonly EndpointId[]
+  /** Whether this node's join has been acknowledged and it has not left since. */
+  readonly isMember: boolean
+  /** Whether the node was removed by force and has not rejoined. Data from such a node must be rejected. */
+  isRemoved(node: EndpointId): boolean
+  /** Whether another node has had the same membership map at some time during this incarnation. */
+  readonly isShared: boolean
+  /** The progress of this node's leave, or null if it is a member or never was one. */
+  readonly departure: LeaveProgress | null
+  readonly history: readonly RingChange[]
+  /** Registers a listener that runs after each membership change, before the change is persisted. */
+  onChange(run: RingChangeListener): void
+  /** Whether this node replicated the key under one of the recent rings that it remembers. */
+  wasReplicaOf(key: string): boolean
+  /** Rebuilds the rings before each of the last few changes, including rings that this node never used. */
+  previousRings(): readonly PartitionedRing[]
+  /** Starts a gossip exchange with a peer that appears to have a different membership map. */
+  reconcileWith(peer: EndpointId): void
+  /** Writes the history and the incomplete partitions as one log record, and returns its position. */
+  persist(): number
+  /** The log position of the newest membership record. Peers must not rely on the map until that position is durable. */
+  readonly position: number
+}
+
+/** The mechanism that delivered a copy to this node, for the repair statistics. */
+export type UpdateCause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merkle' | 'transfer'
+
+/** The node's own copies: the keys that it replicates, and those that it still has to hand off. */
+export interface ReplicaStore {
+  get(key: string): KeyCopy | null
+  /**
+   * Merges a copy into the store. Returns the log position that must be durable before an acknowledgement, or null if the data is durable
+   * already or is held in the write buffer.
+   */
+  merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
+  /** Returns the actor id for the key's next dot. It is never an id whose counter this node may have forgotten. */
+  actorFor(key: string, base: KeyCopy): string
+  /** Notes that this node created `version`, on its own copy or on a hint. */
+  recordVersion(key: string, version: ValueVersion): void
+  /** Returns the version that a recent write created, without its value, even if it has been superseded. */
+  findRecentWrite(key: string, op: string): ValueVersion | null
+  /** Removes the duplicate versions of retried writes whose other version is known to be superseded. */
+  withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy
+  /** Flushes the write buffer, and returns the position of the newest record. */
+  flush(): number
+  /** Removes a key after all its replicas have confirmed the handoff. */
+  drop(key: string): void
+  /** Removes a deleted key, but remembers its tombstone for a while to reject delayed old values. */
+  purge(key: string): void
+  /** Returns the key's tombstone if it was purged recently. */
+  purgedTombstoneOf(key: string): KeyCopy | null
+  /** Removes all copies, as after a disk loss. */
+  clear(): void
+  /** Returns the stored keys in a partition of the current ring. */
+  keysIn(partition: number): readonly string[]
+  /** Returns the partitions in which this node stores at least one key. */
+  partitions(): readonly number[]
+  tree(partition: number): MerkleTree
+  readonly size: number
+}
+
+/** The copies that this node holds for unavailable replicas, apart from its own. */
+export interface HintStorage {
+  /** Whether a new hint for this replica would be stored. A coordinator must check this before it creates a version. */
+  accepts(replica: EndpointId): boolean
+  /** Stores a hint. `kept` is false if hinted handoff is off or the hint window has expired. `position` is in the bulk stream. */
+  add(replica: EndpointId, key: string, copy: KeyCopy): { readonly kept: boolean; readonly position: number }
+  /** Returns the merge of all hints for the key, so that reads can see them. */
+  mergedCopyOf(key: string): KeyCopy | null
+  count(replica?: EndpointId): number
+  /** The replicas that have pending hints. */
+  readonly replicas: readonly EndpointId[]
+  /** Deletes all hints, and returns the bulk stream position of the last deletion. */
+  clear(): number
+}
+
+/** The node's local view of which peers are reachable. It is not shared with other nodes. */
+export interface PeerFailureDetector {
+  isUp(peer: EndpointId): boolean
+  recordRequest(peer: EndpointId): void
+  /** Only replies count as a sign of life: a request from a peer does not prove that the peer can receive from this node. */
+  recordReply(peer: EndpointId): void
+  readonly down: readonly EndpointId[]
+  readonly allUp: boolean
+}
+
+/** The state of partition transfers: partitions not yet fully received, and partitions to hand off. */
+export interface TransferState {
+  /** Returns the nodes that may answer a read of the partition instead of this one, or null if the partition is complete here. */
+  substitutesFor(partition: number): readonly EndpointId[] | null
+  /** Returns the sources of an incomplete partition that have not been merged yet. */
+  unmergedSources(partition: number): readonly EndpointId[]
+  /** Returns the largest R that this node may count towards: N if the partition is complete, 0 if it counts towards no read. */
+  maxReadQuorum(partition: number): number
+  /** Returns the largest strict W that this node may count towards: N if the partition is complete or all sources share its map. */
+  maxWriteQuorum(partition: number): number
+  /** Whether this node may count as a last resort in a sloppy read. */
+  countsInSloppyRead(partition: number): boolean
+  /** Whether this node dropped the partition under the current ring, after all replicas confirmed it. */
+  hasHandedOff(partition: number): boolean
+  /** Whether the membership map can be trusted. After a disk loss it is the initial map, until a peer with an intact disk confirms it. */
+  readonly isMapConfirmed: boolean
+  /** Number of partitions for which this node does not yet count towards a quorum, under the current settings. */
+  readonly uncounted: number
+  /** Number of partitions still to be received (`incoming`), and of copies that their new replicas have not confirmed (`outgoing`). */
+  readonly incoming: number
+  readonly outgoing: number
+  /** The replicas that have not confirmed the outgoing copies. */
+  readonly waitsFor: readonly EndpointId[]
+  /** The transfer state as plain data, persisted in the membership record. */
+  readonly record: unknown
+}
+
+/** Throttles background work according to the latency of client requests in the last minute. */
+export interface AdmissionControl {
+  recordLatency(us: number): void
+  /** Returns how many of the requested background items may run now. With 0, the caller retries later. */
+  admit(requested: number): number
+}
+
+/** `skipped` is true if other nodes may have used an intermediate ring that this node never saw, and in which it was a replica. */
+export type RingChangeListener = (before: PartitionedRing, now: PartitionedRing, skipped: boolean) => void

@@ -1,0 +1,279 @@
+/** The implementation of `NodeContext`: timers, RPC, the write-ahead log and the output of each step. It contains no Dynamo logic. */
+import { assert } from '../../../protocol/assert.ts'
+import type { EndpointId, Message, Output, Stream } from '../../../protocol/machine.ts'
+import { emptyOutput } from '../../../protocol/machine.ts'
+import type { NodeMachineOptions } from '../../../protocol/mode.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { Timers } from '../../shared/timers.ts'
+import { bugs, type DynamoBug } from '../bugs.ts'
+import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
+import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
+import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
+import { LiveRecordIndex } from '../storage/live-records.ts'
+import { encodeDynamoRecord, RecentRecords, streamOf } from '../storage/record-codec.ts'
+import type { Versioning } from '../versions/version-types.ts'
+import type {
+  AdmissionControl,
+  DynamoRecord,
+  HintStorage,
+  MessageBody,
+  NodeContext,
+  PeerFailureDetector,
+  ReplicaStore,
+  Respond,
+  RingMembership,
+  TransferState,
+} from './node-context.ts'
+
+type Components = Pick<NodeContext, 'membership' | 'copies' | 'hints' | 'detector' | 'transfers' | 'admission'>
+
+type RequestHandler = (from: EndpointId, body: MessageBody, reply: Respond) => void
+
+/** Counter names are fixed in the code, so exceeding this limit indicates a leak. */
+const MAX_COUNTERS = 512
+
+export class NodeKernel implements NodeContext {
+  readonly id: EndpointId
+  readonly bug: DynamoBug
+  readonly random: Random
+  readonly versioning: Versioning
+  readonly counters = new Map<string, number>()
+  readonly dropped = new Map<string, number>()
+  readonly recentRecords = new RecentRecords()
+  readonly liveRecords: Readonly<Record<Stream, LiveRecordIndex>> = { log: new LiveRecordIndex(), bulk: new LiveRecordIndex() }
+  options: DynamoOptions
+  incarnation = 0
+  wallMs = 0
+  readonly #timers = new Timers()
+  readonly #duplicates = new DuplicateFilter()
+  readonly #handlers = new Map<string, RequestHandler>()
+  readonly #positions: Record<Stream, number> = { log: 0, bulk: 0 }
+  readonly #durable: Record<Stream, number> = { log: 0, bulk: 0 }
+  readonly #waiting: Readonly<Record<Stream, DurableQueue>> = { log: new DurableQueue(), bulk: new DurableQueue() }
+  #rpc: DynamoRpcCaller | null = null
+  #components: Components | null = null
+  #output: Output = emptyOutput()
+
+  /** Throws RangeError for invalid settings or an unknown bug name. */
+  constructor({ id, settings, bug, random }: NodeMachineOptions, versioningOf: (options: DynamoOptions, bug: DynamoBug) => Versioning) {
+    this.id = id
+    this.options = parseDynamoOptions(settings)
+    this.bug = parseBug(bug)
+    this.random = random
+    this.versioning = versioningOf(this.options, this.bug)
+  }
+
+  get nowUs(): number {
+    return this.#timers.nowUs
+  }
+
+  get membership(): RingMembership {
+    return this.#attached.membership
+  }
+  get copies(): ReplicaStore {
+    return this.#attached.copies
+  }
+  get hints(): HintStorage {
+    return this.#attached.hints
+  }
+  get detector(): PeerFailureDetector {
+    return this.#attached.detector
+  }
+  get transfers(): TransferState {
+    return this.#attached.transfers
+  }
+  get admission(): AdmissionControl {
+    return this.#attached.admission
+  }
+
+  /** Wires up the components. They must not access each other before this call, for example in their constructors. */
+  attach(components: Components): void {
+    this.#components = components
+  }
+
+  // -- called by DynamoNode
+
+  /** The incarnation becomes part of every request id, so that replies to an earlier incarnation are ignored. */
+  start(incarnation: number): void {
+    this.incarnation = incarnation
+    this.#rpc = new DynamoRpcCaller({
+      idPrefix: `${this.id}.${incarnation}`,
+      timers: this.#timers,
+      send: (to, body) => {
+        this.detector.recordRequest(to)
+        this.send(to, body)
+      },
+      onReply: (peer) => this.detector.recordReply(peer),
+    })
+  }
+
+  /** Accounts for a record that was read from the disk at startup. */
+  recoverRecord(stream: Stream, position: number, record: DynamoRecord, bytes: number): void {
+    this.recentRecords.add(position, record)
+    this.liveRecords[stream].add(position, record, bytes)
+  }
+
+  /** Marks the `count` recovered records of a stream as written and durable. */
+  finishRecovery(stream: Stream, count: number): void {
+    this.#positions[stream] = count
+    this.#durable[stream] = count
+  }
+
+  setTime(nowUs: number, wallMs: number): void {
+    assert(nowUs >= this.#timers.nowUs, 'time never goes back')
+    this.#timers.nowUs = nowUs
+    this.wallMs = wallMs
+  }
+
+  /** The time of the next timer. A step that comes much later means that the process was paused. */
+  get deadlineUs(): number {
+    return this.#timers.deadlineUs
+  }
+
+  runDue(): void {
+    this.#timers.runDue()
+  }
+
+  markDurable(stream: Stream, upTo: number): void {
+    assert(upTo <= this.#positions[stream], `${stream} ${upTo} was never written (${this.#positions[stream]})`)
+    // Sync completions may arrive out of order, and a later position covers all earlier ones.
+    this.#durable[stream] = Math.max(this.#durable[stream], upTo)
+    this.#waiting[stream].release(this.#durable[stream])
+  }
+
+  /** Dispatches a message: a reply to its pending call, a request to its handler. */
+  receive(from: EndpointId, body: MessageBody): void {
+    if (this.#rpc?.receive(from, body) === true) return
+    if (typeof body.id === 'string' && this.#duplicates.isDuplicate(from, body.id)) {
+      this.drop('repeated')
+      return
+    }
+    const serve = this.#handlers.get(body.type)
+    if (serve === undefined) {
+      this.drop('unknown-type')
+      return
+    }
+    serve(from, body, this.#responderFor(from, body.id))
+  }
+
+  takeOutput(): Output {
+    const output = this.#output
+    this.#output = emptyOutput()
+    output.deadlineUs = this.#timers.deadlineUs
+    return output
+  }
+
+  positionsOf(stream: Stream): { readonly last: number; readonly durable: number } {
+    return { last: this.#positions[stream], durable: this.#durable[stream] }
+  }
+
+  // -- NodeContext
+
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    assert(to !== this.id, 'a node asks others')
+    assert(this.#rpc !== null, 'a node starts before it asks')
+    this.#rpc.call(to, body, timeoutUs, done)
+  }
+
+  serve(type: string, serve: RequestHandler): void {
+    assert(!this.#handlers.has(type), `one server for ${type}`)
+    this.#handlers.set(type, serve)
+  }
+
+  send(to: EndpointId, body: Message): void {
+    assert(to !== this.id, 'a node does not write to itself')
+    this.#output.send.push({ to, message: body })
+  }
+
+  after(delayUs: number, run: () => void): () => void {
+    return this.#timers.after(delayUs, run)
+  }
+
+  store(record: DynamoRecord): number {
+    const position = this.rewrite(record)
+    this.recentRecords.add(position, record)
+    return position
+  }
+
+  /** Appends a record without listing it among the recent records, as compaction needs. */
+  rewrite(record: DynamoRecord): number {
+    const stream = streamOf(record)
+    const bytes = encodeDynamoRecord(record)
+    this.#output.store.push({ stream, bytes })
+    const position = ++this.#positions[stream]
+    this.liveRecords[stream].add(position, record, bytes.length)
+    return position
+  }
+
+  /** Drops the stream's records up to `upTo`. All live data among them must have been durably rewritten. */
+  compact(stream: Stream, upTo: number): void {
+    this.#output.compact.push({ stream, upTo })
+  }
+
+  whenDurable(position: number, run: () => void, stream: Stream = 'log'): void {
+    assert(position <= this.#positions[stream], 'only what was written becomes durable')
+    if (position <= this.#durable[stream]) run()
+    else this.#waiting[stream].add(position, run)
+  }
+
+  emit(type: string, fields: Readonly<Record<string, unknown>> = {}): void {
+    this.#output.events.push({ ...fields, type })
+  }
+
+  count(name: string, by = 1): void {
+    assert(this.counters.size < MAX_COUNTERS || this.counters.has(name), 'counters have few names')
+    this.counters.set(name, (this.counters.get(name) ?? 0) + by)
+  }
+
+  drop(reason: string): void {
+    this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1)
+  }
+
+  // -- internals
+
+  get #attached(): Components {
+    assert(this.#components !== null, 'parts are asked once all of them exist')
+    return this.#components
+  }
+
+  /** Returns the reply function for a request. A message without an id is one-way, and its reply is discarded. */
+  #responderFor(from: EndpointId, id: unknown): Respond {
+    let answered = false
+    return (body, after = null, stream = 'log') => {
+      assert(!answered, 'a request is answered once')
+      answered = true
+      if (typeof id !== 'string') return
+      const message = { ...body, re: id }
+      if (after === null || after <= this.#durable[stream]) this.#output.send.push({ to: from, message })
+      else this.#output.sendAfter.push({ to: from, message, stream, upTo: after })
+    }
+  }
+}
+
+/** Callbacks that wait for a stream position to become durable, in the order of registration. */
+class DurableQueue {
+  #waiting: { readonly position: number; readonly run: () => void }[] = []
+
+  add(position: number, run: () => void): void {
+    this.#waiting.push({ position, run })
+  }
+
+  release(durable: number): void {
+    const waiting = this.#waiting
+    if (waiting.length === 0) return
+    this.#waiting = []
+    const due: (() => void)[] = []
+    for (const waiter of waiting) {
+      if (waiter.position <= durable) due.push(waiter.run)
+      else this.#waiting.push(waiter)
+    }
+    for (const run of due) run()
+  }
+}
+
+function parseBug(name: string): DynamoBug {
+  if (name === 'none') return 'none'
+  const found = bugs.find((bug) => bug.name === name)
+  if (found === undefined) throw new RangeError(`dynamo has no bug ${name}`)
+  return found.name
+}

@@ -1,0 +1,214 @@
+/**
+ * The failure detector (Dynamo §4.8.3). A peer is marked down when a request to it has waited for `detector-timeout` without any reply from
+ * it, and up again on a reply. The verdict is local and is not gossiped.
+ */
+
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { MessageBody, NodeContext, PeerFailureDetector, Respond } from '../core/node-context.ts'
+import { PeerStatusReporter } from './peer-status-reporter.ts'
+
+/** With `detector=swim`, the number of other nodes asked to ping a peer before it is marked down. */
+const INDIRECT_PROBES = 3
+/** Minimum number of pings sent to an unresponsive peer before it is marked down. */
+const PINGS_PER_TIMEOUT = 3
+/** Caps the check interval, so that lowering the timeout at run time takes effect soon. */
+const MAX_CHECK_INTERVAL_US = 500_000
+
+/** State changes of a flapping peer are reported this often per minute, and after that only at powers of ten. */
+const MAX_REPORTS_PER_MINUTE = 4
+const MINUTE_US = 60_000_000
+
+/** Total number of pings per timeout period, shared among all peers that are down. */
+const DOWN_PINGS_PER_TIMEOUT = 4
+
+interface PeerState {
+  /** When the oldest request since the peer's last reply was sent, or null if there is none. */
+  waitingSinceUs: number | null
+  /** Whether a check is scheduled. There is one timer per peer, however many requests are pending. */
+  hasTimer: boolean
+  down: boolean
+  /** Number of replies so far. An indirect probe is ignored if a reply arrives while it runs. */
+  replyCount: number
+  /** Number of up/down changes since `flapsSinceUs`. */
+  flaps: number
+  flapsSinceUs: number
+}
+
+export class LocalFailureDetector implements PeerFailureDetector {
+  readonly #ctx: NodeContext
+  readonly #peers = new Map<EndpointId, PeerState>()
+  readonly #reporter: PeerStatusReporter
+  #downCount = 0
+
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    this.#reporter = new PeerStatusReporter(ctx)
+    ctx.serve('ping', (_from, _body, reply) => reply({ type: 'pong' }))
+    ctx.serve('ping-for-me', (from, body, reply) => this.#pingForOther(from, body, reply))
+  }
+
+  get down(): readonly EndpointId[] {
+    return [...this.#peers].filter(([, state]) => state.down).map(([peer]) => peer)
+  }
+
+  get allUp(): boolean {
+    return this.#downCount === 0
+  }
+
+  isUp(peer: EndpointId): boolean {
+    return this.#peers.get(peer)?.down !== true
+  }
+
+  recordRequest(peer: EndpointId): void {
+    if (!isNode(peer)) return
+    const state = this.#stateOf(peer)
+    if (state.waitingSinceUs !== null || state.down) return
+    state.waitingSinceUs = this.#ctx.nowUs
+    if (!state.hasTimer) this.#scheduleCheck(peer, state, this.#checkIntervalUs)
+  }
+
+  recordReply(peer: EndpointId): void {
+    const state = this.#peers.get(peer)
+    if (state === undefined) return
+    state.waitingSinceUs = null
+    state.replyCount++
+    this.#markUp(peer, state, 'it answered')
+  }
+
+  /** Restarts all waiting periods after this node was itself paused, so that no peer is blamed for the pause. */
+  onLocalStall(): void {
+    for (const state of this.#peers.values()) if (state.waitingSinceUs !== null) state.waitingSinceUs = this.#ctx.nowUs
+  }
+
+  #stateOf(peer: EndpointId): PeerState {
+    const existing = this.#peers.get(peer)
+    if (existing !== undefined) return existing
+    const state: PeerState = { waitingSinceUs: null, hasTimer: false, down: false, replyCount: 0, flaps: 0, flapsSinceUs: 0 }
+    this.#peers.set(peer, state)
+    return state
+  }
+
+  get #checkIntervalUs(): number {
+    return Math.min(this.#ctx.options.detectorUs / (PINGS_PER_TIMEOUT + 1), MAX_CHECK_INTERVAL_US)
+  }
+
+  #scheduleCheck(peer: EndpointId, state: PeerState, delayUs: number): void {
+    state.hasTimer = true
+    this.#ctx.after(delayUs, () => {
+      state.hasTimer = false
+      this.#check(peer, state)
+    })
+  }
+
+  /** Pings the peer a few times while a request is pending, because that request may be lost or waiting for a slow disk. */
+  #check(peer: EndpointId, state: PeerState): void {
+    const { nowUs, options } = this.#ctx
+    if (state.waitingSinceUs === null || state.down) return
+    const waitedUs = nowUs - state.waitingSinceUs
+    if (waitedUs >= options.detectorUs) {
+      this.#onTimeout(peer, state)
+      return
+    }
+    const step = this.#checkIntervalUs
+    this.#scheduleCheck(peer, state, Math.min(step - (waitedUs % step), options.detectorUs - waitedUs))
+    if (waitedUs >= step) this.#ctx.call(peer, { type: 'ping' }, options.detectorUs, () => {})
+  }
+
+  #onTimeout(peer: EndpointId, state: PeerState): void {
+    state.waitingSinceUs = null
+    if (this.#ctx.options.detector === 'local') {
+      this.#markDown(peer, state, 'no answer')
+      return
+    }
+    const { replyCount } = state
+    this.#probeIndirectly(peer, (asked, isAlive) => {
+      if (state.replyCount !== replyCount) return
+      if (isAlive) this.#ctx.count('indirect-acks')
+      else this.#markDown(peer, state, asked === 0 ? 'no answer, and nobody to ask' : `no answer, nor to ${asked} others`)
+    })
+  }
+
+  #markDown(peer: EndpointId, state: PeerState, why: string): void {
+    if (state.down) return
+    state.down = true
+    this.#downCount++
+    this.#report('peer-down', peer, state, why)
+    this.#scheduleRecoveryPing(peer, state)
+  }
+
+  #markUp(peer: EndpointId, state: PeerState, why: string): void {
+    if (!state.down) return
+    state.down = false
+    this.#downCount--
+    this.#report('peer-up', peer, state, why)
+  }
+
+  /** Emits an event for every state change. The report for users omits non-members, and is rate-limited for flapping peers. */
+  #report(type: 'peer-down' | 'peer-up', peer: EndpointId, state: PeerState, why: string): void {
+    const { nowUs, membership } = this.#ctx
+    if (state.flaps === 0 || nowUs - state.flapsSinceUs > MINUTE_US) {
+      state.flaps = 0
+      state.flapsSinceUs = nowUs
+    }
+    const nth = ++state.flaps
+    this.#ctx.count(type)
+    this.#ctx.emit(type, { peer, why })
+    if (!membership.peers.includes(peer) || (nth > MAX_REPORTS_PER_MINUTE && !/^10+$/.test(String(nth)))) return
+    const reason = nth > MAX_REPORTS_PER_MINUTE ? `${why}; it changed ${nth} times within a minute` : why
+    this.#reporter.add(peer, { type: type === 'peer-down' ? 'peers-down' : 'peers-up', why: reason })
+  }
+
+  /** Pings a down peer once per timeout period, or less often if many are down, until it replies or leaves the ring. */
+  #scheduleRecoveryPing(peer: EndpointId, state: PeerState): void {
+    const ctx = this.#ctx
+    // Scale the interval, or a brief outage in a cluster of a hundred nodes would cause a ping storm.
+    const pace = Math.max(1, this.down.length / DOWN_PINGS_PER_TIMEOUT)
+    ctx.after(ctx.options.detectorUs * pace, () => {
+      if (!state.down) return
+      if (!ctx.membership.peers.includes(peer)) {
+        this.#peers.delete(peer)
+        // Clear the flag, so that a pending indirect probe does not mark the forgotten peer as up.
+        state.down = false
+        this.#downCount--
+        return
+      }
+      ctx.call(peer, { type: 'ping' }, ctx.options.detectorUs, (pong) => {
+        if (pong !== null || ctx.options.detector === 'local') return
+        this.#probeIndirectly(peer, (_asked, isAlive) => {
+          if (isAlive) this.#markUp(peer, state, 'others hear it')
+        })
+      })
+      this.#scheduleRecoveryPing(peer, state)
+    })
+  }
+
+  /** SWIM's indirect probe: if another node can reach the peer, only this node's link to it is faulty. */
+  #probeIndirectly(peer: EndpointId, done: (asked: number, isAlive: boolean) => void): void {
+    const ctx = this.#ctx
+    const others = ctx.random.shuffle(ctx.membership.peers.filter((other) => other !== peer && this.isUp(other))).slice(0, INDIRECT_PROBES)
+    if (others.length === 0) {
+      done(0, false)
+      return
+    }
+    let outstanding = others.length
+    let isAlive = false
+    for (const other of others) {
+      ctx.call(other, { type: 'ping-for-me', peer }, 2 * ctx.options.detectorUs, (reply) => {
+        outstanding--
+        isAlive ||= reply?.type === 'pong'
+        if (outstanding === 0) done(others.length, isAlive)
+      })
+    }
+  }
+
+  #pingForOther(from: EndpointId, body: MessageBody, reply: Respond): void {
+    const ctx = this.#ctx
+    const { peer } = body
+    if (!isNode(from) || typeof peer !== 'string' || peer === from || !ctx.membership.peers.includes(peer)) {
+      ctx.drop('bad-peer')
+      return
+    }
+    ctx.call(peer, { type: 'ping' }, ctx.options.detectorUs, (pong) => reply({ type: pong === null ? 'silence' : 'pong' }))
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * Handles a node's own graceful leave (decommission): it records the leave, hands off its data, and finishes when no member needs it. The
+ * leave continues without a waiting client, and after a restart.
+ */
+
+import { compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { LeaveProgress } from '../../../protocol/mode.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { NodeContext, Respond } from '../core/node-context.ts'
+import { lastToLeave } from '../ring/membership-history.ts'
+import { situations } from '../situations.ts'
+import { refuseChange, refuseNonMember } from './change-refusals.ts'
+import type { Gossip } from './gossip.ts'
+import { lastJoinTimeOf } from './history-merge.ts'
+import type { MembershipMap } from './membership-map.ts'
+
+/** Interval at which a leaving node checks whether its handoff is complete. */
+const POLL_US = 50_000
+/** Maximum number of client requests that wait for one leave. Further ones are dropped. */
+const MAX_WAITING = 64
+const GOODBYE_INTERVAL_US = 100_000
+const GOODBYE_TIMEOUT_US = 500_000
+/** After this time the node leaves even if members still want data from it, since they can fetch it elsewhere. */
+const MAX_GOODBYE_US = 15_000_000
+
+export class LeaveHandler {
+  readonly #ctx: NodeContext
+  readonly #map: MembershipMap
+  readonly #gossip: Gossip
+  #waiting: Respond[] = []
+  /** `leaving`: the handoff is in progress. `gone`: the handoff is complete and the members have acknowledged the leave. */
+  #state: 'none' | 'leaving' | 'gone' = 'none'
+  /** Whether all reachable members know of the leave and need nothing more from this node. */
+  #isAcknowledged = true
+  /** The members that have not acknowledged the leave yet. */
+  #unacknowledged: readonly EndpointId[] = []
+
+  constructor(ctx: NodeContext, map: MembershipMap, gossip: Gossip) {
+    this.#ctx = ctx
+    this.#map = map
+    this.#gossip = gossip
+    map.onBegin(() => {
+      if (this.#hasLeft) reached(situations.leaveResumed)
+      this.#updateState()
+    })
+    map.onChange(() => this.#updateState())
+  }
+
+  /** The progress of the leave, or null if this node is a member or never was one. */
+  get departure(): LeaveProgress | null {
+    if (this.#state === 'none') return null
+    const done = this.#state === 'gone'
+    return { done, waitsFor: done ? [] : [...new Set([...this.#ctx.transfers.waitsFor, ...this.#unacknowledged])].sort(compareIds) }
+  }
+
+  /** `joinTime` is the Lamport time of the join that the caller wants to end, or null for any. A node that has rejoined since refuses. */
+  leave(from: EndpointId, joinTime: number | null, reply: Respond): void {
+    const { id } = this.#ctx
+    const { members } = this.#map.ring
+    if (!members.includes(id)) {
+      if (isNode(from)) this.#replyWithProgress(reply)
+      else if (this.#state === 'leaving') this.#addWaiter(reply)
+      else refuseNonMember(reply, id, this.#map)
+      return
+    }
+    if (joinTime !== null && lastJoinTimeOf(this.#map.history, id) > joinTime) {
+      this.#refuseRejoined(reply)
+      return
+    }
+    if (members.length === 1) {
+      refuseChange(reply, `${id} is the last node of the ring`)
+      return
+    }
+    if (this.#map.recordChange('leave', id) === null) {
+      refuseChange(reply, 'the map is full')
+      return
+    }
+    reached(situations.leaveRecorded)
+    this.#gossip.gossipNow()
+    if (isNode(from)) this.#replyWithProgress(reply)
+    else this.#addWaiter(reply)
+  }
+
+  get #hasLeft(): boolean {
+    const { id } = this.#ctx
+    return this.#map.history.some(({ node }) => node === id) && !this.#map.ring.members.includes(id)
+  }
+
+  get #isDrained(): boolean {
+    return this.#isAcknowledged && this.#ctx.transfers.outgoing === 0 && this.#ctx.hints.count() === 0
+  }
+
+  /** Starts the handoff when the history says that this node has left, and stops it when the node rejoins. */
+  #updateState(): void {
+    if (lastToLeave(this.#map.history) === this.#ctx.id) this.#ctx.after(0, () => this.#rejoinIfLast())
+    if (this.#hasLeft === (this.#state !== 'none')) return
+    if (!this.#hasLeft) {
+      this.#end('none')
+      return
+    }
+    this.#state = 'leaving'
+    this.#isAcknowledged = false
+    this.#ctx.after(0, () => this.#announceLeave(this.#ctx.nowUs + MAX_GOODBYE_US))
+    this.#pollUntilDrained()
+  }
+
+  /** If all members left concurrently, the last one rejoins, so that the data has somewhere to go. */
+  #rejoinIfLast(): void {
+    const { id } = this.#ctx
+    if (lastToLeave(this.#map.history) !== id) return
+    for (const reply of this.#waiting.splice(0)) refuseChange(reply, `${id} is the last node of the ring`)
+    if (this.#map.recordChange('join', id) !== null) this.#gossip.gossipNow()
+  }
+
+  /** Replies at once to a node that relays a client's leave request. That node polls for completion. */
+  #replyWithProgress(reply: Respond): void {
+    reply({ type: 'leaving', left: this.#state === 'gone', history: this.#map.history }, this.#map.position)
+  }
+
+  #addWaiter(reply: Respond): void {
+    if (this.#waiting.length < MAX_WAITING) this.#waiting.push(reply)
+    else this.#ctx.drop('too-many-wait-for-leave')
+  }
+
+  #pollUntilDrained(): void {
+    this.#ctx.after(POLL_US, () => {
+      if (this.#state !== 'leaving') return
+      if (this.#isDrained) this.#end('gone')
+      else this.#pollUntilDrained()
+    })
+  }
+
+  #end(state: 'none' | 'gone'): void {
+    this.#state = state
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const reply of waiting) {
+      if (state === 'gone') reply({ type: 'changed', node: this.#ctx.id, history: this.#map.history }, this.#map.position)
+      else this.#refuseRejoined(reply)
+    }
+  }
+
+  #refuseRejoined(reply: Respond): void {
+    refuseChange(reply, `${this.#ctx.id} joined again meanwhile`, true)
+  }
+
+  /** Announces the leave repeatedly, until all reachable members know of it and none still needs data from this node. */
+  #announceLeave(untilUs: number): void {
+    const ctx = this.#ctx
+    const { peers } = ctx.membership
+    if (this.#state !== 'leaving') return
+    const up = peers.filter((peer) => ctx.detector.isUp(peer))
+    const [informed, waiting] = [new Set<EndpointId>(), new Set<EndpointId>()]
+    let outstanding = up.length
+    const onRoundDone = (): void => {
+      this.#isAcknowledged = peers.length === 0 || (informed.size > 0 && (waiting.size === 0 || ctx.nowUs > untilUs))
+      this.#unacknowledged = this.#isAcknowledged ? [] : informed.size === 0 ? peers : [...waiting]
+      if (!this.#isAcknowledged) ctx.after(GOODBYE_INTERVAL_US, () => this.#announceLeave(untilUs))
+    }
+    if (outstanding === 0) onRoundDone()
+    for (const peer of up) {
+      ctx.call(peer, { type: 'goodbye' }, GOODBYE_TIMEOUT_US, (response) => {
+        if (response?.known === true) informed.add(peer)
+        if (response?.known === false) this.#gossip.exchangeWith(peer)
+        if (response !== null && (response.known !== true || response.waits === true)) waiting.add(peer)
+        if (--outstanding === 0) onRoundDone()
+      })
+    }
+  }
+}

@@ -1,0 +1,41 @@
+/** Batches the failure detector's up and down changes into one event for users. Programs read the individual events instead. */
+
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { NodeContext } from '../core/node-context.ts'
+
+/** A network partition is detected peer by peer, so changes are collected for this long. */
+const BATCH_WINDOW_US = 500_000
+
+interface PeerChange {
+  readonly type: 'peers-down' | 'peers-up'
+  readonly why: string
+}
+
+export class PeerStatusReporter {
+  readonly #ctx: NodeContext
+  /** The unreported change of each peer, oldest first. */
+  readonly #changes = new Map<EndpointId, PeerChange>()
+
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+  }
+
+  add(peer: EndpointId, change: PeerChange): void {
+    // Two opposite changes within one window cancel out.
+    if (this.#changes.delete(peer)) return
+    this.#changes.set(peer, change)
+    if (this.#changes.size === 1) this.#ctx.after(BATCH_WINDOW_US, () => this.#flush())
+  }
+
+  #flush(): void {
+    const lines = new Map<string, PeerChange & { readonly peers: EndpointId[] }>()
+    for (const [peer, { type, why }] of this.#changes) {
+      const line = lines.get(`${type} ${why}`) ?? { type, why, peers: [] }
+      lines.set(`${type} ${why}`, line)
+      line.peers.push(peer)
+    }
+    this.#changes.clear()
+    for (const { type, why, peers } of lines.values()) this.#ctx.emit(type, { peers: peers.sort(compareIds), why })
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Dynamo mode: an always-writable store that replicates each key on N nodes of a consistent-hashing ring, and leaves conflict resolution to
+ * readers.
+ */
+import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
+import type { DataOptionSpec, Mode, Settings } from '../../protocol/mode.ts'
+import { bugs } from './bugs.ts'
+import { DynamoClient } from './client/client.ts'
+import { DynamoLoadBalancer } from './client/load-balancer.ts'
+import { DYNAMO_OPERATIONS, UNSUPPORTED_OPERATIONS } from './client/operation-parser.ts'
+import { LOAD_BALANCER_ID } from './client/request-router.ts'
+import { dynamoCommands } from './commands/command-specs.ts'
+import { glossary } from './glossary.ts'
+import { DynamoNode } from './node.ts'
+import { parseDynamoOptions, presets, settings, validateDynamoSettings } from './settings.ts'
+import { situations } from './situations.ts'
+import { dynamoKeySubjects, dynamoSubjects, summarizeDynamoCluster } from './view/cluster-summary.ts'
+import { placementOf } from './view/cluster-view.ts'
+import { describeDynamoEvent } from './view/event-descriptions.ts'
+import { predictDynamoHealth } from './view/health-prediction.ts'
+import { dynamoLiveChecks } from './view/live-checks.ts'
+import { DynamoLiveInvariants } from './view/live-invariants.ts'
+import { dynamoCounters } from './view/metrics.ts'
+import { fetchAllKeys } from './view/node-queries.ts'
+import { asDynamoStatus } from './view/node-status.ts'
+import { dynamoStatusRow, ringPictureOf } from './view/status-row.ts'
+
+const READS = ['get', 'del', 'append', 'resolve']
+const WRITES = ['put', 'del', 'append', 'resolve']
+
+const dataOptions: readonly DataOptionSpec[] = [
+  { name: 'r', kind: 'count', help: 'R of this operation: answers its read waits for', operations: READS },
+  { name: 'w', kind: 'count', help: 'W of this operation: acknowledgements its write waits for', operations: WRITES },
+  {
+    name: 'quorum',
+    kind: 'choice',
+    choices: ['sloppy', 'strict'],
+    help: 'strict: only homes count, stand-ins do not',
+    operations: ['put', ...READS],
+  },
+  { name: 'blind', kind: 'flag', help: 'without what was read before: makes a sibling', operations: ['put', 'del'] },
+  { name: 'context', kind: 'text', help: 'what it replaces, by the context that a get answered in a program', operations: ['put', 'del'] },
+]
+
+/** The health probe cycles through this many keys, which are never written and are spread around the ring. */
+const PROBE_KEYS = 256
+
+export const dynamo: Mode = {
+  name: 'dynamo',
+  settings,
+  presets,
+  banner: {
+    claim: 'keep each key on three of them',
+    tries: ['put cart eggs', 'kill home(cart,1)', 'get cart'],
+    partsApart: true,
+    keeps: { word: 'ring', means: 'the ring by owners, and who keeps the keys mentioned last' },
+  },
+  glossary,
+  bugs,
+  situations: Object.values(situations),
+  // With this size of V8's young generation, the state of a pending write dies young. That saves 10 % of CPU per put when all cores are
+  // busy.
+  semiSpaceMb: 16,
+  operations: DYNAMO_OPERATIONS,
+  unsupported: UNSUPPORTED_OPERATIONS,
+  refillsAfterDiskLoss: true,
+  createNode: (options) => new DynamoNode(options),
+  createClient: (options) => new DynamoClient(options),
+  helperKinds: [{ letter: 'b', name: 'load balancer', inRequestPath: true }],
+  helpers: (given) => (parseDynamoOptions(given).coordination === 'server' ? [LOAD_BALANCER_ID] : []),
+  createHelper: (options) => new DynamoLoadBalancer(options),
+  validateSettings: validateDynamoSettings,
+  probeKey: (turn) => `${PROBE_KEY}${turn % PROBE_KEYS}`,
+  predictHealth: predictDynamoHealth,
+  settleTimeMs: (given: Settings) => (4 * parseDynamoOptions(given).detectorUs) / 1_000,
+  subjects: dynamoSubjects,
+  keySubjects: dynamoKeySubjects,
+  viewCommands: dynamoCommands,
+  liveChecks: dynamoLiveChecks,
+  recentKeys: fetchAllKeys,
+  dataOptions,
+  leaveProgress: (status) => asDynamoStatus(status)?.departure ?? null,
+  homes: placementOf,
+  readSource: () => 'several',
+  counters: dynamoCounters,
+  summarize: summarizeDynamoCluster,
+  statusRow: dynamoStatusRow,
+  ringLayout: ringPictureOf,
+  createInvariantWatch: () => new DynamoLiveInvariants(),
+  describeEvent: describeDynamoEvent,
+  finalChecks: ['nothing-lost'],
+}

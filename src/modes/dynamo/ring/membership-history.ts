@@ -1,0 +1,90 @@
+/**
+ * Queries on a membership history, which is a set of changes (Dynamo §4.8.1). Changes are applied in one canonical order, so the order of
+ * their arrival does not matter.
+ */
+
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { fingerprint } from '../../shared/ring-hash.ts'
+import type { RingChange } from './ring.ts'
+
+/** Removes duplicates, and sorts the changes by Lamport time, node, kind and author. */
+export function sortChanges(history: readonly RingChange[]): readonly RingChange[] {
+  const sorted = [...history].sort(
+    (a, b) => a.at - b.at || compareText(a.node, b.node) || compareText(a.kind, b.kind) || compareText(a.by, b.by),
+  )
+  return sorted.filter((change, i) => {
+    const before = sorted[i - 1]
+    return before === undefined || before.at !== change.at || changeKeyOf(before) !== changeKeyOf(change)
+  })
+}
+
+function compareText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0
+}
+
+function changeKeyOf({ kind, node, at, by }: RingChange): string {
+  return JSON.stringify([at, node, kind, by])
+}
+
+/** Returns the nodes whose last change is a join, sorted by number. */
+export function ringMembersOf(history: readonly RingChange[]): readonly EndpointId[] {
+  const last = new Map<EndpointId, RingChange>()
+  for (const change of sortChanges(history)) last.set(change.node, change)
+  return [...last.values()]
+    .filter(({ kind }) => kind === 'join')
+    .map(({ node }) => node)
+    .sort(compareIds)
+}
+
+/**
+ * Returns the nodes that were removed by force and have not rejoined. Their data must not return, because they may have missed a delete
+ * whose tombstone has been purged. A forced removal is therefore like a disk loss: a write that only that node held is lost.
+ */
+export function removedNodesOf(history: readonly RingChange[]): ReadonlySet<EndpointId> {
+  const removed = new Set<EndpointId>()
+  for (const { kind, node, by } of sortChanges(history)) {
+    if (kind === 'join') removed.delete(node)
+    else if (by !== node) removed.add(node)
+  }
+  return removed
+}
+
+/** If all members have left concurrently, returns the last one to leave, which has to rejoin. Returns null while the ring has members. */
+export function lastToLeave(history: readonly RingChange[]): EndpointId | null {
+  if (ringMembersOf(history).length > 0) return null
+  return sortChanges(history).findLast(({ kind, node, by }) => kind === 'leave' && by === node)?.node ?? null
+}
+
+/** Whether no node can have had a history between these two: exactly one change was added, and it is later than all others. */
+export function isDirectSuccessor(before: readonly RingChange[], now: readonly RingChange[]): boolean {
+  const latest = (history: readonly RingChange[]): number => history.reduce((max, { at }) => Math.max(max, at), 0)
+  return now.length === before.length + 1 && latest(now) > latest(before)
+}
+
+/** Returns a hash that is equal for equal sets of changes. */
+export function historyDigestOf(history: readonly RingChange[]): string {
+  return fingerprint(sortChanges(history).map(changeKeyOf).join('\n'))
+}
+
+/**
+ * Formats a history as one line. `n1` is an initial member, `+n6.4.n2` a join at time 4 recorded by n2, and `-n4.7.n1` a leave. An initial
+ * join recorded by another node takes the long form.
+ */
+export function formatMembershipHistory(history: readonly RingChange[]): string {
+  return sortChanges(history)
+    .map(({ kind, node, at, by }) =>
+      kind === 'join' && at === 0 && by === node ? node : `${kind === 'join' ? '+' : '-'}${node}.${at}.${by}`,
+    )
+    .join(' ')
+}
+
+/** Parses the output of `formatMembershipHistory`, skipping malformed entries. */
+export function parseMembershipHistory(text: string): readonly RingChange[] {
+  const changes = text.split(' ').flatMap((word): RingChange[] => {
+    const [, sign, node, at, by] = /^([+-]?)([a-z]\d+)(?:\.(\d+)\.([a-z]\d+))?$/.exec(word) ?? []
+    if (node === undefined || (sign === '') !== (at === undefined)) return []
+    return [{ kind: sign === '-' ? 'leave' : 'join', node, at: Number(at ?? 0), by: by ?? node }]
+  })
+  return sortChanges(changes)
+}

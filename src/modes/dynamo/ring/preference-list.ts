@@ -1,0 +1,53 @@
+/** Builds a partition's preference list (Dynamo §4.3) by walking the ring clockwise and skipping nodes that are already listed. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+
+export interface RingWalk {
+  /** The node of each token, in ring order. */
+  readonly slots: readonly EndpointId[]
+  readonly members: readonly EndpointId[]
+  readonly n: number
+  /** The rack of each node. A node without an entry counts as a rack of its own. */
+  readonly racks: ReadonlyMap<EndpointId, string>
+  /** Whether to skip nodes that are already listed. Only a known-bad variant sets this to false. */
+  readonly distinct: boolean
+}
+
+/** Returns the distinct members clockwise from slot `first`, with those that have no token last. The walk may stop after `max` nodes. */
+export function preferenceListFrom(walk: RingWalk, first: number, max = walk.members.length): readonly EndpointId[] {
+  // Rack awareness can move a node forward from anywhere in the list, so it needs the full walk.
+  const visited =
+    walk.racks.size === 0 ? clockwise(walk, first, max) : spreadAcrossRacks(clockwise(walk, first, walk.members.length), walk.racks)
+  if (walk.distinct) return visited
+  const repeated = Array.from({ length: Math.min(walk.n, walk.slots.length) }, (_, i) => slotAt(walk.slots, first + i))
+  return [...repeated, ...visited.filter((node) => !repeated.includes(node))]
+}
+
+function clockwise({ slots, members }: RingWalk, first: number, max: number): readonly EndpointId[] {
+  const visited = new Set<EndpointId>()
+  for (let i = 0; i < slots.length && visited.size < max; i++) visited.add(slotAt(slots, first + i))
+  for (const node of members) if (visited.size < max) visited.add(node)
+  return [...visited]
+}
+
+function slotAt(slots: readonly EndpointId[], at: number): EndpointId {
+  return slots[at % slots.length] ?? ''
+}
+
+/** Reorders the nodes in rounds that take one node from each rack, so that the first N span as many racks as possible. */
+function spreadAcrossRacks(nodes: readonly EndpointId[], racks: ReadonlyMap<EndpointId, string>): readonly EndpointId[] {
+  if (racks.size === 0) return nodes
+  const listed: EndpointId[] = []
+  let remaining = nodes
+  while (remaining.length > 0) {
+    const used = new Set<string>()
+    const deferred: EndpointId[] = []
+    for (const node of remaining) {
+      const rack = racks.get(node) ?? `alone ${node}`
+      if (used.has(rack)) deferred.push(node)
+      else listed.push(node)
+      used.add(rack)
+    }
+    remaining = deferred
+  }
+  return listed
+}

@@ -1,0 +1,164 @@
+/** Builds the consistent-hashing ring from a membership history. The function is pure, so equal histories give equal rings. */
+import { assert } from '../../../protocol/assert.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { RING_SIZE, ringPositionOf } from '../../shared/ring-hash.ts'
+import type { DynamoOptions } from '../settings.ts'
+import { historyDigestOf, ringMembersOf } from './membership-history.ts'
+import { assignPartitions } from './partition-assignment.ts'
+import { preferenceListFrom } from './preference-list.ts'
+import type { Ring, RingChange } from './ring.ts'
+
+export type RingOptions = Pick<DynamoOptions, 'strategy' | 'partitions' | 'tokens' | 'n' | 'racks'>
+
+export interface RingBuildOptions {
+  /** Whether a preference list skips nodes that it already contains. Only the known-bad variant `same-node-replicas` sets this to false. */
+  readonly distinct: boolean
+}
+
+/** A ring together with its geometry, for transfers, screens and measurements. */
+export interface PartitionedRing extends Ring {
+  /** Returns the fraction of the ring that the partition covers. */
+  widthOf(partition: number): number
+  /** Returns the partition that contains a position between 0 and RING_SIZE. */
+  partitionAt(position: number): number
+  /** Returns the last position of the partition, inclusive. */
+  endOf(partition: number): number
+  /** Returns the first node of the partition's preference list, or null if the ring is empty. */
+  ownerOf(partition: number): EndpointId | null
+  /** Total number of tokens, as a measure of the membership metadata that each node must hold. */
+  readonly tokenCount: number
+}
+
+interface Token {
+  readonly node: EndpointId
+  readonly position: number
+  /** The token's name: `n3.7` is the seventh token of n3. */
+  readonly name: string
+}
+
+export function buildRing(history: readonly RingChange[], options: RingOptions, { distinct }: RingBuildOptions): PartitionedRing {
+  const members = ringMembersOf(history)
+  const partitioning = partitioningOf(history, members, options)
+  const { n, racks } = options
+  const walk = { slots: partitioning.slots, members, n, racks, distinct }
+  // Replica lists are needed for every partition and full preference lists for few, so they are cached separately.
+  const cachedLists = (max: number) => {
+    const lists = new Map<number, readonly EndpointId[]>()
+    return (partition: number): readonly EndpointId[] => {
+      const cached = lists.get(partition)
+      if (cached !== undefined) return cached
+      assert(Number.isInteger(partition) && partition >= 0 && partition < partitioning.partitions, 'a partition is one of the ring')
+      const list = members.length === 0 ? [] : preferenceListFrom(walk, partitioning.firstSlot(partition), max).slice(0, max)
+      lists.set(partition, list)
+      return list
+    }
+  }
+  const [replicas, preference] = [cachedLists(Math.min(n, members.length)), cachedLists(members.length)]
+  return {
+    members,
+    partitions: partitioning.partitions,
+    tokenCount: partitioning.slots.length,
+    digest: historyDigestOf(history),
+    partitionOf: memoize((key) => partitioning.partitionAt(ringPositionOf(key))),
+    preferenceListOf: preference,
+    replicasOf: replicas,
+    ownerOf: (partition) => replicas(partition)[0] ?? null,
+    nameOf: partitioning.nameOf,
+    partitionAt: partitioning.partitionAt,
+    endOf: partitioning.endOf,
+    widthOf: partitioning.widthOf,
+  }
+}
+
+/** A strategy's partition boundaries, and the token at which each partition's preference list starts. */
+interface Partitioning {
+  readonly partitions: number
+  readonly slots: readonly EndpointId[]
+  firstSlot(partition: number): number
+  partitionAt(position: number): number
+  nameOf(partition: number): string
+  endOf(partition: number): number
+  widthOf(partition: number): number
+}
+
+function partitioningOf(
+  history: readonly RingChange[],
+  members: readonly EndpointId[],
+  { strategy, partitions, tokens }: RingOptions,
+): Partitioning {
+  switch (strategy) {
+    case 1:
+      return partitionAtTokens(tokensOf(members, tokens))
+    case 2: {
+      const placed = tokensOf(members, tokens)
+      const positions = placed.map(({ position }) => position)
+      const even = partitionEvenly(partitions)
+      return { ...even, slots: placed.map(({ node }) => node), firstSlot: (partition) => successorIndex(positions, even.endOf(partition)) }
+    }
+    case 3:
+      return { ...partitionEvenly(partitions), slots: assignPartitions(history, partitions), firstSlot: (partition) => partition }
+  }
+}
+
+/** Strategy 1: T random tokens per node. A partition is the range (A, B] between two tokens, and B's node is its first replica. */
+function partitionAtTokens(placed: readonly Token[]): Partitioning {
+  const positions = placed.map(({ position }) => position)
+  const before = (partition: number): number => (partition + placed.length - 1) % placed.length
+  const endOf = (partition: number): number => positions[partition] ?? RING_SIZE - 1
+  return {
+    // A ring without tokens has one partition with no replicas.
+    partitions: Math.max(1, placed.length),
+    slots: placed.map(({ node }) => node),
+    firstSlot: (partition) => partition,
+    partitionAt: (position) => successorIndex(positions, position),
+    nameOf: (partition) => `${placed[before(partition)]?.name ?? '0'}-${placed[partition]?.name ?? '0'}`,
+    endOf,
+    widthOf: (partition) => (placed.length < 2 ? 1 : ((endOf(partition) - endOf(before(partition)) + RING_SIZE) % RING_SIZE) / RING_SIZE),
+  }
+}
+
+/** Strategies 2 and 3: Q partitions of equal size, independent of the members. */
+function partitionEvenly(partitions: number): Omit<Partitioning, 'slots' | 'firstSlot'> {
+  return {
+    partitions,
+    partitionAt: (position) => (position === 0 ? partitions : Math.ceil((position / RING_SIZE) * partitions)) - 1,
+    nameOf: (partition) => `p${partition}`,
+    endOf: (partition) => Math.floor(((partition + 1) / partitions) * RING_SIZE) % RING_SIZE,
+    widthOf: () => 1 / partitions,
+  }
+}
+
+/** Returns all tokens in ring order. Their positions are hashes of the node's name, so they need not be gossiped. */
+function tokensOf(members: readonly EndpointId[], tokens: number): readonly Token[] {
+  const placed = members.flatMap((node) =>
+    Array.from({ length: tokens }, (_, i): Token => ({ node, position: ringPositionOf(`${node}/${i + 1}`), name: `${node}.${i + 1}` })),
+  )
+  return placed.sort((a, b) => a.position - b.position || (a.name < b.name ? -1 : 1))
+}
+
+/** Binary search for the first of the sorted positions at or after `position`, wrapping around to 0. */
+function successorIndex(positions: readonly number[], position: number): number {
+  let [low, high] = [0, positions.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((positions[middle] ?? 0) < position) low = middle + 1
+    else high = middle
+  }
+  return low === positions.length ? 0 : low
+}
+
+const CACHE_GENERATION_SIZE = 8_192
+
+/** Caches key lookups in two generations, because hashing a key takes a few microseconds and each request needs it several times. */
+function memoize(find: (key: string) => number): (key: string) => number {
+  let newer = new Map<string, number>()
+  let older = new Map<string, number>()
+  return (key) => {
+    const cached = newer.get(key)
+    if (cached !== undefined) return cached
+    const found = older.get(key) ?? find(key)
+    if (newer.size >= CACHE_GENERATION_SIZE) [older, newer] = [newer, new Map()]
+    newer.set(key, found)
+    return found
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * The messages between clients and nodes. A request carries `id` and its reply carries `re` (rpc-caller.ts). Any node accepts a request,
+ * and forwards it if it cannot coordinate it.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { RingChange } from '../ring/ring.ts'
+import type { CausalContext } from '../versions/version-types.ts'
+
+/** Per-request overrides of the cluster's quorum settings. */
+export interface QuorumOverrides {
+  readonly r?: number
+  readonly w?: number
+  readonly quorum?: 'sloppy' | 'strict'
+}
+
+/** The membership changes that the caller knows. The receiver may not have learned them yet. */
+interface KnownHistory {
+  readonly known: readonly RingChange[]
+}
+
+export type DynamoRequest =
+  | (QuorumOverrides & {
+      readonly type: 'put'
+      readonly key: string
+      /** The new value, or null to delete the key. */
+      readonly value: string | null
+      /** The write's id, the same in every retry. A replica that has a version with this id does not create another. */
+      readonly op: string
+      /** The client's causal context, the same in every retry. Null for a blind write. */
+      readonly context: CausalContext | null
+      /** The digest of the membership map used for routing, or null if the client has none. */
+      readonly map: string | null
+      /**
+       * The node incarnation that the request is meant for. Any other one replies `other-life` and does nothing. If absent, any will do.
+       */
+      readonly life?: number
+    })
+  | (QuorumOverrides & { readonly type: 'get'; readonly key: string; readonly map: string | null })
+  /** Requests the membership history. */
+  | { readonly type: 'map' }
+  /** Tells the receiver to join the ring through the member `seed`, or through any configured seed if null. */
+  | (KnownHistory & { readonly type: 'join'; readonly seed: EndpointId | null })
+  /** Requests a graceful leave. The receiver is the leaving node, or another node that relays the request. */
+  | (KnownHistory & { readonly type: 'leave'; readonly node: EndpointId })
+  /** Removes `node` by force, without a handoff. Data that only that node holds is lost. */
+  | (KnownHistory & { readonly type: 'remove'; readonly node: EndpointId })
+
+/** A version returned by a read. */
+export interface ReadVersion {
+  readonly op: string
+  /** The value, or null for a tombstone. */
+  readonly value: string | null
+}
+
+/** A summary of the replies that counted towards a request's quorum. */
+export interface QuorumTally {
+  /** The coordinator, which may differ from the node that the client contacted. */
+  readonly node: EndpointId
+  /** Number of replies that counted, out of `of` (N). */
+  readonly got: number
+  readonly of: number
+  /** The fallback nodes that counted, each with the replica that it replaced. */
+  readonly standIns: readonly (readonly [fallback: EndpointId, replica: EndpointId])[]
+}
+
+/** A node's reply to a client. `map` is the digest of the node's membership map; a client with a different one fetches it at once. */
+export type DynamoReply = { readonly map?: string } & (
+  | (QuorumTally & {
+      readonly type: 'done'
+      /** The client's new causal context. For a get it covers all versions read; for a put, the old context and the new dot. */
+      readonly context: CausalContext
+      /** The versions that a get found, one per write id. Null for a put. */
+      readonly versions: readonly ReadVersion[] | null
+    })
+  /** The quorum was not met. `missing` lists the replicas that did not reply. */
+  | (QuorumTally & {
+      readonly type: 'unmet'
+      readonly needed: number
+      readonly missing: readonly EndpointId[]
+      /** Whether the write may have been stored somewhere and can surface later. */
+      readonly maybe: boolean
+    })
+  /** A refusal. `maybe` is true if the attempt was forwarded to a node that did not reply, and false if it was certainly not stored. */
+  | {
+      readonly type: 'refused'
+      readonly code: RefusalCode
+      readonly why: string
+      readonly maybe: boolean
+      /** The node's membership history, in a reply to a membership change. */
+      readonly history?: readonly RingChange[]
+    }
+  | { readonly type: 'map'; readonly history: readonly RingChange[] }
+  /** The join or leave is recorded, and will spread by gossip. */
+  | { readonly type: 'changed'; readonly node: EndpointId; readonly history?: readonly RingChange[] }
+)
+
+/**
+ * Reasons for a refusal:
+ * - `siblings`: the sibling limit would be exceeded.
+ * - `not-here`: the node is not a member, or found no coordinator.
+ * - `no-change`: the join or leave is not possible.
+ * - `no-member`, `silent`: the node that should leave is not a member, or does not reply.
+ */
+export type RefusalCode = 'siblings' | 'too-large' | 'malformed' | 'not-here' | 'overloaded' | 'no-change' | 'no-member' | 'silent'
+
+/** Refusals after which the client tries another node. */
+export const RETRYABLE_REFUSALS: readonly RefusalCode[] = ['not-here', 'overloaded']

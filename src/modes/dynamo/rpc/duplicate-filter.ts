@@ -1,0 +1,33 @@
+/**
+ * Detects duplicate requests. The network may deliver a datagram twice, and a request that was definitely refused must not execute on its
+ * second arrival.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+
+/** Number of request ids per generation, which covers a few seconds of traffic. */
+const MAX_REMEMBERED = 8_192
+/** Longer ids do not come from this project's clients, and are not deduplicated. */
+const MAX_ID_LENGTH = 96
+
+export class DuplicateFilter {
+  /** Request ids by sender, nested to avoid building a combined key per request. The older generation is dropped when the newer is full. */
+  #newer = new Map<EndpointId, Set<string>>()
+  #older = new Map<EndpointId, Set<string>>()
+  #count = 0
+
+  /** Records the request, and returns true if it has been seen before. */
+  isDuplicate(from: EndpointId, id: string): boolean {
+    if (id.length > MAX_ID_LENGTH) return false
+    if (this.#newer.get(from)?.has(id) === true || this.#older.get(from)?.has(id) === true) return true
+    if (this.#count >= MAX_REMEMBERED) {
+      this.#older = this.#newer
+      this.#newer = new Map()
+      this.#count = 0
+    }
+    this.#count++
+    const ids = this.#newer.get(from)
+    if (ids === undefined) this.#newer.set(from, new Set([id]))
+    else ids.add(id)
+    return false
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * Fences writes by node incarnation. A duplicate datagram may arrive after the node has restarted and forgotten that it refused the write.
+ * So each write names its target's incarnation, and any other incarnation rejects it and reports its own number.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { readCount } from '../../shared/schema-readers.ts'
+import type { MessageBody } from '../core/node-context.ts'
+
+type CallFunction = (to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void) => void
+
+/** A node that has restarted again before each attempt is treated as unresponsive. */
+const MAX_TRIES = 3
+
+export class IncarnationFencing {
+  readonly #send: CallFunction
+  readonly #incarnations = new Map<EndpointId, number>()
+
+  constructor(send: CallFunction) {
+    this.#send = send
+  }
+
+  /** Sends a request, fenced if it is a put. The first put to a node takes an extra round trip to learn its incarnation. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    if (body.type === 'put') this.#attempt(to, body, timeoutUs, done, MAX_TRIES)
+    else this.#send(to, body, timeoutUs, done)
+  }
+
+  #attempt(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void, triesLeft: number): void {
+    const incarnation = this.#incarnations.get(to) ?? 0
+    this.#send(to, { ...body, life: incarnation }, timeoutUs, (reply) => {
+      if (reply?.type !== 'other-life') {
+        done(reply)
+        return
+      }
+      this.#incarnations.set(to, readCount(reply.life) ?? 0)
+      if (triesLeft === 1) done(null)
+      else this.#attempt(to, body, timeoutUs, done, triesLeft - 1)
+    })
+  }
+}

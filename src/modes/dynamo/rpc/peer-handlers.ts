@@ -1,0 +1,25 @@
+/** Registration of handlers for node-to-node requests. Such a request from a client is dropped and counted. */
+
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
+
+/**
+ * Registers a handler that stores data from a peer. The request is dropped if the sender was removed by force, or if this node has
+ * completed its leave and may exit at any moment. The sender then gets a gossip exchange instead of a reply.
+ */
+export function servePeerWrites(ctx: NodeContext, type: string, handler: (body: MessageBody, reply: Respond) => void): void {
+  servePeers(ctx, type, (from, body, reply) => {
+    const hasLeft = ctx.membership.departure?.done === true
+    if (!hasLeft && !ctx.membership.isRemoved(from)) return handler(body, reply)
+    ctx.drop(hasLeft ? 'has-left' : 'removed-node')
+    ctx.membership.reconcileWith(from)
+  })
+}
+
+export function servePeers(ctx: NodeContext, type: string, handler: (from: EndpointId, body: MessageBody, reply: Respond) => void): void {
+  ctx.serve(type, (from, body, reply) => {
+    if (isNode(from)) handler(from, body, reply)
+    else ctx.drop('not-a-node')
+  })
+}

@@ -1,0 +1,66 @@
+/** The caller's side of request/reply RPC. Every call completes exactly once, with a reply or a timeout. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Timers } from '../../shared/timers.ts'
+import type { MessageBody } from '../core/node-context.ts'
+
+interface PendingCall {
+  readonly to: EndpointId
+  done(reply: MessageBody | null): void
+  cancelTimeout(): void
+}
+
+export interface DynamoRpcOptions {
+  /** Prefix of request ids, unique per incarnation, so that replies meant for an earlier incarnation are ignored. */
+  readonly idPrefix: string
+  readonly timers: Timers
+  send(to: EndpointId, body: MessageBody): void
+  /** Called when a peer replies, even after the timeout. */
+  onReply(peer: EndpointId): void
+}
+
+/** Further calls time out at once, which keeps a node from overloading itself. */
+const MAX_PENDING_CALLS = 8_192
+
+export class DynamoRpcCaller {
+  readonly #options: DynamoRpcOptions
+  readonly #pending = new Map<string, PendingCall>()
+  #sequence = 0
+
+  constructor(options: DynamoRpcOptions) {
+    this.#options = options
+  }
+
+  get pendingCount(): number {
+    return this.#pending.size
+  }
+
+  /** Sends a request. `done` is always called asynchronously, with the reply or with null on timeout. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    const { idPrefix, timers, send } = this.#options
+    if (this.#pending.size >= MAX_PENDING_CALLS) {
+      timers.after(0, () => done(null))
+      return
+    }
+    const id = `${idPrefix}.${++this.#sequence}`
+    const cancelTimeout = timers.after(timeoutUs, () => {
+      this.#pending.delete(id)
+      done(null)
+    })
+    this.#pending.set(id, { to, done, cancelTimeout })
+    send(to, { ...body, id })
+  }
+
+  /** Handles a message and returns true if it is a reply, whether or not its call is still pending. */
+  receive(from: EndpointId, body: MessageBody): boolean {
+    if (typeof body.re !== 'string') return false
+    const call = this.#pending.get(body.re)
+    // A late reply still proves that the peer is alive.
+    if (call === undefined && body.re.startsWith(`${this.#options.idPrefix}.`)) this.#options.onReply(from)
+    if (call === undefined || call.to !== from) return true
+    this.#pending.delete(body.re)
+    call.cancelTimeout()
+    this.#options.onReply(from)
+    call.done(body)
+    return true
+  }
+}

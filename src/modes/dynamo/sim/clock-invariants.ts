@@ -1,0 +1,49 @@
+/** Invariants of the logical clocks: no dot is used for two writes, and a copy's causal history never shrinks while its disk lasts. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { DynamoOptions } from '../settings.ts'
+import { coversContext } from '../versions/causal-context.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+
+export class ClockInvariants {
+  readonly #versions: DynamoOptions['versions']
+  /** The write id that each key and dot belongs to. */
+  readonly #writeByDot = new Map<string, string>()
+  readonly #dots = new Map<string, Set<string>>()
+
+  constructor(versions: DynamoOptions['versions']) {
+    this.#versions = versions
+  }
+
+  /** Returns the number of dots of a write. A retry through another coordinator adds a second one. */
+  countDots(op: string): number {
+    return this.#dots.get(op)?.size ?? 0
+  }
+
+  /** Checks a copy that a node has just stored against its previous copy of the key. */
+  checkCopy(node: EndpointId, key: string, copy: KeyCopy, before: KeyCopy | null): void {
+    if (this.#versions === 'lww') return
+    for (const { dot, op, clock } of copy.versions) {
+      const event = `${dot.actor}:${dot.n}`
+      const name = `${key} ${event}`
+      const firstWrite = this.#writeByDot.get(name)
+      if (firstWrite !== undefined && firstWrite !== op)
+        throw new Violation('counters never go back', `event ${event} of ${key} made ${firstWrite}, and on ${node} it makes ${op}`)
+      this.#writeByDot.set(name, op)
+      const dots = this.#dots.get(op) ?? new Set<string>()
+      this.#dots.set(op, dots.add(event))
+      if (this.#versions === 'classic' && (Object.hasOwn(clock, dot.actor) ? (clock[dot.actor] ?? 0) : 0) < dot.n)
+        throw new Violation('clocks descend', `the clock of ${op} of ${key} on ${node} does not hold its own event ${event}`)
+    }
+    // Only dotted clocks are checked, because the other schemes truncate on purpose.
+    if (this.#versions === 'dotted' && before !== null && !coversContext(copy.seen, before.seen))
+      throw new Violation(
+        'clocks descend',
+        `the copy of ${key} on ${node} has unseen events: it had seen ${formatSeen(before)}, now ${formatSeen(copy)}`,
+      )
+  }
+}
+
+function formatSeen({ seen }: KeyCopy): string {
+  return JSON.stringify(seen)
+}

@@ -1,0 +1,57 @@
+/** Tracks which writes are still on some node's disk, and which were legitimately lost with disks or write buffers. */
+import type { CausalityGraph } from './causality-graph.ts'
+import { type NodeDiskModel, writeIdsOf } from './disk-model.ts'
+
+export class ClusterDisks {
+  readonly #nodes: readonly NodeDiskModel[]
+  readonly #graph: CausalityGraph
+  readonly #excused = new Set<string>()
+  readonly #lostByReplicas = new Set<string>()
+
+  constructor(nodes: readonly NodeDiskModel[], graph: CausalityGraph) {
+    this.#nodes = nodes
+    this.#graph = graph
+  }
+
+  get excused(): number {
+    return this.#excused.size
+  }
+
+  /** Whether the loss of this write is allowed, because faults destroyed every disk that held it or a write that superseded it. */
+  isExcused(op: string): boolean {
+    return this.#graph.covers(this.#excused, op)
+  }
+
+  /** Whether faults destroyed every non-hint copy of the write or of its successor. A fallback node may still hold a hint. */
+  wasLostByReplicas(op: string): boolean {
+    return this.#graph.covers(this.#lostByReplicas, op)
+  }
+
+  /**
+   * Whether the node would recover the write or a successor, whether or not its unsynced records survive. Returns `unknown` if a pending
+   * write may have superseded it.
+   */
+  coverageOn({ synced, written }: NodeDiskModel, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
+    const inSynced = this.#graph.coverage(synced.copiesOf(key).flatMap(writeIdsOf), op)
+    const inWritten = this.#graph.coverage(written.copiesOf(key).flatMap(writeIdsOf), op)
+    if (inSynced === 'uncovered' || inWritten === 'uncovered') return 'uncovered'
+    return inSynced === 'unknown' || inWritten === 'unknown' ? 'unknown' : 'covered'
+  }
+
+  isOnSomeDisk(key: string, op: string): boolean {
+    return this.#nodes.some((node) => this.coverageOn(node, key, op) !== 'uncovered')
+  }
+
+  /** After a fault destroys a disk or a write buffer, excuses those of the given writes that no other disk holds. */
+  excuseIfOnNoDisk(ops: Iterable<readonly [key: string, op: string]>): void {
+    for (const [key, op] of ops) {
+      if (!this.#nodes.some((node) => this.coverageOn(node, key, op) === 'covered')) this.#excused.add(op)
+      if (!this.#nodes.some((node) => this.#hasOwnCopy(node, key, op))) this.#lostByReplicas.add(op)
+    }
+  }
+
+  #hasOwnCopy({ synced }: NodeDiskModel, key: string, op: string): boolean {
+    const copy = synced.copies.get(key)
+    return copy !== undefined && this.#graph.covers(writeIdsOf(copy), op)
+  }
+}

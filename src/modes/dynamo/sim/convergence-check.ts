@@ -1,0 +1,86 @@
+/**
+ * Checks that a simulated cluster has converged: one membership map, no pending work, and equal copies of each key on exactly its replicas.
+ */
+
+import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
+import { parseMembershipHistory } from '../ring/membership-history.ts'
+import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence.ts'
+import type { DynamoStatus, KeyPeekSummary, MerkleRootsPage } from '../view/node-status.ts'
+import type { RingCache } from './ring-cache.ts'
+import { requireDynamoStatus } from './status-line.ts'
+
+interface NodeSnapshot {
+  readonly truth: SimNodeView
+  readonly status: DynamoStatus
+}
+
+/** Returns the reason why the cluster has not converged, or null if it has. */
+export function whyNotConverged(truths: readonly SimNodeView[], keys: readonly string[], rings: RingCache): string | null {
+  const down = truths.find(({ state }) => state !== 'up')
+  if (down !== undefined) return `${down.id} is ${down.state}`
+  const nodes = truths.map((truth) => ({ truth, status: requireDynamoStatus(truth.status) }))
+  return (
+    labelled('maps', checkSameMap(nodes)) ??
+    labelled('rest', checkNoPendingWork(nodes)) ??
+    labelled('placement', checkPlacement(nodes, keys, rings))
+  )
+}
+
+function labelled(what: string, why: string | null): string | null {
+  return why === null ? null : `${what}: ${why}`
+}
+
+function checkSameMap(nodes: readonly NodeSnapshot[]): string | null {
+  const members = nodes.filter(({ status }) => status.isMember)
+  const [first, ...others] = members
+  if (first === undefined) return 'nobody is a member'
+  const other = others.find(({ status }) => status.mapDigest !== first.status.mapDigest)
+  if (other !== undefined) return `the maps of ${first.truth.id} and ${other.truth.id} differ`
+  const inMap = first.status.members.join(' ')
+  const actual = members.map(({ truth }) => truth.id).join(' ')
+  return inMap === actual ? null : `the map names ${inMap}, but members are ${actual}`
+}
+
+function checkNoPendingWork(nodes: readonly NodeSnapshot[]): string | null {
+  for (const { truth, status } of nodes) {
+    const work = describePendingWork(truth.id, status)
+    if (work !== null) return work
+    if (!status.isMember && status.keys > 0) return `${truth.id} is no member and keeps ${status.keys} keys`
+    if (status.unsynced > 0) return `${truth.id} has ${status.unsynced} writes that are not on its disk`
+    if (status.down.length > 0) return `${truth.id} takes ${status.down.join(' ')} to be down`
+  }
+  return null
+}
+
+/** Checks that each key has equal copies on exactly its replicas, and that their Merkle trees are equal too. */
+function checkPlacement(nodes: readonly NodeSnapshot[], keys: readonly string[], rings: RingCache): string | null {
+  const ring = rings.get(parseMembershipHistory(nodes[0]?.status.history ?? ''))
+  const copies = new Map(nodes.map(({ truth }) => [truth.id, copiesOf(truth, keys)]))
+  const misplaced = findMisplacedCopies(ring, copies, String) ?? findUnequalCopies(ring, copies, String)
+  if (misplaced !== null) return misplaced
+  const roots = new Map(nodes.map(({ truth }) => [truth.id, rootsOf(truth)]))
+  for (const [id, found] of roots) {
+    const incomplete = found.find(({ arriving }) => arriving)
+    if (incomplete !== undefined) return `${id} waits for partition ${incomplete.partition}`
+  }
+  return findUnequalTrees(ring, roots)
+}
+
+function copiesOf(truth: SimNodeView, keys: readonly string[]): ReadonlyMap<string, string> {
+  return new Map(
+    keys.flatMap((key): [string, string][] => {
+      const { digest } = truth.peek(key) as KeyPeekSummary
+      return digest === null ? [] : [[key, digest]]
+    }),
+  )
+}
+
+function rootsOf(truth: SimNodeView): MerkleRootsPage['roots'] {
+  const roots: MerkleRootsPage['roots'][number][] = []
+  for (let from: number | null = 0; from !== null; ) {
+    const reply = truth.inspect({ what: 'mode', about: 'roots', args: { partition: String(from) } }) as MerkleRootsPage
+    roots.push(...reply.roots)
+    from = reply.next
+  }
+  return roots
+}

@@ -1,0 +1,64 @@
+/** Checks reads against the causality graph. At the end of a run, a new client must read exactly the versions that nothing superseded. */
+
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { CausalityGraph } from './causality-graph.ts'
+
+/** The anomalies that the run's faults and retries explain. */
+export interface AllowedAnomalies {
+  isExcused(op: string): boolean
+  wasPurged(op: string): boolean
+  hasDuplicates(op: string): boolean
+}
+
+/** The guarantees of a versioning scheme: whether it never loses a write, and whether it never returns a superseded one. */
+export interface VersioningGuarantees {
+  readonly losesNothing: boolean
+  readonly noFalseSiblings: boolean
+}
+
+/** Throws Violation if a read returned a refused write, a write of another key, or a wrong value. `values` is null if they are unknown. */
+export function checkNoPhantom(graph: CausalityGraph, key: string, seen: readonly string[], values: readonly string[] | null): void {
+  for (const op of seen) {
+    const write = graph.get(op)
+    if (write?.outcome === 'fail') throw new Violation('phantom', `a get of ${key} showed ${op}, which was refused for certain`)
+    if (write !== undefined && write.key !== key) throw new Violation('phantom', `a get of ${key} showed ${op}, which wrote ${write.key}`)
+    const { value } = write ?? {}
+    if (values !== null && typeof value === 'string' && !values.includes(value))
+      throw new Violation('phantom', `a get of ${key} showed ${op}, but not what it wrote`)
+  }
+}
+
+/** Throws Violation for the first write that is lost, returned although superseded, or resurrected after a delete. */
+export function checkFinalRead(
+  graph: CausalityGraph,
+  key: string,
+  seen: readonly string[],
+  allowed: AllowedAnomalies,
+  guarantees: VersioningGuarantees,
+): void {
+  for (const op of seen)
+    if (graph.get(op) === undefined) throw new Violation('phantom', `the last get of ${key} shows ${op}, which nobody wrote`)
+  if (guarantees.losesNothing) {
+    for (const { op } of graph.frontier(key)) {
+      if (graph.covers(seen, op) || allowed.isExcused(op) || allowed.wasPurged(op)) continue
+      throw new Violation('no acknowledged write lost', `the last get of ${key} shows ${formatWrites(seen)}: ${op} is lost`)
+    }
+  }
+  if (!guarantees.noFalseSiblings) return
+  for (const older of seen) {
+    if (allowed.hasDuplicates(older)) continue
+    const successors = graph
+      .writesOf(key)
+      .filter(({ op, outcome }) => (outcome === 'ok' || seen.includes(op)) && graph.isSupersededBy(older, op))
+    const successor = successors.find(({ op }) => !allowed.isExcused(op))
+    if (successor === undefined) continue
+    const deleted = successors.find(({ value }) => value === null)
+    if (deleted !== undefined)
+      throw new Violation('no deleted value returns', `the last get of ${key} shows ${formatWrites(seen)}: ${deleted.op} deleted ${older}`)
+    throw new Violation('no false sibling', `the last get of ${key} shows ${formatWrites(seen)}: ${successor.op} replaced ${older}`)
+  }
+}
+
+function formatWrites(ops: readonly string[]): string {
+  return ops.length === 0 ? 'nothing' : ops.join(' ')
+}

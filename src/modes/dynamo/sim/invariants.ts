@@ -1,0 +1,255 @@
+/**
+ * Dynamo's safety invariants, checked on every record that a node writes and every result that a client gets. Node state is reconstructed
+ * from the records, and causality comes from the oracle's graph, never from the clocks under test.
+ */
+import type { EndpointId, Input, InspectQuery, OperationResult, Stream } from '../../../protocol/machine.ts'
+import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { DynamoRecord } from '../core/node-context.ts'
+import { parseMembershipHistory } from '../ring/membership-history.ts'
+import type { DynamoOptions } from '../settings.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import type { DynamoStatus } from '../view/node-status.ts'
+import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
+import { ClockInvariants } from './clock-invariants.ts'
+import { whyNotConverged } from './convergence-check.ts'
+import { decodeTrustedRecord, NodeDiskModel, writeIdsOf } from './disk-model.ts'
+import { RingCache } from './ring-cache.ts'
+import { formatDynamoStatusLine, requireDynamoStatus } from './status-line.ts'
+import { SuspicionTracker } from './suspicion-tracker.ts'
+import { WriteLossChecker, type WriteRequirement } from './write-loss-checker.ts'
+
+/** The fields of a scenario that the invariants depend on. */
+export interface CheckedScenario {
+  readonly nodes: readonly EndpointId[]
+  readonly spares: readonly EndpointId[]
+  readonly keys: readonly string[]
+  /** Whether a scripted fault makes members leave, even though there are no spare nodes. */
+  readonly changesMembers?: boolean
+}
+
+export class DynamoInvariantChecker implements InvariantChecker {
+  readonly needsStatus = false
+  readonly #graph: CausalityGraph
+  readonly #keys: readonly string[]
+  readonly #options: DynamoOptions
+  readonly #rings: RingCache
+  readonly #nodes: ReadonlyMap<EndpointId, NodeDiskModel>
+  readonly #losses: WriteLossChecker
+  readonly #clocks: ClockInvariants
+  readonly #suspicions = new SuspicionTracker()
+  /** Whether nodes can have different membership maps in this run, through joins, leaves or separate initial rings. */
+  readonly #mapsMayDiffer: boolean
+  /** Every tombstone that a node has stored in its own copy, as `node op`. */
+  readonly #tombstones = new Set<string>()
+  readonly #counts = { joins: 0, leaves: 0, hints: 0, drops: 0, cleanings: 0 }
+  #inspect: (node: EndpointId, query: InspectQuery) => unknown = () => null
+
+  constructor({ nodes, spares, keys, changesMembers = false }: CheckedScenario, options: DynamoOptions, graph: CausalityGraph) {
+    this.#mapsMayDiffer = changesMembers || spares.length > 0 || options.founders !== null
+    this.#graph = graph
+    this.#keys = keys
+    this.#options = options
+    this.#nodes = new Map([...nodes, ...spares].map((id) => [id, new NodeDiskModel(id)]))
+    this.#rings = new RingCache(options)
+    this.#losses = new WriteLossChecker(this.#nodes, options, graph, this.#rings)
+    this.#clocks = new ClockInvariants(options.versions)
+  }
+
+  get counters(): Readonly<Record<'joins' | 'leaves' | 'hints' | 'drops' | 'cleanings' | 'excused', number>> {
+    return { ...this.#counts, excused: this.#losses.excused }
+  }
+
+  attach(inspect: (node: EndpointId, query: InspectQuery) => unknown): void {
+    this.#inspect = inspect
+  }
+
+  onStep({ node: id, input, output }: NodeStep): void {
+    const node = this.#diskOf(id)
+    this.#suspicions.stepped(id, input, output.events)
+    this.#losses.stepped(id, input.nowUs)
+    for (const event of input.inputs) if (event.kind === 'start') this.#onStart(node, event)
+    const written = output.store.map(({ stream, bytes }) => ({ stream, record: decodeTrustedRecord(bytes) }))
+    const changed = new Set(written.flatMap(({ record }) => ('key' in record ? [record.key] : [])))
+    for (const { to, message } of [...output.send, ...output.sendAfter]) this.#checkReadReply(node, to, message, changed)
+    for (const { stream, record } of written) this.#onRecord(node, stream, record)
+    for (const { stream, upTo } of output.compact) {
+      this.#counts.cleanings++
+      node.compact(stream, upTo)
+    }
+  }
+
+  onSend(from: EndpointId, to: EndpointId, message: unknown): void {
+    const { type, id, key } = message as Readonly<Record<string, unknown>>
+    if (typeof id === 'string') this.#suspicions.recordRequest(from, to, id, type === 'read' && typeof key === 'string' ? key : null)
+  }
+
+  /**
+   * Checks that a read reply covers all copies and hints that the node held before this step. The check runs when the reply is created,
+   * since it may be sent later. Keys in `changed` are written in this step and are skipped.
+   */
+  #checkReadReply(node: NodeDiskModel, to: EndpointId, message: unknown, changed: ReadonlySet<string>): void {
+    const { type, re, copy } = message as Readonly<Record<string, unknown>>
+    if (type !== 'copy' || typeof re !== 'string') return
+    const from = node.node
+    const key = this.#suspicions.readKeyOf(to, from, re)
+    if (key === null || !this.#losses.losesNothing || changed.has(key)) return
+    const returned = copy === null ? [] : writeIdsOf(copy as KeyCopy)
+    for (const op of node.written.copiesOf(key).flatMap(writeIdsOf)) {
+      if (this.#graph.coverage(returned, op) !== 'uncovered' || this.#graph.get(op) === undefined) continue
+      throw new Violation(
+        'hints are served',
+        `${from} answered a read of ${key} with ${returned.join(' ') || 'nothing'}, but it keeps ${op}`,
+      )
+    }
+  }
+
+  onDurable(id: EndpointId, stream: Stream, upTo: number): void {
+    this.#diskOf(id).sync(stream, upTo)
+  }
+
+  onCrash(id: EndpointId): void {
+    this.#suspicions.crashed(id)
+    this.#losses.crashed()
+  }
+
+  onWipe(id: EndpointId): void {
+    this.#losses.wiped(this.#diskOf(id))
+  }
+
+  formatStatus(node: EndpointId, status: unknown): string {
+    return formatDynamoStatusLine(node, requireDynamoStatus(status))
+  }
+
+  unsettledReason(nodes: readonly SimNodeView[]): string | null {
+    return whyNotConverged(nodes, this.#keys, this.#rings)
+  }
+
+  recordMembershipChange(what: 'join' | 'leave', outcome: OperationResult['outcome']): void {
+    if (outcome === 'ok') this.#counts[what === 'join' ? 'joins' : 'leaves']++
+  }
+
+  /** A logical clock that ticks on each disk loss, crash and dropped key. */
+  get era(): number {
+    return this.#losses.era
+  }
+
+  /** Called when a write has completed and has been added to the graph. */
+  recordResult(write: GraphWrite, requirement: WriteRequirement): void {
+    this.#losses.recordResult(write, requirement)
+  }
+
+  isExcused(op: string): boolean {
+    return this.#losses.isExcused(op)
+  }
+
+  wasLostByReplicas(op: string): boolean {
+    return this.#losses.wasLostByReplicas(op)
+  }
+
+  wasPurged(op: string): boolean {
+    return this.#losses.wasPurged(op)
+  }
+
+  hasDuplicates(op: string): boolean {
+    return this.#clocks.countDots(op) > 1
+  }
+
+  // -- records
+
+  #diskOf(id: EndpointId): NodeDiskModel {
+    const node = this.#nodes.get(id)
+    if (node === undefined) throw new Violation('message', `${id} is no node of this cluster`)
+    return node
+  }
+
+  #onStart(node: NodeDiskModel, { log, bulk, lostDisk }: Extract<Input, { kind: 'start' }>): void {
+    node.start('log', log, lostDisk)
+    node.start('bulk', bulk, lostDisk)
+    const status = requireDynamoStatus(this.#inspect(node.node, { what: 'status' }))
+    this.#checkHintsRecovered(node, status)
+  }
+
+  /** A node must recover all its hints after a restart, or their replicas would never get them. */
+  #checkHintsRecovered({ node, written }: NodeDiskModel, { hints }: DynamoStatus): void {
+    const onDisk = [...written.hints.values()].reduce((sum, ofKey) => sum + ofKey.size, 0)
+    const found = Object.values(hints).reduce((sum, count) => sum + count, 0)
+    if (found < onDisk)
+      throw new Violation('no hint forgotten', `${node} has ${onDisk} hints on its disk and knows of ${found} after its restart`)
+  }
+
+  #onRecord(node: NodeDiskModel, stream: Stream, record: DynamoRecord): void {
+    switch (record.kind) {
+      case 'copy': {
+        const before = node.written.copies.get(record.key) ?? null
+        this.#clocks.checkCopy(node.node, record.key, record.copy, before)
+        for (const { op, value } of record.copy.versions) if (value === null) this.#tombstones.add(`${node.node} ${op}`)
+        this.#checkSiblingsConcurrent(node.node, record.key, record.copy)
+        node.write(stream, record)
+        if (before !== null) this.#losses.checkUpdate(node.node, record.key, before, record.copy, 'copy')
+        return
+      }
+      case 'hint': {
+        this.#counts.hints++
+        const before = node.written.hints.get(record.key)?.get(record.home) ?? null
+        this.#clocks.checkCopy(node.node, record.key, record.copy, null)
+        if (before === null) this.#checkHintIsJustified(node.node, record)
+        node.write(stream, record)
+        if (before !== null) this.#losses.checkUpdate(node.node, record.key, before, record.copy, `hint for ${record.home}`)
+        return
+      }
+      case 'drop': {
+        this.#counts.drops++
+        if (record.reaped !== null) this.#checkReplicasHadTombstone(node.node, record.key, record.reaped)
+        const before = node.written.copies.get(record.key) ?? null
+        node.write(stream, record)
+        this.#losses.dropped(node, record.key, before)
+        return
+      }
+      case 'hint-gone': {
+        const before = node.written.hints.get(record.key)?.get(record.home) ?? null
+        node.write(stream, record)
+        if (before !== null) this.#losses.hintDeleted(node, record.key, record.home, before)
+        return
+      }
+      case 'map':
+      case 'reaped':
+      case 'made':
+        node.write(stream, record)
+        return
+    }
+  }
+
+  // -- invariants
+
+  /** A replica that never got the tombstone would resurrect the value once the others have purged it. */
+  #checkReplicasHadTombstone(node: EndpointId, key: string, tombstone: KeyCopy): void {
+    // Skip the check if the ring may have changed since the replicas voted.
+    if (this.#mapsMayDiffer) return
+    const ring = this.#rings.get(parseMembershipHistory(requireDynamoStatus(this.#inspect(node, { what: 'status' })).history))
+    for (const replica of ring.replicasOf(ring.partitionOf(key)))
+      for (const op of writeIdsOf(tombstone))
+        if (!this.#tombstones.has(`${replica} ${op}`))
+          throw new Violation('all homes before reaping', `${node} reaped ${op} of ${key}, and its home ${replica} never had that delete`)
+  }
+
+  #checkHintIsJustified(node: EndpointId, { home, key }: { readonly home: EndpointId; readonly key: string }): void {
+    const name = 'hints only for absent homes'
+    if (home === node) throw new Violation(name, `${node} keeps a hint of ${key} for itself`)
+    // Exceptions: maps may disagree on the replicas, a leaving node passes its hints on, and SWIM may keep a peer up that just timed out.
+    if (this.#options.detector === 'swim' || this.#mapsMayDiffer || this.#suspicions.isSuspected(home)) return
+    throw new Violation(name, `${node} keeps a hint of ${key} for ${home}, whom nobody takes to be down`)
+  }
+
+  /** With dotted version vectors, no sibling may have been in another's context. Retried writes with two dots are exempt. */
+  #checkSiblingsConcurrent(node: EndpointId, key: string, copy: KeyCopy): void {
+    // Skip buffered durability: a duplicate version in a lost write buffer is invisible to this checker.
+    if (this.#options.versions !== 'dotted' || this.#options.durability !== 'all' || copy.versions.length < 2) return
+    const ops = writeIdsOf(copy)
+    for (const older of ops) {
+      // Check direct edges only, because a context may forget events that were superseded long ago.
+      const newer = ops.find((op) => this.#graph.isDirectlySupersededBy(older, op))
+      if (newer === undefined || this.hasDuplicates(older)) continue
+      throw new Violation('siblings are concurrent', `${node} keeps ${older} of ${key} beside ${newer}, whose context held it`)
+    }
+  }
+}

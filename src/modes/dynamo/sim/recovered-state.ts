@@ -1,0 +1,90 @@
+/** The state that a Dynamo node would recover from its records. */
+import { unreachable } from '../../../protocol/assert.ts'
+import type { EndpointId, Stream } from '../../../protocol/machine.ts'
+import type { DynamoRecord } from '../core/node-context.ts'
+import { parseRecentWrites } from '../versions/recent-writes.ts'
+import type { KeyCopy, ValueVersion } from '../versions/version-types.ts'
+
+export class RecoveredState {
+  readonly copies = new Map<string, KeyCopy>()
+  readonly hints = new Map<string, Map<EndpointId, KeyCopy>>()
+  readonly #purged = new Map<string, KeyCopy>()
+  /** Every write that some record mentions, together with its dot. */
+  readonly #knownWrites = new Set<string>()
+  #history: unknown = null
+
+  apply(record: DynamoRecord): void {
+    switch (record.kind) {
+      case 'copy':
+        this.copies.set(record.key, record.copy)
+        this.#noteWrites(record.key, record.copy.versions)
+        return
+      case 'drop':
+        this.copies.delete(record.key)
+        if (record.reaped !== null) this.#purged.set(record.key, record.reaped)
+        return
+      case 'reaped':
+        this.#purged.set(record.key, record.copy)
+        return
+      case 'made':
+        for (const [key, versions] of parseRecentWrites(record.writes)) this.#noteWrites(key, versions)
+        return
+      case 'hint': {
+        const ofKey = this.hints.get(record.key) ?? new Map<EndpointId, KeyCopy>()
+        this.hints.set(record.key, ofKey)
+        ofKey.set(record.home, record.copy)
+        return
+      }
+      case 'hint-gone': {
+        const ofKey = this.hints.get(record.key)
+        ofKey?.delete(record.home)
+        if (ofKey?.size === 0) this.hints.delete(record.key)
+        return
+      }
+      case 'map':
+        this.#history = record.history
+        return
+      default:
+        unreachable(record)
+    }
+  }
+
+  clear(stream: Stream): void {
+    if (stream === 'bulk') {
+      this.hints.clear()
+      return
+    }
+    this.copies.clear()
+    this.#purged.clear()
+    this.#knownWrites.clear()
+    this.#history = null
+  }
+
+  /** Returns the node's own copy of the key and all its hints. */
+  copiesOf(key: string): readonly KeyCopy[] {
+    const copy = this.copies.get(key)
+    const hints = this.hints.get(key)
+    return [...(copy === undefined ? [] : [copy]), ...(hints === undefined ? [] : hints.values())]
+  }
+
+  /**
+   * Describes the first item of the stream that `other` has and this state lacks. Both come from the same records, so identity comparison
+   * suffices.
+   */
+  findMissing(other: RecoveredState, stream: Stream): string | null {
+    if (stream === 'bulk') {
+      for (const [key, ofKey] of other.hints) {
+        for (const [replica, copy] of ofKey) if (this.hints.get(key)?.get(replica) !== copy) return `the hint of ${key} for ${replica}`
+      }
+      return null
+    }
+    for (const [key, copy] of other.copies) if (this.copies.get(key) !== copy) return `the copy of ${key}`
+    for (const [key, copy] of other.#purged) if (this.#purged.get(key) !== copy) return `the delete of ${key} that was reaped`
+    for (const name of other.#knownWrites) if (!this.#knownWrites.has(name)) return `that there was ${name}`
+    return this.#history === other.#history ? null : 'the map'
+  }
+
+  #noteWrites(key: string, versions: readonly ValueVersion[]): void {
+    for (const { op, dot } of versions) this.#knownWrites.add(`${op} of ${key}, event ${dot.n} of ${dot.actor}`)
+  }
+}

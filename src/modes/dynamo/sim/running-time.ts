@@ -1,0 +1,31 @@
+/**
+ * Measures how long each node has been running since an event elsewhere. Time spent paused is excluded, because a paused node cannot react.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { SECOND } from '../../../protocol/time.ts'
+
+/** A running node steps at least twice per this interval, so a longer gap is a pause. */
+const MAX_STEP_GAP_US = SECOND
+
+export class RunningTimeTracker {
+  readonly #clocks = new Map<EndpointId, { readonly nowUs: number; readonly runningUs: number }>()
+  /** Each node's running time at the moment of each marked event. */
+  readonly #marks = new Map<string, ReadonlyMap<EndpointId, number>>()
+
+  /** `nowUs` is on the node's own clock. */
+  stepped(node: EndpointId, nowUs: number): void {
+    const { nowUs: before, runningUs } = this.#clocks.get(node) ?? { nowUs, runningUs: 0 }
+    this.#clocks.set(node, { nowUs, runningUs: runningUs + Math.min(MAX_STEP_GAP_US, Math.max(0, nowUs - before)) })
+  }
+
+  /** Records that the event happens now. */
+  mark(event: string): void {
+    this.#marks.set(event, new Map([...this.#clocks].map(([node, { runningUs }]) => [node, runningUs])))
+  }
+
+  /** Returns the node's running time since the event, or infinity if the event never happened. */
+  since(event: string, node: EndpointId): number {
+    const mark = this.#marks.get(event)
+    return mark === undefined ? Number.POSITIVE_INFINITY : (this.#clocks.get(node)?.runningUs ?? 0) - (mark.get(node) ?? 0)
+  }
+}

@@ -1,0 +1,176 @@
+/** The simulator test of Dynamo mode: after any faults, all replicas must converge and no acknowledged write may be lost. */
+import type { HistoryEvent } from '../../../history/event-types.ts'
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { SECOND } from '../../../protocol/time.ts'
+import { checkSimHistory, type HistoryCheckResult } from '../../../sim/invariants/history-checks.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import type { ScenarioChanges } from '../../../sim/runner/scenario.ts'
+import type { ClientRequest, RecoveryPhase, SimTest, Workload } from '../../../sim/sim-test.ts'
+import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
+import { convergenceBoundUs } from '../view/convergence.ts'
+import { CausalityGraph, type GraphWrite } from './causality-graph.ts'
+import { checkFinalRead, checkNoPhantom } from './final-read-oracle.ts'
+import { DynamoInvariantChecker } from './invariants.ts'
+import { type DynamoScenario, drawDynamoScenario } from './scenario.ts'
+import { drawDynamoFaults } from './scripted-faults.ts'
+import { StrictReadChecker } from './strict-read-checker.ts'
+import { DynamoWorkload } from './workload.ts'
+
+const FLOOR_OPS = 100
+/** Failure detector timeouts allowed for nodes to see each other as up again, about three times the average need. */
+const DETECTOR_TIMEOUTS = 12
+/** Read repair is asynchronous, and a fault-free network delivers it well within this time. */
+const READ_REPAIR_WAIT_US = SECOND
+
+interface PendingRequest {
+  readonly request: ClientRequest
+  /** The invariant checker's era when the request was invoked. */
+  readonly era: number
+  /** Number of acknowledged writes that a strict read must see. */
+  readonly before: number
+}
+
+export function drawDynamoSimTest(mode: Mode, seed: number, changes: ScenarioChanges): SimTest {
+  return new DynamoSimTest(mode, { ...drawDynamoScenario(mode, seed), ...changes })
+}
+
+export class DynamoSimTest implements SimTest, Workload {
+  readonly scenario: DynamoScenario
+  readonly checker: DynamoInvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = FLOOR_OPS
+  readonly scriptedFaults: readonly ScriptedFault[]
+  readonly #mode: Mode
+  readonly #options: DynamoOptions
+  readonly #graph = new CausalityGraph()
+  readonly #workload: DynamoWorkload
+  /** The checker for strict reads, or null if the settings do not guarantee fresh reads. */
+  readonly #strictReads: StrictReadChecker | null
+  readonly #pending = new Map<EndpointId, PendingRequest>()
+
+  constructor(mode: Mode, scenario: DynamoScenario) {
+    this.#mode = mode
+    this.scenario = scenario
+    this.#options = parseDynamoOptions(scenario.settings)
+    const { scripts, changesMembers } = drawDynamoFaults(scenario)
+    this.scriptedFaults = scripts
+    this.checker = new DynamoInvariantChecker({ ...scenario, changesMembers }, this.#options, this.#graph)
+    this.#strictReads = guaranteesFreshReads(this.#options) ? new StrictReadChecker(this.#options, this.#graph, this.checker) : null
+    this.#workload = new DynamoWorkload({ ...scenario, n: this.#options.n })
+  }
+
+  get description(): string {
+    const { nodes, spares, clients, preset, profile } = this.scenario
+    return `${nodes.length}${spares.length > 0 ? `+${spares.length}` : ''} nodes, ${clients.length} clients, ${preset}, ${profile}`
+  }
+
+  next(client: EndpointId, random: Random): ClientRequest {
+    return this.#workload.next(client, random)
+  }
+
+  onRequest(client: EndpointId, request: ClientRequest): void {
+    this.#pending.set(client, { request, era: this.checker.era, before: this.#strictReads?.countAcknowledged(request.key) ?? 0 })
+  }
+
+  onResult(client: EndpointId, result: OperationResult): void {
+    const pending = this.#pending.get(client)
+    if (pending === undefined) return
+    this.#pending.delete(client)
+    const { request, era, before } = pending
+    const { made, over, seen } = result.lineage ?? {}
+    if (request.f === 'join' || request.f === 'leave') {
+      this.checker.recordMembershipChange(request.f, result.outcome)
+      return
+    }
+    this.#workload.recordContext(request.key, result)
+    if (seen !== undefined) checkNoPhantom(this.#graph, request.key, seen, made === undefined ? valuesOf(result) : null)
+    if (made === undefined) {
+      if (seen !== undefined && result.outcome === 'ok') this.#strictReads?.checkRead(request, before, seen)
+      return
+    }
+    const write: GraphWrite = {
+      op: made,
+      key: request.key,
+      value: writtenValue(request, result),
+      outcome: result.outcome,
+      over: over ?? [],
+    }
+    this.#graph.add(write)
+    if (write.outcome === 'ok') this.#strictReads?.recordWrite(made, request)
+    this.checker.recordResult(write, { needed: Number(request.options?.w ?? this.#options.w), era })
+  }
+
+  checkRecovery(recovery: RecoveryPhase): void {
+    const budgetUs = this.#budgetUs
+    if (!this.#options.antiEntropy) this.#repairByReading(recovery, budgetUs)
+    recovery.settle(budgetUs, 'after the last fault')
+    this.#checkFinalReads(recovery)
+    recovery.settle(budgetUs, 'after the last read')
+    // With other versioning schemes, even a write that has read all siblings may exceed the sibling limit.
+    if (this.#options.versions === 'dotted')
+      for (const key of this.#graph.keys()) recovery.mustSucceed({ f: 'put', key, value: `${key} at last` })
+    recovery.settle(budgetUs, 'after the last write')
+    this.#checkFinalReads(recovery)
+  }
+
+  checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
+    // The history checkers cannot account for writes lost with disks or buffers, so run them only if there were none.
+    const exact = this.#options.versions === 'dotted' && this.checker.counters.excused === 0
+    const judgement = exact ? checkSimHistory(history, this.#mode.finalChecks) : null
+    return judgement?.verdict.verdict === 'invalid' ? judgement : null
+  }
+
+  /** The time allowed for convergence under this seed's settings. It is the same without anti-entropy, and includes failure detection. */
+  get #budgetUs(): number {
+    const nodes = this.scenario.nodes.length + this.scenario.spares.length
+    return convergenceBoundUs({ ...this.#options, antiEntropy: true }, nodes) + DETECTOR_TIMEOUTS * this.#options.detectorUs
+  }
+
+  /**
+   * Without anti-entropy, converges by reading every key from all N replicas. Two rounds are needed: a repaired replica may know that a
+   * duplicate of a write was superseded, which only its next reply reveals.
+   */
+  #repairByReading(recovery: RecoveryPhase, budgetUs: number): void {
+    // First wait until all nodes see each other as up and all transfers have finished.
+    recovery.advance(budgetUs)
+    for (let round = 1; round <= 2; round++) {
+      for (const key of this.#graph.keys()) recovery.mustSucceed({ f: 'get', key, value: null, options: { r: String(this.#options.n) } })
+      recovery.advance(READ_REPAIR_WAIT_US)
+    }
+  }
+
+  #checkFinalReads(recovery: RecoveryPhase): void {
+    const { versions, durability } = this.#options
+    // With buffered writes, the second dot of a retried write may be lost unseen, so false siblings cannot be ruled out.
+    const guarantees = {
+      losesNothing: versions === 'dotted' || versions === 'merged',
+      noFalseSiblings: versions === 'dotted' && durability === 'all',
+    }
+    for (const key of this.#graph.keys()) {
+      const { lineage } = recovery.mustSucceed({ f: 'get', key, value: null })
+      if (lineage?.seen === undefined) throw new Violation('client', `a get of ${key} does not say which writes it shows`)
+      checkFinalRead(this.#graph, key, lineage.seen, this.checker, guarantees)
+    }
+  }
+}
+
+/** Fresh strict reads need lossless versioning, synced writes and a single initial ring. */
+function guaranteesFreshReads({ versions, durability, founders }: DynamoOptions): boolean {
+  return (versions === 'dotted' || versions === 'merged') && durability === 'all' && founders === null
+}
+
+/** Returns the value that a write stored: null for a delete, undefined if only the client knows it. */
+function writtenValue({ f, value }: ClientRequest, result: OperationResult): string | null | undefined {
+  if (f === 'del') return null
+  if (f === 'put') return typeof value === 'string' ? value : undefined
+  if (f === 'resolve' && typeof value === 'string') return value
+  return result.outcome === 'ok' && f === 'append' ? (result.value ?? undefined) : undefined
+}
+
+function valuesOf({ siblings, value }: OperationResult): readonly string[] {
+  if (siblings !== undefined) return siblings
+  return value === null || value === undefined ? [] : [value]
+}

@@ -1,0 +1,23 @@
+/** Reads a Dynamo node's status for the invariants, and formats it for the simulator's trace. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import { asDynamoStatus, type DynamoStatus } from '../view/node-status.ts'
+
+export function requireDynamoStatus(status: unknown): DynamoStatus {
+  const parsed = asDynamoStatus(status)
+  if (parsed === null) throw new Violation('message', 'a node gave no status')
+  return parsed
+}
+
+/** Formats a status as `n3 life 2  map 4f2a  keys 12  hints 3  in 0  out 2  down n1 n4`. */
+export function formatDynamoStatusLine(
+  node: EndpointId,
+  { life, mapDigest, keys, hints, incoming, outgoing, down, isMember }: DynamoStatus,
+): string {
+  const hintCount = Object.values(hints).reduce((sum, count) => sum + count, 0)
+  const indent = ' '.repeat(2 * Math.max(0, Number(node.slice(1)) - 1))
+  return (
+    `${indent}${node} life ${life}  map ${mapDigest.slice(0, 4)}${isMember ? '' : ' (no member)'}  keys ${keys}  hints ${hintCount}  ` +
+    `in ${incoming}  out ${outgoing}  down ${down.join(' ') || '-'}`
+  )
+}

@@ -1,0 +1,73 @@
+/**
+ * Checks the guarantee of strict quorums with R + W > N: a read returns every write acknowledged before it began, or a write that
+ * superseded it. Sloppy operations have no such guarantee.
+ */
+
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { ClientRequest } from '../../../sim/sim-test.ts'
+import type { DynamoOptions } from '../settings.ts'
+import type { CausalityGraph } from './causality-graph.ts'
+
+/** The writes that a read may miss because of the run's faults. */
+interface AllowedLosses {
+  isExcused(op: string): boolean
+  wasPurged(op: string): boolean
+  /** Whether no replica has the write any more, because all disks that acknowledged it were lost. */
+  wasLostByReplicas(op: string): boolean
+}
+
+interface AcknowledgedWrite {
+  readonly op: string
+  readonly w: number
+}
+
+export class StrictReadChecker {
+  readonly #options: DynamoOptions
+  readonly #graph: CausalityGraph
+  readonly #allowed: AllowedLosses
+  /** The acknowledged strict writes of each key, in the order of acknowledgement. */
+  readonly #writes = new Map<string, AcknowledgedWrite[]>()
+  /** Number of strict reads that were required to see at least one write. */
+  checkedReads = 0
+
+  constructor(options: DynamoOptions, graph: CausalityGraph, allowed: AllowedLosses) {
+    this.#options = options
+    this.#graph = graph
+    this.#allowed = allowed
+  }
+
+  /** Returns the number of writes that a read of the key must see if it starts now. */
+  countAcknowledged(key: string): number {
+    return this.#writes.get(key)?.length ?? 0
+  }
+
+  recordWrite(op: string, { key, options }: ClientRequest): void {
+    if (!this.#isStrict(options)) return
+    const writes = this.#writes.get(key) ?? []
+    this.#writes.set(key, writes)
+    writes.push({ op, w: Number(options?.w ?? this.#options.w) })
+  }
+
+  /**
+   * Throws Violation for a stale read. `before` is `countAcknowledged` at the start of the read, and `seen` the ids of the writes returned.
+   */
+  checkRead({ key, options }: ClientRequest, before: number, seen: readonly string[]): void {
+    if (!this.#isStrict(options)) return
+    const r = Number(options?.r ?? this.#options.r)
+    const required = (this.#writes.get(key) ?? []).slice(0, before).filter(({ w }) => r + w > this.#options.n)
+    if (required.length > 0) this.checkedReads++
+    for (const { op, w } of required) {
+      if (this.#graph.coverage(seen, op) !== 'uncovered') continue
+      if (this.#allowed.isExcused(op) || this.#allowed.wasPurged(op) || this.#allowed.wasLostByReplicas(op)) continue
+      const shown = seen.join(' ') || 'nothing'
+      throw new Violation(
+        'strict reads are fresh',
+        `a get of ${key} with R=${r} showed ${shown}: it missed ${op}, acknowledged before with W=${w}`,
+      )
+    }
+  }
+
+  #isStrict(options: ClientRequest['options']): boolean {
+    return (options?.quorum ?? this.#options.quorum) === 'strict'
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Tracks which peers each node suspects and which of its requests are unanswered, to check that hints are stored only for suspected
+ * replicas.
+ */
+import type { EndpointId, MachineEvent, StepInput } from '../../../protocol/machine.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+
+/** A hinted write may be delayed this long on its way to the fallback node. */
+const MAX_HINT_DELAY_US = 20 * SECOND
+/** No node gives up on a request sooner than this. */
+const MIN_TIMEOUT_US = 40 * MS
+
+interface PendingRequest {
+  readonly atUs: number
+  /** The key if the request is a read, otherwise null. */
+  readonly key: string | null
+}
+
+/** One node's suspicions. Times are on that node's clock. */
+class NodeSuspicions {
+  nowUs = 0
+  readonly down = new Set<EndpointId>()
+  /** When each peer was last suspected: marked down, unanswered at a crash, or late with a reply. */
+  readonly lastSuspectedUs = new Map<EndpointId, number>()
+  /** Unanswered requests by peer and id, oldest first. */
+  readonly pending = new Map<EndpointId, Map<string, PendingRequest>>()
+
+  /** A late reply counts as a suspicion, because the node may already have switched to a fallback node. */
+  recordReply(peer: EndpointId, re: string): void {
+    const request = this.pending.get(peer)?.get(re)
+    if (request === undefined) return
+    if (this.nowUs - request.atUs > MIN_TIMEOUT_US) this.lastSuspectedUs.set(peer, this.nowUs)
+    this.pending.get(peer)?.delete(re)
+  }
+
+  suspects(peer: EndpointId): boolean {
+    if (this.down.has(peer) || this.nowUs - (this.lastSuspectedUs.get(peer) ?? Number.NEGATIVE_INFINITY) < MAX_HINT_DELAY_US) return true
+    const [oldest] = this.pending.get(peer)?.values() ?? []
+    return oldest !== undefined && this.nowUs - oldest.atUs > MIN_TIMEOUT_US
+  }
+}
+
+export class SuspicionTracker {
+  readonly #views = new Map<EndpointId, NodeSuspicions>()
+
+  stepped(node: EndpointId, { nowUs, inputs }: StepInput, events: readonly MachineEvent[]): void {
+    const view = this.#viewOf(node)
+    view.nowUs = nowUs
+    for (const input of inputs) {
+      if (input.kind !== 'message') continue
+      const { re } = input.message as { readonly re?: unknown }
+      if (typeof re === 'string') view.recordReply(input.from, re)
+    }
+    for (const { type, peer } of events) {
+      if (typeof peer !== 'string') continue
+      if (type === 'peer-down') view.down.add(peer)
+      if (type === 'peer-up' && view.down.delete(peer)) view.lastSuspectedUs.set(peer, nowUs)
+    }
+  }
+
+  crashed(node: EndpointId): void {
+    const view = this.#viewOf(node)
+    for (const peer of [...view.down, ...view.pending.keys()]) if (view.suspects(peer)) view.lastSuspectedUs.set(peer, view.nowUs)
+    view.down.clear()
+    view.pending.clear()
+  }
+
+  /** Whether any node suspects the replica, or did so recently. */
+  isSuspected(replica: EndpointId): boolean {
+    for (const view of this.#views.values()) if (view.suspects(replica)) return true
+    return false
+  }
+
+  recordRequest(from: EndpointId, to: EndpointId, id: string, key: string | null): void {
+    const view = this.#viewOf(from)
+    const ofPeer = view.pending.get(to) ?? new Map<string, PendingRequest>()
+    view.pending.set(to, ofPeer)
+    ofPeer.set(id, { atUs: view.nowUs, key })
+    const [oldest] = ofPeer
+    if (oldest !== undefined && view.nowUs - oldest[1].atUs > MAX_HINT_DELAY_US) ofPeer.delete(oldest[0])
+  }
+
+  /** Returns the key of the read request that `from` is replying to, or null if it was not a read. */
+  readKeyOf(requester: EndpointId, from: EndpointId, re: string): string | null {
+    return this.#viewOf(requester).pending.get(from)?.get(re)?.key ?? null
+  }
+
+  #viewOf(node: EndpointId): NodeSuspicions {
+    const view = this.#views.get(node) ?? new NodeSuspicions()
+    this.#views.set(node, view)
+    return view
+  }
+}

@@ -1,0 +1,262 @@
+/**
+ * Checks that no acknowledged write is lost: it must stay on some disk until it is superseded, or until faults have destroyed every disk
+ * that held it.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { SECOND } from '../../../protocol/time.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { Ring } from '../ring/ring.ts'
+import type { DynamoOptions } from '../settings.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
+import { ClusterDisks } from './cluster-disks.ts'
+import { type NodeDiskModel, writeIdsOf } from './disk-model.ts'
+import type { RingCache } from './ring-cache.ts'
+import { RunningTimeTracker } from './running-time.ts'
+
+/**
+ * How long a node may rely on the confirmation of a replica that has since lost its disk: the protocol's 10 s, plus a sync session that was
+ * in progress.
+ */
+const TRANSFER_ACK_VALID_US = 20 * SECOND
+/** The same limit for a hint. Its holder accepts an acknowledgement for 1 s, and may process it late. */
+const HINT_ACK_VALID_US = 2 * SECOND
+
+/** A copy that dropped a write while some of its own writes are still pending. It is checked once they complete. */
+interface SuspectedLoss {
+  readonly node: EndpointId
+  readonly old: string
+  readonly ops: readonly string[]
+  readonly how: string
+}
+
+/** The number of nodes that a write had to reach (W), and the checker's era when it was invoked. */
+export interface WriteRequirement {
+  readonly needed: number
+  readonly era: number
+}
+
+export class WriteLossChecker {
+  readonly #nodes: ReadonlyMap<EndpointId, NodeDiskModel>
+  readonly #options: DynamoOptions
+  readonly #graph: CausalityGraph
+  readonly #disks: ClusterDisks
+  /** The deletes whose tombstone some node has dropped. */
+  readonly #purged = new Set<string>()
+  readonly #suspicions = new Map<string, SuspectedLoss[]>()
+  /** The era in which each node last dropped each key. */
+  readonly #droppedEra = new Map<string, number>()
+  /** The writes that each node held as durable hints and has delivered, by node and key. */
+  readonly #deliveredHints = new Map<string, Set<string>>()
+  /** The writes that each node lost with its disk. */
+  readonly #lostWithDisk = new Map<EndpointId, Set<string>>()
+  readonly #rings: RingCache
+  readonly #runningTime = new RunningTimeTracker()
+  #era = 0
+  /** The era of the last disk loss or crash. */
+  #lossEra = 0
+
+  constructor(nodes: ReadonlyMap<EndpointId, NodeDiskModel>, options: DynamoOptions, graph: CausalityGraph, rings: RingCache) {
+    this.#nodes = nodes
+    this.#options = options
+    this.#graph = graph
+    this.#rings = rings
+    this.#disks = new ClusterDisks([...nodes.values()], graph)
+  }
+
+  /** A logical clock that ticks on each disk loss, crash and dropped key. */
+  get era(): number {
+    return this.#era
+  }
+
+  /** Number of writes whose loss is explained by faults. */
+  get excused(): number {
+    return this.#disks.excused
+  }
+
+  /** Whether the versioning scheme promises to lose no write. Last-write-wins and classic vector clocks lose writes by design. */
+  get losesNothing(): boolean {
+    return this.#options.versions === 'dotted' || this.#options.versions === 'merged'
+  }
+
+  isExcused(op: string): boolean {
+    return this.#disks.isExcused(op)
+  }
+
+  wasLostByReplicas(op: string): boolean {
+    return this.#disks.wasLostByReplicas(op)
+  }
+
+  wasPurged(op: string): boolean {
+    return this.#graph.covers(this.#purged, op)
+  }
+
+  // -- events
+
+  stepped(node: EndpointId, nowUs: number): void {
+    this.#runningTime.stepped(node, nowUs)
+  }
+
+  /** A crash loses the write buffer. If the durability setting allows that, writes that are on no disk are excused. */
+  crashed(): void {
+    this.#lossEra = ++this.#era
+    if (this.#options.durability === 'all') return
+    this.#disks.excuseIfOnNoDisk(this.#graph.keys().flatMap((key) => this.#graph.frontier(key).map(({ op }) => [key, op] as const)))
+  }
+
+  wiped(node: NodeDiskModel): void {
+    const had = this.#writesOnDisk(node)
+    this.#lossEra = ++this.#era
+    node.wipe(this.#era)
+    this.#runningTime.mark(node.node)
+    const lostWrites = this.#lostWithDisk.get(node.node) ?? new Set()
+    this.#lostWithDisk.set(node.node, lostWrites)
+    for (const [, op] of had) lostWrites.add(op)
+    this.#disks.excuseIfOnNoDisk(had)
+  }
+
+  /** Returns the writes on the node's disk, plus the acknowledged writes that a still pending write there may have superseded. */
+  #writesOnDisk(node: NodeDiskModel): readonly (readonly [key: string, op: string])[] {
+    const ops = new Map<string, string[]>()
+    for (const [key, { op }] of node.allVersions()) ops.set(key, [...(ops.get(key) ?? []), op])
+    return [...ops].flatMap(([key, own]) => {
+      const maybeSuperseded = this.#graph.frontier(key).filter(({ op }) => this.#graph.coverage(own, op) === 'unknown')
+      return [...own, ...maybeSuperseded.map(({ op }) => op)].map((op) => [key, op] as const)
+    })
+  }
+
+  /** Called when a write has completed and has been added to the graph. */
+  recordResult(write: GraphWrite, how: WriteRequirement): void {
+    if (write.outcome === 'ok' && this.losesNothing) this.#checkDurable(write, how)
+    const waiting = this.#suspicions.get(write.key) ?? []
+    this.#suspicions.delete(write.key)
+    for (const suspicion of waiting) this.#checkSuspectedLoss(write.key, suspicion)
+  }
+
+  /** Checks that an updated copy still has each of its earlier writes, or a write that superseded it. */
+  checkUpdate(node: EndpointId, key: string, before: KeyCopy, after: KeyCopy, what: string): void {
+    if (!this.losesNothing) return
+    const ops = writeIdsOf(after)
+    for (const old of new Set(writeIdsOf(before)))
+      if (!ops.includes(old))
+        this.#checkSuspectedLoss(key, { node, old, ops, how: `its ${what} went from ${writeIdsOf(before)} to ${ops}` })
+  }
+
+  #checkSuspectedLoss(key: string, suspicion: SuspectedLoss): void {
+    const { node, old, ops, how } = suspicion
+    const coverage = this.#graph.coverage(ops, old)
+    if (this.#graph.get(old)?.outcome === 'fail' || coverage === 'covered') return
+    if (coverage === 'unknown' || this.#graph.get(old) === undefined) {
+      const waiting = this.#suspicions.get(key) ?? []
+      waiting.push(suspicion)
+      this.#suspicions.set(key, waiting)
+      return
+    }
+    throw new Violation('no acknowledged write lost', `${node} lost ${old} of ${key}, which nothing there replaced: ${how}`)
+  }
+
+  /** Called when a node writes the record that drops a key. */
+  dropped(node: NodeDiskModel, key: string, before: KeyCopy | null): void {
+    this.#droppedEra.set(`${node.node} ${key}`, ++this.#era)
+    if (before !== null) this.#checkDrop(node, key, before)
+  }
+
+  /** Called when a node writes the record that deletes a hint. */
+  hintDeleted(holder: NodeDiskModel, key: string, replica: EndpointId, before: KeyCopy): void {
+    const { node } = holder
+    const synced = holder.synced.hints.get(key)?.get(replica)
+    if (synced !== undefined)
+      this.#deliveredHints.set(`${node} ${key}`, new Set([...(this.#deliveredHints.get(`${node} ${key}`) ?? []), ...writeIdsOf(synced)]))
+    const ring = this.#ringOf(holder)
+    // If the intended node is no longer a replica, the hint went to the current replicas.
+    const recipients = [replica, ...(ring?.replicasOf(ring.partitionOf(key)) ?? [])]
+    this.#excuseConfirmed(
+      key,
+      before,
+      recipients.filter((candidate) => this.#runningTime.since(candidate, node) <= HINT_ACK_VALID_US),
+    )
+    this.#checkHeldElsewhere(node, key, before, `confirmed its hint for ${replica}`)
+  }
+
+  // -- invariants
+
+  /** Dropping only tombstones is a purge. Any other copy may be dropped only if all replicas have it. */
+  #checkDrop(node: NodeDiskModel, key: string, before: KeyCopy): void {
+    if (before.versions.every(({ value }) => value === null)) {
+      for (const { op } of before.versions) this.#purged.add(op)
+      return
+    }
+    const ring = this.#ringOf(node)
+    if (ring === null || !this.losesNothing || this.#options.durability !== 'all') return
+    const replicas = ring.replicasOf(ring.partitionOf(key))
+    const lost = replicas.filter((replica) => this.#runningTime.since(replica, node.node) <= TRANSFER_ACK_VALID_US)
+    for (const replica of replicas) {
+      const disk = this.#nodes.get(replica)
+      if (replica === node.node || disk === undefined || lost.includes(replica) || this.#droppedEra.has(`${replica} ${key}`)) continue
+      for (const op of writeIdsOf(before)) {
+        if (this.#mustSurvive(key, op) && this.#disks.coverageOn(disk, key, op) === 'uncovered')
+          throw new Violation('source deletes last', `${node.node} dropped ${key} before its home ${replica} had ${op} on its disk`)
+      }
+    }
+    this.#excuseConfirmed(key, before, lost)
+    this.#checkHeldElsewhere(node.node, key, before, 'dropped it')
+  }
+
+  /** Excuses writes that a replica confirmed just before it lost its disk. */
+  #excuseConfirmed(key: string, before: KeyCopy, lost: readonly EndpointId[]): void {
+    const confirmed = writeIdsOf(before).filter((op) =>
+      lost.some((replica) => this.#graph.covers(this.#lostWithDisk.get(replica) ?? new Set(), op)),
+    )
+    this.#disks.excuseIfOnNoDisk(confirmed.map((op) => [key, op] as const))
+  }
+
+  #checkHeldElsewhere(node: EndpointId, key: string, before: KeyCopy, how: string): void {
+    if (!this.losesNothing || this.#options.durability !== 'all') return
+    for (const op of writeIdsOf(before))
+      if (this.#mustSurvive(key, op) && !this.#disks.isOnSomeDisk(key, op))
+        throw new Violation('no acknowledged write lost', `${op} of ${key} is on no disk any more: ${node} ${how}`)
+  }
+
+  #checkDurable({ op, key }: GraphWrite, { needed, era }: WriteRequirement): void {
+    if (this.#options.durability !== 'all') {
+      // A write buffer lost since the invocation may have held the only copy.
+      if (this.#lossEra > era) this.#disks.excuseIfOnNoDisk([[key, op]])
+      return
+    }
+    const holders = [...this.#nodes.values()].filter(
+      (node) =>
+        this.#disks.coverageOn(node, key, op) !== 'uncovered' ||
+        this.#hasLostKeySince(node, key, era) ||
+        this.#hasDeliveredHint(node, key, op),
+    )
+    if (holders.length < needed && !this.isExcused(op))
+      throw new Violation(
+        'durable before reply',
+        `${op} of ${key} was acknowledged for ${needed} nodes, but only ${holders.map(({ node }) => node).join(' ') || 'none'} had it on a disk`,
+      )
+  }
+
+  /** Whether the node has lost its disk or dropped the key since the given era. */
+  #hasLostKeySince(node: NodeDiskModel, key: string, era: number): boolean {
+    return Math.max(node.wipedEra, this.#droppedEra.get(`${node.node} ${key}`) ?? 0) > era
+  }
+
+  /**
+   * A fallback node may deliver its hint before the client gets its reply, and a leaving one may pass it to a node that already has the
+   * write.
+   */
+  #hasDeliveredHint({ node }: NodeDiskModel, key: string, op: string): boolean {
+    return this.#graph.coverage(this.#deliveredHints.get(`${node} ${key}`) ?? [], op) !== 'uncovered'
+  }
+
+  #mustSurvive(key: string, op: string): boolean {
+    const isInFrontier = this.#graph.frontier(key).some((write) => write.op === op)
+    return isInFrontier && !this.isExcused(op) && !this.wasPurged(op)
+  }
+
+  /** Returns the ring of the node's last membership record, or null if it has written none. */
+  #ringOf(node: NodeDiskModel): Ring | null {
+    const { history } = node
+    return history === null ? null : this.#rings.get(history)
+  }
+}

@@ -1,0 +1,285 @@
+/**
+ * A node's own copies of keys. They live in memory, indexed by partition with one Merkle tree each, and every change is appended to the
+ * write-ahead log.
+ */
+
+import { assert } from '../../../protocol/assert.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
+import { RepairLog } from '../anti-entropy/repair-log.ts'
+import type { DynamoRecord, NodeContext, ReplicaStore, UpdateCause } from '../core/node-context.ts'
+import type { Ring } from '../ring/ring.ts'
+import { situations } from '../situations.ts'
+import { ActorIdAllocator, canContinueActor } from '../versions/actor-ids.ts'
+import { isSameDot } from '../versions/causal-context.ts'
+import { RecentWrites } from '../versions/recent-writes.ts'
+import { countSiblings } from '../versions/siblings.ts'
+import type { KeyCopy, ValueVersion } from '../versions/version-types.ts'
+import type { RecordSubject } from './live-records.ts'
+import { PurgedTombstones } from './purged-tombstones.ts'
+import { WriteBuffer } from './write-buffer.ts'
+
+interface PartitionIndex {
+  readonly keys: Set<string>
+  readonly tree: MerkleTree
+  /** Keys changed since the tree was last read. Digests are computed lazily, because they are costly and keys are often rewritten. */
+  readonly dirty: Set<string>
+}
+
+export class InMemoryReplicaStore implements ReplicaStore {
+  readonly #ctx: NodeContext
+  readonly #newTree: () => MerkleTree
+  readonly #copies = new Map<string, KeyCopy>()
+  readonly #partitions = new Map<number, PartitionIndex>()
+  /** The log position of each key's newest record, until that record is durable. */
+  readonly #unsyncedPositions = new Map<string, number>()
+  readonly #buffer: WriteBuffer
+  readonly #actorIds: ActorIdAllocator
+  readonly #recentWrites = new RecentWrites()
+  readonly #purged: PurgedTombstones
+  /** The sibling count of each key that has at least two. */
+  readonly #siblingCounts = new Map<string, number>()
+  /** The log position of the newest record written by this incarnation. */
+  #lastPosition = 0
+  readonly repairLog: RepairLog
+
+  constructor(ctx: NodeContext, newTree: () => MerkleTree) {
+    this.#ctx = ctx
+    this.#newTree = newTree
+    this.repairLog = new RepairLog(ctx)
+    this.#purged = new PurgedTombstones(ctx.versioning)
+    this.#actorIds = new ActorIdAllocator(ctx.id, (copy, dot) => canContinueActor(copy, dot, ctx.options))
+    this.#buffer = new WriteBuffer(ctx, (key, copy) => this.#appendRecord(key, copy))
+  }
+
+  // -- NodeComponent
+
+  recover(record: DynamoRecord): void {
+    if (record.kind === 'copy') {
+      this.#copies.set(record.key, record.copy)
+      this.#recentWrites.add(record.key, record.copy.versions)
+    }
+    if (record.kind === 'drop') {
+      this.#copies.delete(record.key)
+      if (record.reaped !== null) this.#purged.add(record.key, record.reaped)
+    }
+    if (record.kind === 'reaped') this.#purged.add(record.key, record.copy)
+    if (record.kind === 'made') {
+      reached(situations.recoveredCompacted)
+      this.#recentWrites.recover(record.writes)
+    }
+  }
+
+  currentRecordOf(subject: RecordSubject): DynamoRecord | null | undefined {
+    if (subject.kind === 'made') return { kind: 'made', writes: this.#recentWrites.record }
+    if (subject.kind !== 'copy' && subject.kind !== 'reaped') return undefined
+    const { kind, key } = subject
+    const copy = kind === 'copy' ? this.get(key) : this.#purged.get(key)
+    return copy === null ? null : { kind, key, copy }
+  }
+
+  begin(): void {
+    const { membership } = this.#ctx
+    this.#reindex(membership.ring)
+    for (const [key, copy] of this.#copies) this.#countSiblings(key, copy)
+    membership.onChange((before, now) => {
+      if (!hasSamePartitions(before, now)) this.#reindex(now)
+    })
+  }
+
+  // -- ReplicaStore
+
+  get size(): number {
+    return this.#copies.size
+  }
+
+  get(key: string): KeyCopy | null {
+    return this.#copies.get(key) ?? null
+  }
+
+  merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer = false): number | null {
+    const own = this.#copies.get(key)
+    const tombstone = this.#purged.findSuperseding(key, copy)
+    if (own !== undefined && tombstone !== null) return this.#syncPositionOf(key, bypassBuffer)
+    // A deleted value arrived late. Restore its purged tombstone, so that it reaches any other node with that value and is purged again.
+    const base = own ?? tombstone
+    const merged = this.withoutSupersededDuplicates(key, base === null ? copy : this.#ctx.versioning.merge(base, copy))
+    if (own !== undefined && isSameCopy(merged, own)) return this.#syncPositionOf(key, bypassBuffer)
+    this.repairLog.record(key, cause)
+    return this.#put(key, merged, bypassBuffer)
+  }
+
+  actorFor(key: string, base: KeyCopy): string {
+    const { id, bug, incarnation: life } = this.#ctx
+    return bug === 'no-incarnation' ? id : this.#actorIds.actorFor(key, base, life)
+  }
+
+  recordVersion(key: string, version: ValueVersion): void {
+    this.#actorIds.recordDot(key, version.dot)
+    this.#recentWrites.add(key, [version])
+  }
+
+  withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy {
+    this.#recentWrites.add(key, copy.versions)
+    return this.#ctx.options.versions === 'dotted' ? this.#recentWrites.withoutSuperseded(key, copy) : copy
+  }
+
+  findRecentWrite(key: string, op: string): ValueVersion | null {
+    return this.#recentWrites.find(key, op)
+  }
+
+  drop(key: string): void {
+    this.#remove(key, null)
+  }
+
+  purge(key: string): void {
+    const copy = this.get(key)
+    if (copy !== null) this.#purged.add(key, copy)
+    this.#remove(key, copy)
+  }
+
+  purgedTombstoneOf(key: string): KeyCopy | null {
+    return this.#purged.get(key)
+  }
+
+  #remove(key: string, purgedCopy: KeyCopy | null): void {
+    if (!this.#copies.delete(key)) return
+    this.#buffer.delete(key)
+    this.#siblingCounts.delete(key)
+    const partition = this.#partitions.get(this.#ctx.membership.ring.partitionOf(key))
+    partition?.keys.delete(key)
+    partition?.dirty.add(key)
+    this.#trackUntilDurable(key, this.#ctx.store({ kind: 'drop', key, reaped: purgedCopy }))
+  }
+
+  clear(): void {
+    for (const key of [...this.#copies.keys()]) this.drop(key)
+    this.#actorIds.startNewGeneration()
+  }
+
+  flush(): number {
+    this.#buffer.flush()
+    return this.#lastPosition
+  }
+
+  keysIn(partition: number): readonly string[] {
+    return [...(this.#partitions.get(partition)?.keys ?? [])]
+  }
+
+  partitions(): readonly number[] {
+    return [...this.#partitions].filter(([, { keys }]) => keys.size > 0).map(([partition]) => partition)
+  }
+
+  tree(partition: number): MerkleTree {
+    const { tree, dirty } = this.#partition(partition)
+    for (const key of dirty) {
+      const copy = this.#copies.get(key)
+      tree.set(key, copy === undefined ? null : this.#ctx.versioning.digest(copy))
+    }
+    dirty.clear()
+    return tree
+  }
+
+  // -- inspection
+
+  keys(): IterableIterator<string> {
+    return this.#copies.keys()
+  }
+
+  /** Number of acknowledged writes that are still in the write buffer. */
+  get bufferedCount(): number {
+    return this.#buffer.size
+  }
+
+  get maxSiblings(): number {
+    let max = this.#copies.size === 0 ? 0 : 1
+    for (const siblings of this.#siblingCounts.values()) max = Math.max(max, siblings)
+    return max
+  }
+
+  // -- internals
+
+  #put(key: string, copy: KeyCopy, bypassBuffer: boolean): number | null {
+    assert(
+      copy.versions.length > 0 || copy.seen.dots.length > 0 || Object.keys(copy.seen.clock).length > 0,
+      'a copy that is kept holds something',
+    )
+    this.#copies.set(key, copy)
+    const partition = this.#partition(this.#ctx.membership.ring.partitionOf(key))
+    partition.keys.add(key)
+    partition.dirty.add(key)
+    this.#countSiblings(key, copy)
+    if (this.#ctx.options.durability !== 'all' && !bypassBuffer) {
+      this.#buffer.add(key, copy)
+      return null
+    }
+    // Flush earlier buffered writes first, so that the disk never holds a later write without an earlier one.
+    this.#buffer.delete(key)
+    this.#buffer.flush()
+    this.#appendRecord(key, copy)
+    return this.#syncPositionOf(key, bypassBuffer)
+  }
+
+  #appendRecord(key: string, copy: KeyCopy): void {
+    this.#trackUntilDurable(key, this.#ctx.store({ kind: 'copy', key, copy }))
+  }
+
+  #trackUntilDurable(key: string, position: number): void {
+    this.#lastPosition = position
+    this.#unsyncedPositions.set(key, position)
+    this.#ctx.whenDurable(position, () => {
+      if (this.#unsyncedPositions.get(key) === position) this.#unsyncedPositions.delete(key)
+    })
+  }
+
+  /** Returns the log position that must be durable for the key's copy to be safe, or null if it is durable already or buffered. */
+  #syncPositionOf(key: string, bypassBuffer: boolean): number | null {
+    if (bypassBuffer && this.#buffer.has(key)) this.#buffer.flush()
+    return this.#buffer.has(key) ? null : (this.#unsyncedPositions.get(key) ?? null)
+  }
+
+  #countSiblings(key: string, copy: KeyCopy): void {
+    const before = this.#siblingCounts.get(key) ?? 1
+    const now = countSiblings(copy)
+    if (now > 1) this.#siblingCounts.set(key, now)
+    else this.#siblingCounts.delete(key)
+    const { siblingWarn, siblingLimit } = this.#ctx.options
+    if (now > siblingWarn && before <= siblingWarn) this.#ctx.emit('many-siblings', { key, siblings: now, limit: siblingLimit })
+  }
+
+  #partition(number: number): PartitionIndex {
+    const existing = this.#partitions.get(number)
+    if (existing !== undefined) return existing
+    const partition: PartitionIndex = { keys: new Set(), tree: this.#newTree(), dirty: new Set() }
+    this.#partitions.set(number, partition)
+    return partition
+  }
+
+  #reindex(ring: Ring): void {
+    this.#partitions.clear()
+    for (const key of this.#copies.keys()) {
+      const partition = this.#partition(ring.partitionOf(key))
+      partition.keys.add(key)
+      partition.dirty.add(key)
+    }
+  }
+}
+
+/** Compares two copies of a key, one derived from the other. Values are not compared, since dot and write id identify a version. */
+function isSameCopy(a: KeyCopy, b: KeyCopy): boolean {
+  const [left, right] = [Object.entries(a.seen.clock), b.seen.clock]
+  return (
+    a.versions.length === b.versions.length &&
+    a.seen.dots.length === b.seen.dots.length &&
+    left.length === Object.keys(right).length &&
+    left.every(([actor, n]) => right[actor] === n) &&
+    a.seen.dots.every((dot, i) => isSameDot(b.seen.dots[i], dot)) &&
+    a.versions.every(({ dot, op }, i) => isSameDot(b.versions[i]?.dot, dot) && op === b.versions[i]?.op)
+  )
+}
+
+/** Partition boundaries are fixed in strategies 2 and 3, but change with the members in strategy 1. */
+function hasSamePartitions(a: Ring, b: Ring): boolean {
+  if (a.partitions !== b.partitions) return false
+  return Array.from({ length: a.partitions }, (_, i) => i).every((i) => a.nameOf(i) === b.nameOf(i))
+}

@@ -1,0 +1,247 @@
+/**
+ * Garbage collection of tombstones. A tombstone is purged only when the deleted value cannot return: it is past the grace period, every
+ * replica has it, and no other node holds the key, even as a hint. One replica collects votes from all members, tells them to purge, and
+ * purges last.
+ */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { readKey, readList, readOneOf, readPair, readText } from '../../shared/schema-readers.ts'
+import { maxReplicationUs } from '../coordinator/replica-retry.ts'
+import type { NodeComponent } from '../core/node-component.ts'
+import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
+import { servePeers } from '../rpc/peer-handlers.ts'
+import { situations } from '../situations.ts'
+import { isDeleted, isPurgeable } from '../versions/tombstones.ts'
+
+const KEYS_PER_SCAN = 2_000
+const MAX_BATCH_KEYS = 100
+const SCANS_PER_GRACE = 8
+const MIN_SCAN_INTERVAL_US = 100_000
+const MAX_SCAN_INTERVAL_US = 1_000_000
+const TIMEOUT_US = 2_000_000
+/**
+ * Each further replica in the preference list waits this fraction of the grace period longer, so that normally the first one does the work.
+ */
+const STAGGER_FRACTION = 0.5
+/** Maximum number of tombstones tracked at once. The rest are picked up later. */
+const MAX_WATCHED = 50_000
+
+/**
+ * A member's vote on a purge. `same`: it has or has purged this tombstone. `none`: it has nothing of the key. `wait`: it holds other data.
+ */
+const VOTES = ['same', 'none', 'wait'] as const
+type Vote = (typeof VOTES)[number]
+
+type KeyDigest = readonly [key: string, digest: string]
+
+export function createTombstoneCollector(ctx: NodeContext): NodeComponent {
+  return new TombstoneCollector(ctx)
+}
+
+export class TombstoneCollector implements NodeComponent {
+  readonly #ctx: NodeContext
+  /** The tracked tombstones. Their age is measured on the monotonic clock, so that a wall clock jump cannot age them. */
+  readonly #watched = new Map<string, { readonly digest: string; readonly sinceUs: number; notBeforeUs: number }>()
+  #cursor: string[] = []
+  #isCollecting = false
+
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    servePeers(ctx, 'reap-ask', (_from, body, reply) => this.#onVoteRequest(body, reply))
+    servePeers(ctx, 'reap', (_from, body, reply) => this.#onPurgeRequest(body, reply))
+  }
+
+  begin(): void {
+    this.#scheduleScan()
+  }
+
+  #scheduleScan(): void {
+    const intervalUs = Math.min(MAX_SCAN_INTERVAL_US, Math.max(MIN_SCAN_INTERVAL_US, this.#ctx.options.graceUs / SCANS_PER_GRACE))
+    this.#ctx.after(intervalUs, () => {
+      this.#scheduleScan()
+      this.#scan()
+    })
+  }
+
+  /** Scans the next slice of the stored keys for tombstones that are due. */
+  #scan(): void {
+    const { copies, membership } = this.#ctx
+    if (this.#isCollecting || !membership.isMember) return
+    if (this.#cursor.length === 0) {
+      this.#cursor = copies.partitions().flatMap((partition) => [...copies.keysIn(partition)])
+      for (const key of this.#watched.keys()) if (copies.get(key) === null) this.#watched.delete(key)
+    }
+    const due = this.#cursor.splice(-KEYS_PER_SCAN).filter((key) => this.#isDue(key))
+    if (this.#ctx.bug === 'no-grace') for (const key of due) copies.drop(key)
+    else this.#collect(due)
+  }
+
+  /** Collects the due tombstones batch by batch. */
+  #collect(due: readonly string[]): void {
+    const admitted = due.length === 0 ? 0 : this.#ctx.admission.admit(Math.min(due.length, MAX_BATCH_KEYS))
+    const keys = due.slice(0, admitted)
+    // A purge needs the vote of every member, so do not start while one is down.
+    this.#isCollecting = keys.length > 0 && this.#ctx.membership.peers.every((peer) => this.#ctx.detector.isUp(peer))
+    if (!this.#isCollecting) return
+    const tombstones = keys.flatMap((key): readonly KeyDigest[] => (this.#isDeleted(key) ? [[key, this.#digestOf(key) ?? '']] : []))
+    this.#requestVotes(tombstones, () => this.#collect(due.slice(admitted)))
+  }
+
+  #isDue(key: string): boolean {
+    const { copies, nowUs, wallMs, options, bug } = this.#ctx
+    const copy = copies.get(key)
+    if (copy === null || !isDeleted(copy)) {
+      this.#watched.delete(key)
+      return false
+    }
+    if (bug === 'no-grace') return true
+    const rank = this.#replicaRankOf(key)
+    if (rank < 0) return false
+    const digest = this.#ctx.versioning.digest(copy)
+    const watched = this.#watched.get(key)
+    if (watched?.digest !== digest) {
+      if (watched !== undefined || this.#watched.size < MAX_WATCHED) this.#watched.set(key, { digest, sinceUs: nowUs, notBeforeUs: 0 })
+      return false
+    }
+    // A write that the tombstone supersedes may still be in flight to some node, and the tombstone must outlast it.
+    const waitUs = Math.max(options.graceUs, maxReplicationUs(options.detectorUs)) + options.graceUs * STAGGER_FRACTION * rank
+    return isPurgeable(copy, wallMs, options.graceUs) && nowUs - watched.sinceUs >= waitUs && nowUs >= watched.notBeforeUs
+  }
+
+  /** Returns this node's index among the key's replicas, or -1 if it is not a replica or its partition is incomplete. */
+  #replicaRankOf(key: string): number {
+    const { membership, transfers, id } = this.#ctx
+    const partition = membership.ring.partitionOf(key)
+    return transfers.substitutesFor(partition) === null ? membership.ring.replicasOf(partition).indexOf(id) : -1
+  }
+
+  // -- collecting votes
+
+  #requestVotes(due: readonly KeyDigest[], then: () => void): void {
+    const { membership, options } = this.#ctx
+    const { peers, ring } = membership
+    for (const [key] of due) {
+      const watched = this.#watched.get(key)
+      if (watched !== undefined) watched.notBeforeUs = this.#ctx.nowUs + options.graceUs * STAGGER_FRACTION
+    }
+    reached(situations.reapStarted)
+    const votesByPeer = new Map<EndpointId, readonly Vote[]>()
+    let outstanding = peers.length
+    if (outstanding === 0) this.#ctx.after(0, () => this.#countVotes(due, votesByPeer, ring.digest, then))
+    for (const peer of peers) {
+      this.#ctx.call(peer, { type: 'reap-ask', map: ring.digest, keys: due }, TIMEOUT_US, (reply) => {
+        const votes = reply === null ? undefined : readList(reply.words, (vote) => readOneOf(vote, VOTES), MAX_BATCH_KEYS)
+        if (votes?.length === due.length) votesByPeer.set(peer, votes)
+        if (--outstanding === 0) this.#countVotes(due, votesByPeer, ring.digest, then)
+      })
+    }
+  }
+
+  #countVotes(due: readonly KeyDigest[], votesByPeer: ReadonlyMap<EndpointId, readonly Vote[]>, map: string, then: () => void): void {
+    const { membership, hints } = this.#ctx
+    const { ring, peers } = membership
+    if (ring.digest !== map || votesByPeer.size < peers.length) {
+      reached(situations.reapPostponed)
+      this.#isCollecting = false
+      return
+    }
+    const approved: KeyDigest[] = []
+    for (const [i, [key, digest]] of due.entries()) {
+      if (!this.#hasTombstone(key, digest) || hints.mergedCopyOf(key) !== null) continue
+      const replicas = ring.replicasOf(ring.partitionOf(key))
+      const votes = peers.map((peer) => ({ peer, word: votesByPeer.get(peer)?.[i] ?? 'wait' }))
+      if (votes.some(({ word: vote }) => vote === 'wait')) continue
+      const lacking = votes.filter(({ peer, word: vote }) => vote === 'none' && replicas.includes(peer))
+      // A replica without the tombstone could still accept an older value. Send it the tombstone now, and vote again later.
+      if (lacking.length > 0) for (const { peer } of lacking) this.#sendTombstone(peer, key)
+      else approved.push([key, digest])
+    }
+    if (approved.length < due.length) reached(situations.reapPostponed)
+    this.#purgeEverywhere(approved, then)
+  }
+
+  #sendTombstone(peer: EndpointId, key: string): void {
+    const copy = this.#ctx.copies.get(key)
+    if (copy !== null) this.#ctx.call(peer, { type: 'handoff', items: [[key, copy]] }, TIMEOUT_US, () => {})
+  }
+
+  #purgeEverywhere(approved: readonly KeyDigest[], then: () => void): void {
+    const { peers } = this.#ctx.membership
+    let outstanding = approved.length === 0 ? 0 : peers.length
+    const purgeLocally = (): void => {
+      for (const [key, digest] of approved) if (this.#hasTombstone(key, digest)) this.#purge(key)
+      then()
+    }
+    if (outstanding === 0) {
+      this.#ctx.after(0, purgeLocally)
+      return
+    }
+    for (const peer of peers) {
+      this.#ctx.call(peer, { type: 'reap', keys: approved }, TIMEOUT_US, () => {
+        if (--outstanding === 0) purgeLocally()
+      })
+    }
+  }
+
+  // -- voting
+
+  #onVoteRequest(body: MessageBody, reply: Respond): void {
+    const keys = parseKeyDigests(body.keys)
+    if (keys === undefined) {
+      this.#ctx.drop('bad-reap')
+      return
+    }
+    const { membership, copies } = this.#ctx
+    const same = body.map === membership.ring.digest
+    const votes = keys.map((keyDigest) => (same ? this.#voteOn(keyDigest) : 'wait'))
+    // Peers purge on the strength of this vote, so the tombstone must be durable first. Otherwise a power loss could resurrect the value.
+    reply({ type: 'reap-said', words: votes }, Math.max(membership.position, copies.flush()))
+  }
+
+  #voteOn([key, digest]: KeyDigest): Vote {
+    const { copies, hints, versioning } = this.#ctx
+    if (hints.mergedCopyOf(key) !== null) return 'wait'
+    const [own, purged] = [copies.get(key), copies.purgedTombstoneOf(key)]
+    if (own === null) return purged !== null && versioning.digest(purged) === digest ? 'same' : 'none'
+    return this.#replicaRankOf(key) >= 0 && versioning.digest(own) === digest ? 'same' : 'wait'
+  }
+
+  #onPurgeRequest(body: MessageBody, reply: Respond): void {
+    const keys = parseKeyDigests(body.keys)
+    if (keys === undefined) {
+      this.#ctx.drop('bad-reap')
+      return
+    }
+    for (const [key, digest] of keys) if (this.#hasTombstone(key, digest)) this.#purge(key)
+    reply({ type: 'reaped' })
+  }
+
+  // -- internals
+
+  /** Whether the key's copy is still the tombstone with this digest. */
+  #hasTombstone(key: string, digest: string): boolean {
+    return this.#isDeleted(key) && this.#digestOf(key) === digest
+  }
+
+  #isDeleted(key: string): boolean {
+    const copy = this.#ctx.copies.get(key)
+    return copy !== null && isDeleted(copy)
+  }
+
+  #digestOf(key: string): string | null {
+    const copy = this.#ctx.copies.get(key)
+    return copy === null ? null : this.#ctx.versioning.digest(copy)
+  }
+
+  #purge(key: string): void {
+    this.#watched.delete(key)
+    this.#ctx.copies.purge(key)
+    reached(situations.tombstoneReaped)
+    this.#ctx.count('reaped')
+  }
+}
+
+function parseKeyDigests(raw: unknown): readonly KeyDigest[] | undefined {
+  return readList(raw, (item) => readPair(item, readKey, (digest) => readText(digest)), MAX_BATCH_KEYS)
+}

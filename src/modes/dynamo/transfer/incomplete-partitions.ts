@@ -1,0 +1,202 @@
+/**
+ * Pure bookkeeping for partitions that a node holds incompletely after a ring change or a disk loss: which nodes may have the missing data,
+ * and when the node may count towards a read quorum again.
+ *
+ * A read of R replicas must see every write that more than N - R replicas acknowledged. A replica that comes back empty may have been one
+ * of them, so it counts only after it has merged R other replicas, which intersect every such write. With N=3 and R=2 it needs both others:
+ * a single one may be the replica that missed the write. See also map-witnesses.ts.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { readCount, readEndpoint, readList, readPair, readText } from '../../shared/schema-readers.ts'
+import type { PartitionedRing } from '../ring/ring-builder.ts'
+
+/** A partition of which this node may lack data. */
+export interface IncompletePartition {
+  /** Nodes that may have the missing data, former replicas first. */
+  readonly sources: readonly EndpointId[]
+  /**
+   * Sources whose data has been fully merged, each with the largest R that it counted towards at that time. The value is 0 if the source
+   * was incomplete too, or was given up.
+   */
+  readonly merged: ReadonlyMap<EndpointId, number>
+  /**
+   * Sources that may answer a read instead of this node: its fellow replicas, or the replicas just before it became one. Replicas of an
+   * even older ring are excluded, because they may have missed later writes.
+   */
+  readonly substitutes: readonly EndpointId[]
+}
+
+/** Incomplete partitions by partition name. */
+export type IncompletePartitions = ReadonlyMap<string, IncompletePartition>
+
+const MAX_PARTITIONS = 16_384
+const MAX_SOURCES = 256
+const NONE_MERGED: IncompletePartition['merged'] = new Map()
+
+export function unmergedSources({ sources, merged }: IncompletePartition): readonly EndpointId[] {
+  return sources.filter((node) => !merged.has(node))
+}
+
+/** Returns the largest R such that R merged sources each counted towards R themselves, or 0 if the node counts towards no read. */
+export function maxReadQuorumOf({ merged, substitutes }: IncompletePartition): number {
+  const counted = substitutes.flatMap((node) => merged.get(node) ?? []).sort((a, b) => b - a)
+  const short = counted.findIndex((maxR, i) => maxR < i + 1)
+  return short < 0 ? counted.length : short
+}
+
+/** Whether one complete source has been merged. That suffices for a sloppy read, which also counts fallback nodes without any data. */
+export function hasMergedCompleteSource({ merged }: IncompletePartition): boolean {
+  return [...merged.values()].some((maxR) => maxR > 0)
+}
+
+/** Whether every source has been merged and none of them was complete. */
+export function hasNoCompleteSource(entry: IncompletePartition): boolean {
+  return unmergedSources(entry).length === 0 && !hasMergedCompleteSource(entry)
+}
+
+/**
+ * Returns the partitions that node `id` holds incompletely under the new ring: those it newly replicates, and those that were incomplete
+ * before. A partition that spans several old ones (strategy 1) needs the replicas of each.
+ */
+export function incompleteAfterRingChange(
+  id: EndpointId,
+  before: PartitionedRing,
+  after: PartitionedRing,
+  incomplete: IncompletePartitions,
+): IncompletePartitions {
+  const found = new Map<string, IncompletePartition>()
+  if (before.members.length === 0) return found
+  for (let partition = 0; partition < after.partitions; partition++) {
+    const isReplica = after.replicasOf(partition).includes(id)
+    /** The R that each source counted towards when merged (minimum over the old partitions), or null if it is not fully merged. */
+    const sources = new Map<EndpointId, number | null>()
+    /** Nodes that may answer for every overlapping old partition, or null if no data is missing. */
+    let substitutes = null as readonly EndpointId[] | null
+    const add = (node: EndpointId, maxR: number | null): void => {
+      const previous = sources.get(node)
+      if (node !== id)
+        sources.set(node, previous === undefined ? maxR : previous === null || maxR === null ? null : Math.min(previous, maxR))
+    }
+    for (const old of overlappingPartitions(before, after, partition)) {
+      const entry = incomplete.get(before.nameOf(old))
+      // A node that is no longer a replica must also remember that its data was incomplete.
+      for (const node of entry?.sources ?? []) add(node, entry?.merged.get(node) ?? null)
+      const replicas = before.replicasOf(old)
+      const isNew = isReplica && !replicas.includes(id)
+      if (isNew) for (const node of replicas) add(node, null)
+      const eligible = isNew ? replicas : entry?.substitutes
+      if (eligible !== undefined) substitutes = substitutes?.filter((node) => eligible.includes(node)) ?? eligible
+    }
+    if (sources.size === 0) continue
+    const entry = toIncompletePartition(sources, substitutes ?? [], after.replicasOf(partition))
+    if (unmergedSources(entry).length > 0 || hasNoCompleteSource(entry)) found.set(after.nameOf(partition), entry)
+  }
+  return found
+}
+
+/** Describes a partition whose data is entirely on the given replicas, with nothing on this node. */
+export function heldOnlyBy(replicas: readonly EndpointId[]): IncompletePartition {
+  return { sources: replicas, merged: NONE_MERGED, substitutes: replicas }
+}
+
+/**
+ * Marks all partitions that `id` does not replicate as incomplete, for a node that skipped a version of the ring. Example: n1 and n2 leave
+ * concurrently, so a partition moves from n1 to n2 and on to n3. If n2 saw its own leave first, it never was a replica. It must refer n3 to
+ * n1, or n3 would conclude that the partition is empty.
+ */
+export function unownedPartitions(id: EndpointId, ring: PartitionedRing): IncompletePartitions {
+  const found = new Map<string, IncompletePartition>()
+  for (let partition = 0; partition < ring.partitions; partition++) {
+    const sources = ring.replicasOf(partition)
+    if (!sources.includes(id)) found.set(ring.nameOf(partition), { sources, merged: NONE_MERGED, substitutes: [] })
+  }
+  return found
+}
+
+/**
+ * Marks every partition as incomplete after a disk loss, including those the node replicated in the past. The sources are the current
+ * replicas and the replicas under the `earlier` rings.
+ */
+export function incompleteAfterDiskLoss(
+  id: EndpointId,
+  ring: PartitionedRing,
+  earlier: readonly PartitionedRing[] = [],
+): IncompletePartitions {
+  const found = new Map<string, IncompletePartition>()
+  for (let partition = 0; partition < ring.partitions; partition++) {
+    const replicas = ring.replicasOf(partition).filter((node) => node !== id)
+    const former = earlier.flatMap((old) => overlappingPartitions(old, ring, partition).flatMap((part) => old.replicasOf(part)))
+    const sources = [...new Set([...former, ...replicas])].filter((node) => node !== id)
+    if (sources.length > 0) found.set(ring.nameOf(partition), { ...heldOnlyBy(replicas), sources })
+  }
+  return found
+}
+
+/** Whether a node that lost its disk has not recovered any partition yet. Its membership map may then be the outdated initial one. */
+export function hasRecoveredNothing(id: EndpointId, ring: PartitionedRing, incomplete: IncompletePartitions): boolean {
+  const shared = Array.from({ length: ring.partitions }, (_, partition) => partition).filter((partition) => {
+    const replicas = ring.replicasOf(partition)
+    return replicas.length > 1 && replicas.includes(id)
+  })
+  return ring.members.length === 0 || (shared.length > 0 && shared.every((partition) => incomplete.has(ring.nameOf(partition))))
+}
+
+function toIncompletePartition(
+  found: ReadonlyMap<EndpointId, number | null>,
+  eligible: readonly EndpointId[],
+  replicas: readonly EndpointId[],
+): IncompletePartition {
+  const nodes = [...found.keys()]
+  const sources = [...nodes.filter((node) => !replicas.includes(node)), ...nodes.filter((node) => replicas.includes(node))]
+  return {
+    sources,
+    substitutes: sources.filter((node) => eligible.includes(node)),
+    merged: new Map([...found].flatMap(([node, maxR]): [EndpointId, number][] => (maxR === null ? [] : [[node, maxR]]))),
+  }
+}
+
+/** Returns the partitions of the old ring that overlap `partition` of the new ring. */
+function overlappingPartitions(before: PartitionedRing, after: PartitionedRing, partition: number): readonly number[] {
+  if (before.partitions === after.partitions && before.nameOf(partition) === after.nameOf(partition)) return [partition]
+  const end = after.endOf(partition)
+  const start = after.endOf((partition + after.partitions - 1) % after.partitions)
+  const spansRing = after.partitions === 1
+  const found: number[] = []
+  for (let old = 0; old < before.partitions; old++) {
+    const oldEnd = before.endOf(old)
+    const oldStart = before.endOf((old + before.partitions - 1) % before.partitions)
+    // Two arcs (a, b] overlap if either contains the end of the other.
+    if (spansRing || before.partitions === 1 || isWithin(oldEnd, start, end) || isWithin(end, oldStart, oldEnd)) found.push(old)
+  }
+  return found
+}
+
+/** Whether `position` lies in the clockwise arc (start, end]. */
+function isWithin(position: number, start: number, end: number): boolean {
+  return start < end ? position > start && position <= end : position > start || position <= end
+}
+
+export function encodeIncompletePartitions(incomplete: IncompletePartitions): unknown {
+  return [...incomplete].map(([name, { sources, merged, substitutes }]) => [name, [...sources], [...merged], [...substitutes]])
+}
+
+/**
+ * Parses incomplete partitions from a log record, or returns undefined if malformed. Older record formats have only the sources, or lack
+ * the substitutes.
+ */
+export function parseIncompletePartitions(raw: unknown): IncompletePartitions | undefined {
+  const read = readList(raw, parseIncompletePartition, MAX_PARTITIONS)
+  return read === undefined ? undefined : new Map(read)
+}
+
+function parseIncompletePartition(raw: unknown): readonly [string, IncompletePartition] | undefined {
+  if (!Array.isArray(raw)) return undefined
+  const [name, sources, merged] = [readText(raw[0]), readList(raw[1], readEndpoint, MAX_SOURCES), parseMerged(raw[2] ?? [])]
+  const substitutes = readList(raw[3] ?? raw[1], readEndpoint, MAX_SOURCES)
+  if (name === undefined || sources === undefined || merged === undefined || substitutes === undefined) return undefined
+  return [name, { sources, merged: new Map(merged), substitutes }]
+}
+
+function parseMerged(raw: unknown): readonly (readonly [EndpointId, number])[] | undefined {
+  return readList(raw, (item) => readPair(item, readEndpoint, readCount), MAX_SOURCES)
+}

@@ -1,0 +1,67 @@
+/**
+ * Chooses the actor id for a key's next dot. A reused counter loses acknowledged writes, because replicas treat the new dot as already
+ * seen. So each incarnation has its own actor id, and switches to a new one when it has dropped a copy that it wrote to.
+ */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { DynamoOptions } from '../settings.ts'
+import { situations } from '../situations.ts'
+import { hasDot, isSameDot } from './causal-context.ts'
+import { mayBeTruncated } from './clock-truncation.ts'
+import type { Dot, KeyCopy } from './version-types.ts'
+
+/** Number of keys whose last dot is remembered. On overflow the table is cleared and a new actor id begins. */
+const MAX_KEYS = 50_000
+
+/**
+ * Whether an actor whose last dot was `dot` can safely create its next dot on this copy. Last-write-wins has no counters, so it always can.
+ */
+export function canContinueActor(copy: KeyCopy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
+  if (versions === 'lww' || hasDot(copy.seen, dot)) return true
+  // A classic vector clock only needs an unused counter, since it covers all earlier events of its actor anyway.
+  if (versions === 'classic') return mayBeTruncated(copy.seen, dot, clockCap)
+  // A full clock may have pruned the dot or never seen it. The next counter would cover that dot, and so discard a write that nothing
+  // superseded.
+  return copy.versions.some((version) => isSameDot(version.dot, dot))
+}
+
+export class ActorIdAllocator {
+  readonly #id: EndpointId
+  readonly #lastDots = new Map<string, Dot>()
+  readonly #canContinue: (copy: KeyCopy, dot: Dot) => boolean
+  /** Number of times that this incarnation has switched to a new actor id. */
+  #generation = 0
+
+  constructor(id: EndpointId, canContinue: (copy: KeyCopy, dot: Dot) => boolean) {
+    this.#id = id
+    this.#canContinue = canContinue
+  }
+
+  /** Returns the actor id for a new dot on `base`: `n4`, then `n4.2` in the second incarnation, and `n4.2.1` after a switch. */
+  actorFor(key: string, base: KeyCopy, incarnation: number): string {
+    const last = this.#lastDots.get(key)
+    if (last !== undefined && this.#canContinue(base, last)) return last.actor
+    if (last !== undefined) {
+      reached(situations.actorRenamed)
+      this.#lastDots.delete(key)
+      this.#generation++
+    }
+    if (this.#generation > 0) return `${this.#id}.${incarnation}.${this.#generation}`
+    return incarnation === 1 ? this.#id : `${this.#id}.${incarnation}`
+  }
+
+  /** Remembers the key's last dot. A retried write may report an older dot, which is ignored. */
+  recordDot(key: string, dot: Dot): void {
+    const last = this.#lastDots.get(key)
+    if (last?.actor === dot.actor && last.n > dot.n) return
+    if (this.#lastDots.size >= MAX_KEYS && !this.#lastDots.has(key)) this.startNewGeneration()
+    this.#lastDots.set(key, dot)
+  }
+
+  /** Switches to a new actor id for all keys. */
+  startNewGeneration(): void {
+    this.#lastDots.clear()
+    this.#generation++
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Last write wins, by the coordinators' wall clocks. There are no siblings, and a write through a node whose clock is behind may be
+ * silently lost.
+ */
+
+import { byActor, byText, NO_EVENTS } from './causal-context.ts'
+import { digestCopy, EMPTY_COPY, type VersioningFactory } from './copy-helpers.ts'
+import type { ValueVersion, Versioning } from './version-types.ts'
+
+export const lastWriteWins: VersioningFactory = (): Versioning => ({
+  empty: EMPTY_COPY,
+  write: (copy, { value, op, actor, wallMs }) => {
+    const version: ValueVersion = { dot: { actor, n: 1 }, clock: {}, value, op, wallMs }
+    const isRetry = copy.versions.some((other) => other.op === op)
+    return { copy: isRetry ? copy : { seen: NO_EVENTS, versions: latest([...copy.versions, version]) }, context: NO_EVENTS }
+  },
+  merge: (a, b) => ({ seen: NO_EVENTS, versions: latest([...a.versions, ...b.versions]) }),
+  contextOf: () => NO_EVENTS,
+  digest: digestCopy,
+})
+
+function latest(versions: readonly ValueVersion[]): readonly ValueVersion[] {
+  const [first, ...others] = versions
+  if (first === undefined) return versions
+  return [others.reduce((last, version) => (compareVersions(version, last) > 0 ? version : last), first)]
+}
+
+/** A total order, so that every replica picks the same winner. */
+function compareVersions(a: ValueVersion, b: ValueVersion): number {
+  return a.wallMs - b.wallMs || byText(a.op, b.op) || byActor(a.dot.actor, b.dot.actor)
+}

@@ -1,0 +1,109 @@
+/**
+ * A table of recent writes by write id. A duplicated request can be coordinated twice and so get two dots. A write that supersedes one of
+ * them must supersede both.
+ */
+
+import { assert } from '../../../protocol/assert.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { readKey, readList, readPair } from '../../shared/schema-readers.ts'
+import { situations } from '../situations.ts'
+import { hasDot, isSameDot } from './causal-context.ts'
+import { parseVersion } from './version-parsers.ts'
+import type { KeyCopy, ValueVersion } from './version-types.ts'
+
+/** Size of one generation. Two generations are kept, so at least this many recent writes are known. */
+const MAX_WRITES = 10_000
+
+/** A correct client does not get one write coordinated by more nodes than this. */
+const MAX_DOTS_PER_WRITE = 8
+
+interface WriteEntry {
+  readonly key: string
+  /** The write's first version. Values are not kept in this table. */
+  readonly first: ValueVersion
+  /** The write's duplicate versions, with other dots. */
+  others: readonly ValueVersion[]
+}
+
+const NO_OTHERS: readonly ValueVersion[] = []
+
+export class RecentWrites {
+  #young = new Map<string, WriteEntry>()
+  #old = new Map<string, WriteEntry>()
+
+  add(key: string, versions: readonly ValueVersion[]): void {
+    for (const version of versions) {
+      const entry = this.#find(key, version.op)
+      if (entry === null) this.#insert(key, version)
+      else if (!isKnown(entry, version) && entry.others.length + 1 < MAX_DOTS_PER_WRITE)
+        entry.others = [...entry.others, { ...version, value: null }]
+    }
+  }
+
+  /** The table as plain data, oldest first, so that it survives the compaction of the copy records. */
+  get record(): unknown {
+    return [...this.#old.values(), ...this.#young.values()]
+      .slice(-MAX_WRITES)
+      .map(({ key, first, others }) => [key, [first, ...others].map(pack)])
+  }
+
+  recover(raw: unknown): void {
+    for (const [key, versions] of parseRecentWrites(raw)) this.add(key, versions)
+  }
+
+  find(key: string, op: string): ValueVersion | null {
+    return this.#find(key, op)?.first ?? null
+  }
+
+  /** Removes each version of which a duplicate, created by another coordinator, is known to be superseded. */
+  withoutSuperseded(key: string, copy: KeyCopy): KeyCopy {
+    const { seen, versions } = copy
+    const surviving = versions.filter((version) => !this.#isSuperseded(key, version, copy))
+    if (surviving.length === versions.length) return copy
+    reached(situations.twinDropped)
+    return { seen, versions: surviving }
+  }
+
+  #isSuperseded(key: string, version: ValueVersion, { seen, versions }: KeyCopy): boolean {
+    const entry = this.#find(key, version.op)
+    if (entry === null) return false
+    const isGone = ({ dot }: ValueVersion): boolean =>
+      !isSameDot(dot, version.dot) && hasDot(seen, dot) && !versions.some((other) => isSameDot(other.dot, dot))
+    return isGone(entry.first) || entry.others.some(isGone)
+  }
+
+  #insert(key: string, version: ValueVersion): void {
+    if (this.#young.size >= MAX_WRITES) {
+      this.#old = this.#young
+      this.#young = new Map()
+    }
+    this.#young.set(version.op, { key, first: { ...version, value: null }, others: NO_OTHERS })
+  }
+
+  #find(key: string, op: string): WriteEntry | null {
+    const found = this.#young.get(op) ?? this.#old.get(op)
+    return found?.key === key ? found : null
+  }
+}
+
+function isKnown({ first, others }: WriteEntry, { dot }: ValueVersion): boolean {
+  return isSameDot(first.dot, dot) || others.some((other) => isSameDot(other.dot, dot))
+}
+
+/** Encodes a version as a tuple, since field names would take most of the space. */
+function pack({ op, dot, clock, wallMs }: ValueVersion): unknown {
+  return [op, dot.actor, dot.n, wallMs, clock]
+}
+
+function unpack(raw: unknown): ValueVersion | undefined {
+  if (!Array.isArray(raw)) return undefined
+  const [op, actor, n, wallMs, clock] = raw as readonly unknown[]
+  return parseVersion({ op, dot: { actor, n }, wallMs, clock, value: null })
+}
+
+/** Parses the table from a log record. Throws if the record is malformed. */
+export function parseRecentWrites(raw: unknown): readonly (readonly [string, readonly ValueVersion[]])[] {
+  const parsed = readList(raw, (item) => readPair(item, readKey, (versions) => readList(versions, unpack, MAX_DOTS_PER_WRITE)), MAX_WRITES)
+  assert(parsed !== undefined, 'the writes of a record are readable')
+  return parsed
+}

@@ -1,0 +1,14 @@
+/** Predicates for copies that contain only tombstones. */
+import type { KeyCopy } from './version-types.ts'
+
+export function isDeleted({ versions }: KeyCopy): boolean {
+  return versions.length > 0 && versions.every(({ value }) => value === null)
+}
+
+/**
+ * Whether the copy has only tombstones past the grace period. Anti-entropy does not send such a copy to a node that lacks the key, or
+ * replicas would keep restoring each other's purged tombstones.
+ */
+export function isPurgeable(copy: KeyCopy, wallMs: number, graceUs: number): boolean {
+  return isDeleted(copy) && copy.versions.every((version) => wallMs - version.wallMs >= graceUs / 1000)
+}

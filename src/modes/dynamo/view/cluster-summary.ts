@@ -1,0 +1,213 @@
+/** The lab's summary of a Dynamo cluster: the subjects of `expect`, and the health concerns that the nodes themselves report. */
+
+import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type {
+  ClusterInspector,
+  ClusterSummary,
+  HealthConcern,
+  KeySubjectSpec,
+  NodeView,
+  Settings,
+  StatusFact,
+  SubjectSpec,
+} from '../../../protocol/mode.ts'
+import { repairCausesOf } from '../commands/repairs-command.ts'
+import { ringMembersOf } from '../ring/membership-history.ts'
+import { liveStatusesOf } from './cluster-view.ts'
+import type { KeyPeek } from './inspect-node.ts'
+import { affectedQuorumLabel, type DynamoStatus, mergedHistoryOf } from './node-status.ts'
+import { cachedRingViewOf } from './replica-groups.ts'
+
+/** Statuses older than this are ignored as stale. */
+const FRESH_MS = 1_500
+
+function freshStatuses(nodes: readonly NodeView[]): readonly DynamoStatus[] {
+  return liveStatusesOf(nodes.filter(({ statusAgeMs }) => statusAgeMs <= FRESH_MS)).map(({ status }) => status)
+}
+
+function countDistinctMaps(statuses: readonly DynamoStatus[]): number {
+  return new Set(statuses.map(({ mapDigest }) => mapDigest)).size
+}
+
+export function totalHintsOf({ hints }: DynamoStatus): number {
+  return Object.values(hints).reduce((sum, count) => sum + count, 0)
+}
+
+/** Returns a prefix of a map digest, long enough for a user to tell maps apart. */
+export function shortDigest(digest: string): string {
+  return digest.slice(0, 4)
+}
+
+function nodeSubject(name: string, help: string, read: (status: DynamoStatus) => string | number | null): SubjectSpec {
+  return {
+    name,
+    args: 'node',
+    help,
+    read: (nodes, id) => {
+      const found = liveStatusesOf(nodes).find((report) => report.id === id)
+      return found === undefined ? null : read(found.status)
+    },
+  }
+}
+
+export const dynamoSubjects: readonly SubjectSpec[] = [
+  {
+    name: 'members',
+    args: 'none',
+    help: 'how many nodes the ring has, by all that any live node knows',
+    read: (nodes) => {
+      const statuses = freshStatuses(nodes)
+      return statuses.length === 0 ? null : ringMembersOf(mergedHistoryOf(statuses)).length
+    },
+  },
+  {
+    name: 'maps',
+    args: 'none',
+    help: 'how many different maps the live nodes have; 1 when all agree',
+    read: (nodes) => {
+      const statuses = freshStatuses(nodes)
+      return statuses.length === 0 ? null : countDistinctMaps(statuses)
+    },
+  },
+  nodeSubject('keys', 'keys of which it keeps a copy, deleted ones that are not reaped among them', ({ keys }) => keys),
+  nodeSubject('hints', 'copies it keeps for homes that were away', totalHintsOf),
+  nodeSubject('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
+  nodeSubject('incoming', 'partitions it became a home of and has not received whole', ({ incoming }) => incoming),
+  nodeSubject(
+    'uncounted',
+    'partitions of its own in which reads do not count it yet, or strict writes: too few others have told it what they have',
+    ({ uncounted }) => uncounted ?? 0,
+  ),
+  nodeSubject('outgoing', 'copies it keeps until their new homes confirm them', ({ outgoing }) => outgoing),
+  nodeSubject('unsynced', 'writes in its buffer, not on the disk yet', ({ unsynced }) => unsynced),
+  nodeSubject('map', 'its map, by the first digits of its digest', ({ mapDigest }) => shortDigest(mapDigest)),
+]
+
+export const dynamoKeySubjects: readonly KeySubjectSpec[] = [
+  {
+    name: 'healed',
+    help: 'what healed copies of the key, each way once: hint, read-repair, merkle, transfer',
+    read: repairCausesOf,
+  },
+  {
+    name: 'siblings',
+    help: 'the most versions of the key that any node keeps side by side, deletes among them',
+    read: async (port, key) => maxSiblingsOf(await peekAllNodes(port, key)),
+  },
+  {
+    name: 'copies',
+    help: 'how many nodes keep a copy of the key, hints aside',
+    read: async (port, key) => {
+      const answers = await peekAllNodes(port, key)
+      return answers.length === 0 ? null : answers.filter(({ answer }) => answer.siblings > 0).length
+    },
+  },
+]
+
+function maxSiblingsOf(answers: readonly { readonly answer: KeyPeek }[]): number | null {
+  return answers.length === 0 ? null : Math.max(...answers.map(({ answer }) => answer.siblings))
+}
+
+/** Returns each live node's own copy of the key. Nodes that do not reply are left out. */
+export async function peekAllNodes(
+  port: ClusterInspector,
+  key: string,
+): Promise<readonly { readonly id: EndpointId; readonly answer: KeyPeek }[]> {
+  const live = port.nodes().filter(({ state }) => state === 'live')
+  const answers = await Promise.all(live.map(async ({ id }) => ({ id, answer: await port.inspect(id, { what: 'peek', key }) })))
+  return answers.flatMap(({ id, answer }) => (isPeek(answer) ? [{ id, answer }] : []))
+}
+
+function isPeek(reply: unknown): reply is KeyPeek {
+  return typeof reply === 'object' && reply !== null && 'siblings' in reply && 'versions' in reply
+}
+
+export function summarizeDynamoCluster(nodes: readonly NodeView[], settings?: Settings): ClusterSummary {
+  const statuses = freshStatuses(nodes)
+  const waiting = statuses.reduce((sum, status) => sum + totalHintsOf(status), 0)
+  const maps = countDistinctMaps(statuses)
+  const uncounted = refillingNodesOf(statuses)
+  return {
+    leader: null,
+    term: null,
+    concern: concernOf(statuses, suspectedMembersOf(statuses), affectedQuorumLabel(settings ?? {})),
+    facts: [
+      ...(settings === undefined || statuses.length === 0 ? [] : [worstPartitionFact(nodes, statuses, settings)]),
+      { name: 'hints', value: String(waiting), ...(waiting > 0 ? { warn: true } : {}) },
+      ...(uncounted.length > 0 ? [{ name: 'refilling', value: abbreviateIds(uncounted), warn: true } as const] : []),
+      ...(maps > 1 ? [{ name: 'maps', value: String(maps), warn: true } as const] : []),
+    ],
+  }
+}
+
+/** Returns the nodes that came back empty and do not count towards all quorums yet. */
+function refillingNodesOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
+  return statuses.filter(({ uncounted = 0 }) => uncounted > 0).map(({ id }) => id)
+}
+
+/** Finds the smallest number of reachable replicas of any partition, by each node's own ring and failure detector. */
+function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly DynamoStatus[], settings: Settings): StatusFact {
+  const stopped = nodes.filter(({ state }) => state !== 'live').map(({ id }) => id)
+  // Deduplicate first, since most nodes have the same ring and the same down list.
+  const distinctViews = new Map(statuses.map((status) => [`${status.mapDigest} ${[...status.down].sort().join()}`, status]))
+  let [minReached, all] = [Number.POSITIVE_INFINITY, 0]
+  for (const { history, down } of distinctViews.values()) {
+    const unavailable = new Set([...down, ...stopped])
+    for (const { replicas } of cachedRingViewOf(history, settings).groups) {
+      const reached = replicas.filter((replica) => !unavailable.has(replica)).length
+      if (reached < minReached) [minReached, all] = [reached, replicas.length]
+    }
+  }
+  return { name: 'worst', value: `ring partition ${minReached}/${all} homes`, ...(minReached < all ? { warn: true } : {}) }
+}
+
+/** Returns the members that at least one other node considers down. */
+function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
+  const down = new Set(statuses.flatMap((status) => status.down.filter((peer) => status.members.includes(peer))))
+  return [...down].sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
+}
+
+/**
+ * Returns the node involved in every suspicion among the reporting nodes, if it is cut off from several of them. Otherwise returns null.
+ */
+function findIsolatedNode(statuses: readonly DynamoStatus[]): EndpointId | null {
+  const reporting = new Set(statuses.map(({ id }) => id))
+  const pairs = statuses.flatMap(({ id, down }) => down.filter((peer) => reporting.has(peer)).map((peer) => [id, peer]))
+  const [first = []] = pairs
+  const others = (id: EndpointId): number => new Set(pairs.flat().filter((other) => other !== id)).size
+  return first.find((id) => others(id) > 1 && pairs.every((pair) => pair.includes(id))) ?? null
+}
+
+/** Nodes that still report a status and suspect each other are described as partitioned, not as down. */
+function describeDownNodes(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[]): string {
+  const reporting = new Map(statuses.map((status) => [status.id, status]))
+  const isolated = findIsolatedNode(statuses)
+  if (isolated !== null) return abbreviateIds([...unavailable.filter((id) => !reporting.has(id)), isolated])
+  const partitioned = unavailable.filter((id) => reporting.get(id)?.down.some((other) => reporting.get(other)?.down.includes(id)))
+  const down = unavailable.filter((id) => !partitioned.includes(id))
+  return [...(down.length > 0 ? [abbreviateIds(down)] : []), ...(partitioned.length > 0 ? ['each other'] : [])].join(' and ')
+}
+
+/** Returns the most serious concern, in at most ten words. */
+function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[], counting: string): HealthConcern {
+  if (statuses.length === 0) return { kind: 'unclear', why: 'no node says what it sees' }
+  const uncounted = refillingNodesOf(statuses)
+  if (unavailable.length > 0) {
+    const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
+    return { kind: 'degraded', why: `nodes stand in for ${describeDownNodes(statuses, unavailable)}${also}` }
+  }
+  if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: copies still come` }
+  const waiting = new Map<EndpointId, number>()
+  for (const { hints } of statuses)
+    for (const [replica, count] of Object.entries(hints)) waiting.set(replica, (waiting.get(replica) ?? 0) + count)
+  const hints = [...waiting.values()].reduce((sum, count) => sum + count, 0)
+  const replicas = [...waiting.keys()].filter((replica) => (waiting.get(replica) ?? 0) > 0)
+  if (hints > 0) return { kind: 'degraded', why: `${hints === 1 ? '1 hint waits' : `${hints} hints wait`} for ${abbreviateIds(replicas)}` }
+  const arriving = statuses.filter(({ incoming }) => incoming > 0)
+  if (arriving.length > 0) return { kind: 'degraded', why: `partitions still come to ${abbreviateIds(arriving.map(({ id }) => id))}` }
+  for (const { id, departure } of statuses)
+    if (departure !== null && departure.waitsFor.length > 0)
+      return { kind: 'degraded', why: `${id} leaves and waits for ${abbreviateIds(departure.waitsFor)}` }
+  return { kind: 'none' }
+}

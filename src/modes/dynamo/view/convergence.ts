@@ -1,0 +1,100 @@
+/**
+ * The definition of a converged cluster, shared by the lab and the simulator: the time bound, key placement, and equal copies and Merkle
+ * trees.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PartitionedRing } from '../ring/ring-builder.ts'
+import type { DynamoOptions } from '../settings.ts'
+import type { DynamoStatus, MerkleRootsPage } from './node-status.ts'
+import { plural } from './text-format.ts'
+
+/** Safety factor on the expected convergence time. */
+const MARGIN = 3
+/** A longer repair interval counts as `SHORT_ROUND_US` in the quiet period, so that checks do not wait too long. */
+const MAX_ROUND_US = 5_000_000
+const SHORT_ROUND_US = 2_000_000
+
+export type DigestsByNode = ReadonlyMap<EndpointId, ReadonlyMap<string, string>>
+export type RootsByNode = ReadonlyMap<EndpointId, MerkleRootsPage['roots']>
+
+type RepairIntervals = Pick<DynamoOptions, 'gossipUs' | 'hintScanUs' | 'antiEntropy' | 'antiEntropyUs'>
+
+/**
+ * Returns the time allowed for convergence in µs: three gossip rounds, one hint scan and two anti-entropy rounds, times the safety factor.
+ */
+export function convergenceBoundUs({ gossipUs, hintScanUs, antiEntropy, antiEntropyUs }: RepairIntervals, nodes: number): number {
+  // Each round involves one random peer, so beyond five nodes a given pair meets less often.
+  const sizeFactor = Math.max(1, nodes / 5)
+  return MARGIN * sizeFactor * (3 * gossipUs + hintScanUs + (antiEntropy ? 2 * antiEntropyUs : 0))
+}
+
+/**
+ * Returns how long no repair may have occurred, in µs: two rounds of anti-entropy, or of hint scans if anti-entropy is off. A round longer
+ * than 5 s counts as 2 s, which still reveals repairs by other mechanisms.
+ */
+export function quietPeriodUs({ hintScanUs, antiEntropy, antiEntropyUs }: RepairIntervals): number {
+  const roundUs = antiEntropy ? antiEntropyUs : hintScanUs
+  return 2 * (roundUs <= MAX_ROUND_US ? roundUs : SHORT_ROUND_US)
+}
+
+/** Describes a node's pending hints or transfers, or returns null if it has none. */
+export function describePendingWork(id: EndpointId, { hints, incoming, outgoing }: DynamoStatus): string | null {
+  const backlog = Object.entries(hints).find(([, count]) => count > 0)
+  if (backlog !== undefined) return `${id} keeps ${plural(backlog[1], 'hint')} for ${backlog[0]}`
+  if (incoming > 0) return `${id} waits for ${plural(incoming, 'partition')}`
+  if (outgoing > 0) return `${id} keeps ${plural(outgoing, 'copy', 'copies')} that their new homes have not confirmed`
+  return null
+}
+
+/** Describes a key whose copies differ among its replicas and other holders, or returns null. */
+export function findUnequalCopies(ring: PartitionedRing, copies: DigestsByNode, formatKey: (key: string) => string): string | null {
+  for (const key of allKeysOf(copies)) {
+    const partition = ring.partitionOf(key)
+    const replicas = ring.replicasOf(partition)
+    const holders = [...copies].filter(([id, stored]) => replicas.includes(id) || stored.has(key))
+    const digests = holders.map(([id, stored]) => ({ id, digest: stored.get(key) ?? null }))
+    const [first] = digests
+    const other = digests.find(({ digest }) => digest !== first?.digest)
+    if (first === undefined || other === undefined) continue
+    return `${formatKey(key)} differs: ${describeDigest(first)}, ${describeDigest(other)} (${ring.nameOf(partition)})`
+  }
+  return null
+}
+
+function describeDigest({ id, digest }: { readonly id: EndpointId; readonly digest: string | null }): string {
+  return digest === null ? `${id} has no copy` : `${id} has ${digest.slice(0, 4)}`
+}
+
+/** Describes a key that is not stored on exactly its replicas, or returns null. A purged key is on no node, and passes. */
+export function findMisplacedCopies(ring: PartitionedRing, copies: DigestsByNode, formatKey: (key: string) => string): string | null {
+  for (const key of allKeysOf(copies)) {
+    const replicas = ring.replicasOf(ring.partitionOf(key))
+    const lacking = replicas.filter((replica) => copies.get(replica)?.has(key) !== true)
+    if (lacking.length > 0) return `${formatKey(key)} is not on its ${lacking.length === 1 ? 'home' : 'homes'} ${lacking.join(' ')}`
+    const nonReplicas = [...copies].flatMap(([id, stored]) => (stored.has(key) && !replicas.includes(id) ? [id] : []))
+    if (nonReplicas.length > 0)
+      return `${formatKey(key)} is on ${nonReplicas.join(' ')}, whose it is not: its homes are ${replicas.join(' ')}`
+  }
+  return null
+}
+
+/**
+ * Call this only when all copies are equal. A differing Merkle root then means a stale tree, which anti-entropy would try to repair
+ * forever.
+ */
+export function findUnequalTrees(ring: PartitionedRing, roots: RootsByNode): string | null {
+  const first = new Map<number, { readonly id: EndpointId; readonly root: string }>()
+  for (const [id, found] of roots) {
+    for (const { partition, root } of found.filter(({ partition }) => ring.replicasOf(partition).includes(id))) {
+      const reference = first.get(partition)
+      if (reference === undefined) first.set(partition, { id, root })
+      else if (reference.root !== root)
+        return `the trees of ${ring.nameOf(partition)} differ on ${reference.id} and ${id}, though their copies do not`
+    }
+  }
+  return null
+}
+
+export function allKeysOf(copies: DigestsByNode): ReadonlySet<string> {
+  return new Set([...copies.values()].flatMap((stored) => [...stored.keys()]))
+}

@@ -1,0 +1,53 @@
+/** One-line descriptions of the events that Dynamo nodes emit. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { shortDigest } from './cluster-summary.ts'
+import { plural, sanitizeForDisplay } from './text-format.ts'
+
+type DynamoEvent = { readonly type: string; readonly [field: string]: unknown }
+
+const CAUSE_LABELS: Readonly<Record<string, string>> = {
+  hint: 'from a hint',
+  'read-repair': 'by read repair',
+  merkle: 'by comparing trees',
+  transfer: 'with its partition',
+}
+
+const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: DynamoEvent) => string>> = {
+  'peers-down': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as down: ${pluralizeReason(peers, String(why))}`,
+  'peers-up': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as up again: ${pluralizeReason(peers, String(why))}`,
+  map: (node, { members, digest }) => `${node} goes by map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
+  arrived: (node) => `${node} has received all partitions it is a home of`,
+  'handed-over': (node, { partition, keys }) => `${node} handed ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
+  sync: (node, { peer, partition, cause, moved, whole }) =>
+    `${node} and ${peer} exchanged ${plural(Number(moved), 'copy', 'copies')} of ${partition}${cause === 'transfer' ? ', which moves' : ''}${whole === true ? '' : ', not all yet'}`,
+  'hints-kept': (node, { home, key }) => `${node} keeps hints for ${home}, the first for ${formatKey(key)}`,
+  'hints-delivered': (node, { home, count }) => `${node} delivered ${plural(Number(count), 'hint', 'hints')} for ${home}: none is left`,
+  healed: (node, { key, cause, nth }) =>
+    `${node} got ${formatKey(key)} ${CAUSE_LABELS[String(cause)] ?? String(cause)}${Number(nth) >= 10 ? `, the ${nth}th` : ''}`,
+  'many-siblings': (node, { key, siblings, limit }) =>
+    `${node} has ${siblings} siblings of ${formatKey(key)}; beyond ${limit} it refuses writes`,
+  'lost-disk': (node) => `${node} lost its disk: it writes under a new name from now on`,
+  removed: (node, { copies, hints }) =>
+    `${node} hears that it was removed: it forgets ${plural(Number(copies), 'copy', 'copies')} and ${plural(Number(hints), 'hint', 'hints')} that it never handed over`,
+  'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
+}
+
+/** Returns null for an event that is not shown to users. */
+export function describeDynamoEvent(node: EndpointId, event: DynamoEvent): string | null {
+  if (event.told === false) return null
+  return Object.hasOwn(FORMATTERS, event.type) ? (FORMATTERS[event.type]?.(node, event) ?? null) : null
+}
+
+function formatNodes(members: unknown): string {
+  if (!Array.isArray(members) || members.length === 0) return 'nobody'
+  return members.length <= 12 ? members.join(' ') : `${members.length} nodes`
+}
+
+/** The failure detector words its reason for one peer, but a line may list several. */
+function pluralizeReason(peers: unknown, why: string): string {
+  return Array.isArray(peers) && peers.length > 1 ? why.replace('hear it', 'hear them').replace(/\bit\b/g, 'they') : why
+}
+
+function formatKey(key: unknown): string {
+  return sanitizeForDisplay(String(key), 30)
+}

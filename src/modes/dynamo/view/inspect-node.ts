@@ -1,0 +1,174 @@
+/**
+ * A node's handlers for `inspect` queries, whose types are in node-status.ts. They are read-only and return plain data of at most 64 KB.
+ */
+import { unreachable } from '../../../protocol/assert.ts'
+import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
+import { utf8Length } from '../../../protocol/size-limits.ts'
+import type { NodeKernel } from '../core/node-kernel.ts'
+import { formatMembershipHistory } from '../ring/membership-history.ts'
+import type { Ring } from '../ring/ring.ts'
+import type { RecordSummary } from '../storage/record-codec.ts'
+import type { InMemoryReplicaStore } from '../storage/replica-store.ts'
+import { byActor } from '../versions/causal-context.ts'
+import { countSiblings, distinctWrites } from '../versions/siblings.ts'
+import type { KeyCopy, VectorClock } from '../versions/version-types.ts'
+import { inspectPartitions } from './inspect-partitions.ts'
+import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './node-status.ts'
+
+const MAX_REPLY_BYTES = 60_000
+const MAX_LINES = 200
+/** Number of partitions whose replica lists are checked for duplicates in each status. */
+const MAX_CHECKED_PARTITIONS = 64
+/** A peek lists at most this many versions, and only counts the rest. */
+const MAX_VERSIONS = 50
+
+/** One version of a key, formatted for display. */
+export interface VersionLine {
+  /** The value, truncated, or null for a tombstone. */
+  readonly value: string | null
+  readonly op: string
+  /** The version's dot, such as `(n1,2)`. */
+  readonly dot: string
+  /** The version's vector clock with `versions=classic`, otherwise the copy's: `[(n1,2),(n2,1)]`. */
+  readonly clock: string
+  readonly from: 'own' | 'hint'
+}
+
+export type KeyPeek = KeyPeekSummary & { readonly versions: readonly VersionLine[] }
+
+export interface DynamoLogPage {
+  /** The last written and the last durable position of each stream. */
+  readonly log: { readonly last: number; readonly durable: number }
+  readonly bulk: { readonly last: number; readonly durable: number }
+  readonly entries: readonly RecordSummary[]
+}
+
+export function inspectNode(kernel: NodeKernel, copies: InMemoryReplicaStore, query: InspectQuery): unknown {
+  switch (query.what) {
+    case 'status':
+      return buildStatus(kernel, copies)
+    case 'log':
+      return buildLogPage(kernel, query.limit ?? MAX_LINES)
+    case 'peek':
+      return peekKey(kernel, query.key)
+    case 'mode':
+      return inspectTopic(kernel, copies, query.about, query.args)
+    default:
+      return unreachable(query)
+  }
+}
+
+function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoStatus {
+  const { membership, detector, transfers } = kernel
+  return {
+    id: kernel.id,
+    life: kernel.incarnation,
+    isMember: membership.isMember,
+    departure: membership.departure,
+    members: membership.ring.members,
+    history: formatMembershipHistory(membership.history),
+    mapDigest: membership.ring.digest,
+    doubled: countDuplicateReplicaLists(membership.ring),
+    keys: copies.size,
+    partitions: copies.partitions().length,
+    hints: hintCounts(kernel),
+    down: detector.down,
+    incoming: transfers.incoming,
+    uncounted: transfers.uncounted,
+    outgoing: transfers.outgoing,
+    repairs: Object.fromEntries(copies.repairLog.countsByCause),
+    unsynced: copies.bufferedCount,
+    siblings: copies.maxSiblings,
+    dropped: Object.fromEntries(kernel.dropped),
+    counters: Object.fromEntries(kernel.counters),
+  }
+}
+
+/** The ring caches its replica lists, so only the first call for a ring is costly. */
+function countDuplicateReplicaLists({ partitions, replicasOf: replicas }: Ring): number {
+  const listed = Array.from({ length: Math.min(partitions, MAX_CHECKED_PARTITIONS) }, (_, partition) => replicas(partition))
+  return listed.filter((nodes) => new Set(nodes).size < nodes.length).length
+}
+
+function hintCounts({ hints }: NodeKernel): Readonly<Record<EndpointId, number>> {
+  return Object.fromEntries(hints.replicas.map((replica) => [replica, hints.count(replica)]))
+}
+
+function buildLogPage(kernel: NodeKernel, limit: number): DynamoLogPage {
+  const entries: RecordSummary[] = []
+  let bytes = 0
+  for (const line of [...kernel.recentRecords.newest(Math.min(limit, MAX_LINES))].reverse()) {
+    bytes += utf8Length(JSON.stringify(line))
+    if (bytes > MAX_REPLY_BYTES) break
+    entries.unshift(line)
+  }
+  return { log: kernel.positionsOf('log'), bulk: kernel.positionsOf('bulk'), entries }
+}
+
+function peekKey({ copies, hints, versioning }: NodeKernel, key: string): KeyPeek {
+  const [own, hinted] = [copies.get(key), hints.mergedCopyOf(key)]
+  return {
+    key,
+    value: truncateValue(formatValues(own)),
+    siblings: own === null ? 0 : countSiblings(own),
+    digest: own === null ? null : versioning.digest(own),
+    hinted: hinted === null ? null : truncate(formatValues(hinted) ?? 'none', 1_000),
+    versions: [...versionLines(own, 'own'), ...versionLines(hinted, 'hint')].slice(-MAX_VERSIONS),
+  }
+}
+
+/** Returns the values sorted and joined, or null if there are none apart from tombstones. */
+function formatValues(copy: KeyCopy | null): string | null {
+  const values = distinctWrites(copy?.versions ?? []).flatMap(({ value }) => (value === null ? [] : [value]))
+  return values.length === 0 ? null : [...values].sort().join(' | ')
+}
+
+function versionLines(copy: KeyCopy | null, from: VersionLine['from']): readonly VersionLine[] {
+  if (copy === null) return []
+  return copy.versions.map(({ value, op, dot, clock }) => ({
+    value: value === null ? null : truncate(value, 120),
+    op,
+    dot: `(${dot.actor},${dot.n})`,
+    clock: truncate(formatClock(Object.keys(clock).length > 0 ? clock : copy.seen.clock), 500),
+    from,
+  }))
+}
+
+/** Formats a vector clock in the notation of the Dynamo paper: `[(n1,2),(n2,1)]`. */
+function formatClock(clock: VectorClock): string {
+  const entries = Object.entries(clock).sort(([a], [b]) => byActor(a, b))
+  return `[${entries.map(([actor, n]) => `(${actor},${n})`).join(',')}]`
+}
+
+function inspectTopic(kernel: NodeKernel, copies: InMemoryReplicaStore, what: string, args: Readonly<Record<string, string>>): unknown {
+  switch (what) {
+    case 'healed':
+      return recentRepairs(copies, kernel.nowUs, args.key ?? null)
+    case 'counters':
+      return Object.fromEntries(kernel.counters)
+    default:
+      return inspectPartitions(kernel, what, args)
+  }
+}
+
+/** Returns the recent repairs of one key, or of all keys if `onlyKey` is null. */
+function recentRepairs(copies: InMemoryReplicaStore, nowUs: number, onlyKey: string | null): RepairsPage {
+  const found: RepairsPage['healed'][number][] = []
+  let bytes = 0
+  for (const { key, cause, atUs } of [...copies.repairLog.recent].reverse()) {
+    if (onlyKey !== null && key !== onlyKey) continue
+    const repair = { key, cause, agoMs: Math.max(0, Math.round((nowUs - atUs) / 1_000)) }
+    bytes += utf8Length(JSON.stringify(repair))
+    if (bytes > MAX_REPLY_BYTES) break
+    found.unshift(repair)
+  }
+  return { healed: found }
+}
+
+function truncateValue(value: string | null): string | null {
+  return value === null || utf8Length(value) <= MAX_REPLY_BYTES ? value : truncate(value, MAX_REPLY_BYTES / 4)
+}
+
+function truncate(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1)}…`
+}

@@ -1,0 +1,90 @@
+/**
+ * Invariants checked continuously on the statuses of a running Dynamo cluster. Agreement of maps and copies is only eventual, so it is not
+ * checked here.
+ */
+
+import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { NodeView } from '../../../protocol/mode.ts'
+import { BoundedMap } from '../../../util/bounded-map.ts'
+import { LiveInvariant } from '../../shared/live-invariant.ts'
+import { shortDigest } from './cluster-summary.ts'
+import { liveStatusesOf } from './cluster-view.ts'
+import type { DynamoStatus } from './node-status.ts'
+import { plural } from './text-format.ts'
+
+const MAX_MAPS = 1_000
+
+export class DynamoLiveInvariants implements InvariantWatch {
+  readonly #historyGrows = new LiveInvariant('nodes forget no member of the ring', 'no node has said what it knows')
+  readonly #ringIsDeterministic = new LiveInvariant('nodes with the same news agree', 'no node has said which map it goes by')
+  readonly #replicasAreDistinct = new LiveInvariant('homes are different nodes', 'no node has said whom it lists as homes')
+  readonly #noHintsForSelf = new LiveInvariant('a node keeps hints only for others', 'no node has said what it keeps')
+  readonly #countersAreMonotonic = new LiveInvariant('counters never go back', 'no node has said how far it is')
+  /** The history seen for each map digest, and the digest seen for each history. */
+  readonly #histories = new BoundedMap<string, string>(MAX_MAPS)
+  readonly #maps = new BoundedMap<string, string>(MAX_MAPS)
+  readonly #last = new Map<EndpointId, DynamoStatus>()
+
+  checkStatuses(nodes: readonly NodeView[]): void {
+    for (const id of this.#last.keys()) if (!nodes.some((node) => node.id === id)) this.#last.delete(id)
+    for (const { id, status } of liveStatusesOf(nodes)) {
+      const before = this.#last.get(id)
+      if (status === before) continue
+      this.#checkDeterministicRing(status)
+      this.#checkDistinctReplicas(status)
+      this.#checkNoHintsForSelf(id, status)
+      if (before !== undefined) this.#checkMonotonic(id, before, status)
+      this.#last.set(id, status)
+    }
+  }
+
+  /** These invariants need no node events. */
+  onEvent(): void {}
+
+  rows(): readonly InvariantRow[] {
+    return [this.#historyGrows, this.#ringIsDeterministic, this.#replicasAreDistinct, this.#noHintsForSelf, this.#countersAreMonotonic].map(
+      ({ row }) => row,
+    )
+  }
+
+  /** The ring is a function of the membership history, so equal histories must give equal digests (Dynamo §4.8.1). */
+  #checkDeterministicRing({ history, mapDigest, id }: DynamoStatus): void {
+    if (this.#histories.getOrInsert(mapDigest, history) !== history)
+      this.#ringIsDeterministic.markViolated(`${id} goes by map ${shortDigest(mapDigest)}, which others have from another history`)
+    const map = this.#maps.getOrInsert(history, mapDigest)
+    if (map !== mapDigest)
+      this.#ringIsDeterministic.markViolated(
+        `${id} goes by map ${shortDigest(mapDigest)} and others by ${shortDigest(map)}, from the same history`,
+      )
+    this.#ringIsDeterministic.markHeld(this.#maps.size === 1 ? 'one map so far' : `${this.#maps.size} maps so far`)
+  }
+
+  /** A preference list must name distinct nodes, or one failure would lose several copies (Dynamo §4.3). */
+  #checkDistinctReplicas({ id, doubled, members }: DynamoStatus): void {
+    if (doubled > 0) this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the homes of ${plural(doubled, 'partition')}`)
+    if (members.length > 0) this.#replicasAreDistinct.markHeld(`of ${plural(members.length, 'member')} none stands twice in a list`)
+  }
+
+  #checkNoHintsForSelf(id: EndpointId, status: DynamoStatus): void {
+    if (Object.hasOwn(status.hints, id))
+      this.#noHintsForSelf.markViolated(`${id} keeps ${plural(status.hints[id] ?? 0, 'hint')} for itself`)
+    if (status.down.includes(id)) this.#noHintsForSelf.markViolated(`${id} thinks that it is down itself`)
+    this.#noHintsForSelf.markHeld('no node keeps one for itself')
+  }
+
+  #checkMonotonic(id: EndpointId, before: DynamoStatus, now: DynamoStatus): void {
+    if (now.life < before.life) this.#countersAreMonotonic.markViolated(`${id} went back from life ${before.life} to life ${now.life}`)
+    if (now.life !== before.life) return
+    this.#countersAreMonotonic.markHeld('within each life of each node')
+    for (const [cause, count] of Object.entries(before.repairs)) {
+      const current = Object.hasOwn(now.repairs, cause) ? (now.repairs[cause as keyof typeof now.repairs] ?? 0) : 0
+      if (current < count) this.#countersAreMonotonic.markViolated(`${id} counted ${count} repairs by ${cause}, and now ${current}`)
+    }
+    const known = new Set(now.history.split(' '))
+    const forgotten =
+      before.history === now.history ? undefined : before.history.split(' ').find((change) => change !== '' && !known.has(change))
+    if (forgotten !== undefined) this.#historyGrows.markViolated(`${id} forgot ${forgotten}, which it knew`)
+    this.#historyGrows.markHeld(`${plural(known.size, 'change')} known`)
+  }
+}

@@ -1,0 +1,34 @@
+/** The Dynamo counters that a node exposes to `metrics` and `metric(merkle-hashes)`, counted since its start. */
+import { asDynamoStatus } from './node-status.ts'
+
+/** These counters are always reported, so that one that has not been incremented reads as 0 instead of being unknown. */
+const COUNTER_NAMES = [
+  'gossip-rounds',
+  'map-changes',
+  'forwards',
+  'indirect-acks',
+  'hints-kept',
+  'hints-refused',
+  'hints-delivered',
+  'read-repairs',
+  'blocking-repairs',
+  'merkle-rounds',
+  'merkle-hashes',
+  'merkle-keys',
+  'sync-sessions',
+  'sync-failed',
+  'partitions-arrived',
+  'partitions-handed-over',
+  'healed-hint',
+  'healed-read-repair',
+  'healed-merkle',
+  'healed-transfer',
+  'background-deferred',
+  'disk-cleanings',
+] as const
+
+/** Returns the counters in a node's status, or none if there is no valid status. */
+export function dynamoCounters(status: unknown): Readonly<Record<string, number>> {
+  const parsed = asDynamoStatus(status)
+  return parsed === null ? {} : { ...Object.fromEntries(COUNTER_NAMES.map((name) => [name, 0])), ...parsed.counters }
+}

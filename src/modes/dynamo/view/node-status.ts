@@ -1,0 +1,107 @@
+/**
+ * The types of a Dynamo node's replies to `inspect` queries, used by screens, health checks and `expect`. Each is plain data of at most 64
+ * KB.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { LeaveProgress, Settings } from '../../../protocol/mode.ts'
+import type { UpdateCause } from '../core/node-context.ts'
+import { parseMembershipHistory } from '../ring/membership-history.ts'
+import type { RingChange } from '../ring/ring.ts'
+import { parseDynamoOptions } from '../settings.ts'
+
+/** The reply to `inspect({what: 'status'})`. */
+export interface DynamoStatus {
+  readonly id: EndpointId
+  /** The node's incarnation: the number of times that it has started. */
+  readonly life: number
+  readonly isMember: boolean
+  /** The progress of the node's leave, or null if it is a member or never was one. */
+  readonly departure: LeaveProgress | null
+  readonly members: readonly EndpointId[]
+  /** The membership history as one line of text (`formatMembershipHistory`). */
+  readonly history: string
+  /** The digest of the node's membership map. */
+  readonly mapDigest: string
+  /** Number of partitions, among the first 64, whose replica list contains a node twice. It is 0 unless there is a bug (Dynamo §4.3). */
+  readonly doubled: number
+  /** Number of stored keys, including tombstones and excluding hints. */
+  readonly keys: number
+  /** Number of partitions in which the node stores a key. */
+  readonly partitions: number
+  /** Number of pending hints by intended replica. Replicas without hints are omitted. */
+  readonly hints: Readonly<Record<EndpointId, number>>
+  /** The peers that the node's failure detector considers down. */
+  readonly down: readonly EndpointId[]
+  /** Number of partitions that the node replicates but has not fully received. */
+  readonly incoming: number
+  /** Number of partitions for which the node does not yet count towards a quorum. Recordings of earlier versions lack this field. */
+  readonly uncounted?: number
+  /** Number of copies that the node keeps until their new replicas confirm them. */
+  readonly outgoing: number
+  /** Number of copies updated in this incarnation, by cause. */
+  readonly repairs: Readonly<Partial<Record<UpdateCause, number>>>
+  /** Number of writes in the write buffer that are not on the disk yet. */
+  readonly unsynced: number
+  /** The largest sibling count of any key on the node. */
+  readonly siblings: number
+  /** Number of dropped messages, by reason. */
+  readonly dropped: Readonly<Record<string, number>>
+  /** The counters of this incarnation, by name. */
+  readonly counters: Readonly<Record<string, number>>
+}
+
+/** The reply to `inspect({what: 'peek', key})`: the node's own copy of the key. */
+export interface KeyPeekSummary {
+  readonly key: string
+  /** The values sorted and joined (`eggs | milk`) and truncated at 60,000 bytes, or null if there are none apart from tombstones. */
+  readonly value: string | null
+  /** Number of versions including tombstones, or 0 without a copy. Two dots of the same write count once. */
+  readonly siblings: number
+  /** The copy's `Versioning.digest`, or null without a copy. */
+  readonly digest: string | null
+  /** The values in the node's hints for the key, formatted like `value`, or null without a hint. */
+  readonly hinted: string | null
+}
+
+/** The reply to `about: 'digests'`. The optional arguments `partition` and `after` (a key) select the page. */
+export interface DigestsPage {
+  readonly mapDigest: string
+  /** Sorted by partition, then by key. */
+  readonly entries: readonly (readonly [partition: number, key: string, digest: string])[]
+  /** The arguments for the next page, or null on the last page. */
+  readonly next: { readonly partition: number; readonly after: string } | null
+}
+
+/** The reply to `about: 'roots'`. The argument `partition` (default 0) selects the first partition of the page. */
+export interface MerkleRootsPage {
+  readonly mapDigest: string
+  /** The partitions that the node replicates or stores keys in. `arriving` marks an incomplete one. */
+  readonly roots: readonly { readonly partition: number; readonly root: string; readonly keys: number; readonly arriving: boolean }[]
+  readonly next: number | null
+}
+
+/** The reply to `about: 'children'`, with the arguments `partition` and `paths` (comma-separated). */
+export interface MerkleChildrenPage {
+  /** One entry per path, as many as fit: the child hashes of an inner node, or the keys of a leaf. */
+  readonly answers: readonly { readonly hashes: readonly string[]; readonly keys: readonly (readonly [key: string, digest: string])[] }[]
+}
+
+/** The reply to `about: 'healed'`: the recent repairs of `key` (default: all keys), newest last. */
+export interface RepairsPage {
+  readonly healed: readonly { readonly key: string; readonly cause: UpdateCause; readonly agoMs: number }[]
+}
+
+/** Returns null if the value is not a Dynamo node's status. */
+export function asDynamoStatus(value: unknown): DynamoStatus | null {
+  return typeof value === 'object' && value !== null && 'mapDigest' in value && 'hints' in value ? (value as DynamoStatus) : null
+}
+
+/** Returns the word for the operations in which an `uncounted` replica is left out, for use in messages. */
+export function affectedQuorumLabel(settings: Settings): 'reads' | 'quorums' {
+  return parseDynamoOptions(settings).quorum === 'strict' ? 'quorums' : 'reads'
+}
+
+/** Returns the union of the membership histories in these statuses. */
+export function mergedHistoryOf(statuses: readonly DynamoStatus[]): readonly RingChange[] {
+  return parseMembershipHistory([...new Set(statuses.map(({ history }) => history))].join(' '))
+}

@@ -1,0 +1,70 @@
+/** A Dynamo node's row in the status table, and the picture of the ring's owners. */
+
+import type { NodeStatusRow, RingLayout, RoleClass } from '../../../protocol/display-types.ts'
+import { compareIds, isHelper } from '../../../protocol/endpoint-ids.ts'
+import type { NodeView, Settings, StatusFact } from '../../../protocol/mode.ts'
+import { formatRepairCounts } from '../commands/repairs-command.ts'
+import { totalHintsOf } from './cluster-summary.ts'
+import { mergedRingOf } from './cluster-view.ts'
+import { asDynamoStatus, type DynamoStatus } from './node-status.ts'
+
+const UNKNOWN = '–'
+
+export function dynamoStatusRow(node: NodeView): NodeStatusRow {
+  if (isHelper(node.id)) return { role: 'balancer', weight: 'none', facts: [], strip: null }
+  const status = asDynamoStatus(node.status ?? node.lastStatus)
+  const liveStatus = node.state === 'live' ? status : null
+  const { role, weight } = liveStatus === null ? UNKNOWN_ROLE : roleOf(liveStatus)
+  return { role, weight, facts: factsOf(status), strip: null }
+}
+
+interface RoleLabel {
+  readonly role: string | null
+  readonly weight: RoleClass
+}
+
+const UNKNOWN_ROLE: RoleLabel = { role: null, weight: 'none' }
+
+/**
+ * Derives a node's role. `joining`: the newest member, still receiving partitions. `fetching`: another member that is receiving partitions,
+ * after a ring change or a disk loss. `leaving`: no longer a member, but still handing off data.
+ */
+function roleOf({ id, isMember, incoming, outgoing, keys, history }: DynamoStatus): RoleLabel {
+  const newest = history.split(' ').at(-1) ?? ''
+  if (isMember && incoming > 0) return { role: newest.startsWith(`+${id}.`) ? 'joining' : 'fetching', weight: 'seek' }
+  if (isMember) return { role: 'member', weight: 'plain' }
+  if (outgoing > 0 || keys > 0) return { role: 'leaving', weight: 'none' }
+  return { role: history === '' ? 'outside' : 'left', weight: 'none' }
+}
+
+function factsOf(status: DynamoStatus | null): readonly StatusFact[] {
+  if (status === null) return ['keys', 'hints', 'siblings', 'down', 'moving', 'repairs'].map((name) => ({ name, value: UNKNOWN }))
+  const { keys, siblings, down, incoming, outgoing } = status
+  const hints = totalHintsOf(status)
+  return [
+    { name: 'keys', value: String(keys) },
+    { name: 'hints', value: String(hints), ...warnIf(hints > 0) },
+    // A single version is shown as zero siblings.
+    { name: 'siblings', value: String(siblings > 1 ? siblings : 0), ...warnIf(siblings > 1) },
+    {
+      name: 'down',
+      value: down.length === 0 ? 'none' : down.length > 4 ? `${down.length} nodes` : [...down].sort(compareIds).join(),
+      ...warnIf(down.length > 0),
+    },
+    { name: 'moving', value: incoming + outgoing === 0 ? 'none' : `${incoming} in ${outgoing} out`, ...warnIf(incoming + outgoing > 0) },
+    { name: 'repairs', value: formatRepairCounts(status.repairs) },
+  ]
+}
+
+function warnIf(warn: boolean): Pick<StatusFact, 'warn'> {
+  return warn ? { warn } : {}
+}
+
+/** Returns the owner of each partition, in the ring merged from all live nodes' histories. */
+export function ringPictureOf(nodes: readonly NodeView[], settings: Settings): RingLayout | null {
+  const merged = mergedRingOf(nodes, settings)
+  if (merged === null || merged.members.length === 0) return null
+  const memberIndex = new Map(merged.members.map((id, i) => [id, i]))
+  const owners = Array.from({ length: merged.partitions }, (_, partition) => memberIndex.get(merged.ownerOf(partition) ?? '') ?? 0)
+  return { nodes: merged.members, owners }
+}

@@ -1,0 +1,28 @@
+/** Predicts the health of a jobs cluster from the active faults. */
+import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
+import type { FaultView, PredictedHealth } from '../../protocol/mode.ts'
+import { formatFaultTolerance } from '../shared/fault-tolerance-label.ts'
+import { balancerIds } from './balancer/balancer-ids.ts'
+import { coordinatorIds } from './mapreduce/coordinator/coordinator-ids.ts'
+import { parseJobsOptions } from './settings.ts'
+
+export function predictJobsHealth(view: FaultView): PredictedHealth {
+  const balancers = balancerIds(view.settings)
+  const up = balancers.filter((id) => !view.helpersDown.includes(id))
+  if (up.length === 0) return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: 'no balancer is up: clients reach nobody' }
+  const serving = view.members.filter((id) => view.isUp(id) && up.some((balancer) => view.isLinked(balancer, id)))
+  if (serving.length === 0) return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: 'no balancer reaches a server' }
+  const spare = serving.length - 1
+  const missing = [...view.members.filter((id) => !serving.includes(id)), ...balancers.filter((id) => !up.includes(id))]
+  if (missing.length === 0) {
+    const coordinators = coordinatorIds(parseJobsOptions(view.settings).coordinator).filter((id) => view.helpersDown.includes(id))
+    const why = coordinators.length === 0 ? formatFaultTolerance(spare, 'whole') : `${coordinators.join(' ')} down: tasks may wait`
+    return { state: 'healthy', uncertain: view.isImpaired, spare, why: `all ${view.members.length} up and linked; ${why}` }
+  }
+  return {
+    state: 'degraded',
+    uncertain: view.isImpaired,
+    spare,
+    why: `${abbreviateIds(missing)} cut off or down; ${formatFaultTolerance(spare, 'broken')}`,
+  }
+}

@@ -1,0 +1,27 @@
+/** Known-bad variants of MapReduce: each leaves out one rule, and one check must catch it. */
+import type { BugSpec } from '../../../protocol/mode.ts'
+
+export const bugs = [
+  {
+    name: 'keep-lost-maps',
+    breaks: 'what a dead worker had made counts as done, though nobody can fetch it any more',
+    caughtBy: 'the simulator: a job does not end',
+  },
+  {
+    name: 'no-rename',
+    breaks: 'two attempts at one reduce task write into the same place',
+    caughtBy: 'the simulator: a result is not what one process comes to',
+  },
+  {
+    name: 'rerun-all',
+    breaks: 'when one worker dies all tasks run again, also those whose results are safe',
+    caughtBy: 'the simulator: a task runs again after its result was safe',
+  },
+  {
+    name: 'random-map',
+    breaks: 'map is no function: a second attempt gives the same pairs to other reduce tasks',
+    caughtBy: 'the simulator: a result is not what one process comes to',
+  },
+] as const satisfies readonly BugSpec[]
+
+export type MapReduceBug = (typeof bugs)[number]['name']

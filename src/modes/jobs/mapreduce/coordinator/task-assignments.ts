@@ -1,0 +1,44 @@
+/** Derives a worker's task assignments and the job's result from the task table. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { compareByKey, formatJobResult, type KeyValuePair } from '../map-reduce-functions.ts'
+import type { AssignmentsMessage, MapOutputLocation, TaskAssignment } from '../messages.ts'
+import { completedAttemptOf, isTaskDone, type MapReduceTask, type TaskAttempt, type TaskTable } from './task-table.ts'
+
+/** `table` is null if no job runs. `incarnation` is the one that the worker last reported. */
+export function assignmentsFor(
+  table: TaskTable | null,
+  worker: EndpointId,
+  incarnation: number | null,
+  over: readonly number[],
+): AssignmentsMessage {
+  if (table === null) return { type: 'orders', terms: null, tasks: [], over: [] }
+  const { lines: _, ...terms } = { ...table.spec, request: table.execution }
+  const isRunningOnWorker = (attempt: TaskAttempt): boolean =>
+    attempt.worker === worker && attempt.life === incarnation && attempt.state === 'running'
+  const tasks = table.tasks.flatMap((task) =>
+    isTaskDone(task) ? [] : task.attempts.filter(isRunningOnWorker).map((attempt) => assignmentOf(table, task, attempt)),
+  )
+  return { type: 'orders', terms, tasks, over }
+}
+
+function assignmentOf(table: TaskTable, { kind, number, attempts }: MapReduceTask, attempt: TaskAttempt): TaskAssignment {
+  const lines = kind === 'map' ? (table.spec.lines?.[number - 1] ?? null) : null
+  const sources = kind === 'reduce' ? table.tasksOfKind('map').map(outputLocationOf) : []
+  return { attempt: attempt.id, kind, number, before: attempts.indexOf(attempt), lines, sources }
+}
+
+function outputLocationOf(task: MapReduceTask): MapOutputLocation | null {
+  const done = completedAttemptOf(task)
+  return done === null ? null : [done.id, done.worker]
+}
+
+/** Returns the job's result for the client: the merged reduce output, or the path of the output file. */
+export function jobResultOf(table: TaskTable): string {
+  if (table.spec.out !== null) return table.spec.out
+  const pairs = table.tasksOfKind('reduce').flatMap(({ output }) => parsePairs(output ?? ''))
+  return formatJobResult(pairs.sort(compareByKey))
+}
+
+function parsePairs(output: string): readonly KeyValuePair[] {
+  return output.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as KeyValuePair]))
+}

@@ -1,0 +1,185 @@
+/**
+ * The coordinator's persistent record of one job: its tasks and their attempts. Map output is local to its worker and lost with it; the
+ * output of other tasks is in shared storage and survives.
+ */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+
+/**
+ * The phases of a job, in order: a task may start once all earlier phases are done. `cut` (split the input) and `join` (merge the output)
+ * exist only in jobs over files.
+ */
+export const TASK_KINDS = ['cut', 'map', 'reduce', 'join'] as const
+export type TaskKind = (typeof TASK_KINDS)[number]
+
+export interface TaskAttempt {
+  /** The attempt's number within the execution, from 1. */
+  readonly id: number
+  readonly worker: EndpointId
+  /** The worker's incarnation. A restart loses the previous incarnation's map output. */
+  readonly life: number
+  state: 'running' | 'done' | 'lost'
+}
+
+export interface MapReduceTask {
+  readonly kind: TaskKind
+  /** The task's number among those of its kind, from 1. */
+  readonly number: number
+  readonly attempts: TaskAttempt[]
+  /** The task's output if it is small, or else a count (of splits, values or keys). */
+  output: string | null
+}
+
+export interface JobSpec {
+  /** The client's request id, which makes resubmission idempotent. */
+  readonly request: string
+  /** A built-in job such as `count`, or the path of a file with `map` and `reduce`. */
+  readonly functions: string
+  readonly reducers: number
+  /** Whether map tasks run reduce as a combiner before the shuffle. */
+  readonly combine: boolean
+  /** The input of each map task; null if the input is in files. */
+  readonly lines: readonly string[] | null
+  readonly files: string | null
+  readonly out: string | null
+}
+
+export type StoredAttempt = readonly [id: number, worker: EndpointId, life: number, state: TaskAttempt['state']]
+type StoredTask = readonly [kind: TaskKind, number: number, attempts: readonly StoredAttempt[], output: string | null]
+
+interface StoredTaskTable {
+  readonly spec: JobSpec
+  /** The execution id, which is absent in tables stored by earlier versions. */
+  readonly execution?: string
+  readonly failure: string | null
+  readonly tasks: readonly StoredTask[]
+}
+
+export class TaskTable {
+  readonly spec: JobSpec
+  /**
+   * The unique id of this run of the job. A coordinator that has lost a job restarts it with attempt 1, so an attempt number is meaningful
+   * only together with this id.
+   */
+  readonly execution: string
+  readonly tasks: MapReduceTask[] = []
+  failure: string | null = null
+
+  constructor(spec: JobSpec, execution = spec.request) {
+    this.spec = spec
+    this.execution = execution
+    if (spec.lines === null) this.#add('cut', 1)
+    else this.addMaps(spec.lines.length)
+  }
+
+  /** Adds the map tasks and the tasks of all later phases. */
+  addMaps(maps: number): void {
+    this.#add('map', maps)
+    this.#add('reduce', this.spec.reducers)
+    if (this.spec.lines === null) this.#add('join', 1)
+  }
+
+  #add(kind: TaskKind, count: number): void {
+    for (let number = 1; number <= count; number++) this.tasks.push({ kind, number, attempts: [], output: null })
+  }
+
+  get attempts(): number {
+    return this.tasks.reduce((sum, { attempts }) => sum + attempts.length, 0)
+  }
+
+  tasksOfKind(kind: TaskKind): readonly MapReduceTask[] {
+    return this.tasks.filter((task) => task.kind === kind)
+  }
+
+  get isDone(): boolean {
+    return this.tasks.every(isTaskDone)
+  }
+
+  get isOver(): boolean {
+    return this.isDone || this.failure !== null
+  }
+
+  /**
+   * The unfinished tasks of the earliest unfinished phase. This can go back to map tasks while reduce tasks wait for their re-execution.
+   */
+  get readyTasks(): readonly MapReduceTask[] {
+    const first = this.tasks.find((task) => !isTaskDone(task))
+    return first === undefined ? [] : this.tasks.filter((task) => task.kind === first.kind && !isTaskDone(task))
+  }
+
+  findAttempt(attempt: number): readonly [MapReduceTask, TaskAttempt] | null {
+    for (const task of this.tasks) {
+      const found = task.attempts.find(({ id }) => id === attempt)
+      if (found !== undefined) return [task, found]
+    }
+    return null
+  }
+
+  startAttempt(task: MapReduceTask, worker: EndpointId, life: number): TaskAttempt {
+    const attempt: TaskAttempt = { id: this.attempts + 1, worker, life, state: 'running' }
+    task.attempts.push(attempt)
+    return attempt
+  }
+
+  /** The first attempt to finish completes the task. Returns false for any later one. */
+  completeAttempt(task: MapReduceTask, attempt: TaskAttempt, output: string | null): boolean {
+    if (isTaskDone(task)) return false
+    attempt.state = 'done'
+    task.output = output
+    return true
+  }
+
+  /** Marks a worker's running attempts and its completed, still needed map attempts as lost. Returns the tasks to re-execute. */
+  loseAttempts(worker: EndpointId, isGone: (life: number) => boolean): readonly MapReduceTask[] {
+    return this.tasks.filter((task) => {
+      const wasDone = isTaskDone(task)
+      let hasLost = false
+      for (const attempt of task.attempts) {
+        if (attempt.worker !== worker || !isGone(attempt.life) || attempt.state === 'lost') continue
+        if (attempt.state === 'done' && (task.kind !== 'map' || !this.needsMaps)) continue
+        attempt.state = 'lost'
+        hasLost = true
+      }
+      return hasLost && (wasDone || !task.attempts.some(({ state }) => state === 'running'))
+    })
+  }
+
+  get needsMaps(): boolean {
+    return this.tasksOfKind('reduce').some((task) => !isTaskDone(task))
+  }
+
+  serialize(): string {
+    const { spec, execution, failure } = this
+    const tasks = this.tasks.map(
+      ({ kind, number, attempts, output }): StoredTask => [
+        kind,
+        number,
+        attempts.map(({ id, worker, life, state }) => [id, worker, life, state]),
+        output,
+      ],
+    )
+    return JSON.stringify({ spec, execution, failure, tasks })
+  }
+
+  /** The inverse of `serialize`. Returns null if no table is stored. */
+  static deserialize(text: string | null): TaskTable | null {
+    const stored = text === null ? null : (JSON.parse(text) as StoredTaskTable | null)
+    if (stored === null) return null
+    const { spec, execution, failure, tasks } = stored
+    const table = new TaskTable(spec, execution)
+    table.failure = failure
+    table.tasks.length = 0
+    for (const [kind, number, attempts, output] of tasks) {
+      const all = attempts.map(([id, worker, life, state]): TaskAttempt => ({ id, worker, life, state }))
+      table.tasks.push({ kind, number, attempts: all, output })
+    }
+    return table
+  }
+}
+
+export function isTaskDone({ attempts }: MapReduceTask): boolean {
+  return attempts.some(({ state }) => state === 'done')
+}
+
+export function completedAttemptOf({ attempts }: MapReduceTask): TaskAttempt | null {
+  return attempts.find(({ state }) => state === 'done') ?? null
+}

@@ -1,0 +1,73 @@
+/** The coordinator's failure detector for workers, and its choice of a worker for a task. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { MapReduceTask, TaskTable } from './task-table.ts'
+
+interface LastReport {
+  readonly incarnation: number
+  readonly atUs: number
+}
+
+/** Larger than any worker's attempt count, so that a task's previous worker is picked last. */
+const PREVIOUS_WORKER_PENALTY = 1_000
+
+export class WorkerPool {
+  readonly #all: readonly EndpointId[]
+  readonly #lastReports = new Map<EndpointId, LastReport>()
+  #listeningSinceUs = 0
+
+  constructor(all: readonly EndpointId[]) {
+    this.#all = all
+  }
+
+  /** Forgets all reports, since those workers may have failed in the meantime. */
+  reset(nowUs: number): void {
+    this.#lastReports.clear()
+    this.#listeningSinceUs = nowUs
+  }
+
+  /** Called after the coordinator itself was paused, so that no worker is blamed for the silence. */
+  restartTimeouts(nowUs: number): void {
+    this.#listeningSinceUs = nowUs
+  }
+
+  /** Returns false for a stale report from an earlier incarnation. */
+  recordReport(id: EndpointId, incarnation: number, atUs: number): boolean {
+    if (incarnation < (this.incarnationOf(id) ?? 0)) return false
+    this.#lastReports.set(id, { incarnation, atUs })
+    return true
+  }
+
+  incarnationOf(id: EndpointId): number | null {
+    return this.#lastReports.get(id)?.incarnation ?? null
+  }
+
+  get haveAllReported(): boolean {
+    return this.#lastReports.size === this.#all.length
+  }
+
+  /** Removes and returns the workers that have been silent for `silenceUs`, including those that never reported. */
+  expireSilent(nowUs: number, silenceUs: number): readonly EndpointId[] {
+    const expired = this.#all.filter((id) => nowUs - Math.max(this.#lastReports.get(id)?.atUs ?? 0, this.#listeningSinceUs) >= silenceUs)
+    for (const id of expired) this.#lastReports.delete(id)
+    return expired
+  }
+
+  /**
+   * Picks the idle worker with the fewest attempts. A worker runs one map task and one other task at a time, because a reduce task may wait
+   * for a map task's re-execution.
+   */
+  pickIdleWorker(table: TaskTable, { kind, attempts }: MapReduceTask): EndpointId | null {
+    const attemptCounts = new Map<EndpointId, number>()
+    const busy = new Set<EndpointId>()
+    for (const task of table.tasks)
+      for (const { worker, state } of task.attempts) {
+        attemptCounts.set(worker, (attemptCounts.get(worker) ?? 0) + 1)
+        if (state === 'running' && (task.kind === 'map') === (kind === 'map')) busy.add(worker)
+      }
+    // Avoid the task's previous worker, which other workers may be unable to reach.
+    const last = attempts.at(-1)?.worker
+    const rank = (id: EndpointId): number => (attemptCounts.get(id) ?? 0) + (id === last ? PREVIOUS_WORKER_PENALTY : 0)
+    const free = this.#all.filter((id) => this.#lastReports.has(id) && !busy.has(id))
+    return free.reduce<EndpointId | null>((best, id) => (best === null || rank(id) < rank(best) ? id : best), null)
+  }
+}

@@ -1,0 +1,165 @@
+/** MapReduce messages between clients, the coordinator and workers, and their parsers. */
+
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import {
+  booleanField,
+  bytesField,
+  type FieldValidator,
+  isCount,
+  listOf,
+  type MessageSchema,
+  messageParser,
+  nameField,
+  nullable,
+  oneOf,
+  textField,
+} from '../../shared/message-schema.ts'
+import { type JobSpec, TASK_KINDS, type TaskKind } from './coordinator/task-table.ts'
+
+/** Maximum number of map tasks; more would not fit in the coordinator's task table. */
+export const MAX_MAPS = 200
+export const MAX_REDUCERS = 32
+
+/** The attempt that completed a map task, and the worker that holds its output. */
+export type MapOutputLocation = readonly [attempt: number, worker: EndpointId]
+
+export interface TaskAssignment {
+  readonly attempt: number
+  readonly kind: TaskKind
+  readonly number: number
+  /** Number of earlier attempts at this task. */
+  readonly before: number
+  /** A map task's input lines; null if the input is in files. */
+  readonly lines: string | null
+  /** A reduce task's inputs: the location of each map task's output, or null while that map task is being re-executed. */
+  readonly sources: readonly (MapOutputLocation | null)[]
+}
+
+/** The job's configuration as sent to workers. Here `request` holds the execution id, so that two executions never share a file. */
+export type JobConfig = Omit<JobSpec, 'lines'>
+
+export type MessageToCoordinator =
+  /** Submits a job; the client repeats it until the job ends. The type is `change`, as for every request to a controller. */
+  | { readonly type: 'change'; readonly request: string; readonly attempt: number; readonly f: string; readonly spec: JobSpec }
+  | { readonly type: 'drop-job'; readonly request: string }
+  /** A worker's heartbeat reply. `life` is its incarnation, and `missing` lists map attempts whose output it could not fetch. */
+  | {
+      readonly type: 'report'
+      readonly life: number
+      readonly execution: string | null
+      readonly ended: readonly AttemptResult[]
+      readonly missing: readonly number[]
+    }
+
+export interface AttemptResult {
+  readonly attempt: number
+  readonly output: string | null
+  /** The error message, or null if the attempt succeeded. */
+  readonly failure: string | null
+}
+
+export type AssignmentsMessage = {
+  readonly type: 'orders'
+  readonly terms: JobConfig | null
+  readonly tasks: readonly TaskAssignment[]
+  readonly over: readonly number[]
+}
+
+export type MessageToWorker =
+  /**
+   * The coordinator's heartbeat, answered by a report. `over` lists attempts to cancel or forget, and `terms` is null if no job runs.
+   * `retired` names an execution that has ended for good: a worker drops its execution for no other reason, since orders may be late or
+   * come from a deposed coordinator.
+   */
+  | (AssignmentsMessage & { readonly retired: string | null })
+  /** Requests partition `piece` of a map attempt's output from another worker, starting at byte `at`. */
+  | { readonly type: 'fetch'; readonly execution: string; readonly attempt: number; readonly piece: number; readonly at: number }
+  /** The reply to `fetch`. `size` is that of the whole partition, or null if the worker does not have it. */
+  | {
+      readonly type: 'piece'
+      readonly execution: string
+      readonly attempt: number
+      readonly piece: number
+      readonly at: number
+      readonly bytes: Uint8Array
+      readonly size: number | null
+    }
+
+export type JobState = 'waiting' | 'done' | 'failed'
+
+export interface JobStatusReply {
+  readonly type: 'job-told'
+  readonly request: string
+  /** The execution id; null while the job is waiting behind another job. */
+  readonly execution: string | null
+  readonly state: JobState
+  readonly why: string
+  readonly value: string
+  readonly counts: Readonly<Record<string, number>>
+}
+
+function object(schema: MessageSchema): FieldValidator {
+  return (value) =>
+    typeof value === 'object' &&
+    value !== null &&
+    Object.entries(schema).every(([field, holds]) => holds((value as Readonly<Record<string, unknown>>)[field]))
+}
+
+const node: FieldValidator = (value) => typeof value === 'string' && isNode(value)
+const source: FieldValidator = (value) => Array.isArray(value) && value.length === 2 && isCount(value[0]) && node(value[1])
+const isReducers: FieldValidator = (value) => isCount(value) && value >= 1 && value <= MAX_REDUCERS
+const JOB_CONFIG_SCHEMA: MessageSchema = {
+  request: nameField,
+  functions: textField,
+  reducers: isReducers,
+  combine: booleanField,
+  files: nullable(textField),
+  out: nullable(textField),
+}
+const ASSIGNMENT_SCHEMA: MessageSchema = {
+  attempt: isCount,
+  kind: oneOf(TASK_KINDS),
+  number: isCount,
+  before: isCount,
+  lines: nullable(textField),
+  sources: listOf(nullable(source), MAX_MAPS),
+}
+
+export const parseCoordinatorMessage = messageParser<MessageToCoordinator>({
+  change: {
+    request: nameField,
+    attempt: isCount,
+    f: nameField,
+    spec: object({ ...JOB_CONFIG_SCHEMA, lines: nullable(listOf(textField, MAX_MAPS)) }),
+  },
+  'drop-job': { request: nameField },
+  report: {
+    life: isCount,
+    execution: nullable(nameField),
+    ended: listOf(object({ attempt: isCount, output: nullable(textField), failure: nullable(textField) }), 64),
+    missing: listOf(isCount, MAX_MAPS),
+  },
+})
+
+export const parseWorkerMessage = messageParser<MessageToWorker>({
+  orders: {
+    terms: nullable(object(JOB_CONFIG_SCHEMA)),
+    tasks: listOf(object(ASSIGNMENT_SCHEMA), 64),
+    over: listOf(isCount, 1_000),
+    retired: nullable(nameField),
+  },
+  fetch: { execution: nameField, attempt: isCount, piece: isCount, at: isCount },
+  piece: { execution: nameField, attempt: isCount, piece: isCount, at: isCount, bytes: bytesField, size: nullable(isCount) },
+})
+
+export const parseJobStatusReply = messageParser<JobStatusReply>({
+  'job-told': {
+    request: nameField,
+    execution: nullable(nameField),
+    state: oneOf(['waiting', 'done', 'failed']),
+    why: textField,
+    value: textField,
+    counts: object({}),
+  },
+})

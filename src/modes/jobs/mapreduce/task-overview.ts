@@ -1,0 +1,53 @@
+/** Builds and formats the user's overview of a job's tasks: who runs each one, and which attempts were lost. */
+
+import type { JobProgress, TaskProgress } from '../../../protocol/display-types.ts'
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { alignColumns } from '../../../util/aligned-columns.ts'
+import type { CoordinatorStatus, TaskStatus } from './coordinator/coordinator-status.ts'
+
+export function taskOverviewOf(status: CoordinatorStatus | null): JobProgress | null {
+  if (status === null || status.job === null) return null
+  return { about: formatJobProgress(status), tasks: status.tasks.map((task) => taskOf(task, status.tasks)) }
+}
+
+/** Formats a headline such as `count: done, 6 runs for 5 tasks`. */
+function formatJobProgress({ job, state, failure, tasks, runs, leftUs }: CoordinatorStatus): string {
+  const done = tasks.filter(({ isDone }) => isDone).length
+  if (failure !== null) return `${job}: failed, ${failure}`
+  if (state === 'done') return `${job}: done, ${runs} runs for ${tasks.length} tasks`
+  const left = leftUs === null ? '' : `, about ${Math.max(1, Math.round(leftUs / 1_000_000))} s left`
+  return `${job}: ${done} of ${tasks.length} tasks done${left}`
+}
+
+function taskOf({ kind, number, isDone, attempts }: TaskStatus, all: readonly TaskStatus[]): TaskProgress {
+  const isRunning = attempts.some(([, , , state]) => state === 'running')
+  return {
+    name: `${kind} ${number}`,
+    state: isDone ? 'done' : isRunning ? 'runs' : attempts.length > 0 ? 'lost' : 'waits',
+    attempts: attempts.map(([, worker, , state]) => [worker, state]),
+    from: kind === 'reduce' && attempts.length > 0 ? mapOutputHolders(all) : [],
+  }
+}
+
+function mapOutputHolders(all: readonly TaskStatus[]): readonly EndpointId[] {
+  const workers = all.flatMap(({ kind, attempts }) =>
+    kind === 'map' ? attempts.flatMap(([, worker, , state]) => (state === 'done' ? [worker] : [])) : [],
+  )
+  return [...new Set(workers)].sort(compareIds)
+}
+
+/** Formats a task's attempts, such as `n2 lost, n3`. */
+export function formatAttempts({ attempts }: TaskProgress): string {
+  return attempts.map(([worker, state]) => (state === 'lost' ? `${worker} lost` : worker)).join(', ')
+}
+
+export function formatTaskOverview({ about, tasks }: JobProgress): readonly string[] {
+  const rows = tasks.map((task) => [
+    task.name,
+    task.state,
+    formatAttempts(task) || 'nobody yet',
+    task.from.length === 0 ? '' : `from ${task.from.join(' ')}`,
+  ])
+  return [about, ...alignColumns([['task', 'state', 'who', ''], ...rows])]
+}

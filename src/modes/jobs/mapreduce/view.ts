@@ -1,0 +1,120 @@
+/** Presents MapReduce to the lab: `expect` subjects, the `tasks` command, the coordinator's status row and event descriptions. */
+
+import type { NodeStatusRow, TaskProgress } from '../../../protocol/display-types.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { ClusterInspector, KeySubjectSpec, NodeView, StatusFact, SubjectSpec, ViewCommandSpec } from '../../../protocol/mode.ts'
+import { asCoordinatorStatus, type CoordinatorStatus } from './coordinator/coordinator-status.ts'
+import { formatTaskOverview, taskOverviewOf } from './task-overview.ts'
+
+/** Returns the status of the active coordinator, or else that of the standby with the most attempts in its table. */
+export function bestCoordinatorStatus(all: readonly NodeView[]): CoordinatorStatus | null {
+  const statuses = all.flatMap(({ state, status }) => (state === 'live' ? (asCoordinatorStatus(status) ?? []) : []))
+  return statuses.find(({ role }) => role === 'coordinator') ?? statuses.toSorted((a, b) => b.runs - a.runs)[0] ?? null
+}
+
+function jobSubject(name: string, help: string, read: (status: CoordinatorStatus) => number | string): SubjectSpec {
+  return {
+    ...{ name, args: 'none', help, hiddenInTable: true, includesHelpers: true },
+    read: (nodes) => {
+      const status = bestCoordinatorStatus(nodes)
+      return status === null || status.job === null ? null : read(status)
+    },
+  }
+}
+
+function countDone(status: CoordinatorStatus, kind: string): number {
+  return status.tasks.filter((task) => task.kind === kind && task.isDone).length
+}
+
+export const subjects: readonly SubjectSpec[] = [
+  {
+    ...{ name: 'coordinator', args: 'none', help: 'the process that gives out the tasks now', hiddenInTable: true, includesHelpers: true },
+    read: (nodes) => nodes.find(({ state, status }) => state === 'live' && asCoordinatorStatus(status)?.role === 'coordinator')?.id ?? null,
+  },
+  jobSubject('runs', 'how often a task of the last job was begun', ({ runs }) => runs),
+  jobSubject('maps-done', 'how many map tasks of the last job are done', (status) => countDone(status, 'map')),
+  jobSubject('reduces-done', 'how many reduce tasks of the last job are done', (status) => countDone(status, 'reduce')),
+  jobSubject('pairs', 'how many pairs went from map to reduce tasks in the last job', ({ pairs }) => pairs),
+]
+
+async function fetchCoordinatorStatus(port: ClusterInspector, coordinators: readonly EndpointId[]): Promise<CoordinatorStatus | null> {
+  const statuses = await Promise.all(coordinators.map((id) => port.inspect(id, { what: 'status' })))
+  const views = statuses.map((status, i): NodeView => ({ id: coordinators[i] ?? '', state: 'live', status, statusAgeMs: 0 }))
+  return bestCoordinatorStatus(views)
+}
+
+export function keySubjects(coordinators: (port: ClusterInspector) => readonly EndpointId[]): readonly KeySubjectSpec[] {
+  return [
+    {
+      name: 'worker',
+      help: 'who does this task of the last job, or has done it: worker(map1), worker(reduce2)',
+      read: async (port, key) => {
+        const status = await fetchCoordinatorStatus(port, coordinators(port))
+        const task = status?.tasks.find(({ kind, number }) => `${kind}${number}` === key)
+        const [, worker] = task?.attempts.findLast(([, , , state]) => state !== 'lost') ?? []
+        return worker ?? null
+      },
+    },
+  ]
+}
+
+export function commands(coordinators: (port: ClusterInspector) => readonly EndpointId[]): readonly ViewCommandSpec[] {
+  return [
+    {
+      name: 'tasks',
+      usage: ['tasks'],
+      help: 'the tasks of the last job with lines= or files=: who did them, and what was lost',
+      examples: ['tasks'],
+      args: [],
+      run: async (port) => {
+        const status = await fetchCoordinatorStatus(port, coordinators(port))
+        if (status === null) return { ok: false, code: 'no-coordinator', why: 'no coordinator answers, and only it knows the tasks' }
+        const overview = taskOverviewOf(status)
+        return { ok: true, lines: overview === null ? ['no job yet: job count lines="aba abc cd"'] : formatTaskOverview(overview) }
+      },
+    },
+  ]
+}
+
+/** Shows waiting, running and completed tasks in the same columns as a server's jobs. */
+export function coordinatorStatusRow(status: unknown): NodeStatusRow {
+  const coordinator = asCoordinatorStatus(status)
+  const { tasks = [] } = taskOverviewOf(coordinator) ?? {}
+  const count = (name: string, ...states: readonly TaskProgress['state'][]): StatusFact => ({
+    name,
+    value: coordinator === null ? '–' : String(tasks.filter(({ state }) => states.includes(state)).length),
+  })
+  return {
+    role: coordinator?.role === 'standby' ? 'standby' : null,
+    weight: coordinator === null ? 'none' : 'plain',
+    facts: [count('waiting', 'waits', 'lost'), count('running', 'runs'), count('done', 'done')],
+    strip: null,
+  }
+}
+
+type MapReduceEvent = { readonly type: string; readonly [field: string]: unknown }
+
+export function describeMapReduceEvent(node: EndpointId, event: MapReduceEvent): string | null {
+  switch (event.type) {
+    case 'job-begins':
+      return `${node} begins the job ${event.job}`
+    case 'job-progress':
+      return String(event.about)
+    case 'job-done':
+      return `the job is done: ${event.runs} runs for ${event.tasks} tasks`
+    case 'job-failed':
+      return `the job failed: ${event.why}`
+    case 'job-stopped':
+      return 'nobody waits for the job any more: it stops'
+    case 'tasks-lost': {
+      const more = Number(event.more) > 0 ? ` and ${event.more} more` : ''
+      return `${event.worker} ${event.why}: ${(event.tasks as readonly string[]).join(', ')}${more} must run again`
+    }
+    case 'output-missing':
+      return `${event.by} cannot fetch ${event.task} from ${event.worker}: it must run again`
+    case 'backup-task':
+      return `${event.task} is slow at ${event.slow}: ${event.worker} does it too`
+    default:
+      return null
+  }
+}

@@ -1,0 +1,113 @@
+/** Jobs mode: load balancers spread jobs over servers with queues, and a coordinator runs MapReduce jobs on the same servers. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { ClusterInspector, Mode } from '../../protocol/mode.ts'
+import type { ControllerLogicFactory } from '../shared/controller/controller.ts'
+import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
+import { SingleController } from '../shared/controller/single-controller.ts'
+import { balancerIds } from './balancer/balancer-ids.ts'
+import { LoadBalancer } from './balancer/load-balancer.ts'
+import { bugs } from './bugs.ts'
+import { DEFAULT_WORK, JobsClient } from './client.ts'
+import { glossary } from './glossary.ts'
+import { predictJobsHealth } from './health-prediction.ts'
+import { liveChecks } from './live-checks.ts'
+import { MapReduceCoordinator } from './mapreduce/coordinator/coordinator.ts'
+import { coordinatorIds } from './mapreduce/coordinator/coordinator-ids.ts'
+import { situations as taskSituations } from './mapreduce/situations.ts'
+import { taskOverviewOf } from './mapreduce/task-overview.ts'
+import { bestCoordinatorStatus, commands, describeMapReduceEvent, keySubjects, subjects as taskSubjects } from './mapreduce/view.ts'
+import { JobServer } from './node.ts'
+import { LiveJobsOptions, parseJobsOptions, settings, validateJobsSettings } from './settings.ts'
+import { situations } from './situations.ts'
+import { asJobServerStatus, jobsStatusRow, subjects, summarize } from './view.ts'
+
+function coordinators({ settings: given }: ClusterInspector): readonly EndpointId[] {
+  return coordinatorIds(parseJobsOptions(given).coordinator)
+}
+
+export const jobs: Mode = {
+  name: 'jobs',
+  defaultNodeCount: 4,
+  settings,
+  presets: {},
+  banner: {
+    claim: 'share the work',
+    tries: ['job photo', 'load start', 'set policy=least'],
+    keeps: { word: 'tasks', means: 'the tasks of a MapReduce job, and who does each' },
+  },
+  glossary,
+  bugs,
+  situations: [...Object.values(situations), ...Object.values(taskSituations)],
+  operations: ['job'],
+  loadMix: { job: 100 },
+  dataCommands: [
+    {
+      name: 'job',
+      usage: ['job K [for=T]', 'job K lines="TEXT"', 'job K files=PATH out=PATH'],
+      help: 'gives a job to a balancer, and answers which server did it; with lines= or files= all servers share it',
+      examples: ['job photo', 'job film for=500ms', 'job photo via=b1', 'job count lines="aba abc cd"'],
+      value: { kind: 'for', defaultValue: DEFAULT_WORK, help: 'how long it takes; the setting work decides by default' },
+    },
+  ],
+  dataOptions: [
+    {
+      name: 'lines',
+      kind: 'text',
+      operations: ['job'],
+      help: 'K is count or words, and servers share the lines: lines="aba abc cd"; timeout is 30s by default',
+      timeoutMs: 30_000,
+    },
+    {
+      name: 'files',
+      kind: 'text',
+      operations: ['job'],
+      help: 'the lines of files, folders or patterns such as *.txt; K may be a .ts or .js file with map and reduce; timeout is 10m by default',
+      timeoutMs: 600_000,
+    },
+    { name: 'out', kind: 'text', operations: ['job'], help: 'the file that gets the result of files=' },
+    { name: 'reducers', kind: 'count', operations: ['job'], help: 'how many reduce tasks there are; 2 by default' },
+    {
+      name: 'combine',
+      kind: 'choice',
+      choices: ['on', 'off'],
+      operations: ['job'],
+      help: 'each map task reduces its own pairs first, so that fewer travel',
+    },
+  ],
+  unsupported: {
+    join: 'the servers of this mode are fixed: start with --nodes',
+    leave: 'the servers of this mode are fixed; kill takes one away',
+  },
+  refillsAfterDiskLoss: true,
+  createNode: (options) => new JobServer(options),
+  createClient: (options) => new JobsClient(options),
+  helperKinds: [
+    { letter: 'b', name: 'balancer', inRequestPath: true, redundant: true },
+    { letter: 'q', name: 'coordinator', hasDisk: true },
+  ],
+  helpers: (given) => [...balancerIds(given), ...coordinatorIds(parseJobsOptions(given).coordinator)],
+  createHelper: (options) => {
+    if (options.id.startsWith('b')) return new LoadBalancer(options)
+    const createController: ControllerLogicFactory = (keeper) =>
+      new MapReduceCoordinator(options, keeper, new LiveJobsOptions(options.settings))
+    const helpers = coordinatorIds(parseJobsOptions(options.settings).coordinator)
+    return helpers.length === 1
+      ? new SingleController(createController, false)
+      : new ReplicatedController({ ...options, helpers }, createController, true)
+  },
+  validateSettings: validateJobsSettings,
+  predictHealth: predictJobsHealth,
+  subjects: [...subjects, ...taskSubjects],
+  keySubjects: keySubjects(coordinators),
+  viewCommands: commands(coordinators),
+  liveChecks,
+  counters: (status) => {
+    const server = asJobServerStatus(status)
+    return server === null ? {} : { 'jobs-done': server.done, 'jobs-refused': server.refused, 'jobs-failed': server.failed }
+  },
+  summarize,
+  statusRow: jobsStatusRow,
+  jobProgress: (all) => taskOverviewOf(bestCoordinatorStatus(all)),
+  describeEvent: describeMapReduceEvent,
+  finalChecks: [],
+}

@@ -1,0 +1,197 @@
+/**
+ * A diskless server of jobs mode. It runs up to `slots` jobs at a time from a bounded queue, and acts as a MapReduce worker independently
+ * of that queue.
+ */
+
+import type { Control, EndpointId, InspectQuery, Output, StepInput } from '../../protocol/machine.ts'
+import type { NodeMachineOptions } from '../../protocol/mode.ts'
+import type { Random } from '../../protocol/random.ts'
+import { reached } from '../../protocol/situations.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
+import { DisklessMachine } from '../shared/diskless-machine.ts'
+import { type JobsBug, parseJobsBug } from './bugs.ts'
+import { coordinatorIds } from './mapreduce/coordinator/coordinator-ids.ts'
+import { HostTaskExecutor } from './mapreduce/worker/host-executor.ts'
+import { InMemoryExecutor } from './mapreduce/worker/in-memory-executor.ts'
+import { MapReduceWorker, type MapReduceWorkerStatus } from './mapreduce/worker/worker.ts'
+import { JobInbox, type ReplyAddress } from './rpc/job-inbox.ts'
+import { type JobRefusalCode, type JobReply, type JobRequest, parseRpcBody, type RpcBody } from './rpc/messages.ts'
+import { LiveJobsOptions, valueForServer } from './settings.ts'
+import { situations } from './situations.ts'
+
+/** Timer lag up to this limit is credited to the next job. A longer lag means that the process was paused and did no work. */
+const MAX_TIMER_LAG_US = 50 * MS
+
+interface QueuedJob extends JobRequest {
+  readonly ticket: ReplyAddress
+  readonly sinceUs: number
+}
+
+interface RunningJob extends QueuedJob {
+  readonly startUs: number
+  readonly endUs: number
+}
+
+export interface JobServerStatus {
+  readonly role: 'server'
+  readonly waiting: number
+  readonly running: number
+  readonly done: number
+  readonly refused: number
+  readonly failed: number
+  /** Number of jobs completed in the last second. */
+  readonly perSecond: number
+  /** The queue's capacity. */
+  readonly bound: number
+  readonly slots: number
+  readonly tasks: MapReduceWorkerStatus
+}
+
+export class JobServer extends DisklessMachine {
+  readonly #id: EndpointId
+  readonly #serverIndex: number
+  readonly #options: LiveJobsOptions
+  readonly #bug: JobsBug
+  readonly #random: Random
+  readonly #worker: MapReduceWorker
+  readonly #hostExecutor = new HostTaskExecutor((hostTask) => this.output.hostTasks.push(hostTask))
+  #inbox: JobInbox | null = null
+  #waiting: QueuedJob[] = []
+  #running: RunningJob[] = []
+  #recentCompletionsUs: number[] = []
+  #done = 0
+  #refused = 0
+  #failed = 0
+
+  constructor({ id, members, settings, bug, random }: NodeMachineOptions) {
+    super()
+    this.#id = id
+    this.#serverIndex = Math.max(0, members.indexOf(id))
+    this.#options = new LiveJobsOptions(settings)
+    this.#bug = parseJobsBug(bug)
+    this.#random = random
+    const { timers } = this
+    const inMemoryExecutor = new InMemoryExecutor({ timers, bug, workUs: () => this.#defaultWorkUs() })
+    this.#worker = new MapReduceWorker({
+      id,
+      coordinators: coordinatorIds(this.#options.now.coordinator),
+      timers,
+      silenceUs: () => this.#options.now.silenceUs,
+      executorFor: ({ files }) => (files === null ? inMemoryExecutor : this.#hostExecutor),
+      send: (to, message) => this.output.send.push({ to, message }),
+    })
+  }
+
+  /** Completes due jobs before handling messages, so that new jobs find the freed slots. */
+  override step(input: StepInput): Output {
+    this.timers.nowUs = input.nowUs
+    this.work()
+    return super.step(input)
+  }
+
+  protected override get deadlineUs(): number {
+    const jobsUs = Math.min(...this.#running.map(({ endUs }) => endUs), (this.#recentCompletionsUs[0] ?? Number.POSITIVE_INFINITY) + SECOND)
+    return Math.min(jobsUs, super.deadlineUs)
+  }
+
+  inspect({ what }: InspectQuery): unknown {
+    if (what !== 'status') return null
+    const { queue, slots } = this.#options.now
+    const status: JobServerStatus = {
+      role: 'server',
+      waiting: this.#waiting.length,
+      running: this.#running.length,
+      done: this.#done,
+      refused: this.#refused,
+      failed: this.#failed,
+      perSecond: this.#recentCompletionsUs.length,
+      bound: queue,
+      slots,
+      tasks: this.#worker.status,
+    }
+    return status
+  }
+
+  protected override start(incarnation: number): void {
+    this.#worker.start(incarnation)
+    this.#inbox = new JobInbox(incarnation, (to, body) => this.#send(to, body), this.#bug !== 'forget-repeats')
+  }
+
+  protected override control(control: Control): void {
+    if (control.type === 'set') this.#options.set(control.name, control.value)
+    if (control.type === 'chore-done') this.#hostExecutor.onHostTaskDone(control.id, control.answer)
+  }
+
+  protected override receive(from: EndpointId, raw: unknown): void {
+    const body = parseRpcBody(raw)
+    if (body === undefined || this.#worker.receive(from, body)) return
+    if (body.type === 'ping') {
+      this.#send(from, { type: 'here', load: this.#waiting.length + this.#running.length, re: body.id })
+      return
+    }
+    const job = this.#inbox?.accept(from, body)
+    if (job == null) return
+    const { queue, slots, broken } = this.#options.now
+    if (broken.includes(this.#id)) {
+      reached(situations.jobFailed)
+      this.#failed++
+      this.#refuse(job.ticket, 'failed', `the job failed on ${this.#id}`)
+    } else if (this.#running.length >= slots && this.#waiting.length >= queue && this.#bug !== 'no-bound') {
+      reached(situations.queueFull)
+      this.#refused++
+      this.#refuse(job.ticket, 'overloaded', `${queue} jobs wait at ${this.#id} already`)
+    } else {
+      this.#waiting.push({ ...job, sinceUs: this.nowUs })
+      this.#startQueuedJobs()
+    }
+  }
+
+  #refuse(ticket: ReplyAddress, code: JobRefusalCode, why: string): void {
+    this.#inbox?.reply(ticket, { type: 'not-done', code, why, maybe: false })
+  }
+
+  /** Completes the jobs that are due, in order of end time, and starts queued jobs in their slots. */
+  protected override work(): void {
+    for (;;) {
+      this.#startQueuedJobs()
+      const next = this.#running.reduce<RunningJob | null>((first, job) => (first === null || job.endUs < first.endUs ? job : first), null)
+      if (next === null || next.endUs > this.nowUs) break
+      this.#running = this.#running.filter((job) => job !== next)
+      this.#done++
+      this.#recentCompletionsUs.push(next.endUs)
+      if (this.#bug !== 'answer-early') this.#inbox?.reply(next.ticket, this.#doneReply(next))
+      this.#startQueuedJobs(next.endUs)
+    }
+    while ((this.#recentCompletionsUs[0] ?? Number.POSITIVE_INFINITY) <= this.nowUs - SECOND) this.#recentCompletionsUs.shift()
+  }
+
+  /** `freeUs` is when the slot became free; 0 means now. */
+  #startQueuedJobs(freeUs = 0): void {
+    while (this.#running.length < this.#options.now.slots) {
+      const job = this.#waiting.shift()
+      if (job === undefined) return
+      const startUs = Math.max(job.sinceUs, freeUs === 0 ? this.nowUs : freeUs, this.nowUs - MAX_TIMER_LAG_US)
+      const running = { ...job, startUs, endUs: startUs + this.#workUs(job) }
+      this.#running.push(running)
+      if (this.#bug === 'answer-early') this.#inbox?.reply(job.ticket, this.#doneReply(running))
+    }
+  }
+
+  #workUs({ workUs }: JobRequest): number {
+    return workUs ?? this.#defaultWorkUs()
+  }
+
+  #defaultWorkUs(): number {
+    const { workUs: usual, vary } = this.#options.now
+    const mean = valueForServer(usual, this.#serverIndex)
+    return vary ? Math.round(-Math.log(1 - this.#random.next()) * mean) : mean
+  }
+
+  #doneReply({ sinceUs, startUs, endUs }: RunningJob): JobReply {
+    return { type: 'done', server: this.#id, waitedUs: startUs - sinceUs, workedUs: endUs - startUs }
+  }
+
+  #send(to: EndpointId, body: RpcBody): void {
+    this.output.send.push({ to, message: body })
+  }
+}

@@ -1,0 +1,143 @@
+/** The simulator test of load balancing: clients send jobs while servers and balancers crash, pause and are partitioned. */
+
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import {
+  defaultSettings,
+  drawFaults,
+  drawFaultTiming,
+  drawNetwork,
+  HELPER_FAULTS,
+  type Scenario,
+  type ScenarioChanges,
+} from '../../../sim/runner/scenario.ts'
+import type { ClientRequest, RecoveryPhase, SimTest, Workload } from '../../../sim/sim-test.ts'
+import { balancerIds } from '../balancer/balancer-ids.ts'
+import { DEFAULT_WORK } from '../client.ts'
+import { POLICIES } from '../settings.ts'
+import { BalancingInvariantChecker } from './balancing-invariants.ts'
+
+const FLOOR_OPS = 20
+const SETTLE_US = 60 * SECOND
+const JOB_DURATIONS = ['1ms', '5ms', '20ms', '60ms', DEFAULT_WORK] as const
+
+/** Balancer settings to vary, since the shared fault mix changes settings only on servers. */
+const BALANCER_SETTINGS = { policy: POLICIES, counts: ['own', 'told'], weights: ['1', '1,2,3'], 'told-every': ['50ms', '400ms'] } as const
+
+const reconfigureBalancer: ScriptedFault = {
+  weight: 1,
+  play: ({ injector: arena, random }) => {
+    const balancers = arena.helpers.filter(({ id, state }) => id.startsWith('b') && state === 'up')
+    if (balancers.length === 0) return null
+    const balancer = random.pick(balancers)
+    const [name, values] = random.pick(Object.entries<readonly string[]>(BALANCER_SETTINGS))
+    const value = random.pick(values)
+    arena.set(balancer, name, value)
+    return `set ${name}=${value} on ${balancer.id}`
+  },
+}
+
+export function drawBalancingSimTest(mode: Mode, seed: number, changes: ScenarioChanges): SimTest {
+  return new BalancingSimTest({ ...drawScenario(mode, seed), ...changes })
+}
+
+function drawScenario(mode: Mode, seed: number): Scenario {
+  const random = seededRandom(`${seed}/jobs`)
+  const policy = random.pick([...POLICIES, 'pull'])
+  const settings = {
+    ...defaultSettings(mode),
+    policy,
+    weights: random.pick(['1', '3,1']),
+    order: random.pick(['blocks', 'smooth']),
+    vary: random.pick(['on', 'off']),
+    slots: random.pick(['1', '1', '2']),
+    queue: random.pick(['0', '1', '3', '100']),
+    balancers: random.pick(['1', '2', '3']),
+    dispatch: random.pick(['off', 'off', '1ms', '5ms']),
+    counts: random.pick(['own', 'own', 'told']),
+    tries: random.pick(['1', '2', '3']),
+    silence: random.pick(['100ms', '300ms', '1s']),
+    failures: random.pick(['ignore', 'count']),
+  }
+  const helperFaults = HELPER_FAULTS.map((name) => [name, random.between(0, 3)] as const)
+  const size = random.between(2, 5)
+  const broken = random.pick(['none', 'none', 'n1', 'n2'])
+  const chaosUs = random.between(3, 6) * SECOND
+  return {
+    seed,
+    nodes: nodeIds(size),
+    spares: [],
+    clients: Array.from({ length: random.between(3, 10) }, (_, i) => `c${i + 1}`),
+    settings: { ...settings, broken },
+    preset: policy,
+    network: drawNetwork(random),
+    // Load balancing uses no disk, so the fsync latency does not matter.
+    syncUs: [50, 200],
+    faults: { ...drawFaults(random), wipe: 0, 'slow-disk': 0, ...Object.fromEntries(helperFaults) },
+    minMembers: size,
+    stopLeaverChance: 0,
+    wipes: 0,
+    ...drawFaultTiming(random),
+    keepMajority: random.chance(0.6),
+    // Do not change `queue` live: lowering it below the current queue length would be a false violation.
+    liveSettingValues: { work: ['5ms', '20ms,40ms'], broken: ['none', 'n1', 'n1,n2'] },
+    faultPhaseUs: chaosUs,
+    maxFaultPhaseUs: 30 * SECOND,
+    timerLateUs: random.pick([0, 200, 2 * MS]),
+    thinkUs: random.pick([2 * MS, 10 * MS, 40 * MS]),
+    timeoutUs: random.pick([300 * MS, 1 * SECOND, 3 * SECOND]),
+  }
+}
+
+export class BalancingSimTest implements SimTest, Workload {
+  readonly scenario: Scenario
+  readonly checker: BalancingInvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = FLOOR_OPS
+  readonly scriptedFaults: readonly ScriptedFault[]
+  readonly #pending = new Map<EndpointId, string>()
+  #jobCount = 0
+
+  constructor(scenario: Scenario) {
+    this.scenario = scenario
+    this.checker = new BalancingInvariantChecker(balancerIds(scenario.settings), Number(scenario.settings.tries))
+    this.scriptedFaults = seededRandom(`${scenario.seed}/balancers`).chance(0.4) ? [reconfigureBalancer] : []
+  }
+
+  get description(): string {
+    const { nodes, clients, settings, preset } = this.scenario
+    return `${nodes.length} servers, ${settings.balancers} balancers, ${clients.length} clients, ${preset}`
+  }
+
+  next(_client: EndpointId, random: Random): ClientRequest {
+    return { f: 'job', key: `j${++this.#jobCount}`, value: random.pick(JOB_DURATIONS) }
+  }
+
+  onRequest(client: EndpointId, { key }: ClientRequest): void {
+    this.#pending.set(client, key)
+  }
+
+  onResult(client: EndpointId, { outcome, value }: OperationResult): void {
+    const name = this.#pending.get(client)
+    this.#pending.delete(client)
+    if (name !== undefined) this.checker.recordClientResult(name, outcome, value ?? null)
+  }
+
+  checkRecovery(stage: RecoveryPhase): void {
+    stage.settle(SETTLE_US, 'after the last fault')
+    const { nodes, settings } = this.scenario
+    // A balancer may legitimately spend all its tries on a broken server, so in that case the healthy servers are called directly.
+    for (const server of nodes.filter((id) => id !== settings.broken))
+      stage.mustSucceed({ f: 'job', key: `last ${server}`, value: JOB_DURATIONS[0], ...(settings.broken !== 'none' && { via: server }) })
+    stage.settle(SETTLE_US, 'after the last job')
+  }
+
+  /** There is no history check: the invariant checker covers what `settled` checks on a live cluster. */
+  checkHistory(): null {
+    return null
+  }
+}

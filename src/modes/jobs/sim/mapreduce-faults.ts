@@ -1,0 +1,54 @@
+/** Scripted faults for MapReduce. They strike in the middle of a job, which random faults rarely do. */
+import { MS } from '../../../protocol/time.ts'
+import type { FaultScript, ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import { situations } from '../mapreduce/situations.ts'
+
+const CHANCE = 0.05
+
+/** Wipes every coordinator, so that the job restarts while workers still hold attempts with the same numbers. */
+function wipeCoordinators({ injector: arena, random, after }: FaultScript): string {
+  const coordinators = arena.helpers.filter(({ id }) => id.startsWith('q'))
+  for (const coordinator of coordinators) {
+    if (coordinator.state !== 'down') arena.crash(coordinator, false)
+    arena.wipe(coordinator)
+    after(random.between(1, 50) * MS, () => arena.restart(coordinator))
+  }
+  return `wipe ${coordinators.map(({ id }) => id).join(' ')}`
+}
+
+export const taskTableLosses: readonly ScriptedFault[] = [situations.mapDone, situations.reduceStarted, situations.jobDone].map((on) => ({
+  on,
+  chance: CHANCE / 2,
+  play: wipeCoordinators,
+}))
+
+/** A worker restarts before it times out, and its earlier reports arrive after those of the new incarnation. */
+export const quickRestart: ScriptedFault = {
+  on: situations.reduceStarted,
+  chance: CHANCE,
+  play: ({ injector: arena, random, after, trigger }) => {
+    const worker = arena.nodes.find(({ id, state }) => id === trigger && state === 'up')
+    if (worker === undefined) return null
+    for (const { id } of arena.helpers) arena.network.hold(worker.id, id)
+    after(random.between(1, 30) * MS, () => {
+      if (worker.state !== 'down') arena.crash(worker, false)
+      arena.restart(worker)
+      arena.releaseHeld()
+    })
+    return `${worker.id} restarts, and its last reports come late`
+  },
+}
+
+/** The coordinators can reach every worker, but a reduce worker cannot fetch from one of its sources. */
+export const shufflePartition: ScriptedFault = {
+  on: situations.reduceStarted,
+  chance: CHANCE,
+  play: ({ injector: arena, random, after, trigger }) => {
+    if (trigger === null) return null
+    const { id: source } = random.pick(arena.nodes)
+    if (source === trigger) return null
+    arena.network.cut(source, trigger)
+    after(random.between(200, 1_500) * MS, () => arena.network.join(source, trigger))
+    return `${trigger} gets no pieces from ${source}`
+  },
+}

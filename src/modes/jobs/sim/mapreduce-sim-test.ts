@@ -1,0 +1,134 @@
+/** The simulator test of MapReduce: jobs run while workers and coordinators crash, pause and are partitioned. */
+
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import {
+  defaultSettings,
+  drawFaults,
+  drawFaultTiming,
+  drawNetwork,
+  HELPER_FAULTS,
+  type Scenario,
+  type ScenarioChanges,
+} from '../../../sim/runner/scenario.ts'
+import type { ClientRequest, RecoveryPhase, SimTest, Workload } from '../../../sim/sim-test.ts'
+import { DEFAULT_WORK } from '../client.ts'
+import { coordinatorIds } from '../mapreduce/coordinator/coordinator-ids.ts'
+import { findBuiltInJob, runSequentially } from '../mapreduce/map-reduce-functions.ts'
+import { quickRestart, shufflePartition, taskTableLosses } from './mapreduce-faults.ts'
+import { MapReduceInvariantChecker } from './mapreduce-invariants.ts'
+
+const FLOOR_OPS = 4
+const SETTLE_US = 60 * SECOND
+/** Longer than the run, so that a hung job is still open at the end instead of being hidden by a timeout. */
+const UNBOUNDED_TIMEOUT_US = 600 * SECOND
+const WORDS = ['aba', 'abc', 'cd', 'b', 'dada', 'ecce', 'zz'] as const
+
+export function drawMapReduceSimTest(mode: Mode, seed: number, changes: ScenarioChanges): SimTest {
+  return new MapReduceSimTest({ ...drawScenario(mode, seed), ...changes })
+}
+
+function drawScenario(mode: Mode, seed: number): Scenario {
+  const random = seededRandom(`${seed}/tasks`)
+  const coordinator = random.pick(['one', 'one', 'raft'])
+  const settings = {
+    ...defaultSettings(mode),
+    coordinator,
+    backups: random.pick(['on', 'on', 'off']),
+    work: random.pick(['5ms', '20ms', '60ms', '5ms,5ms,300ms']),
+    vary: random.pick(['on', 'off']),
+    silence: random.pick(['100ms', '300ms', '1s']),
+  }
+  const size = random.between(2, 6)
+  const helperFaults = HELPER_FAULTS.map((name) => [name, random.between(0, 2)] as const)
+  return {
+    seed,
+    nodes: nodeIds(size),
+    spares: [],
+    clients: Array.from({ length: random.between(1, 3) }, (_, i) => `c${i + 1}`),
+    settings,
+    preset: `${coordinator === 'raft' ? 'three coordinators' : 'one coordinator'}`,
+    network: drawNetwork(random),
+    syncUs: [50, 2 * MS],
+    faults: {
+      ...drawFaults(random),
+      wipe: 0,
+      ...Object.fromEntries(helperFaults),
+      'helper-wipe': coordinator === 'one' ? random.between(0, 1) : 0,
+    },
+    minMembers: size,
+    stopLeaverChance: 0,
+    wipes: 0,
+    ...drawFaultTiming(random),
+    keepMajority: random.chance(0.6),
+    liveSettingValues: { backups: ['on', 'off'], work: ['5ms', '20ms,100ms'] },
+    faultPhaseUs: random.between(4, 8) * SECOND,
+    maxFaultPhaseUs: 60 * SECOND,
+    timerLateUs: random.pick([0, 200, 2 * MS]),
+    thinkUs: random.pick([2 * MS, 40 * MS]),
+    timeoutUs: random.pick([SECOND, 3 * SECOND, UNBOUNDED_TIMEOUT_US, UNBOUNDED_TIMEOUT_US]),
+  }
+}
+
+class MapReduceSimTest implements SimTest, Workload {
+  readonly scenario: Scenario
+  readonly checker: MapReduceInvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = FLOOR_OPS
+  readonly scriptedFaults: readonly ScriptedFault[]
+  readonly #pending = new Map<EndpointId, ClientRequest>()
+
+  constructor(scenario: Scenario) {
+    this.scenario = scenario
+    this.checker = new MapReduceInvariantChecker(
+      coordinatorIds(scenario.settings.coordinator === 'raft' ? 'raft' : 'one'),
+      scenario.settings.backups === 'on',
+    )
+    const random = seededRandom(`${scenario.seed}/task-faults`)
+    this.scriptedFaults = [taskTableLosses, [quickRestart], [shufflePartition]].flatMap((faults) => (random.chance(0.5) ? faults : []))
+  }
+
+  get description(): string {
+    const { nodes, clients, preset } = this.scenario
+    return `${nodes.length} workers, ${clients.length} clients, ${preset}`
+  }
+
+  next(_client: EndpointId, random: Random): ClientRequest {
+    const lines = Array.from({ length: random.between(1, 8) }, () => random.pick(WORDS)).join(' ')
+    const options = { lines, reducers: String(random.between(1, 4)), ...(random.chance(0.3) ? { combine: 'on' } : {}) }
+    return { f: 'job', key: random.pick(['count', 'words']), value: DEFAULT_WORK, options }
+  }
+
+  onRequest(client: EndpointId, request: ClientRequest): void {
+    this.#pending.set(client, request)
+  }
+
+  onResult(client: EndpointId, { outcome, value, why, facts }: OperationResult): void {
+    const request = this.#pending.get(client)
+    this.#pending.delete(client)
+    if (request === undefined || outcome === 'info') return
+    // Faults may keep wiped coordinators from bootstrapping a new group in time. If the group never forms, the run's last job fails.
+    const mayBeWiped = taskTableLosses.some((fault) => this.scriptedFaults.includes(fault))
+    if (outcome === 'fail' && mayBeWiped && why?.includes('lost their disks') === true) return
+    const functions = findBuiltInJob(request.key)
+    if (outcome === 'fail' || functions === undefined) throw new Violation('a job can be done', `${request.key} failed: ${why}`)
+    this.checker.checkJobResult(value ?? '', runSequentially(functions, (request.options?.lines ?? '').split(' ')), facts ?? {})
+  }
+
+  checkRecovery(stage: RecoveryPhase): void {
+    stage.settle(SETTLE_US, 'after the last fault')
+    const request = { f: 'job', key: 'count', value: DEFAULT_WORK, options: { lines: 'aba abc cd' } }
+    const { value } = stage.mustSucceed(request)
+    if (value !== 'a 3, b 2, c 2, d 1') throw new Violation('one process comes to the same', `the last job answered ${value}`)
+  }
+
+  /** There is no history check, because each result is compared with a sequential run. */
+  checkHistory(): null {
+    return null
+  }
+}

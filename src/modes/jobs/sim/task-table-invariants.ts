@@ -1,0 +1,41 @@
+/** Invariants of the coordinator's task table, checked on its status before and after a step. */
+
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { CoordinatorStatus, TaskStatus } from '../mapreduce/coordinator/coordinator-status.ts'
+
+function nameOf({ kind, number }: TaskStatus): string {
+  return `${kind} ${number}`
+}
+
+/** `before` is the table of the same execution after this process's previous step, or null if it had none. */
+export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus | null, hasBackups: boolean): void {
+  const busy = new Set<string>()
+  for (const task of now.tasks) {
+    const running = task.attempts.filter(([, , , state]) => state === 'running')
+    const done = task.attempts.filter(([, , , state]) => state === 'done')
+    if (done.length > 1) throw new Violation('one attempt counts', `${done.length} attempts at ${nameOf(task)} count as done`)
+    if (running.length > (hasBackups ? 2 : 1))
+      throw new Violation('no needless attempt', `${running.length} attempts at ${nameOf(task)} run at once`)
+    for (const [, worker] of running) {
+      const slot = `${worker} ${task.kind === 'map'}`
+      if (busy.has(slot)) throw new Violation('one task at a time', `${worker} got ${nameOf(task)} while it runs another such task`)
+      busy.add(slot)
+    }
+    const isBegunNow = before !== null && running.some(([id]) => id > before.runs)
+    const openMap = now.tasks.find(({ kind, isDone }) => kind === 'map' && !isDone)
+    if (task.kind === 'reduce' && isBegunNow && openMap !== undefined)
+      throw new Violation('maps come first', `${nameOf(task)} begins, and ${nameOf(openMap)} is not done`)
+  }
+}
+
+/**
+ * Once a worker has reported this incarnation, no unfinished reduce task may depend on an earlier one, whose tasks and map output are lost.
+ */
+export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
+  const needsMaps = tasks.some(({ kind, isDone }) => kind === 'reduce' && !isDone)
+  if (jobState === 'failed' || !needsMaps) return
+  for (const task of tasks)
+    for (const [, by, attemptIncarnation, state] of task.attempts)
+      if (by === worker && attemptIncarnation < incarnation && (state === 'running' || (state === 'done' && task.kind === 'map')))
+        throw new Violation('a restart loses tasks', `${nameOf(task)} counts as ${state} at ${worker}, which has restarted since`)
+}

@@ -1,0 +1,70 @@
+/**
+ * Module hooks (`register` of node:module) for a job's file of functions and the files that it imports. They strip TypeScript's types, which keeps
+ * every line at its number, and accept the relative imports that TypeScript accepts. Packages are left to Node.
+ */
+import { statSync } from 'node:fs'
+import type { LoadHook, ResolveHook } from 'node:module'
+import { extname } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { compileFunction } from 'node:vm'
+import { transform } from 'sucrase'
+import { displayPath, readScript } from './user-file-errors.ts'
+
+const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
+
+function isUserFile(url: string): boolean {
+  return url.startsWith('file:') && !url.includes('/node_modules/')
+}
+
+/** `./util` and `./util.js` may both mean `./util.ts`. */
+export const resolve: ResolveHook = (specifier, context, next) => {
+  const { parentURL = '' } = context
+  if (!isUserFile(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
+  const candidates = [specifier, specifier.replace(/\.(m?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
+  const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
+  if (found !== undefined) return next(found, context)
+  const parent = fileURLToPath(parentURL)
+  const line =
+    readScript(parent)
+      .split('\n')
+      .findIndex((text) => text.includes(specifier)) + 1
+  throw new Error(`there is no file ${specifier} to import (${displayPath(parent)}${line > 0 ? `:${line}` : ''})`)
+}
+
+export const load: LoadHook = (url, context, next) => {
+  if (!url.startsWith('file:')) return next(url, context)
+  const path = fileURLToPath(url)
+  const extension = extname(path)
+  if (extension === '.ts' || extension === '.mts')
+    return { format: 'module', source: compile(path, readScript(path), true), shortCircuit: true }
+  if (!isUserFile(url)) return next(url, context)
+  if (extension === '.json' && context.importAttributes.type === undefined)
+    return { format: 'module', source: `export default JSON.parse(${JSON.stringify(readScript(path))})`, shortCircuit: true }
+  if (extension !== '.js' && extension !== '.mjs') return next(url, context)
+  const source = readScript(path)
+  // A .js file with `export` is a module, whatever a package.json above it says.
+  if (extension === '.js' && isCommonJs(source)) return next(url, context)
+  // Parse only to locate a syntax error, which Node reports without file and line for an ES module.
+  compile(path, source, false)
+  return { format: 'module', source, shortCircuit: true }
+}
+
+function isCommonJs(source: string): boolean {
+  try {
+    compileFunction(source)
+    return true
+  } catch {
+    return false
+  }
+}
+
+function compile(path: string, source: string, isTypeScript: boolean): string {
+  try {
+    return transform(source, { transforms: isTypeScript ? ['typescript'] : [], disableESTransforms: true }).code
+  } catch (error) {
+    const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
+    throw new Error(
+      `syntax error: ${message.replace(/ \(\d+:\d+\)$/, '')} (${displayPath(path)}${loc === undefined ? '' : `:${loc.line}`})`,
+    )
+  }
+}

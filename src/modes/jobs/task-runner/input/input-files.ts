@@ -1,0 +1,108 @@
+/** Turns the text of `files=` into a list of files. Only hidden files are left out silently; whatever else cannot be read is an error. */
+import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs'
+import { isAbsolute, join, resolve } from 'node:path'
+import { displayPath, withPathInErrors } from '../user-file-errors.ts'
+import { expandBraces, isGlobPattern, nameMatcher, splitAtCommas } from './glob.ts'
+
+/** Limit on input files, because their list must fit in the memory of one thread. */
+const MAX_FILES = 250_000
+
+/**
+ * Returns absolute paths, in the order given and sorted within a folder. A file that is reached twice, also through a symbolic link, is
+ * listed once.
+ */
+export function listInputFiles(list: string): string[] {
+  const files: string[] = []
+  const seen = new Set<string>()
+  const add = (path: string): void => {
+    const stats = statTarget(path)
+    if (stats === null) throw new Error(`${displayPath(path)} is a symbolic link that leads nowhere: repair or delete it`)
+    if (!stats.isFile() && !stats.isDirectory())
+      throw new Error(
+        `${displayPath(path)} is ${specialKind(stats)}, and a task must be able to read its input again: save the text in a file`,
+      )
+    if (!isFirstVisit(path, seen)) return
+    if (stats.isDirectory()) for (const child of visibleChildren(path)) add(child)
+    else if (files.push(path) > MAX_FILES) throw new Error(`files= names more than ${MAX_FILES} files: join them into larger ones`)
+  }
+  for (const name of namesIn(list)) for (const path of pathsOf(name)) add(path)
+  return files
+}
+
+/** Here and in `pathsOf`, a name that exists as it is typed is taken literally, whatever commas, blanks or wildcards it holds. */
+function namesIn(list: string): readonly string[] {
+  const names = (pathExists(list) ? [list] : splitAtCommas(list))
+    .map((name) => (pathExists(name) ? name : name.trim()))
+    .filter((name) => name !== '')
+  if (names.length === 0) throw new Error('files= names no file: write files=text.txt, a folder, or a pattern such as *.txt')
+  return names
+}
+
+function pathsOf(name: string): readonly string[] {
+  if (pathExists(name)) return [resolve(name)]
+  if (!isGlobPattern(name)) throw new Error(`there is no file or folder ${name}`)
+  const paths = expandBraces(name).flatMap((pattern) => {
+    const segments = pattern.split('/').filter((segment) => segment !== '')
+    const found = segments.length === 0 ? [] : segments.reduce(matchSegment, [isAbsolute(pattern) ? '/' : process.cwd()])
+    if (found.length === 0 && !isGlobPattern(pattern) && pattern !== '') throw new Error(`there is no file or folder ${pattern}`)
+    return pattern.endsWith('/') ? found.filter(isFolder) : found
+  })
+  if (paths.length === 0) throw new Error(`no file matches ${name}`)
+  return paths
+}
+
+/** Expands one path segment of a glob pattern within the paths that the earlier segments matched. */
+function matchSegment(paths: readonly string[], segment: string): string[] {
+  const folders = paths.filter(isFolder)
+  if (segment === '**') return withSubfolders(folders, new Set())
+  const matches = nameMatcher(segment)
+  return folders.flatMap((folder) => {
+    if (pathExists(join(folder, segment)) && !/[*?]/.test(segment)) return [join(folder, segment)]
+    return isGlobPattern(segment) ? entriesOf(folder).flatMap((entry) => (matches(entry) ? [join(folder, entry)] : [])) : []
+  })
+}
+
+function withSubfolders(folders: readonly string[], seen: Set<string>): string[] {
+  return folders.flatMap((folder) =>
+    isFirstVisit(folder, seen) ? [folder, ...withSubfolders(visibleChildren(folder).filter(isFolder), seen)] : [],
+  )
+}
+
+/** Compares real paths, which also stops cycles of symbolic links. */
+function isFirstVisit(path: string, seen: Set<string>): boolean {
+  const real = withPathInErrors(path, () => realpathSync.native(path))
+  const isFirst = !seen.has(real)
+  seen.add(real)
+  return isFirst
+}
+
+function entriesOf(folder: string): string[] {
+  return withPathInErrors(folder, () => readdirSync(folder)).sort()
+}
+
+function visibleChildren(folder: string): string[] {
+  return entriesOf(folder).flatMap((entry) => (entry.startsWith('.') ? [] : [join(folder, entry)]))
+}
+
+/** Follows symbolic links. Returns null for a link that dangles or points to itself. */
+function statTarget(path: string): Stats | null {
+  return withPathInErrors(path, () => (lstatSync(path).isSymbolicLink() && !existsSync(path) ? null : statSync(path)))
+}
+
+function isFolder(path: string): boolean {
+  return statTarget(path)?.isDirectory() === true
+}
+
+/** Also returns true for a dangling link and on EACCES, so that the later read reports the real error. */
+export function pathExists(path: string): boolean {
+  try {
+    lstatSync(path)
+    return true
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EACCES'
+  }
+}
+
+function specialKind(stats: Stats): string {
+  return stats.isFIFO() ? 'a pipe' : stats.isSocket() ? 'a socket' : 'a device'
+}

@@ -1,0 +1,92 @@
+/** Divides a job's input into splits, one per map task. A split is one or more ranges of whole lines. */
+import { accessSync, closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { systemReasonOf } from '../../../../util/io/errors.ts'
+import { detectFormat, HEAD_BYTES, requireTextFormat } from '../../../../util/io/text-decoding.ts'
+import { type JobConfig, MAX_MAPS } from '../../mapreduce/messages.ts'
+import { type JobFolders, planFile } from '../job-files.ts'
+import { readFileLines, writeLinesAtomically } from '../line-files.ts'
+import { withPathInErrors } from '../user-file-errors.ts'
+import { listInputFiles, pathExists } from './input-files.ts'
+import { type InputRange, nextLineStart } from './line-reader.ts'
+
+/** Minimum size of a split: less input is not worth the overhead of a task. */
+const MIN_TASK_BYTES = 4_194_304
+/** The file name length limit of ext4, APFS and most other file systems. */
+const MAX_NAME_BYTES = 255
+
+/**
+ * Writes the splits to the job's plan file and returns the number of map tasks. Rejects with an Error that says what is wrong with the
+ * files.
+ */
+export async function splitInput(
+  { request, files, out }: JobConfig,
+  folders: JobFolders,
+  draftSuffix: string,
+  minBytes = MIN_TASK_BYTES,
+): Promise<number> {
+  const paths = listInputFiles(files ?? '')
+  checkOutput(out)
+  if (paths.length === 0) throw new Error(`${files} is empty, or has only hidden files`)
+  const inputs = paths.map((path) => withPathInErrors(path, () => wholeRange(path)))
+  const total = inputs.reduce((sum, [, , size]) => sum + size, 0)
+  if (total === 0) throw new Error(`${files} is empty`)
+  const tasks = groupIntoSplits(inputs, Math.max(minBytes, Math.ceil(total / (MAX_MAPS - 1))))
+  const plan = planFile(folders, request)
+  return writeLinesAtomically(plan, `${plan}.${draftSuffix}`, (write) => {
+    for (const ranges of tasks) write(`${JSON.stringify(ranges)}\n`)
+  })
+}
+
+/** Validates `out=` up front, so that a job does not fail only when it writes its result. */
+function checkOutput(out: string | null): void {
+  if (out === null) throw new Error('say where the result goes: out=result.txt')
+  if (out.endsWith('/')) throw new Error(`out=${out} names a folder, but the result is one file: out=${out}result.txt`)
+  if (Buffer.byteLength(basename(out)) > MAX_NAME_BYTES) throw new Error(`the name of out= is longer than ${MAX_NAME_BYTES} bytes`)
+  const folder = dirname(out)
+  if (!pathExists(`${folder}/.`)) throw new Error(`there is no folder ${folder} for out=${out}`)
+  try {
+    accessSync(folder, constants.W_OK | constants.X_OK)
+  } catch (error) {
+    throw new Error(`out=${out} cannot be written: ${systemReasonOf(error)}`)
+  }
+  if (pathExists(out)) throw new Error(`${out} is there already: delete it, or give another name as out=`)
+}
+
+/** Throws BadText if the first bytes are neither text nor gzip. */
+function wholeRange(path: string): InputRange {
+  const file = openSync(path, 'r')
+  try {
+    const head = Buffer.allocUnsafe(HEAD_BYTES)
+    const format = detectFormat(head.subarray(0, readSync(file, head)))
+    return [path, 0, fstatSync(file).size, format.kind === 'gzip' ? 'gzip' : requireTextFormat(format).encoding]
+  } finally {
+    closeSync(file)
+  }
+}
+
+/** Every split but the last gets at least `taskBytes` of input. */
+function groupIntoSplits(inputs: readonly InputRange[], taskBytes: number): InputRange[][] {
+  const tasks: InputRange[][] = []
+  let remainingBytes = 0
+  for (const [path, , size, format] of inputs)
+    for (let from = 0; from < size; ) {
+      if (remainingBytes <= 0) {
+        tasks.push([])
+        remainingBytes = taskBytes
+      }
+      const end = from + remainingBytes
+      const to = format === 'gzip' || end >= size ? size : withPathInErrors(path, () => nextLineStart(path, end, size, format))
+      tasks.at(-1)?.push([path, from, to, format])
+      remainingBytes -= to - from
+      from = to
+    }
+  return tasks
+}
+
+/** Reads the input ranges of a map task (numbered from 1) from the plan file. */
+export function rangesOf(folders: JobFolders, request: string, number: number): readonly InputRange[] {
+  let count = 0
+  for (const line of readFileLines(planFile(folders, request))) if (++count === number) return JSON.parse(line) as readonly InputRange[]
+  throw new Error(`the plan of the job has no map task ${number}`)
+}

@@ -1,0 +1,22 @@
+/**
+ * The child process in which a server runs the tasks of a job. A thread of the server would not do: V8 aborts the whole process when one large
+ * allocation passes the heap limit, so a growing array in map would crash one server after another. The functions run in a thread of this
+ * process, so that it still notices when its server dies.
+ */
+import { Worker } from 'node:worker_threads'
+import { bundlePath } from '../../../util/io/bundle-paths.ts'
+import { HEAP_LIMITS, OUT_OF_MEMORY_EXIT_CODE } from './task-runner.ts'
+
+const thread = new Worker(bundlePath('tasks.js'), { resourceLimits: HEAP_LIMITS })
+process.on('message', (task) => thread.postMessage(task))
+thread.on('message', (outcome: object) => process.send?.(outcome))
+thread.on('error', (error: NodeJS.ErrnoException) => {
+  console.error(error)
+  process.exit(error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? OUT_OF_MEMORY_EXIT_CODE : 1)
+})
+thread.on('exit', (code) => process.exit(code))
+
+// Use SIGKILL, because `process.exit` would wait for a thread that is blocked in a system call.
+const die = (): boolean => process.kill(process.pid, 'SIGKILL')
+process.on('disconnect', die)
+if (!process.connected) die()

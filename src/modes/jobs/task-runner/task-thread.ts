@@ -1,0 +1,54 @@
+/** The worker thread that runs a job's functions, one task at a time. Any error in user code becomes a task failure. */
+import { writeSync } from 'node:fs'
+import { register } from 'node:module'
+import { pathToFileURL } from 'node:url'
+import { format } from 'node:util'
+import { parentPort } from 'node:worker_threads'
+import { bundlePath } from '../../../util/io/bundle-paths.ts'
+import { findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
+import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
+import { findThrowSite, formatUserError } from './error-location.ts'
+import { executeTask, type FileTask } from './task-execution.ts'
+import { displayPath } from './user-file-errors.ts'
+
+let hasHooks = false
+/** Fails the current task and all later ones when user code throws outside a call of map or reduce, for example in a timer. */
+let abort: (error: Error) => void = () => undefined
+const aborted = new Promise<never>((_, reject) => {
+  abort = reject
+})
+aborted.catch(() => undefined)
+process.on('uncaughtException', (error) => abort(new Error(formatUserError(error, findThrowSite(error)))))
+process.exit = () => {
+  throw new Error('process.exit() cannot end a job: return from the function, or throw an error')
+}
+
+// Write console output synchronously. A worker thread buffers it until idle, which would fill memory and lose it when the job fails.
+for (const level of ['log', 'info', 'debug', 'warn', 'error'] as const)
+  console[level] = (...items: unknown[]) => void writeSync(2, `${format(...items)}\n`)
+
+parentPort?.on('message', async (task: FileTask) => {
+  // With the port unreferenced, the event loop runs empty if the task awaits a promise that nothing can settle.
+  const onStuck = (): void => abort(new Error(`${displayPath(task.terms.functions)} waits for a promise that is never resolved`))
+  process.once('beforeExit', onStuck)
+  parentPort?.unref()
+  const outcome = await runTask(task)
+  process.off('beforeExit', onStuck)
+  parentPort?.ref()
+  parentPort?.postMessage(outcome)
+})
+
+async function runTask(task: FileTask): Promise<TaskOutcome> {
+  try {
+    if (!hasHooks && findBuiltInJob(task.terms.functions) === undefined) {
+      register(pathToFileURL(bundlePath('import-hooks.js')))
+      hasHooks = true
+    }
+    return { output: await Promise.race([aborted, executeTask(task)]), failure: null }
+  } catch (error) {
+    const { kind, number } = task.order
+    const why = error instanceof Error ? error.message : String(error)
+    // Only map and reduce tasks run user code, so only their errors name the task.
+    return { output: null, failure: kind === 'map' || kind === 'reduce' ? `${kind} ${number}: ${why}` : why }
+  }
+}

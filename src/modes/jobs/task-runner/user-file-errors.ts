@@ -1,0 +1,31 @@
+/** Helpers that name the user's files in error messages. */
+import { readFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import { systemReasonOf } from '../../../util/io/errors.ts'
+import { decodeText, TextDecodingError } from '../../../util/io/text-decoding.ts'
+
+/** Returns the path relative to the working directory if it is inside it, as the user probably typed it. */
+export function displayPath(path: string): string {
+  const inside = relative(process.cwd(), path)
+  return inside === '..' || inside.startsWith('../') ? path : inside || '.'
+}
+
+/** Adds the file's name to an error of the decoder or of the system. Other errors pass unchanged. */
+export function toReadError(path: string, error: unknown): unknown {
+  if (error instanceof TextDecodingError) return new Error(error.in(displayPath(path)))
+  return error instanceof Error && 'errno' in error ? new Error(`${displayPath(path)} cannot be read: ${systemReasonOf(error)}`) : error
+}
+
+/** Runs `read`, with the file's name in its errors. */
+export function withPathInErrors<T>(path: string, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw toReadError(path, error)
+  }
+}
+
+/** Reads a source file. Falls back to Windows-1252, since scripts with comments in that encoding are common. */
+export function readScript(path: string): string {
+  return withPathInErrors(path, () => decodeText(readFileSync(path), 'windows-1252').text)
+}

@@ -1,0 +1,494 @@
+/**
+ * The monitor's failover logic. It tracks the servers' pings and grants the primary its lease. Failover has two steps: a role map without a
+ * primary fences the old one; then, once the candidates have reported their log positions and the lease has ended, an in-sync server is
+ * promoted. If no server is in sync, none takes over. A restarted primary goes through the same steps, since it may have lost the tail of
+ * its log.
+ */
+
+import { abbreviateIds, compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { DeadEnd, HelperMachineOptions, Settings } from '../../../protocol/mode.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { BoundedMap } from '../../../util/bounded-map.ts'
+import type { ChangeProgress, ClientMessage, NodeReply } from '../../shared/client/messages.ts'
+import type { ControllerHost, ControllerLogic } from '../../shared/controller/controller.ts'
+import { type PrimaryBug, parsePrimaryBug } from '../bugs.ts'
+import { type Ping, type PrimaryPeerMessage, parsePrimaryMessage } from '../messages.ts'
+import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from '../role-map.ts'
+import { type PrimaryOptions, parsePrimaryOptions, settings } from '../settings.ts'
+import { situations } from '../situations.ts'
+import { parseMonitorRecord, serializeMonitorRecord } from '../storage/wal-records.ts'
+import { FailureDetector } from './failure-detector.ts'
+import { GrantedLeases } from './granted-leases.ts'
+import { type FailoverState, failoverDeadEndOf, promotionObstacle } from './operator-advice.ts'
+
+/** The monitor's status, as read by screens and checks. */
+export interface MonitorStatus {
+  readonly role: 'monitor' | 'standby'
+  readonly epoch: number
+  readonly map: RoleMap
+  /** The in-sync set: servers that have every acknowledged write. */
+  readonly whole: readonly EndpointId[]
+  /** Whether `map` and `whole` are durable. */
+  readonly isSafe: boolean
+  /** Servers that the failure detector considers down. */
+  readonly silent: readonly EndpointId[]
+  /** Suspected servers, silent for at least half the timeout. */
+  readonly quiet: readonly EndpointId[]
+  /** Why no primary can be appointed yet; null if there is a primary. */
+  readonly waitsFor: string | null
+  /** Set if lost disks keep the cluster from having a primary until an operator acts. */
+  readonly deadEnd: DeadEnd | null
+  /** The servers whose last ping reported a lost disk. */
+  readonly lost: readonly EndpointId[]
+}
+
+type ChangeRequest = Extract<ClientMessage, { type: 'change' }>
+
+const MAX_TRACKED_REQUESTS = 256
+/** `promote` waits this long before it refuses: the server may have been started a moment ago. */
+const PROMOTE_GRACE_US = 1_000_000
+
+export class FailoverController implements ControllerLogic {
+  readonly #servers: readonly EndpointId[]
+  readonly #replicas: readonly EndpointId[]
+  readonly #monitors: readonly EndpointId[]
+  readonly #bug: PrimaryBug
+  readonly #host: ControllerHost
+  #options: PrimaryOptions
+  #settings: Settings
+  #map = EMPTY_ROLE_MAP
+  #inSync: readonly EndpointId[] = []
+  #promoteTarget: EndpointId | null = null
+  readonly #failureDetector = new FailureDetector(() => this.#options)
+  readonly #requestFirstSeenUs = new BoundedMap<string, number>(MAX_TRACKED_REQUESTS)
+  #nowUs = 0
+  readonly #leases = new GrantedLeases()
+  /** The persisted upper bound on the duration of any outstanding lease. */
+  #leaseBoundUs = 0
+  /** The primary that is being replaced. Null if an earlier monitor began that: then any server may hold a lease. */
+  #outgoing: { readonly id: EndpointId; readonly incarnation: number } | null = null
+  /**
+   * The other servers that were in sync when the primary was appointed. The primary acknowledges nothing until the monitor confirms it, so
+   * they may still take over if it fails before that.
+   */
+  #previousInSync: readonly EndpointId[] = []
+  #wasStateLost = false
+  #blockedReason: string | null = 'the servers have not been heard yet'
+
+  constructor(
+    { nodes, helpers, settings: given, bug }: Pick<HelperMachineOptions, 'nodes' | 'helpers' | 'settings' | 'bug'>,
+    host: ControllerHost,
+  ) {
+    this.#settings = given
+    this.#options = parsePrimaryOptions(given)
+    this.#servers = [...nodes].sort(compareIds)
+    this.#replicas = readReplicasAmong(nodes, this.#options.replicas)
+    this.#monitors = helpers
+    this.#bug = parsePrimaryBug(bug)
+    this.#host = host
+  }
+
+  get deadlineUs(): number {
+    return this.#nowUs + this.#options.pingUs
+  }
+
+  activate(stored: string | null, wasStateLost: boolean): void {
+    const newest = parseMonitorRecord(stored)
+    this.#map = newest?.map ?? EMPTY_ROLE_MAP
+    this.#inSync = newest?.whole ?? []
+    this.#wasStateLost = wasStateLost
+    this.#promoteTarget = null
+    this.#previousInSync = []
+    this.#outgoing = null
+    this.#blockedReason = 'the servers have not been heard yet'
+    this.#failureDetector.reset()
+    // Without a stored record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits until every server that could hold a
+    // lease has stepped down.
+    this.#leaseBoundUs = newest?.leaseUs ?? 0
+    this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs))
+    if (newest !== null) reached(situations.monitorRestored)
+  }
+
+  setTime(nowUs: number): void {
+    this.#nowUs = nowUs
+    this.#failureDetector.advanceTo(nowUs)
+  }
+
+  get status(): MonitorStatus {
+    return {
+      role: 'monitor',
+      epoch: this.#map.epoch,
+      map: this.#map,
+      whole: this.#inSync,
+      isSafe: this.#host.isDurable,
+      silent: this.#servers.filter((id) => !this.#failureDetector.isAlive(id)),
+      quiet: this.#servers.filter((id) => !this.#failureDetector.wasHeardRecently(id)),
+      waitsFor: this.#map.primary === null ? this.#blockedReason : null,
+      deadEnd: failoverDeadEndOf(this.#failoverState),
+      lost: this.#servers.filter((id) => this.#failureDetector.hasLostDisk(id)),
+    }
+  }
+
+  standbyStatus(stored: string | null): MonitorStatus {
+    const map = parseMonitorRecord(stored)?.map ?? EMPTY_ROLE_MAP
+    return {
+      role: 'standby',
+      epoch: map.epoch,
+      map,
+      whole: [],
+      isSafe: true,
+      silent: [],
+      quiet: [],
+      waitsFor: 'another monitor decides',
+      deadEnd: null,
+      lost: [],
+    }
+  }
+
+  get #electable(): readonly EndpointId[] {
+    return this.#servers.filter((id) => !this.#replicas.includes(id))
+  }
+
+  get #failoverState(): FailoverState {
+    return {
+      map: this.#map,
+      electable: this.#electable,
+      inSync: [...this.#inSync, ...this.#previousInSync.filter((id) => !this.#inSync.includes(id))],
+      failureDetector: this.#failureDetector,
+      monitors: this.#monitors,
+      isManual: this.#options.failover === 'manual',
+    }
+  }
+
+  get #leaseUs(): number {
+    return Number.isFinite(this.#options.leaseUs) ? this.#options.leaseUs : 0
+  }
+
+  set(name: string, value: string): void {
+    if (settings.find((spec) => spec.name === name)?.live !== true) return
+    const changed = { ...this.#settings, [name]: value }
+    try {
+      this.#options = parsePrimaryOptions(changed)
+      this.#settings = changed
+    } catch (error) {
+      this.#host.emit('setting-refused', { name, why: error instanceof Error ? error.message : String(error) })
+    }
+  }
+
+  #send(to: EndpointId, message: PrimaryPeerMessage | NodeReply, needsLeadership: boolean): void {
+    this.#host.sendWhenDurable(to, message, needsLeadership)
+  }
+
+  // -- incoming messages
+
+  receive(from: EndpointId, raw: unknown): void {
+    const message = parsePrimaryMessage(raw)
+    if (message?.type === 'ping' && isNode(from)) this.#onPing(from, message)
+    if (message?.type === 'change') this.#onChangeRequest(from, message)
+  }
+
+  #onPing(from: EndpointId, ping: Ping): void {
+    if (!this.#failureDetector.recordPing(from, ping)) {
+      reached(situations.stalePingIgnored)
+      return
+    }
+    if (this.#map.epoch > 0 && ping.epoch > this.#map.epoch) {
+      // The monitor's own disk lost its newest records (a power cut under sync=never), so the stored map proves nothing.
+      this.activate(null, true)
+      return
+    }
+    const { sentUs, life } = ping
+    const confirms = from === this.#map.primary && life === this.#map.life && !ping.lost
+    if (confirms) {
+      this.#storeLeaseBound()
+      this.#leases.grant(this.#nowUs, this.#leaseUs)
+    }
+    this.#previousInSync = confirms ? [] : this.#previousInSync.filter((id) => id !== from || !ping.lost)
+    // A wiped server takes this reply as proof that its disk loss is known, so only the current leader may send it.
+    const needsLeadership = confirms || ping.lost
+    this.#send(from, { type: 'map', map: this.#map, confirms, leaseUs: confirms ? this.#leaseUs : 0, sentUs, life }, needsLeadership)
+  }
+
+  #storeLeaseBound(): void {
+    if (this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs) !== this.#leaseBoundUs) this.#persist(this.#map, this.#inSync)
+  }
+
+  // -- failover decisions
+
+  decide(): void {
+    const { primary, epoch, life } = this.#map
+    if (epoch === 0) this.#bootstrap()
+    else if (primary === null) this.#electPrimary()
+    else if (!this.#failureDetector.isAlive(primary) || this.#failureDetector.hasLostDisk(primary)) this.#onPrimaryFailed(primary)
+    else if ((this.#failureDetector.pingOf(primary)?.life ?? 0) > life) {
+      reached(situations.primaryRestarted)
+      this.#deposePrimary(primary)
+    } else this.#updateBackups(primary)
+  }
+
+  /** Creates a role map when there is none: in a new cluster, or after the monitor lost its disk. */
+  #bootstrap(): void {
+    const newest = Math.max(0, ...this.#servers.map((id) => this.#failureDetector.pingOf(id)?.epoch ?? 0))
+    const isNew = !this.#wasStateLost && newest === 0
+    const unheard = this.#servers.filter((id) => this.#failureDetector.pingOf(id) === null)
+    // A server that has not pinged yet may have the newest writes.
+    if (unheard.length > 0 && (!isNew || this.#failureDetector.listeningForUs < this.#options.silenceUs)) {
+      this.#blockedReason = `the monitor has no role map, and has to hear ${abbreviateIds(unheard)} first`
+      return
+    }
+    const candidates = this.#electable.filter((id) => !unheard.includes(id))
+    if (candidates.length === 0) return
+    if (isNew) {
+      this.#publishRoleMap(null, candidates, 1, candidates)
+      return
+    }
+    reached(situations.monitorRebuilt)
+    // Maps of the former monitor may still be in flight, and their epochs must not be used again. It can have been ahead of every server by one
+    // appointment, one removal for each backup, and the removal of the primary.
+    const inFlight = this.#servers.length + 1
+    // The in-sync set is unknown until the old primary has stepped down and the logs can be compared.
+    this.#publishRoleMap(null, candidates, newest + inFlight + 1, [])
+  }
+
+  #onPrimaryFailed(primary: EndpointId): void {
+    if (this.#options.failover === 'manual') reached(situations.manualFailoverAwaited)
+    else if (this.#liveCandidates().length === 0 && this.#previousInSync.length === 0) reached(situations.noCandidate)
+    else {
+      reached(situations.failoverBegun)
+      this.#deposePrimary(primary)
+    }
+  }
+
+  /**
+   * Starts a failover by publishing a role map without a primary. No write is acknowledged meanwhile, so every in-sync server remains a
+   * candidate, including the old primary.
+   */
+  #deposePrimary(primary: EndpointId): void {
+    const { epoch, life } = this.#map
+    const isRestart = !this.#failureDetector.hasLostDisk(primary) && (this.#failureDetector.pingOf(primary)?.life ?? 0) > life
+    this.#host.emit(isRestart ? 'compares-logs' : 'takes-away', { primary, epoch: epoch + 1 })
+    if (this.#previousInSync.length > 0) reached(situations.unconfirmedPrimaryReplaced)
+    const candidates = this.#failoverState.inSync.filter((id) => !this.#failureDetector.hasLostDisk(id)).sort(compareIds)
+    this.#previousInSync = []
+    this.#outgoing = { id: primary, incarnation: life }
+    this.#blockedReason = 'the monitor is choosing'
+    this.#publishRoleMap(null, candidates, epoch + 1, candidates)
+  }
+
+  /** The in-sync backups that are alive and still have their disks. */
+  #liveCandidates(): readonly EndpointId[] {
+    const { backups } = this.#map
+    return this.#inSync.filter((id) => backups.includes(id) && this.#failureDetector.isAlive(id) && !this.#failureDetector.hasLostDisk(id))
+  }
+
+  /** Appoints the candidate with the most complete log, once all candidates have reported their log positions in the current epoch. */
+  #electPrimary(): void {
+    const { epoch, backups } = this.#map
+    if (this.#inSync.length === 0 && !this.#rebuildInSyncSet()) return
+    const candidates = this.#liveCandidates()
+    if (candidates.length === 0) {
+      this.#blockedReason = `no server that has every write that was answered is heard: ${backups.join(' ')}`
+      return
+    }
+    const late = candidates.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
+    if (late !== undefined) {
+      this.#blockedReason = `${late} has not said where its log ends`
+      return
+    }
+    // A suspected candidate may have crashed. If appointed, it could end up as the only in-sync server and block every later failover.
+    const quiet = candidates.find((id) => !this.#failureDetector.wasHeardRecently(id))
+    if (quiet !== undefined) {
+      this.#blockedReason = `${quiet} has not been heard just now`
+      return
+    }
+    if (this.#mustAwaitLease()) return
+    const best = this.#mostComplete(candidates)
+    if (best === undefined) return
+    const unheard = this.#inSync.filter((id) => !this.#failureDetector.isAlive(id) && !this.#failureDetector.hasLostDisk(id))
+    if (this.#failureDetector.hasLostTail(best) && unheard.length > 0) {
+      this.#blockedReason = `${best} lost the end of its log, which ${abbreviateIds(unheard)} may still have`
+      return
+    }
+    const wanted = candidates.find((id) => id === this.#promoteTarget)
+    const chosen = wanted !== undefined && this.#isSafeToPromote(wanted, best) ? wanted : best
+    // A promotion target that is behind must first catch up with `chosen`. The client keeps retrying, so it is promoted then.
+    const inSync = this.#inSync.filter((id) => id === chosen || id !== wanted)
+    this.#host.emit('appoints', { primary: chosen, epoch: epoch + 1 })
+    if (epoch > 1) reached(situations.primaryAppointed)
+    this.#previousInSync = this.#inSync.filter((id) => id !== chosen && !this.#failureDetector.hasLostDisk(id))
+    this.#promoteTarget = null
+    this.#outgoing = null
+    this.#leases.release()
+    this.#failureDetector.clearLostTail(chosen)
+    const others = candidates.filter((id) => id !== chosen)
+    this.#publishRoleMap(chosen, others, epoch + 1, inSync)
+  }
+
+  /** Whether the old primary's lease may still be in use. A server that knows the current epoch has stepped down and given up its lease. */
+  #mustAwaitLease(): boolean {
+    const holders = this.#outgoing === null ? this.#electable : [this.#outgoing.id]
+    const remainingUs = this.#leases.remainingUs(this.#nowUs)
+    if (remainingUs === 0 || holders.every((id) => this.#failureDetector.pingOf(id)?.epoch === this.#map.epoch)) return false
+    reached(situations.leaseAwaited)
+    if (this.#leases.isInherited(this.#nowUs)) reached(situations.inheritedLeaseAwaited)
+    if (remainingUs > this.#leaseUs) reached(situations.longerLeaseAwaited)
+    this.#blockedReason = 'the lease of the last primary is not over'
+    return true
+  }
+
+  /** On a tie the outgoing primary wins, so that a mere restart does not move the role. */
+  #mostComplete(candidates: readonly EndpointId[]): EndpointId | undefined {
+    const [best] = [...candidates].sort((a, b) => this.#failureDetector.compare(b, a))
+    const outgoing = candidates.find((id) => id === this.#outgoing?.id)
+    if (best === undefined || outgoing === undefined) return best
+    if (this.#failureDetector.compareLogs(outgoing, best) === 0) return outgoing
+    if (this.#failureDetector.pingOf(outgoing)?.life !== this.#outgoing?.incarnation) reached(situations.restartedPrimaryOvertaken)
+    return best
+  }
+
+  /**
+   * Under replication=sync a promotion must keep every acknowledged write, also if a power cut took some from `wanted`. A shorter log will do only
+   * if the outgoing primary says that it acknowledged nothing beyond it. Without sync the operator's choice stands.
+   */
+  #isSafeToPromote(wanted: EndpointId, best: EndpointId): boolean {
+    if (this.#options.replication !== 'sync' || this.#failureDetector.compareLogs(wanted, best) === 0) return true
+    const report = this.#outgoing === null ? null : this.#failureDetector.pingOf(this.#outgoing.id)
+    if (report === null || report.epoch !== this.#map.epoch || report.life !== this.#outgoing?.incarnation) return false
+    return (this.#failureDetector.pingOf(wanted)?.last ?? 0) >= report.promised
+  }
+
+  /**
+   * Recomputes the in-sync set after the monitor lost its disk. No write is being acknowledged, so it consists of the servers with the most
+   * complete log. Returns false if a server has not reported yet or all disks are lost.
+   */
+  #rebuildInSyncSet(): boolean {
+    const { epoch, backups } = this.#map
+    const late = backups.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
+    const intact = backups.filter((id) => this.#failureDetector.pingOf(id)?.lost === false)
+    if (late !== undefined) this.#blockedReason = `${late} has not said where its log ends`
+    else if (intact.length === 0) this.#blockedReason = 'all servers lost their disks'
+    if (late !== undefined || intact.length === 0) return false
+    const inSync = intact.filter((id) => intact.every((other) => this.#failureDetector.compareLogs(id, other) >= 0))
+    const lastOf = (id: EndpointId): number => this.#failureDetector.pingOf(id)?.last ?? 0
+    if (intact.some((id) => inSync.some((winner) => lastOf(id) > lastOf(winner)))) reached(situations.longerLogOfOlderEpochLost)
+    this.#persist(this.#map, inSync)
+    return true
+  }
+
+  /** While there is a primary, removes failed backups and readmits servers that have caught up. */
+  #updateBackups(primary: EndpointId): void {
+    // Removing a backup only helps a live primary. If the primary is suspected itself, the backup is needed for failover.
+    if (!this.#failureDetector.wasHeardRecently(primary)) return
+    const { backups, others, epoch } = this.#map
+    const report = this.#failureDetector.pingOf(primary)
+    // Under synchronous replication, a backup that the monitor can reach but the primary cannot would block every write.
+    const isSync = this.#options.replication === 'sync'
+    const isUnreachableFromPrimary = (id: EndpointId): boolean => isSync && report?.epoch === epoch && report.silent.includes(id)
+    const removed = backups.filter(
+      (id) => !this.#failureDetector.isAlive(id) || isUnreachableFromPrimary(id) || this.#failureDetector.hasLostDisk(id),
+    )
+    // Ignore what the primary reports about a server's earlier incarnation, whose disk may have been lost since.
+    const isReportCurrent = (id: EndpointId): boolean =>
+      report?.epoch === epoch &&
+      report.lives.some(([server, life]) => server === id && life >= (this.#failureDetector.pingOf(id)?.life ?? 0))
+    const isNear = (id: EndpointId): boolean => isReportCurrent(id) && report?.near.includes(id) === true
+    const readmitted = others.filter(
+      (id) =>
+        isNear(id) &&
+        !this.#replicas.includes(id) &&
+        this.#failureDetector.isAlive(id) &&
+        this.#failureDetector.pingOf(id)?.lost === false &&
+        this.#failureDetector.pingOf(id)?.epoch === epoch,
+    )
+    if (removed.length > 0) reached(situations.backupRemoved)
+    if (removed.some((id) => isUnreachableFromPrimary(id) && this.#failureDetector.isAlive(id)))
+      reached(situations.unreachableBackupRemoved)
+    if (readmitted.length > 0) reached(situations.backupReadmitted)
+    if (removed.length > 0 || readmitted.length > 0) {
+      const remaining = backups.filter((id) => !removed.includes(id))
+      const inSync =
+        this.#bug === 'whole-too-early' ? [...this.#inSync, ...readmitted] : this.#inSync.filter((id) => !readmitted.includes(id))
+      this.#publishRoleMap(primary, [...remaining, ...readmitted].sort(compareIds), epoch + 1, inSync)
+      return
+    }
+    const newlyInSync = report?.whole.filter((id) => isReportCurrent(id) && backups.includes(id) && !this.#inSync.includes(id)) ?? []
+    if (newlyInSync.length > 0) this.#persist(this.#map, [...this.#inSync, ...newlyInSync].sort(compareIds))
+  }
+
+  /** Persists a new role map and in-sync set, and sends the map to all servers. */
+  #publishRoleMap(primary: EndpointId | null, backups: readonly EndpointId[], epoch: number, inSync: readonly EndpointId[]): void {
+    const others = this.#servers.filter((id) => id !== primary && !backups.includes(id))
+    const stays = primary === this.#map.primary
+    const life = primary === null ? 0 : stays ? this.#map.life : (this.#failureDetector.pingOf(primary)?.life ?? 0)
+    // A server that is neither primary nor backup may miss later writes, so it leaves the in-sync set.
+    const stillInSync = inSync.filter((id) => id === primary || backups.includes(id))
+    this.#persist({ epoch, primary, life, backups, others }, stillInSync)
+    for (const id of this.#servers) {
+      const ping = this.#failureDetector.pingOf(id)
+      this.#send(id, { type: 'map', map: this.#map, confirms: false, leaseUs: 0, sentUs: 0, life: ping?.life ?? 0 }, false)
+    }
+  }
+
+  #persist(map: RoleMap, inSync: readonly EndpointId[]): void {
+    this.#map = map
+    this.#inSync = inSync
+    this.#wasStateLost = false
+    this.#leaseBoundUs = this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs)
+    this.#host.persist(serializeMonitorRecord({ map, whole: inSync, leaseUs: this.#leaseBoundUs }))
+  }
+
+  // -- the promote command
+
+  #onChangeRequest(client: EndpointId, change: ChangeRequest): void {
+    const { request, attempt } = change
+    const result = this.#promote(change)
+    if (result.state === 'refused') reached(situations.promoteRefused)
+    if (result.state === 'done') reached(situations.promoteDone)
+    // A request takes effect only if it names the current epoch. While the client is told none, it can report a refusal as certain.
+    const term = result.state === 'ask-again' || change.term > 0 ? this.#map.epoch : 0
+    this.#send(client, { type: 'change-reply', request, attempt, ...result, term, index: 0 }, true)
+  }
+
+  /** Whether the primary failed before it was confirmed, so that this earlier candidate still has every write. */
+  #isLastResort(node: EndpointId): boolean {
+    const { primary } = this.#map
+    return (
+      this.#previousInSync.includes(node) &&
+      primary !== null &&
+      (!this.#failureDetector.isAlive(primary) || this.#failureDetector.hasLostDisk(primary))
+    )
+  }
+
+  #promote({ request, f, node, term }: ChangeRequest): ChangeProgress {
+    const { primary, epoch, life } = this.#map
+    const waiting = (why: string): ChangeProgress => ({ state: 'waiting', why })
+    if (f !== 'promote') return { state: 'refused', why: `the monitor does not know ${f}` }
+    if (!this.#servers.includes(node)) return { state: 'refused', why: `there is no server ${node}` }
+    if (this.#replicas.includes(node)) return { state: 'refused', why: `${node} is only there to be read, and never becomes the primary` }
+    const firstSeenUs = this.#requestFirstSeenUs.getOrInsert(request, this.#nowUs)
+    const obstacle = promotionObstacle(node, this.#failoverState)
+    if (obstacle !== null) {
+      const isFinal = this.#nowUs - firstSeenUs >= Math.max(PROMOTE_GRACE_US, 2 * this.#options.pingUs)
+      return { state: isFinal ? 'refused' : 'waiting', why: obstacle }
+    }
+    if (this.#inSync.length === 0 || (primary === null && this.#promoteTarget === node))
+      return waiting(this.#blockedReason ?? 'it has begun')
+    const ping = this.#failureDetector.pingOf(node)
+    if (ping?.lost === true || (!this.#inSync.includes(node) && !this.#isLastResort(node))) {
+      reached(situations.promoteAwaitedCatchUp)
+      return waiting(`${node} does not have the whole log yet`)
+    }
+    // Wait for a fresh ping: a target that has just crashed must neither be reported as the primary nor cost the current one its role.
+    if (this.#failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not been heard since`)
+    if (node === primary)
+      return ping?.epoch === epoch && ping.life === life ? { state: 'done', why: '' } : waiting(`${node} is taking over`)
+    // A delayed duplicate of the request must not depose a primary that was appointed since.
+    if (term !== epoch) return { state: 'ask-again', why: 'others changed who is what' }
+    this.#promoteTarget = node
+    if (primary === null) return waiting('the monitor is choosing')
+    reached(situations.switchoverBegun)
+    this.#deposePrimary(primary)
+    return waiting('it has begun')
+  }
+}

@@ -1,0 +1,105 @@
+/** The monitor's failure detector: the last ping of each server, and the comparison of their logs. */
+
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Ping } from '../messages.ts'
+import type { PrimaryOptions } from '../settings.ts'
+
+interface LastPing {
+  readonly ping: Ping
+  readonly atUs: number
+}
+
+/** A stall of the monitor longer than this fraction of `silence` restarts the listening period, so that no server is blamed for it. */
+const STALL_FRACTION = 0.5
+
+export class FailureDetector {
+  readonly #lastPings = new Map<EndpointId, LastPing>()
+  /** Each server's last ping from the earlier incarnation that had the most complete log. */
+  readonly #beforeRestart = new Map<EndpointId, Ping>()
+  #nowUs = 0
+  #listeningSinceUs = 0
+  /** When the monitor's last stall began. Pings read right after a stall may be that old. */
+  #stallStartUs = 0
+
+  readonly #options: () => Pick<PrimaryOptions, 'silenceUs' | 'pingUs'>
+
+  /** `options` is a function because the settings can change at run time. */
+  constructor(options: () => Pick<PrimaryOptions, 'silenceUs' | 'pingUs'>) {
+    this.#options = options
+  }
+
+  reset(): void {
+    this.#lastPings.clear()
+    this.#beforeRestart.clear()
+    this.#listeningSinceUs = this.#nowUs
+    this.#stallStartUs = this.#nowUs
+  }
+
+  advanceTo(nowUs: number): void {
+    if (nowUs - this.#nowUs > this.#options().silenceUs * STALL_FRACTION) {
+      this.#listeningSinceUs = nowUs
+      this.#stallStartUs = this.#nowUs
+    }
+    this.#nowUs = nowUs
+  }
+
+  get listeningForUs(): number {
+    return this.#nowUs - this.#listeningSinceUs
+  }
+
+  /** Returns false for a ping that is older than one already recorded. */
+  recordPing(from: EndpointId, ping: Ping): boolean {
+    const previous = this.pingOf(from)
+    if (previous !== null && (ping.life < previous.life || (ping.life === previous.life && ping.sentUs < previous.sentUs))) return false
+    if (previous !== null && ping.life > previous.life && !this.hasLostTail(from)) this.#beforeRestart.set(from, previous)
+    this.#lastPings.set(from, { ping, atUs: this.listeningForUs < this.#options().pingUs ? this.#stallStartUs : this.#nowUs })
+    return true
+  }
+
+  /** Returns 0 if the server has never pinged. */
+  lastPingUs(id: EndpointId): number {
+    return this.#lastPings.get(id)?.atUs ?? 0
+  }
+
+  /** Whether the server pinged within `silence`, or the monitor has not been listening for that long yet. */
+  isAlive(id: EndpointId): boolean {
+    return this.#nowUs - Math.max(this.lastPingUs(id), this.#listeningSinceUs) < this.#options().silenceUs
+  }
+
+  /** Whether the server pinged within half of `silence`, which is at least one ping interval. */
+  wasHeardRecently(id: EndpointId): boolean {
+    return this.#nowUs - this.lastPingUs(id) < this.#options().silenceUs / 2
+  }
+
+  pingOf(id: EndpointId): Ping | null {
+    return this.#lastPings.get(id)?.ping ?? null
+  }
+
+  hasLostDisk(id: EndpointId): boolean {
+    return this.pingOf(id)?.lost === true
+  }
+
+  /** Whether the server's log is shorter than before a restart: a power cut lost entries that it had reported as stored (`sync=never`). */
+  hasLostTail(id: EndpointId): boolean {
+    return compareLogEnds(this.pingOf(id), this.#beforeRestart.get(id) ?? null) < 0
+  }
+
+  /** Accepts the server's current log as authoritative, whatever it held before a restart. */
+  clearLostTail(id: EndpointId): void {
+    this.#beforeRestart.delete(id)
+  }
+
+  compare(a: EndpointId, b: EndpointId): number {
+    return this.compareLogs(a, b) || compareIds(b, a)
+  }
+
+  compareLogs(a: EndpointId, b: EndpointId): number {
+    return compareLogEnds(this.pingOf(a), this.pingOf(b))
+  }
+}
+
+/** Compares by the last entry's epoch first, because a deposed primary may have appended any number of unacknowledged entries. */
+function compareLogEnds(a: Ping | null, b: Ping | null): number {
+  return (a?.lastEpoch ?? 0) - (b?.lastEpoch ?? 0) || (a?.last ?? 0) - (b?.last ?? 0)
+}

@@ -1,0 +1,68 @@
+/**
+ * The monitor's advice to an operator: whether a server can be promoted, and which command helps if the cluster cannot recover by itself.
+ */
+
+import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { DeadEnd } from '../../../protocol/mode.ts'
+import type { RoleMap } from '../role-map.ts'
+import type { FailureDetector } from './failure-detector.ts'
+
+/** The monitor's view of the cluster at one moment. */
+export interface FailoverState {
+  readonly map: RoleMap
+  /** All servers except the read replicas. */
+  readonly electable: readonly EndpointId[]
+  /** The servers that had every acknowledged write. Empty while a monitor that lost its disk is comparing the logs. */
+  readonly inSync: readonly EndpointId[]
+  readonly failureDetector: FailureDetector
+  readonly monitors: readonly EndpointId[]
+  readonly isManual: boolean
+}
+
+/** Returns null if restarting and reconnecting every process is enough to recover. */
+export function failoverDeadEndOf(state: FailoverState): DeadEnd | null {
+  const { map, electable, inSync, failureDetector, monitors, isManual } = state
+  const intact = candidates(state)
+  const [best] = intact
+  if (best !== undefined) {
+    if (!isManual || map.primary === null || !failureDetector.hasLostDisk(map.primary)) return null
+    return {
+      code: 'no-primary',
+      why: `the primary ${map.primary} lost its disk, and failover=manual; ${best} has the data: promote ${best}`,
+    }
+  }
+  if (inSync.length === 0 && !electable.every((id) => failureDetector.hasLostDisk(id))) return null
+  const lost = `${abbreviateIds(electable.filter((id) => failureDetector.hasLostDisk(id)))} lost the disk`
+  const outOfSync = electable.filter((id) => !failureDetector.hasLostDisk(id) && failureDetector.pingOf(id)?.last !== 0)
+  if (outOfSync.length === 0) return { code: 'lost', why: `${lost}, and no server that can be the primary has the data: only reset helps` }
+  // A wiped monitor picks the primary by comparing the logs alone.
+  const remedy = `wipe ${monitors.join(' ')}, then recover`
+  return {
+    code: 'lost',
+    why: `${lost}, and ${abbreviateIds(outOfSync)} may lack acknowledged writes; to go on from the longest log that is left: ${remedy}`,
+  }
+}
+
+/** Returns why `node` cannot become the primary without operator action, or null if waiting is enough. */
+export function promotionObstacle(node: EndpointId, state: FailoverState): string | null {
+  const { map, failureDetector, isManual } = state
+  const intact = candidates(state)
+  const [best] = intact.filter((id) => failureDetector.isAlive(id))
+  if (!failureDetector.isAlive(node))
+    return `${node} does not answer; recover brings it back${best === undefined ? '' : `, or promote ${best}`}`
+  if (intact.includes(node)) return null
+  const problem = failureDetector.hasLostDisk(node) ? `${node} lost its disk` : `${node} may lack acknowledged writes`
+  if (best !== undefined) {
+    // The node will catch up as soon as any other server is the primary.
+    const getsPrimary = !isManual || map.primary === null || (intact.includes(map.primary) && failureDetector.isAlive(map.primary))
+    return getsPrimary ? null : `${problem}; ${best} has the data: promote ${best}`
+  }
+  if (intact.length > 0) return `${problem}; the data are on ${abbreviateIds(intact)}, which the monitor does not hear: try recover`
+  return failoverDeadEndOf(state)?.why ?? null
+}
+
+/** The servers that still have every acknowledged write, the most complete log first. */
+function candidates({ inSync, failureDetector }: FailoverState): readonly EndpointId[] {
+  return inSync.filter((id) => !failureDetector.hasLostDisk(id)).sort((a, b) => failureDetector.compare(b, a))
+}

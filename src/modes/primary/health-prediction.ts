@@ -1,0 +1,91 @@
+/** Predicts the health of a primary-backup cluster from the active faults. */
+
+import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { FaultView, PredictedHealth } from '../../protocol/mode.ts'
+import { formatFaultTolerance } from '../shared/fault-tolerance-label.ts'
+import { monitorIds } from './failover/monitor-ids.ts'
+import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
+import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
+import { asPrimaryNodeStatus } from './view.ts'
+
+export function predictPrimaryHealth(view: FaultView): PredictedHealth {
+  const options = parsePrimaryOptions(view.settings)
+  const map = newestMap(view)
+  const replicas = readReplicasAmong(view.members, options.replicas)
+  const isEligible = (id: EndpointId): boolean => view.isUp(id) && hasMonitor(view, id)
+  const { primary } = map
+  if (primary === null) {
+    const candidates = view.members.filter((id) => !replicas.includes(id) && isEligible(id))
+    if (candidates.length === 0) return unhealthy(view, 'no server can become the primary')
+    const unavailable = view.members.filter((id) => !isEligible(id))
+    const next = { ...healthy(view, candidates.length - 1), uncertain: true }
+    return unavailable.length === 0
+      ? next
+      : {
+          ...next,
+          state: 'degraded',
+          why: `${abbreviateIds(unavailable)} cut off or down; ${formatFaultTolerance(candidates.length - 1, 'broken')}`,
+        }
+  }
+  const backups = map.backups.filter(isEligible)
+  if (!canKeepServing(view, primary, map, options)) {
+    if (options.failover === 'manual') return unhealthy(view, `${primary} cannot serve, and failover=manual`)
+    if (backups.length === 0) return unhealthy(view, `${primary} cannot serve, and nobody may take over`)
+    return {
+      state: 'degraded',
+      uncertain: view.isImpaired,
+      spare: backups.length - 1,
+      why: `${primary} cannot serve; ${formatFaultTolerance(backups.length - 1, 'broken')}`,
+    }
+  }
+  const missing = view.members.filter((id) => id !== primary && (!isEligible(id) || !view.isLinked(id, primary)))
+  if (!canAppoint(view)) return { state: 'degraded', uncertain: view.isImpaired, spare: 0, why: 'without the monitor nobody can take over' }
+  if (missing.length === 0) return healthy(view, backups.length)
+  const spare = backups.filter((id) => view.isLinked(id, primary)).length
+  return {
+    state: 'degraded',
+    uncertain: view.isImpaired,
+    spare,
+    why: `${abbreviateIds(missing)} cut off or down; ${formatFaultTolerance(spare, 'broken')}`,
+  }
+}
+
+function canKeepServing(view: FaultView, primary: EndpointId, { backups }: RoleMap, { leaseUs, replication }: PrimaryOptions): boolean {
+  if (!view.isUp(primary)) return false
+  if (hasMonitor(view, primary)) return true
+  if (Number.isFinite(leaseUs)) return false
+  // Without the monitor, no unreachable backup can be removed from the role map, so synchronous writes need all of them.
+  return replication !== 'sync' || backups.every((id) => view.isUp(id) && view.isLinked(id, primary))
+}
+
+function hasMonitor(view: FaultView, id: EndpointId): boolean {
+  return canAppoint(view) && monitorsUp(view).some((monitor) => view.isLinked(id, monitor))
+}
+
+/** Whether a majority of the monitors is up. */
+function canAppoint(view: FaultView): boolean {
+  return 2 * monitorsUp(view).length > monitorIds(view.settings).length
+}
+
+function monitorsUp({ settings, helpersDown }: FaultView): readonly EndpointId[] {
+  return monitorIds(settings).filter((monitor) => !helpersDown.includes(monitor))
+}
+
+function newestMap({ nodes }: FaultView): RoleMap {
+  const maps = nodes.flatMap((node) => asPrimaryNodeStatus(node.status)?.map ?? asPrimaryNodeStatus(node.lastStatus)?.map ?? [])
+  return maps.reduce((newest, map) => (map.epoch > newest.epoch ? map : newest), EMPTY_ROLE_MAP)
+}
+
+function healthy(view: FaultView, spare: number): PredictedHealth {
+  return {
+    state: 'healthy',
+    uncertain: view.isImpaired,
+    spare,
+    why: `all ${view.members.length} up and linked; ${formatFaultTolerance(spare, 'whole')}`,
+  }
+}
+
+function unhealthy(view: FaultView, why: string): PredictedHealth {
+  return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why }
+}

@@ -1,0 +1,62 @@
+/** Invariants of primary mode that are checked on a live cluster, from the servers' statuses and events. */
+
+import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
+import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
+import type { NodeView } from '../../protocol/mode.ts'
+import { BoundedMap } from '../../util/bounded-map.ts'
+import { LiveInvariant } from '../shared/live-invariant.ts'
+import type { PrimaryNodeStatus } from './inspect.ts'
+import { nodesWithFreshStatus } from './view.ts'
+
+const MAX_EPOCHS = 1_000
+const MAX_CHECKSUMS = 4_000
+
+export class PrimaryLiveInvariants implements InvariantWatch {
+  readonly #onePrimary = new LiveInvariant('one primary an epoch', 'no server has become the primary yet')
+  readonly #oneLog = new LiveInvariant('one log an epoch', 'too few entries to compare')
+  readonly #noAcknowledgedLoss = new LiveInvariant('no answered write given up', 'no server was replaced yet')
+  readonly #oneStore = new LiveInvariant('equal stores', 'no two servers were seen at the same entry')
+  readonly #primaries = new BoundedMap<number, EndpointId>(MAX_EPOCHS)
+  readonly #stores = new BoundedMap<string, { readonly id: EndpointId; readonly sessionDigest: string }>(MAX_CHECKSUMS)
+  readonly #digests = new BoundedMap<string, string>(MAX_CHECKSUMS)
+
+  checkStatuses(nodes: readonly NodeView[]): void {
+    for (const { id, status } of nodesWithFreshStatus(nodes)) {
+      this.#compareStores(id, status)
+      for (const [index, digest] of status.marks) {
+        // Only one server writes the log in an epoch, so all logs of that epoch must agree at each index.
+        if (status.role === 'joining' || status.lost) continue
+        const firstDigest = this.#digests.getOrInsert(`${status.lastEpoch} ${index}`, digest)
+        if (firstDigest !== digest)
+          this.#oneLog.markViolated(`at entry ${index} the log of ${id} differs from another one of epoch ${status.lastEpoch}`)
+        else this.#oneLog.markHeld(`the logs are the same up to entry ${index}`)
+      }
+    }
+  }
+
+  /** Servers that applied the same entries must have the same store, including cached replies. */
+  #compareStores(id: EndpointId, { last, lastEpoch, sessionDigest }: PrimaryNodeStatus): void {
+    const first = this.#stores.getOrInsert(`${lastEpoch} ${last}`, { id, sessionDigest })
+    if (first.sessionDigest !== sessionDigest)
+      this.#oneStore.markViolated(`${first.id} and ${id} have the same log up to entry ${last}, and not the same store`)
+    else if (first.id !== id) this.#oneStore.markHeld(`${first.id} and ${id} are the same at entry ${last}`)
+  }
+
+  onEvent(node: EndpointId, event: MachineEvent): void {
+    if (event.type === 'became-primary') {
+      const epoch = Number(event.epoch)
+      const first = this.#primaries.getOrInsert(epoch, node)
+      if (first !== node) this.#onePrimary.markViolated(`${first} and ${node} are both the primary of epoch ${epoch}`)
+      else this.#onePrimary.markHeld(`${node} in epoch ${epoch}`)
+    }
+    if (event.type === 'discarded') {
+      const answered = Number(event.answered)
+      if (answered > 0) this.#noAcknowledgedLoss.markViolated(`${node} gave up ${answered} that it had answered`)
+      else this.#noAcknowledgedLoss.markHeld(`${node} gave up ${event.entries}, none of them answered`)
+    }
+  }
+
+  rows(): readonly InvariantRow[] {
+    return [this.#onePrimary.row, this.#oneLog.row, this.#oneStore.row, this.#noAcknowledgedLoss.row]
+  }
+}

@@ -1,0 +1,91 @@
+/** Primary mode: primary-backup replication by log shipping, with a monitor that grants leases and performs failover. */
+
+import { operationsOf } from '../../models/operations.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import type { ControllerLogicFactory } from '../shared/controller/controller.ts'
+import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
+import { SingleController } from '../shared/controller/single-controller.ts'
+import { controllerSituations as councilSituations } from '../shared/controller/situations.ts'
+import { bugs } from './bugs.ts'
+import { PRIMARY_ADMIN_OPERATIONS, PrimaryClient } from './client.ts'
+import { FailoverController } from './failover/failover-controller.ts'
+import { monitorIds } from './failover/monitor-ids.ts'
+import { glossary } from './glossary.ts'
+import { predictPrimaryHealth } from './health-prediction.ts'
+import { PrimaryLiveInvariants } from './live-invariants.ts'
+import { PrimaryNode } from './node.ts'
+import { followersIn } from './role-map.ts'
+import { parsePrimaryOptions, presets, settings, validatePrimarySettings } from './settings.ts'
+import { situations } from './situations.ts'
+import {
+  asMonitorStatus,
+  asPrimaryNodeStatus,
+  deadEnd,
+  describePrimaryEvent,
+  primaryOf,
+  primaryStatusRow,
+  subjects,
+  summarize,
+} from './view.ts'
+
+export const primary: Mode = {
+  name: 'primary',
+  settings,
+  presets,
+  banner: {
+    claim: 'have one primary, and copies of it',
+    tries: ['put city Oslo', 'kill primary', 'get city'],
+    keeps: { word: 'log', means: 'the logs side by side, aligned by entry' },
+  },
+  leaderLabels: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },
+  glossary,
+  bugs,
+  operations: ['get', ...operationsOf('keys'), ...PRIMARY_ADMIN_OPERATIONS],
+  unsupported: {
+    join: 'the servers of this mode are fixed: start with --nodes',
+    leave: 'the servers of this mode are fixed; kill takes one away',
+  },
+  clusterCommands: [
+    {
+      name: 'promote',
+      usage: ['promote S'],
+      help: 'makes this server the primary, once it has the whole log',
+      examples: ['promote n2', 'promote backup'],
+      formatSuccess: (node) => `${node} is the primary`,
+      explainsTimeout: true,
+    },
+  ],
+  membership: (nodes) => {
+    const map = primaryOf(nodes)?.status.map
+    if (map === undefined || map.primary === null) return null
+    return { members: [map.primary, ...followersIn(map)], voters: [map.primary, ...map.backups] }
+  },
+  // A wiped monitor has recovered once it has published a role map or received one from the other monitors.
+  hasRecoveredFromDiskLoss: (status) => asPrimaryNodeStatus(status)?.lost === false || (asMonitorStatus(status)?.epoch ?? 0) > 0,
+  createNode: (options) => new PrimaryNode(options),
+  createClient: (options) => new PrimaryClient(options),
+  helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
+  helpers: monitorIds,
+  createHelper: (options) => {
+    const createController: ControllerLogicFactory = (keeper) => new FailoverController(options, keeper)
+    return options.helpers.length === 1
+      ? new SingleController(createController, options.bug === 'forget-map')
+      : new ReplicatedController(options, createController, true)
+  },
+  validateSettings: validatePrimarySettings,
+  predictHealth: predictPrimaryHealth,
+  findDeadEnd: deadEnd,
+  situations: [...Object.values(situations), ...Object.values(councilSituations)],
+  settleTimeMs: (given) => {
+    const { silenceUs, leaseUs } = parsePrimaryOptions(given)
+    return (2 * silenceUs + (Number.isFinite(leaseUs) ? leaseUs : 0)) / 1_000
+  },
+  failureTimeoutMs: (given) => parsePrimaryOptions(given).silenceUs / 1_000,
+  subjects,
+  summarize,
+  readSource: (given) => (parsePrimaryOptions(given).reads === 'primary' ? 'lead' : 'one'),
+  statusRow: primaryStatusRow,
+  createInvariantWatch: () => new PrimaryLiveInvariants(),
+  describeEvent: describePrimaryEvent,
+  finalChecks: ['nothing-lost', 'linearizable'],
+}

@@ -1,0 +1,40 @@
+/** A server's role changes when it learns a new role map. */
+import { reached } from '../../protocol/situations.ts'
+import type { RoleMap } from './role-map.ts'
+import type { ServerState } from './server-state.ts'
+import { refuseClient } from './serving/client-replies.ts'
+import { updatePrimaryState } from './serving/primary-state.ts'
+import { situations } from './situations.ts'
+
+/** Adopts a role map if it is newer than the current one. */
+export function applyRoleMap(state: ServerState, map: RoleMap): void {
+  if (map.epoch <= state.map.epoch) return
+  const wasOrIsCandidate = [state.map, map].some(({ primary, backups }) => primary === state.id || backups.includes(state.id))
+  state.map = map
+  state.storeMap()
+  if (map.primary !== state.id || state.lost) stepDown(state)
+  updatePrimaryState(state)
+  // Ping at once, because the monitor cannot appoint a primary until it knows this server's log position.
+  if (wasOrIsCandidate) state.nextPingUs = state.nowUs
+}
+
+/** Called once the monitor has noted the disk loss and removed this server from the backups. It then rejoins like a new server. */
+export function clearDiskLoss(state: ServerState): void {
+  reached(situations.diskLossNoted)
+  state.lost = false
+  state.storeMap()
+  state.nextPingUs = state.nowUs
+}
+
+/** Gives up the primary role. Pending writes end as indeterminate, since they may have reached a follower. */
+function stepDown(state: ServerState): void {
+  const { primaryState, map } = state
+  state.leaseUntilUs = Number.NEGATIVE_INFINITY
+  if (primaryState === null) return
+  state.primaryState = null
+  if (primaryState.pending.length > 0) reached(situations.deposedWithPending)
+  state.emit('was-replaced', { epoch: map.epoch, primary: map.primary, waiting: primaryState.pending.length })
+  for (const { client, reply, attempt, isWrite } of primaryState.pending) {
+    refuseClient(state, { client, request: reply.request, attempt }, isWrite ? 'stepped-down' : 'no-leader', !isWrite)
+  }
+}

@@ -1,0 +1,144 @@
+/** The state of a server in primary mode, and the output of the current step. The protocol rules are functions over this state. */
+import { type EndpointId, emptyOutput, type Output, type Send } from '../../protocol/machine.ts'
+import type { NodeMachineOptions } from '../../protocol/mode.ts'
+import type { Random } from '../../protocol/random.ts'
+import type { NodeReply } from '../shared/client/messages.ts'
+import { AttemptTracker } from '../shared/replication/attempt-tracker.ts'
+import type { ClientCommand } from '../shared/replication/client-command.ts'
+import { RefusedClients } from '../shared/replication/refused-clients.ts'
+import { ReplicatedStore, type StoreResult } from '../shared/replication/replicated-store.ts'
+import { type PrimaryBug, parsePrimaryBug } from './bugs.ts'
+import type { PrimaryPeerMessage } from './messages.ts'
+import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
+import type { PrimaryState } from './serving/primary-state.ts'
+import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
+import { ServerLog } from './storage/server-log.ts'
+import type { IncomingSnapshot, PrimarySnapshot, SnapshotWrite } from './storage/snapshots.ts'
+import { encodeEntry, encodeRoleMapRecord, type PrimaryLogEntry } from './storage/wal-records.ts'
+
+export class ServerState {
+  readonly id: EndpointId
+  readonly bug: PrimaryBug
+  readonly random: Random
+  readonly store: ReplicatedStore
+  /** The read replicas. */
+  readonly replicas: readonly EndpointId[]
+  readonly log = new ServerLog()
+  readonly attempts = new AttemptTracker()
+  readonly refusedClients = new RefusedClients()
+  readonly dropped = new Map<string, number>()
+  options: PrimaryOptions
+
+  nowUs = 0
+  incarnation = 1
+  map: RoleMap = EMPTY_ROLE_MAP
+  /** Whether the disk was lost and the monitor has not yet noted it. The server may then lack entries that it acknowledged. */
+  lost = false
+  /** Null unless this server is the primary. */
+  primaryState: PrimaryState | null = null
+  /** When the primary's lease expires; -Infinity if it has none. */
+  leaseUntilUs = Number.NEGATIVE_INFINITY
+  nextPingUs = 0
+  lastServingHeartbeatUs = Number.NEGATIVE_INFINITY
+  /** The highest index of a write that this server has acknowledged to a client. */
+  acknowledgedIndex = 0
+  /**
+   * The highest index that clients may have seen while this server was last the primary: the log that it took over, plus what it committed
+   * since.
+   */
+  promised = 0
+  reads = 0
+  /**
+   * Number of entries discarded because a newer primary lacks them; `discardedAnswered` counts those that had been acknowledged to clients.
+   */
+  discarded = 0
+  discardedAnswered = 0
+
+  /** Number of WAL records written; `durable` counts those that are on disk. */
+  position = 0
+  durable = 0
+  /** The id of the newest series of snapshot chunks in the WAL. */
+  series = 0
+  /** Bytes of entries logged since the last snapshot. */
+  loggedBytes = 0
+  snapshotBytes = 0
+  snapshot: PrimarySnapshot | null = null
+  snapshotWrite: SnapshotWrite | null = null
+  /** The WAL can be discarded up to `upTo` once the record at `recordAt` is durable. */
+  pendingCompaction: { readonly recordAt: number; readonly upTo: number } | null = null
+  incomingSnapshot: IncomingSnapshot | null = null
+
+  private output: Output = emptyOutput()
+  private afterFsync: Send[] = []
+
+  constructor(roleOptions: NodeMachineOptions) {
+    this.id = roleOptions.id
+    this.bug = parsePrimaryBug(roleOptions.bug)
+    this.random = roleOptions.random
+    this.options = parsePrimaryOptions(roleOptions.settings)
+    this.replicas = readReplicasAmong(roleOptions.members, this.options.replicas)
+    this.store = new ReplicatedStore(this.options.sessions, roleOptions.bug)
+  }
+
+  send(to: EndpointId, message: PrimaryPeerMessage | NodeReply): void {
+    this.output.send.push({ to, message })
+  }
+
+  /** Sends the message once all records written so far, including this step's, are durable. */
+  sendDurably(to: EndpointId, message: PrimaryPeerMessage): void {
+    this.afterFsync.push({ to, message })
+  }
+
+  emit(type: string, fields: Readonly<Record<string, unknown>> = {}): void {
+    this.output.events.push({ type, ...fields })
+  }
+
+  drop(reason: string): void {
+    this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1)
+  }
+
+  storeRecord(bytes: Uint8Array): number {
+    this.output.store.push({ stream: 'log', bytes })
+    return ++this.position
+  }
+
+  compact(upTo: number): void {
+    if (upTo > 0) this.output.compact.push({ stream: 'log', upTo })
+  }
+
+  storeMap(): number {
+    return this.storeRecord(encodeRoleMapRecord(this.map, this.lost))
+  }
+
+  appendAsPrimary(command: ClientCommand): PrimaryLogEntry {
+    const entry = encodeEntry(this.log.last + 1, this.map.epoch, command)
+    this.append(entry)
+    return entry
+  }
+
+  append(entry: PrimaryLogEntry): void {
+    this.log.append(entry, this.storeRecord(entry.bytes))
+    this.loggedBytes += entry.bytes.length
+  }
+
+  apply({ index, command }: PrimaryLogEntry): StoreResult | null {
+    return this.store.apply(index, this.bug === 'not-a-function' ? withTime(command, this.nowUs) : command).result
+  }
+
+  finish(deadlineUs: number): Output {
+    for (const { to, message } of this.afterFsync) {
+      if (this.position <= this.durable || this.bug === 'reply-before-sync') this.output.send.push({ to, message })
+      else this.output.sendAfter.push({ to, message, stream: 'log', upTo: this.position })
+    }
+    const output = this.output
+    output.deadlineUs = deadlineUs
+    this.output = emptyOutput()
+    this.afterFsync = []
+    return output
+  }
+}
+
+/** The `not-a-function` variant makes a command nondeterministic by adding the local time. */
+function withTime(command: ClientCommand, nowUs: number): ClientCommand {
+  return command.kind === 'write' && command.f === 'append' ? { ...command, value: `${command.value} at ${nowUs} µs;` } : command
+}

@@ -1,0 +1,158 @@
+/** Handles client requests on a server: opening a session, writes and reads. */
+
+import { isOperand, operationsOf } from '../../../models/operations.ts'
+import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { isTooLarge } from '../../../protocol/size-limits.ts'
+import type { ClientMessage, NodeReply, RefusalCode, SeenPosition } from '../../shared/client/messages.ts'
+import type { ClientCommand } from '../../shared/replication/client-command.ts'
+import type { ClientAttempt } from '../../shared/replication/refused-clients.ts'
+import { isDuplicate, type StoreResult } from '../../shared/replication/replicated-store.ts'
+import { startHeartbeatRound } from '../replication/log-shipping.ts'
+import type { ServerState } from '../server-state.ts'
+import { situations } from '../situations.ts'
+import { refuseClient } from './client-replies.ts'
+import { canServe } from './lease.ts'
+import { MAX_PENDING_REPLIES, type PrimaryState } from './primary-state.ts'
+
+type MessageOfType<T extends ClientMessage['type']> = Extract<ClientMessage, { type: T }>
+
+export const WRITE_OPERATIONS = operationsOf('keys')
+
+export function handleOpen(state: ServerState, client: EndpointId, { request, attempt }: MessageOfType<'open'>): void {
+  const { primaryState } = state
+  const origin = { client, request, attempt }
+  const code = serviceRefusal(state)
+  if (code !== null) refuseClient(state, origin, code, true)
+  else if (primaryState !== null) executeCommand(state, primaryState, origin, { kind: 'open', client, request })
+}
+
+export function handleWrite(state: ServerState, client: EndpointId, write: MessageOfType<'write'>): void {
+  const { session, serial, f, key, value, request, attempt } = write
+  if (!WRITE_OPERATIONS.includes(f) || !isOperand(f, value)) {
+    state.drop('malformed-request')
+    return
+  }
+  const origin = { client, request, attempt }
+  const code = writeRefusal(state, write)
+  if (code !== null) {
+    refuseClient(state, origin, code, state.attempts.refuseWrite(write, state.incarnation))
+    return
+  }
+  const { primaryState } = state
+  if (primaryState === null) return
+  state.attempts.recordAppended(session, attempt)
+  const sessionState = state.store.session(session)
+  if (isDuplicate(sessionState, serial) && state.bug !== 'no-sessions') {
+    reached(situations.writeRepeated)
+    // A duplicate write gets the cached result. The reply waits for replication, since the original may not be committed yet.
+    if (serial === sessionState.serial && sessionState.result !== null) holdReply(state, primaryState, origin, sessionState.result, true)
+    return
+  }
+  executeCommand(state, primaryState, origin, { kind: 'write', client, session, serial, f, key, value })
+}
+
+/** Returns why this server cannot serve clients now, or null if it can. */
+function serviceRefusal(state: ServerState): 'no-leader' | 'no-lease' | 'overloaded' | null {
+  const { primaryState, map, id } = state
+  // This also covers a restarted primary that the monitor has not reappointed yet.
+  if (primaryState === null) return 'no-leader'
+  if (!canServe(state, 'request')) return map.primary === id ? 'no-lease' : 'no-leader'
+  return primaryState.pending.length >= MAX_PENDING_REPLIES ? 'overloaded' : null
+}
+
+function writeRefusal(state: ServerState, write: MessageOfType<'write'>): RefusalCode | null {
+  if (isTooLarge(write.key, write.value)) return 'too-large'
+  const code = serviceRefusal(state)
+  if (code === 'no-leader' || code === 'no-lease') return code
+  if (write.life !== state.incarnation) return 'other-life'
+  if (code !== null) return code
+  // A duplicate of a refused attempt must be refused too: the client may have been told that it never took effect.
+  return state.attempts.mustStayRefused(write.session, write.attempt) ? 'no-leader' : null
+}
+
+/** Appends and applies a command at once, and holds the reply until the entry is committed. */
+function executeCommand(state: ServerState, primaryState: PrimaryState, origin: ClientAttempt, command: ClientCommand): void {
+  const entry = state.appendAsPrimary(command)
+  const result = state.apply(entry)
+  if (result === null) return
+  // Add the log position, so that checkers can order the writes. The reply to a duplicate has only the cached result, without a position.
+  const isWritten = command.kind === 'write' && result.status === 'ok'
+  holdReply(
+    state,
+    primaryState,
+    origin,
+    isWritten ? { ...result, facts: { ...result.facts, epoch: entry.epoch, entry: entry.index } } : result,
+    true,
+  )
+}
+
+function holdReply(
+  state: ServerState,
+  primaryState: PrimaryState,
+  origin: ClientAttempt,
+  result: StoreResult,
+  isWrite: boolean,
+  round = 0,
+): void {
+  const { client, attempt } = origin
+  primaryState.pending.push({ client, reply: replyOf(state, origin, result), attempt, index: state.log.last, round, isWrite })
+}
+
+function replyOf(
+  { map, incarnation, log }: ServerState,
+  { request, attempt }: ClientAttempt,
+  result: StoreResult,
+): Extract<NodeReply, { type: 'reply' }> {
+  const at = { term: log.lastEpoch, index: log.last }
+  return { type: 'reply', request, heard: attempt, ...result, term: map.epoch, leader: map.primary, life: incarnation, at }
+}
+
+export function handleRead(state: ServerState, client: EndpointId, { request, attempt, key, seen }: MessageOfType<'read'>): void {
+  const { primaryState, options, nowUs } = state
+  const origin = { client, request, attempt }
+  const result: StoreResult = { status: 'ok', value: state.store.read(key), session: 0 }
+  if (primaryState !== null && canServe(state, 'request')) {
+    if (state.bug === 'local-reads') {
+      state.reads++
+      state.send(client, replyOf(state, origin, result))
+    } else if (primaryState.pending.length >= MAX_PENDING_REPLIES) refuseClient(state, origin, 'overloaded', true)
+    else holdReply(state, primaryState, origin, result, false, confirmingRound(state, primaryState))
+    return
+  }
+  const isProbe = key === PROBE_KEY
+  if (isProbe && nowUs - state.lastServingHeartbeatUs < options.silenceUs) {
+    // The health probe asks whether a server is doing its job, which a backup does while it follows a serving primary.
+    state.send(client, replyOf(state, origin, result))
+    return
+  }
+  // The probe must not pass on replica reads alone while no server accepts writes.
+  const onlyPrimary = options.reads === 'primary' || isProbe
+  if (primaryState !== null && onlyPrimary) {
+    refuseClient(state, origin, 'no-lease', true)
+    return
+  }
+  if (onlyPrimary || state.lost || isBehind(state, seen)) refuseClient(state, origin, 'no-leader', true)
+  else state.send(client, replyOf(state, origin, result))
+}
+
+/**
+ * Whether the client has seen a later log position than this replica has. Epochs compare first: entries that a newer epoch lacks are lost,
+ * so a read must not wait for them.
+ */
+function isBehind({ log, bug }: ServerState, seen: SeenPosition | undefined): boolean {
+  if (seen === undefined || bug === 'forget-position') return false
+  if (bug === 'position-across-epochs') return seen.index > log.last
+  return seen.term > log.lastEpoch || (seen.term === log.lastEpoch && seen.index > log.last)
+}
+
+/** Without a lease, a read must wait for a heartbeat round that starts after it arrived. Returns that round, or 0 if none is needed. */
+function confirmingRound(state: ServerState, primaryState: PrimaryState): number {
+  if (Number.isFinite(state.options.leaseUs) || state.options.replication !== 'sync' || state.map.backups.length === 0) return 0
+  reached(situations.readConfirmedByRound)
+  // Reads that arrive in the same step share one round.
+  if (primaryState.readRoundStartUs !== state.nowUs) startHeartbeatRound(state, primaryState)
+  primaryState.readRoundStartUs = state.nowUs
+  return primaryState.round
+}

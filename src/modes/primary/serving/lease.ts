@@ -1,0 +1,35 @@
+/**
+ * The primary's lease. The monitor appoints no successor before the lease has expired on its own clock. The primary counts from when it
+ * sent its ping, which is earlier, and uses only a fraction of the lease to allow for clock drift.
+ */
+import { reached } from '../../../protocol/situations.ts'
+import type { ServerState } from '../server-state.ts'
+import { situations } from '../situations.ts'
+
+/** Allows each clock to drift by 10 %: (1 - 0.1) / (1 + 0.1), rounded down. */
+const USABLE_FRACTION = 0.8
+
+/** Extends the lease after the monitor's reply to the ping sent at `pingSentUs`. */
+export function renewLease(state: ServerState, leaseUs: number, pingSentUs: number): void {
+  const fromUs = state.bug === 'lease-from-reply' ? state.nowUs : pingSentUs
+  const fraction = state.bug === 'lease-from-reply' ? 1 : USABLE_FRACTION
+  if (state.primaryState !== null && leaseUs > 0) state.leaseUntilUs = Math.max(state.leaseUntilUs, fromUs + Math.floor(leaseUs * fraction))
+}
+
+/** Whether the primary may serve clients. `lease-check` and `when` decide whether it reads the clock or relies on the expiry timer. */
+export function canServe(state: ServerState, when: 'request' | 'answer'): boolean {
+  const { primaryState, options, leaseUntilUs, nowUs } = state
+  if (primaryState === null || !primaryState.isConfirmed) return false
+  const checksClock = options.leaseCheck === 'both' || (options.leaseCheck === 'request' && when === 'request')
+  if (!Number.isFinite(options.leaseUs) || state.bug === 'local-reads') return true
+  return checksClock ? nowUs < leaseUntilUs : leaseUntilUs > Number.NEGATIVE_INFINITY
+}
+
+/** Marks the lease as expired. Called on each timer tick. */
+export function expireLease(state: ServerState): void {
+  if (state.primaryState === null || state.nowUs < state.leaseUntilUs || state.leaseUntilUs === Number.NEGATIVE_INFINITY) return
+  state.leaseUntilUs = Number.NEGATIVE_INFINITY
+  if (!Number.isFinite(state.options.leaseUs)) return
+  reached(situations.leaseExpired)
+  state.emit('lease-over', { epoch: state.map.epoch })
+}

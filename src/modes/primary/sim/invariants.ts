@@ -1,0 +1,231 @@
+/** Invariants of primary mode, checked after every simulated step from the statuses of the servers and monitors. */
+import type { EndpointId, Input, InspectQuery } from '../../../protocol/machine.ts'
+import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { MonitorStatus } from '../failover/failover-controller.ts'
+import { MONITOR } from '../failover/monitor-ids.ts'
+import type { PrimaryNodeStatus } from '../inspect.ts'
+import { asMonitorStatus, asPrimaryNodeStatus } from '../view.ts'
+
+export class PrimaryInvariantChecker implements InvariantChecker {
+  readonly needsStatus = true
+  readonly #servers: readonly EndpointId[]
+  readonly #primaries = new Map<number, EndpointId>()
+  readonly #logDigests = new Map<string, string>()
+  readonly #storeDigests = new Map<string, string>()
+  readonly #statuses = new Map<EndpointId, PrimaryNodeStatus>()
+  #discardCount = 0
+  readonly #maps = new Map<number, string>()
+  readonly #everDurable = new Map<EndpointId, number>()
+  /**
+   * The index that each server must recover after a crash. Unset from the arrival of a snapshot, which replaces the log, until the next
+   * start.
+   */
+  readonly #mustRecover = new Map<EndpointId, number>()
+  /** The highest index acknowledged to any client. */
+  #acknowledgedIndex = 0
+  #acknowledgedEpoch = 0
+  #newestKnownEpoch = 0
+  #newestServingEpoch = 0
+
+  readonly #monitors: readonly EndpointId[]
+  #inspect: (node: EndpointId, query: InspectQuery) => unknown = () => null
+  readonly #wiped = new Set<EndpointId>()
+
+  readonly #isSync: boolean
+
+  constructor(servers: readonly EndpointId[], monitors: readonly EndpointId[] = [MONITOR], isSync = true) {
+    this.#isSync = isSync
+    this.#servers = servers
+    this.#monitors = monitors
+  }
+
+  attach(inspect: (node: EndpointId, query: InspectQuery) => unknown): void {
+    this.#inspect = inspect
+  }
+
+  get counters(): Readonly<Record<string, number>> {
+    return { primaries: this.#primaries.size, copies: this.#discardCount }
+  }
+
+  onStep({ node, input, output, status }: NodeStep): void {
+    const now = asPrimaryNodeStatus(status)
+    if (now === null) return
+    const before = this.#statuses.get(node)
+    this.#statuses.set(node, now)
+    const discards = output.events.some(({ type }) => type === 'discarded')
+    if (discards) this.#discardCount++
+    if (now.epoch !== before?.epoch) this.#checkRoleMap(node, now, before)
+    if (now.serves) this.#checkServingPrimary(node, now, before)
+    this.#checkDurability(node, now, before, input.inputs.some(isSnapshotChunk))
+    if (before !== undefined && now.last < before.last && !discards)
+      throw new Violation('log only grows', `the log of ${node} went from ${before.last} entries to ${now.last}, and it discarded none`)
+    if (now.settled > (before?.settled ?? 0)) this.#checkCommit(node, now)
+    if (now.answered > this.#acknowledgedIndex) {
+      if (now.role === 'primary' && now.answered > now.settled)
+        throw new Violation('replicated before answered', `${node} answered entry ${now.answered}, and ${now.settled} are settled`)
+      this.#acknowledgedIndex = now.answered
+      this.#acknowledgedEpoch = epochAt(now, now.answered) ?? this.#acknowledgedEpoch
+    }
+    this.#checkLogMatching(node, now)
+    if (now.discardedAnswered > 0)
+      throw new Violation('nothing answered is given up', `${node} gave up ${now.discardedAnswered} entries that it had answered`)
+  }
+
+  /** Once a monitor's decision is durable, every server in its in-sync set must have every acknowledged write. */
+  onHelperStep({ node, input }: NodeStep): void {
+    if (!this.#isSync || !input.inputs.some(({ kind }) => kind === 'stored')) return
+    const reported = asMonitorStatus(this.#inspect(node, { what: 'status' }))
+    if (reported === null || !reported.isSafe || reported.epoch < this.#newestKnownEpoch) return
+    for (const id of reported.whole) {
+      const status = this.#statuses.get(id)
+      if (status !== undefined && !status.lost && !this.#hasAcknowledgedWrites(status))
+        throw new Violation(
+          'candidates are whole',
+          `${node} would let ${id} take over, which lacks the answered entry ${this.#acknowledgedIndex}`,
+        )
+    }
+  }
+
+  onWipe(node: EndpointId): void {
+    this.#wiped.add(node)
+    this.#mustRecover.delete(node)
+  }
+
+  /**
+   * A server may be wiped only if the monitor durably knows of another in-sync server; otherwise it would correctly never appoint a
+   * primary. A server that is down, lagging or suspected does not count, as it may be removed before the monitor learns of the wipe.
+   */
+  canLoseDisk(node: EndpointId): boolean {
+    if (this.#monitors.includes(node)) return true
+    const newest = Math.max(0, ...[...this.#statuses.values()].map(({ role, last }) => (role === 'primary' ? last : 0)))
+    const keepsUp = (other: EndpointId): boolean => (this.#statuses.get(other)?.last ?? -1) >= newest
+    const { whole = [], quiet = [], isSafe = false } = this.#activeMonitorStatus() ?? {}
+    if (!isSafe) return false
+    return whole.some(
+      (other) =>
+        other !== node && keepsUp(other) && !quiet.includes(other) && (!this.#wiped.has(other) || this.hasRecoveredFromDiskLoss(other)),
+    )
+  }
+
+  #activeMonitorStatus(): MonitorStatus | undefined {
+    const reported = this.#monitors.flatMap((id) => asMonitorStatus(this.#inspect(id, { what: 'status' })) ?? [])
+    return reported.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)[0]
+  }
+
+  /** Each epoch must have exactly one role map, even across a monitor's disk loss. */
+  #checkRoleMap(node: EndpointId, { epoch, map, role }: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
+    if (before !== undefined && epoch < before.epoch)
+      throw new Violation('monotonic epoch', `${node} went from epoch ${before.epoch} to ${epoch}`)
+    this.#newestKnownEpoch = Math.max(this.#newestKnownEpoch, epoch)
+    if (role === 'primary') this.#primaries.set(epoch, node)
+    const text = `${map.primary ?? 'nobody'} with ${map.backups.join(' ') || 'no backup'}`
+    const first = this.#maps.get(epoch) ?? text
+    this.#maps.set(epoch, first)
+    if (first !== text) throw new Violation('one primary an epoch', `epoch ${epoch} has two role maps: ${first}, and ${text}`)
+  }
+
+  /** A serving primary must have every acknowledged write, and no lease may overlap a later primary. */
+  #checkServingPrimary(node: EndpointId, now: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
+    const { epoch, last, leaseMs, map, life } = now
+    this.#newestServingEpoch = Math.max(this.#newestServingEpoch, epoch)
+    if (now.lost || map.primary !== node || map.life !== life)
+      throw new Violation('appointed incarnation', `${node} serves in incarnation ${life}, which the map of epoch ${epoch} does not name`)
+    if (leaseMs !== null && epoch < this.#newestServingEpoch)
+      throw new Violation(
+        'lease',
+        `${node} serves under a lease in epoch ${epoch}, and epoch ${this.#newestServingEpoch} has another primary`,
+      )
+    if (epoch === this.#newestServingEpoch && (before?.serves !== true || before.epoch < epoch) && !this.#hasAcknowledgedWrites(now))
+      throw new Violation(
+        'the primary is whole',
+        `${node} is the primary of epoch ${epoch} with ${last} entries, and lacks the answered entry ${this.#acknowledgedIndex} of epoch ${this.#acknowledgedEpoch}`,
+      )
+  }
+
+  #hasAcknowledgedWrites(status: PrimaryNodeStatus): boolean {
+    if (status.last < this.#acknowledgedIndex || status.lastEpoch < this.#acknowledgedEpoch) return false
+    return (epochAt(status, this.#acknowledgedIndex) ?? this.#acknowledgedEpoch) === this.#acknowledgedEpoch
+  }
+
+  /** Under `replication=sync` an entry may be committed only once the primary and all its backups have synced it. */
+  #checkCommit(node: EndpointId, { settled, map }: PrimaryNodeStatus): void {
+    const late = this.#isSync ? [node, ...map.backups].find((id) => (this.#everDurable.get(id) ?? 0) < settled) : undefined
+    if (late !== undefined)
+      throw new Violation('replicated before answered', `${node} takes entry ${settled} as settled, which ${late} has never synced`)
+  }
+
+  /** Entries that a server reported as synced must survive a crash. */
+  #checkDurability(
+    node: EndpointId,
+    { last, durable }: PrimaryNodeStatus,
+    before: PrimaryNodeStatus | undefined,
+    getsSnapshot: boolean,
+  ): void {
+    this.#everDurable.set(node, Math.max(durable, this.#everDurable.get(node) ?? 0))
+    const needed = this.#mustRecover.get(node)
+    if (getsSnapshot) this.#mustRecover.delete(node)
+    else if (before === undefined && last < (needed ?? 0))
+      throw new Violation('synced entries survive', `${node} had synced ${needed} entries, and restarts with ${last}`)
+    else if (before === undefined || needed !== undefined) this.#mustRecover.set(node, durable)
+  }
+
+  hasRecoveredFromDiskLoss(node: EndpointId): boolean {
+    const status = this.#statuses.get(node)
+    return (
+      status !== undefined &&
+      !status.lost &&
+      (status.role === 'backup' || status.role === 'primary') &&
+      status.last >= this.#acknowledgedIndex
+    )
+  }
+
+  /** All logs must agree at a given epoch and index, and so must the stores built from them. */
+  #checkLogMatching(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: PrimaryNodeStatus): void {
+    const name = `${lastEpoch} ${last}`
+    const firstDigest = this.#logDigests.get(name) ?? digest
+    this.#logDigests.set(name, firstDigest)
+    if (firstDigest !== digest) throw new Violation('one log an epoch', `entry ${last} of epoch ${lastEpoch} on ${node} ends another log`)
+    const store = this.#storeDigests.get(name) ?? sessionDigest
+    this.#storeDigests.set(name, store)
+    if (store !== sessionDigest) throw new Violation('equal stores', `${node} has the log of others up to entry ${last}, and another store`)
+  }
+
+  onSend(): void {}
+
+  onDurable(): void {}
+
+  onCrash(node: EndpointId): void {
+    this.#statuses.delete(node)
+  }
+
+  formatStatus(node: EndpointId, status: unknown): string {
+    const reported = asPrimaryNodeStatus(status)
+    if (reported === null) return `${node} –`
+    const { role, epoch, last, lastEpoch, durable, settled, map, lost } = reported
+    const log = `last ${last} of ${lastEpoch}, on disk ${durable}${role === 'primary' ? `, settled ${settled}` : ''}`
+    return `${node} ${role.padEnd(8)} e${epoch} ${log} | ${map.primary ?? '–'} with ${map.backups.join(' ') || 'nobody'}${lost ? ' lost' : ''}`
+  }
+
+  unsettledReason(nodes: readonly SimNodeView[]): string | null {
+    const statuses = nodes.map(({ id, status }) => [id, asPrimaryNodeStatus(status)] as const)
+    const [, primary] = statuses.find(([, status]) => status?.role === 'primary' && status.serves) ?? []
+    if (primary == null) return 'nobody is the primary'
+    if (primary.map.backups.length < this.#servers.length - 1) return `only ${primary.map.backups.join(' ') || 'the primary'} counts`
+    const other = statuses.find(([, status]) => status?.digest !== primary.digest)
+    return other === undefined ? null : `${other[0]} has another log than the primary`
+  }
+}
+
+function isSnapshotChunk(input: Input): boolean {
+  return input.kind === 'message' && (input.message as { readonly type?: unknown } | null)?.type === 'state'
+}
+
+/** Returns null for an entry older than the tail whose epochs a status includes. */
+function epochAt({ tail, last }: PrimaryNodeStatus, index: number): number | null {
+  let first = last + 1
+  for (const [epoch, count] of tail.toReversed()) {
+    first -= count
+    if (index >= first) return epoch
+  }
+  return null
+}

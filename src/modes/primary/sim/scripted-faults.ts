@@ -1,0 +1,221 @@
+/** Scripted faults of primary mode, for states that need several faults in the right order. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Settings } from '../../../protocol/mode.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import type { FaultInjector } from '../../../sim/nemesis/fault-injector.ts'
+import { ADMIN_CLIENT, type FaultScript, type ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import type { SimEndpoint } from '../../../sim/world/endpoint.ts'
+import type { PrimaryNodeStatus } from '../inspect.ts'
+import { parsePrimaryOptions } from '../settings.ts'
+import { situations } from '../situations.ts'
+import { asMonitorStatus, asPrimaryNodeStatus } from '../view.ts'
+
+type PrimaryFaultScript = (script: FaultScript, settings: Settings) => string | null
+
+/** Clients that write to a partitioned primary, so that its log diverges. */
+const STRAY_CLIENTS = ['c70', 'c71', 'c72', 'c73', 'c74', 'c75']
+const STRAY_KEY = 'r9'
+const POLL_US = 20 * MS
+
+/**
+ * Partitions the primary from its peers but not from clients. Meanwhile the lease is shortened or turned off everywhere else, and the
+ * active monitor restarts.
+ */
+export const leaseShortened: PrimaryFaultScript = (script, settings) => {
+  const { injector: arena, random, after } = script
+  const old = servingPrimary(arena)
+  if (old === null) return null
+  const { silenceUs, pingUs } = parsePrimaryOptions(settings)
+  const longUs = 2 * silenceUs + SECOND
+  const short = random.pick(['off', `${(4 * pingUs) / MS}ms`])
+  setEverywhere(arena, 'lease', `${longUs / MS}ms`)
+  after(3 * pingUs, () => {
+    const rest = allProcesses(arena).filter((endpoint) => endpoint !== old)
+    setLinks(arena, old, rest, 'cut')
+    for (const endpoint of rest) if (endpoint.state === 'up') arena.set(endpoint, 'lease', short)
+    after(random.between(1, 2 * pingUs), () => crashAndRestart(script, activeMonitor(arena), random.chance(0.5)))
+    after(longUs + silenceUs, () => {
+      setLinks(arena, old, rest, 'join')
+      setEverywhere(arena, 'lease', settings.lease ?? 'off')
+    })
+  })
+  return `${old.id} is cut off with a lease of ${longUs / MS} ms, then lease=${short}, and the monitor restarts`
+}
+
+/**
+ * Partitions the primary, which appends unreplicated entries while a successor takes over. Then runs `meanwhile`, and later heals the
+ * partition.
+ */
+function deposeUnnoticed(script: FaultScript, settings: Settings, meanwhile: (old: SimEndpoint) => void): SimEndpoint | null {
+  const { injector: arena, after, ask } = script
+  const old = servingPrimary(arena)
+  if (old === null) return null
+  const rest = allProcesses(arena).filter((endpoint) => endpoint !== old)
+  const epoch = statusOf(old)?.epoch ?? 0
+  setLinks(arena, old, rest, 'cut')
+  for (const client of STRAY_CLIENTS)
+    ask(client, { f: 'put', key: STRAY_KEY, value: `${client}.${arena.now()}`, via: old.id }, failoverUs(settings))
+  const hasSuccessorAnswered = (): boolean =>
+    arena.nodes.map(statusOf).some((status) => status?.serves === true && status.lastEpoch > epoch && status.answered === status.last)
+  runWhen(script, hasSuccessorAnswered, failoverUs(settings) + SECOND, () => {
+    meanwhile(old)
+    after(parsePrimaryOptions(settings).silenceUs, () => setLinks(arena, old, rest, 'join'))
+  })
+  return old
+}
+
+/** The monitors lose their disks while a deposed primary has the longest log, of an older epoch. */
+export const monitorWipedAfterFailover: PrimaryFaultScript = (script, settings) => {
+  const { injector: arena } = script
+  const old = deposeUnnoticed(script, settings, (old) => {
+    for (const monitor of arena.helpers) {
+      if (monitor.state !== 'down') arena.crash(monitor, false)
+      arena.wipe(monitor)
+    }
+    for (const monitor of arena.helpers) arena.restart(monitor)
+    setLinks(arena, old, arena.helpers, 'join')
+  })
+  return old === null ? null : `${old.id} is cut off and replaced, then the monitors lose their disks`
+}
+
+/** A deposed primary gets reads, and then reaches the other servers before it reaches a monitor. */
+export const deposedPrimaryIsAsked: PrimaryFaultScript = (script, settings) => {
+  const { injector: arena, random, ask, after } = script
+  const old = deposeUnnoticed(script, settings, (old) => {
+    for (const [i, key] of ['r1', 'r2', 'n1'].entries()) ask(`c${76 + i}`, { f: 'get', key, value: null, via: old.id }, 300 * MS)
+    after(random.between(10, 100) * MS, () => setLinks(arena, old, arena.nodes, 'join'))
+  })
+  return old === null ? null : `${old.id} is cut off and replaced, and is asked all the same`
+}
+
+/** Under `failover=manual` the primary crashes or loses its disk. An operator promotes an arbitrary server, then a backup. */
+export const manualFailover: PrimaryFaultScript = (script, settings) => {
+  const { injector: arena, random, after, ask, mayWipe } = script
+  const old = servingPrimary(arena)
+  if (old === null) return null
+  const backup = random.pick(statusOf(old)?.map.backups ?? [])
+  const promote = (key: EndpointId, done: () => void): void => {
+    ask(ADMIN_CLIENT, { f: 'promote', key, value: null }, failoverUs(settings) + SECOND, done)
+  }
+  const wipes = mayWipe(old)
+  setEverywhere(arena, 'failover', 'manual')
+  arena.crash(old, random.chance(0.5))
+  if (wipes) arena.wipe(old)
+  if (wipes) after(50 * MS, () => arena.restart(old))
+  promote(random.pick([old.id, old.id, backup]), () => promote(backup, () => undefined))
+  after(failoverUs(settings) + 1_200 * MS, () => {
+    arena.restart(old)
+    setEverywhere(arena, 'failover', 'auto')
+  })
+  return `failover=manual, and ${old.id} ${wipes ? 'loses its disk' : 'dies'}`
+}
+
+/** The primary ships entries that its slow disk has not synced, loses power, and restarts before the monitor times it out. */
+export const primaryLosesTail: PrimaryFaultScript = (script) => {
+  const { injector: arena, after } = script
+  const old = servingPrimary(arena)
+  if (old === null) return null
+  arena.slowDisk(old.id, SECOND)
+  after(200 * MS, () => {
+    arena.slowDisk(old.id, 0)
+    crashAndRestart(script, old, true)
+  })
+  return `the disk of ${old.id} stalls, then it loses power`
+}
+
+/** A backup falls behind and is removed. It may lose its disk, and is promoted as soon as it is back. */
+export const backupFallsBehind: PrimaryFaultScript = (script, settings) => {
+  const { injector: arena, random, after, ask, mayWipe } = script
+  const primary = servingPrimary(arena)
+  if (primary === null) return null
+  const id = random.pick(statusOf(primary)?.map.backups ?? [])
+  const backup = arena.nodes.find((node) => node.id === id && node.state === 'up')
+  if (backup === undefined) return null
+  const peers = random.chance(0.5) ? [primary] : allProcesses(arena)
+  setLinks(arena, backup, peers, 'cut')
+  if (random.chance(0.5) && mayWipe(backup)) {
+    arena.crash(backup, false)
+    arena.wipe(backup)
+    arena.restart(backup)
+  }
+  after(parsePrimaryOptions(settings).silenceUs + random.between(100, 500) * MS, () => {
+    setLinks(arena, backup, peers, 'join')
+    ask(ADMIN_CLIENT, { f: 'promote', key: id, value: null }, 2 * SECOND)
+    if (random.chance(0.5)) after(random.between(1, 300) * MS, () => crashAndRestart(script, backup, true))
+  })
+  return `${id} falls behind, and is promoted when it is back`
+}
+
+/** Partitions the primary together with the active monitor of three, which gets lease requests while the others elect a new leader. */
+export const monitorSplitsOff: PrimaryFaultScript = ({ injector: arena, after }, settings) => {
+  const [monitor, primary] = [activeMonitor(arena), servingPrimary(arena)]
+  if (monitor === undefined || primary === null) return null
+  const rest = allProcesses(arena).filter((endpoint) => endpoint !== monitor && endpoint !== primary)
+  for (const endpoint of [monitor, primary]) setLinks(arena, endpoint, rest, 'cut')
+  after(failoverUs(settings) + 700 * MS, () => {
+    for (const endpoint of [monitor, primary]) setLinks(arena, endpoint, rest, 'join')
+  })
+  return `${monitor.id} and ${primary.id} are cut off together`
+}
+
+/** Partitions a newly appointed primary before the monitor can confirm it. */
+export function successorVanishes(settings: Settings): ScriptedFault {
+  const play = ({ injector: arena, after }: FaultScript): string | null => {
+    const chosen = asMonitorStatus(activeMonitor(arena)?.inspect({ what: 'status' }))?.map.primary
+    const node = arena.nodes.find(({ id }) => id === chosen)
+    if (node === undefined) return null
+    for (const { id } of arena.helpers) arena.network.cut(node.id, id)
+    after(parsePrimaryOptions(settings).silenceUs + 200 * MS, () => setLinks(arena, node, arena.helpers, 'join'))
+    return `the monitor does not hear ${node.id}, which it has just appointed`
+  }
+  return { on: situations.primaryAppointed, chance: 0.4, play }
+}
+
+/** The time from the primary's last ping until a successor can be appointed. */
+function failoverUs(settings: Settings): number {
+  const { silenceUs, leaseUs } = parsePrimaryOptions(settings)
+  return Math.max(silenceUs, Number.isFinite(leaseUs) ? leaseUs : 0)
+}
+
+function statusOf(node: SimEndpoint): PrimaryNodeStatus | null {
+  return node.state === 'up' ? asPrimaryNodeStatus(node.inspect({ what: 'status' })) : null
+}
+
+/** Returns the primary if it is serving and has a backup that could replace it. */
+function servingPrimary(arena: FaultInjector): SimEndpoint | null {
+  const primary = arena.leader()
+  const status = primary === null ? null : statusOf(primary)
+  return status?.serves === true && status.map.backups.length > 0 ? primary : null
+}
+
+function activeMonitor({ helpers }: FaultInjector): SimEndpoint | undefined {
+  return helpers.find((endpoint) => endpoint.state === 'up' && asMonitorStatus(endpoint.inspect({ what: 'status' }))?.role === 'monitor')
+}
+
+function allProcesses({ nodes, helpers }: FaultInjector): readonly SimEndpoint[] {
+  return [...nodes, ...helpers]
+}
+
+/** A process that is down or paused misses the change, so processes may disagree on the setting. */
+function setEverywhere(arena: FaultInjector, name: string, value: string): void {
+  for (const endpoint of allProcesses(arena)) if (endpoint.state === 'up') arena.set(endpoint, name, value)
+}
+
+function setLinks({ network }: FaultInjector, endpoint: SimEndpoint, others: readonly SimEndpoint[], change: 'cut' | 'join'): void {
+  for (const { id } of others.filter((other) => other !== endpoint)) {
+    network[change](endpoint.id, id)
+    network[change](id, endpoint.id)
+  }
+}
+
+/** Crashes a process and restarts it within 50 ms. */
+function crashAndRestart({ injector: arena, random, after }: FaultScript, process: SimEndpoint | undefined, powerCut: boolean): void {
+  if (process?.state !== 'up') return
+  arena.crash(process, powerCut)
+  after(random.between(1, 50) * MS, () => arena.restart(process))
+}
+
+/** Runs `action` once the condition holds, or after `withinUs` at the latest. */
+function runWhen(script: FaultScript, condition: () => boolean, withinUs: number, action: () => void): void {
+  script.after(POLL_US, () => (withinUs <= POLL_US || condition() ? action() : runWhen(script, condition, withinUs - POLL_US, action)))
+}

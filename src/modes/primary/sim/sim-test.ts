@@ -1,0 +1,72 @@
+/**
+ * The simulator test of primary mode. It uses `replication=sync`, which must be linearizable; the other replication modes lose writes by
+ * design.
+ */
+import { seededRandom } from '../../../protocol/random.ts'
+import { SECOND } from '../../../protocol/time.ts'
+import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'
+import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import { defaultSettings, drawFaults, HELPER_FAULTS } from '../../../sim/runner/scenario.ts'
+import type { SimTestFactory } from '../../../sim/sim-test.ts'
+import { monitorIds } from '../failover/monitor-ids.ts'
+import { PrimaryInvariantChecker } from './invariants.ts'
+import * as scripts from './scripted-faults.ts'
+
+const draw = drawKvSimTest(({ nodes, settings }) => new PrimaryInvariantChecker(nodes, monitorIds(settings)), {
+  fullyReplicated: true,
+  servesAsPredicted: false,
+})
+
+/** Live settings that servers may disagree on without any loss of safety. */
+const ODD_LIVE = { 'keep-tail': ['1', '3', '5000'], ping: ['20ms', '50ms'] }
+/** A failover takes seconds, so a seed with too few completed operations may run longer than in other modes. */
+const MAX_CHAOS_US = 20 * SECOND
+/** The share of seeds that have a given scripted fault. */
+const SCRIPT_SHARE = 0.35
+/** The share of seeds that have only scripted faults. In the others, a random crash often ends a script before its decisive moment. */
+const SCRIPTED_ONLY_SHARE = 0.3
+
+export const drawPrimarySimTest: SimTestFactory = (mode, seed, changes) => {
+  const random = seededRandom(`${seed}/primary`)
+  const preset = random.pick(['default', 'fast', 'fast'])
+  const hasLease = random.chance(0.6)
+  const settings = {
+    ...defaultSettings(mode),
+    ...mode.presets[preset],
+    ...(!hasLease && { lease: 'off' }),
+    'keep-tail': random.pick(['1', '3', '20', '5000']),
+    sessions: random.pick(['4096', '4096', '16']),
+    controller: random.pick(['one', 'one', 'raft']),
+  }
+  const extraFaults = [...HELPER_FAULTS, 'promote'].map((name) => [name, random.chance(0.6) ? random.between(1, 4) : 0] as const)
+  const isScriptedOnly = random.chance(SCRIPTED_ONLY_SHARE)
+  const faults: Record<string, number> = isScriptedOnly ? { settings: 1 } : { ...drawFaults(random), ...Object.fromEntries(extraFaults) }
+  // Stray clients open their own sessions, which would evict those of the workload when the session limit is low.
+  const hasSpareSessions = settings.sessions === '4096'
+  const plays = [
+    scripts.leaseShortened,
+    scripts.manualFailover,
+    scripts.primaryLosesTail,
+    scripts.backupFallsBehind,
+    ...(hasSpareSessions ? [scripts.deposedPrimaryIsAsked] : []),
+  ].filter(() => random.chance(isScriptedOnly ? 2 * SCRIPT_SHARE : SCRIPT_SHARE))
+  if (settings.controller === 'raft' && random.chance(2 * SCRIPT_SHARE)) plays.push(scripts.monitorSplitsOff)
+  // Never combine these two: wiping one of three monitors while they re-bootstrap could leave them without a majority for good.
+  if (hasSpareSessions && random.chance(0.5)) plays.push(scripts.monitorWipedAfterFailover)
+  else if (!isScriptedOnly) faults['helper-wipe'] = random.pick([0, 1, 2])
+  // Leases tolerate a clock drift of 10 %, and the clock faults exceed that.
+  if (hasLease || plays.includes(scripts.leaseShortened)) faults.clock = 0
+  const test = draw(mode, seed, {
+    faults,
+    settings,
+    preset: `${preset}${hasLease ? '' : ', no lease'}${settings.controller === 'raft' ? ', three monitors' : ''}`,
+    liveSettingValues: ODD_LIVE,
+    maxFaultPhaseUs: MAX_CHAOS_US,
+    ...changes,
+  })
+  const given = test.scenario.settings
+  const aimedFaults: ScriptedFault[] = plays.map((play) => ({ weight: random.between(4, 10), play: (script) => play(script, given) }))
+  if (random.chance(SCRIPT_SHARE)) aimedFaults.push(scripts.successorVanishes(given))
+  // Add no scripted faults if the caller chose the faults.
+  return changes.faults === undefined ? Object.assign(test, { scriptedFaults: aimedFaults }) : test
+}

@@ -1,0 +1,100 @@
+/**
+ * A server's in-memory log: the newest entries, which lagging followers may still need, and the epoch history. Entries are applied on
+ * arrival, so old ones can be dropped.
+ */
+import { assert } from '../../../protocol/assert.ts'
+import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest, parseDigest } from '../../shared/replication/hash-chain.ts'
+import { EpochHistory, type EpochStart } from './epoch-history.ts'
+import type { PrimaryLogEntry } from './wal-records.ts'
+
+interface StoredEntry {
+  readonly entry: PrimaryLogEntry
+  /** The position of the entry's record in the WAL. */
+  readonly position: number
+}
+
+/** A checksum is recorded every this many entries, so that servers' logs can be compared. */
+const CHECKSUM_INTERVAL = 8
+const MAX_CHECKSUMS = 64
+
+/** A digest of the log up to an index. */
+export type LogChecksum = readonly [index: number, digest: string]
+
+export class ServerLog {
+  #entries: StoredEntry[] = []
+  #epochs = new EpochHistory()
+  #last = 0
+  #digest: Digest = EMPTY_DIGEST
+  #marks: LogChecksum[] = []
+  /** The last index that is durable. */
+  durable = 0
+
+  get last(): number {
+    return this.#last
+  }
+
+  get lastEpoch(): number {
+    return this.#epochs.at(this.#last) ?? 0
+  }
+
+  /** The first index still in memory; `last + 1` if there is none. */
+  get first(): number {
+    return this.#last - this.#entries.length + 1
+  }
+
+  get epochs(): EpochHistory {
+    return this.#epochs
+  }
+
+  get digest(): string {
+    return formatDigest(this.#digest)
+  }
+
+  get marks(): readonly LogChecksum[] {
+    return this.#marks
+  }
+
+  /** Returns null for an index beyond the log, or one whose epoch has been forgotten. */
+  epochAt(index: number): number | null {
+    return index > this.#last ? null : this.#epochs.at(index)
+  }
+
+  entry(index: number): PrimaryLogEntry | null {
+    return this.#entries[index - this.first]?.entry ?? null
+  }
+
+  append(entry: PrimaryLogEntry, position: number): void {
+    assert(entry.index === this.#last + 1, `entry ${entry.index} leaves a gap after ${this.#last}`)
+    this.#epochs.append(entry.epoch, entry.index)
+    this.#last = entry.index
+    this.#digest = extendDigest(this.#digest, entry.bytes)
+    this.#entries.push({ entry, position })
+    if (entry.index % CHECKSUM_INTERVAL === 0) this.#marks = [...this.#marks.slice(1 - MAX_CHECKSUMS), [entry.index, this.digest]]
+  }
+
+  /** Advances `durable` to the last entry at or before this WAL position. */
+  markDurable(position: number): void {
+    for (;;) {
+      const next = this.#entries[this.durable + 1 - this.first]
+      if (next === undefined || next.position > position) return
+      this.durable++
+    }
+  }
+
+  /** Trims the log to about `maxEntries`, but never drops an entry that is not yet durable or is at or after `firstNeeded`. */
+  trim(maxEntries: number, firstNeeded: number): void {
+    const excess = Math.min(this.#entries.length - maxEntries, firstNeeded - this.first, this.durable + 1 - this.first)
+    // Trim in batches, because each splice copies the rest of the array.
+    if (excess > maxEntries / 4 || (excess > 0 && maxEntries < CHECKSUM_INTERVAL)) this.#entries.splice(0, excess)
+  }
+
+  /** Empties the log so that it continues after a snapshot that ends at `index`. */
+  resetToSnapshot(index: number, epochs: readonly EpochStart[], digest: string): void {
+    this.#entries = []
+    this.#epochs = new EpochHistory(epochs)
+    this.#last = index
+    this.#digest = parseDigest(digest)
+    this.#marks = []
+    this.durable = index
+  }
+}

@@ -1,0 +1,150 @@
+/** Leader election (Raft paper §5.2, §5.4.1), with PreVote (dissertation §9.6). */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { quorumSize } from '../membership/quorum.ts'
+import type { RaftPeerMessage } from '../messages.ts'
+import type { RaftState } from '../node-state.ts'
+import { hasActivePromise } from '../reads/leader-lease.ts'
+import { situations } from '../situations.ts'
+import {
+  becomeCandidate,
+  becomeFollower,
+  becomeLeader,
+  becomePreCandidate,
+  canCampaign,
+  hasActiveLeader,
+  resetElectionTimer,
+} from './role-transitions.ts'
+
+type MessageOf<T extends RaftPeerMessage['type']> = Extract<RaftPeerMessage, { type: T }>
+
+/** Starts a pre-vote or an election after the election timeout has elapsed. */
+export function campaign(raft: RaftState): void {
+  if (!canCampaign(raft)) {
+    becomeFollower(raft, raft.term, null, 'its leader is silent')
+    raft.electionDeadlineUs = Number.POSITIVE_INFINITY
+    return
+  }
+  if (hasActivePromise(raft)) {
+    raft.electionDeadlineUs = raft.promisedUntilUs
+    return
+  }
+  if (raft.role === 'candidate') reached(situations.electionRetried)
+  resetElectionTimer(raft)
+  if (raft.options.preVote) {
+    becomePreCandidate(raft)
+    recordVote(raft, raft.id, true)
+  } else {
+    startElection(raft)
+  }
+  requestVotes(raft)
+}
+
+/** Starts an election at once, without PreVote, because the leader is transferring leadership to this node. */
+export function campaignForTransfer(raft: RaftState): void {
+  if (!canCampaign(raft)) return
+  startElection(raft, true)
+  requestVotes(raft)
+}
+
+function startElection(raft: RaftState, isTransfer = false): void {
+  becomeCandidate(raft, isTransfer)
+  resetElectionTimer(raft)
+  countOwnVote(raft)
+}
+
+/** Requests a vote from every peer that has not replied. Called again periodically, since datagrams may be lost. */
+export function requestVotes(raft: RaftState): void {
+  const { candidacy } = raft
+  if (candidacy === null) return
+  candidacy.resendUs = raft.nowUs + raft.options.heartbeatUs
+  const position = { term: candidacy.term, lastIndex: raft.log.last, lastTerm: raft.log.lastTerm }
+  const { membership, log } = raft
+  const peers = raft.bug === 'old-voters-count' ? log.configurations.allKnownIds.filter((id) => id !== raft.id) : membership.others(raft.id)
+  for (const peer of peers) {
+    if (candidacy.votes.has(peer)) continue
+    if (raft.role === 'pre-candidate') raft.send(peer, { type: 'pre-vote', ...position })
+    // Send only once the advertised log is durable. Otherwise a candidate could crash, restart with a shorter log, campaign in the same
+    // term again, and win with a vote granted to the longer log.
+    else raft.sendDurably(peer, { type: 'vote', ...position, ...(candidacy.isTransfer && { handed: true }) })
+  }
+}
+
+/** Counts the candidate's own vote once it is durable. An fsync from an earlier candidacy has a lower WAL position and does not count. */
+export function countOwnVote(raft: RaftState): void {
+  if (raft.role !== 'candidate' || raft.candidacy === null || raft.candidacy.votes.has(raft.id)) return
+  if (raft.durable >= raft.candidacy.ownVoteAt || raft.bug === 'reply-before-sync') recordVote(raft, raft.id, true)
+}
+
+function recordVote(raft: RaftState, from: EndpointId, granted: boolean): void {
+  const { candidacy } = raft
+  if (candidacy === null) return
+  candidacy.votes.set(from, candidacy.votes.get(from) === true || granted)
+  const { votes: answers } = candidacy
+  if (isElected(raft, answers)) {
+    if (raft.role === 'candidate') {
+      becomeLeader(raft)
+      return
+    }
+    startElection(raft)
+    requestVotes(raft)
+  }
+  // Once rejections make a quorum impossible, revert to follower and wait for the next timeout.
+  if (raft.membership.hasQuorum((id) => answers.get(id) !== false)) return
+  reached(situations.candidateRefused)
+  becomeFollower(raft, raft.term, null, 'refused by a majority')
+}
+
+/**
+ * Drops a vote request while a lease promise holds and no leader is known. The candidate resends it; a rejection would delay the election.
+ */
+function dropIfPromised(raft: RaftState): boolean {
+  if (!hasActivePromise(raft) || raft.leader !== null) return false
+  raft.drop('vote-while-bound')
+  return true
+}
+
+function isElected({ membership, bug }: RaftState, answers: ReadonlyMap<EndpointId, boolean>): boolean {
+  if (bug !== 'old-voters-count') return membership.hasQuorum((id) => answers.get(id) === true)
+  return [...answers.values()].filter((granted) => granted).length >= quorumSize(membership.voters.length)
+}
+
+/** Answers a PreVote request without changing the term, the vote or the election timer. */
+export function handlePreVote(raft: RaftState, from: EndpointId, request: MessageOf<'pre-vote'>): void {
+  if (dropIfPromised(raft)) return
+  const granted =
+    request.term > raft.term && raft.log.isUpToDate(request.lastIndex, request.lastTerm) && !hasActiveLeader(raft) && !raft.lostDisk
+  raft.sendDurably(from, { type: 'pre-vote-reply', term: granted ? request.term : raft.term, granted })
+}
+
+export function handlePreVoteReply(raft: RaftState, from: EndpointId, reply: MessageOf<'pre-vote-reply'>): void {
+  // Adopt a higher term from a rejection. Otherwise two nodes can reject each other forever, one for its term and one for its log.
+  if (!reply.granted && reply.term > raft.term) {
+    becomeFollower(raft, reply.term, null, `${from} is in term ${reply.term}`)
+    return
+  }
+  if (raft.role !== 'pre-candidate' || raft.candidacy === null) return
+  if (reply.granted && reply.term !== raft.candidacy.term) return
+  if (!reply.granted && reply.term !== raft.term) return
+  recordVote(raft, from, reply.granted)
+}
+
+/** Handles RequestVote. The caller has already adopted the request's term if it is higher. */
+export function handleVote(raft: RaftState, from: EndpointId, request: MessageOf<'vote'>): void {
+  if (request.handed !== true && dropIfPromised(raft)) return
+  const canVote = raft.vote === from || (raft.vote === null && raft.leader === null) || raft.bug === 'double-vote'
+  const isUpToDate = raft.log.isUpToDate(request.lastIndex, request.lastTerm)
+  if (!isUpToDate) reached(situations.staleLogRefused)
+  const granted = request.term === raft.term && canVote && isUpToDate && !raft.lostDisk
+  if (granted) {
+    raft.setHardState(raft.term, from)
+    if (raft.role === 'follower') resetElectionTimer(raft)
+    raft.emit('vote-granted', { term: raft.term, to: from })
+  }
+  raft.sendDurably(from, { type: 'vote-reply', term: raft.term, granted })
+}
+
+export function handleVoteReply(raft: RaftState, from: EndpointId, reply: MessageOf<'vote-reply'>): void {
+  if (raft.role === 'candidate' && reply.term === raft.term) recordVote(raft, from, reply.granted)
+}

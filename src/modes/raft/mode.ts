@@ -1,0 +1,63 @@
+/** The `Mode` definition of Raft: one leader, a replicated log and a linearizable store. */
+
+import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
+import { operationsOf } from '../../models/operations.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { bugs } from './bugs.ts'
+import { RaftClient } from './client.ts'
+import { glossary } from './glossary.ts'
+import { quorumSize } from './membership/quorum.ts'
+import { MEMBERSHIP_OPERATIONS } from './messages.ts'
+import { RaftNode } from './node.ts'
+import { parseRaftOptions, presets, settings } from './settings.ts'
+import { findSettingsConflict } from './settings-conflicts.ts'
+import { situations } from './situations.ts'
+import { asRaftStatus, clusterMembershipOf, describeRaftEvent, raftCounters, raftSubjects, summarizeRaft } from './view/cluster-view.ts'
+import { predictRaftHealth } from './view/health-prediction.ts'
+import { RaftLiveInvariants } from './view/live-invariants.ts'
+import { lockQueueSubjects } from './view/lock-queue-subjects.ts'
+import { recentlyWrittenKeys } from './view/recent-keys.ts'
+import { raftStatusRow } from './view/status-row.ts'
+
+export const raft: Mode = {
+  name: 'raft',
+  settings,
+  presets,
+  banner: {
+    claim: 'agree on one store',
+    tries: ['put city Oslo', 'kill leader', 'get city'],
+    keeps: { word: 'log', means: 'the logs side by side, aligned by index' },
+  },
+  leaderLabels: { lead: 'leader', follow: 'follower', followAll: 'followers', term: 'term', event: 'became-leader' },
+  glossary,
+  situations: Object.values(situations),
+  bugs,
+  operations: ['get', ...operationsOf('keys'), ...operationsOf('locks'), ...operationsOf('queues'), ...MEMBERSHIP_OPERATIONS],
+  dataCommands: lockQueueCommands,
+  dataOptions: fenceOptions,
+  hasRecoveredFromDiskLoss: (status) => asRaftStatus(status)?.lostDisk === false,
+  membershipInLog: true,
+  membership: (nodes) => {
+    const membership = clusterMembershipOf(nodes)
+    return membership === null ? null : { members: membership.ids, voters: membership.voters }
+  },
+  createNode: (options) => new RaftNode(options),
+  createClient: (options) => new RaftClient(options),
+  validateSettings: findSettingsConflict,
+  predictHealth: predictRaftHealth,
+  // Allows for one election timeout and several split votes.
+  settleTimeMs: (given) => (10 * parseRaftOptions(given).electionMaxUs) / 1_000,
+  // The last heartbeat may already be one heartbeat interval old.
+  failureTimeoutMs: (given) => (parseRaftOptions(given).electionMinUs - parseRaftOptions(given).heartbeatUs) / 1_000,
+  subjects: raftSubjects,
+  keySubjects: lockQueueSubjects,
+  summarize: summarizeRaft,
+  statusRow: raftStatusRow,
+  createInvariantWatch: () => new RaftLiveInvariants(),
+  readSource: () => 'lead',
+  counters: raftCounters,
+  recentKeys: recentlyWrittenKeys,
+  faultTolerance: (nodes) => nodes - quorumSize(nodes),
+  describeEvent: describeRaftEvent,
+  finalChecks: ['nothing-lost', 'linearizable', 'locks', 'queue'],
+}

@@ -1,0 +1,310 @@
+/**
+ * All state of a Raft node, and the output of the current step. The protocol rules are functions over this state, in election/,
+ * replication/, reads/, snapshot/ and membership/.
+ */
+
+import type { ShardOwnerFactory } from '../../models/composite-store.ts'
+import { assert } from '../../protocol/assert.ts'
+import {
+  type EndpointId,
+  emptyOutput,
+  type MachineEvent,
+  type Message,
+  type Output,
+  type Send,
+  type Stream,
+} from '../../protocol/machine.ts'
+import type { NodeMachineOptions } from '../../protocol/mode.ts'
+import type { Random } from '../../protocol/random.ts'
+import type { BoundedMap } from '../../util/bounded-map.ts'
+import type { ChangeProgress } from '../shared/client/messages.ts'
+import { AttemptTracker } from '../shared/replication/attempt-tracker.ts'
+import { RefusedClients } from '../shared/replication/refused-clients.ts'
+import { ReplicatedStore } from '../shared/replication/replicated-store.ts'
+import { parseRaftBug, type RaftBug } from './bugs.ts'
+import type { LeadershipTransfer } from './election/leadership-transfer.ts'
+import type { LearnerCatchUp } from './membership/learner-catch-up.ts'
+import { Membership } from './membership/membership.ts'
+import type { RaftMessage, RaftPeerMessage } from './messages.ts'
+import type { LeaderLease } from './reads/leader-lease.ts'
+import { FollowerReadQueue, type LeaderReadQueue } from './reads/read-queues.ts'
+import type { ReadRounds } from './reads/read-rounds.ts'
+import type { FollowerProgress } from './replication/follower-progress.ts'
+import { LogClock } from './replication/log-clock.ts'
+import { parseRaftOptions, type RaftOptions } from './settings.ts'
+import { SnapshotState } from './snapshot/snapshot-state.ts'
+import { RaftLog } from './storage/raft-log.ts'
+import { type DecodedEntry, encodeEntry, encodeHardState, type RaftCommand, type RaftWalRecord } from './storage/wal-records.ts'
+
+export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
+
+/** The state of one election or pre-vote round. */
+export interface Candidacy {
+  /** The term that the node is campaigning for. */
+  readonly term: number
+  /** The reply of each voter. Keyed by voter, so that a duplicated datagram counts once. */
+  readonly votes: Map<EndpointId, boolean>
+  /** WAL position of the candidate's own vote, which counts once it is durable; 0 in a pre-vote. */
+  ownVoteAt: number
+  resendUs: number
+  /** Whether the leader requested this election with TimeoutNow. */
+  readonly isTransfer: boolean
+}
+
+export interface WaitingClient {
+  readonly client: EndpointId
+  readonly request: string
+  readonly attempt: number
+  /** The first attempt that arrived, if this one is a retry. */
+  readonly heard?: number
+}
+
+export interface LeaderState {
+  readonly progress: Map<EndpointId, FollowerProgress>
+  /** The number of the latest heartbeat round. */
+  round: number
+  nextHeartbeatUs: number
+  /** The highest index released for sending to followers, and when it was released. */
+  released: number
+  releasedUs: number
+  /** When the next batched message is due; Infinity if none is waiting. */
+  nextSendUs: number
+  /** When the commit index last advanced. */
+  committedUs: number
+  /** The earliest time from which CheckQuorum measures silence. */
+  listeningSinceUs: number
+  /** The client waiting for each uncommitted entry, by index. */
+  readonly waiters: Map<number, WaitingClient>
+  /** Each session's write that is appended but not yet applied, so that a retry needs no second entry. */
+  readonly pendingWrites: Map<number, { readonly serial: number; readonly index: number; readonly sinceUs: number }>
+  readonly reads: LeaderReadQueue
+  readonly readRounds: ReadRounds
+  readonly lease: LeaderLease
+  uncommittedBytes: number
+  /** Catch-up progress of the learners that await promotion. */
+  readonly catchUps: Map<EndpointId, LearnerCatchUp>
+  /** For each removal request, the heartbeat round after which a quorum of the remaining voters must reply. */
+  readonly quorumCheckRounds: BoundedMap<string, number>
+  /** Membership requests that were definitely refused, by request id. */
+  readonly refusedChanges: BoundedMap<string, ChangeProgress>
+  /** Membership requests for which this leader started a change. */
+  readonly begunChanges: BoundedMap<string, true>
+  transfer: LeadershipTransfer | null
+}
+
+/** Number of membership requests that a leader remembers. Users issue them, so they are few. */
+export const MAX_TRACKED_CHANGES = 256
+
+export class RaftState {
+  readonly id: EndpointId
+  readonly bug: RaftBug
+  readonly random: Random
+  readonly log: RaftLog
+  readonly store: ReplicatedStore
+  readonly snapshots = new SnapshotState()
+  readonly attempts = new AttemptTracker()
+  readonly clock = new LogClock()
+  readonly followerReads = new FollowerReadQueue()
+  readonly dropped = new Map<string, number>()
+  readonly refusedClients = new RefusedClients()
+  options: RaftOptions
+
+  nowUs = 0
+  incarnation = 1
+  /** The incarnation in which this node lost its disk; 0 if it never did. */
+  lostIn = 0
+  term = 0
+  vote: EndpointId | null = null
+  role: RaftRole = 'follower'
+  /** The leader of the current term, if known. */
+  leader: EndpointId | null = null
+  candidacy: Candidacy | null = null
+  leadership: LeaderState | null = null
+  applied = 0
+  /** The highest index at which this incarnation's log is known to match the current leader's. */
+  matchedIndex = 0
+  electionDeadlineUs = Number.POSITIVE_INFINITY
+  lastLeaderContactUs = Number.NEGATIVE_INFINITY
+  /** The node must not vote until this time, because of a lease promise that it made or may have made before a restart. */
+  promisedUntilUs = Number.NEGATIVE_INFINITY
+  /** The longest lease promise that may still be in effect, and the WAL position of the record that stores it. */
+  longestPromiseUs = 0
+  private promiseAt = 0
+  /** The promise duration that leaders currently request, and since when it has been unchanged. */
+  private requestedPromise = { us: 0, sinceUs: 0 }
+  /** Number of reads served under the leader lease. */
+  leaseReads = 0
+  electionsStarted = 0
+  electionsWon = 0
+  /** The last written and the last durable position in the WAL's `log` stream. */
+  position = 0
+  durable = 0
+  /** The last written and the last durable position in the `bulk` stream, which holds snapshot chunks. */
+  bulkPosition = 0
+  bulkDurable = 0
+  lastCommitEventUs = Number.NEGATIVE_INFINITY
+  reportedCommit = 0
+  /** The log's last index when this incarnation started. */
+  recoveredLast = 0
+  private isHardStateDirty = false
+  private output: Output = emptyOutput()
+  private awaitingSync: Send[] = []
+
+  /** `createOwner` is given if this cluster is one replica group of a sharded store. */
+  constructor(nodeOptions: NodeMachineOptions, createOwner: ShardOwnerFactory | null = null) {
+    this.id = nodeOptions.id
+    this.bug = parseRaftBug(nodeOptions.bug)
+    this.random = nodeOptions.random
+    this.options = parseRaftOptions(nodeOptions.settings)
+    this.log = new RaftLog(new Membership({ voters: nodeOptions.members }))
+    this.store = new ReplicatedStore(this.options.sessions, this.bug, createOwner)
+  }
+
+  /** The current configuration: the newest in the log, committed or not. */
+  get membership(): Membership {
+    const { commit, configurations } = this.log
+    if (this.bug === 'members-at-commit') return configurations.at(commit)
+    const { newest } = configurations
+    return this.bug === 'new-majority-only' ? new Membership({ ...newest, outgoing: [] }) : newest
+  }
+
+  /**
+   * Whether this node lost its disk and has not been readmitted. It has forgotten its votes and acknowledgements, so it neither votes nor
+   * counts towards a quorum. A node that is readmitted and later removed stays trusted.
+   */
+  get lostDisk(): boolean {
+    if (this.lostIn === 0 || this.bug === 'trust-wiped') return false
+    const configuration = this.membership.has(this.id) ? this.membership : this.log.configurations.newestWith(this.id)
+    return configuration?.trusts(this.id, this.lostIn) !== true
+  }
+
+  send(to: EndpointId, message: RaftMessage): void {
+    this.output.send.push({ to, message })
+  }
+
+  /** Sends the message once everything written to the `bulk` stream so far is durable. */
+  sendAfterBulkSync(to: EndpointId, message: RaftPeerMessage): void {
+    if (this.bulkPosition <= this.bulkDurable) this.send(to, message)
+    else this.output.sendAfter.push({ to, message, stream: 'bulk', upTo: this.bulkPosition })
+  }
+
+  /** Sends the message once all WAL writes, including this step's, are durable. Votes and acknowledgements require this. */
+  sendDurably(to: EndpointId, message: RaftPeerMessage): void {
+    this.awaitingSync.push({ to, message })
+  }
+
+  emit(type: string, fields: Readonly<Record<string, unknown>> = {}): void {
+    const event: MachineEvent = { type, ...fields }
+    this.output.events.push(event)
+  }
+
+  drop(reason: string): void {
+    this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1)
+  }
+
+  setHardState(term: number, vote: EndpointId | null): void {
+    assert(term >= this.term, `term would go back from ${this.term} to ${term}`)
+    if (term === this.term && vote === this.vote) return
+    // Persist a vote cast in this step before the new term overwrites it.
+    if (term > this.term && this.vote !== null) this.storeHardState()
+    if (term > this.term) this.matchedIndex = 0
+    this.term = term
+    this.vote = vote
+    this.isHardStateDirty = true
+  }
+
+  /** Restores the hard state from a WAL record, without marking it dirty. */
+  recoverHardState({ term, vote, lostIn, promiseUs }: Extract<RaftWalRecord, { kind: 'hard' }>): void {
+    assert(term >= this.term, `stored term goes back from ${this.term} to ${term}`)
+    this.term = term
+    this.vote = vote
+    this.lostIn = lostIn
+    this.longestPromiseUs = promiseUs
+  }
+
+  /** Records that the votes and acknowledgements of earlier incarnations were lost with the disk. */
+  recordDiskLoss(): void {
+    this.lostIn = this.incarnation
+    this.isHardStateDirty = true
+  }
+
+  clearDiskLoss(): void {
+    this.lostIn = 0
+    this.isHardStateDirty = true
+  }
+
+  /** Persists the longest promise duration. Returns true once it is durable. */
+  storeLongestPromise(us: number): boolean {
+    if (us !== this.requestedPromise.us) this.requestedPromise = { us, sinceUs: this.nowUs }
+    // All longer promises have expired. Keeping their duration would delay the first election after every restart.
+    if (us < this.longestPromiseUs && this.nowUs - this.requestedPromise.sinceUs >= this.longestPromiseUs) {
+      this.longestPromiseUs = us
+      this.isHardStateDirty = true
+    }
+    if (us > this.longestPromiseUs) {
+      this.longestPromiseUs = us
+      this.isHardStateDirty = true
+      this.promiseAt = this.storeHardState()
+    }
+    return this.durable >= this.promiseAt
+  }
+
+  /** Writes the hard state if it changed. Returns a WAL position that covers it. */
+  storeHardState(): number {
+    if (!this.isHardStateDirty) return this.position
+    this.isHardStateDirty = false
+    const vote = this.bug === 'forget-vote' ? null : this.vote
+    return this.storeRecord(encodeHardState(this.term, vote, this.longestPromiseUs, this.lostIn))
+  }
+
+  storeRecord(bytes: Uint8Array): number {
+    this.output.store.push({ stream: 'log', bytes })
+    this.position++
+    return this.position
+  }
+
+  storeBulk(bytes: Uint8Array): number {
+    this.output.store.push({ stream: 'bulk', bytes })
+    this.bulkPosition++
+    return this.bulkPosition
+  }
+
+  /** Writes the hard state again, so that older records can be compacted. Returns its WAL position. */
+  rewriteHardState(): number {
+    this.isHardStateDirty = true
+    return this.storeHardState()
+  }
+
+  /** Allows the host to discard the stream's records up to this position. */
+  compact(stream: Stream, upTo: number): void {
+    if (upTo > 0) this.output.compact.push({ stream, upTo })
+  }
+
+  /** Appends a new entry in the current term. */
+  appendCommand(command: RaftCommand): DecodedEntry {
+    const entry = encodeEntry(this.log.last + 1, this.term, command)
+    this.appendEntry(entry)
+    return entry
+  }
+
+  appendEntry(entry: DecodedEntry): void {
+    // Write the term first: an entry must never be durable before its term is.
+    this.storeHardState()
+    this.log.append(entry, this.storeRecord(entry.bytes))
+  }
+
+  /** Ends the step: writes the hard state, and puts `sendDurably` messages behind a durability barrier unless the WAL is already synced. */
+  finishStep(deadlineUs: number): Output {
+    this.storeHardState()
+    const messages: readonly { to: EndpointId; message: Message }[] = this.awaitingSync
+    for (const { to, message } of messages) {
+      if (this.position <= this.durable || this.bug === 'reply-before-sync') this.output.send.push({ to, message })
+      else this.output.sendAfter.push({ to, message, stream: 'log', upTo: this.position })
+    }
+    const output = this.output
+    output.deadlineUs = deadlineUs
+    this.output = emptyOutput()
+    this.awaitingSync = []
+    return output
+  }
+}

@@ -1,0 +1,4 @@
+import { runNode } from '../../runtime/process/run-node.ts'
+import { raft } from './mode.ts'
+
+runNode(raft)

@@ -1,0 +1,90 @@
+/**
+ * Lease reads (Raft dissertation §6.4.1): while a quorum has promised not to elect another leader, the leader serves reads locally.
+ *
+ * Heartbeats request the promise. A voter times it on its own clock from the heartbeat's arrival. The leader times its lease from the
+ * earlier moment of sending, and uses only part of the duration to allow for clock drift. A restart forgets the promise but not its maximum
+ * length, and the voter does not vote for that long.
+ *
+ * The host reads the clock after it has received a step's datagrams, so a lease that is valid at `nowUs` was valid when the read arrived. A
+ * process pause before the reply is sent only delays a result that was correct after the read began.
+ */
+
+import type { RaftState } from '../node-state.ts'
+import { quorumProgress } from '../replication/quorum-progress.ts'
+
+interface HeartbeatRound {
+  readonly number: number
+  readonly sentUs: number
+}
+
+/** The leader's record of the heartbeat rounds on which its lease is based. */
+export class LeaderLease {
+  /** Set once TimeoutNow is sent, which overrides the promises. It stays set for the term, since the message may arrive late. */
+  isRevoked = false
+  /** Heartbeat rounds that requested a promise and have not expired, oldest first. */
+  #rounds: readonly HeartbeatRound[] = []
+  #lengthUs = 0
+
+  recordRound(round: number, nowUs: number, lengthUs: number): void {
+    // If the lease length changed, discard earlier rounds: their promises may be shorter.
+    const valid = lengthUs === this.#lengthUs ? this.#rounds : []
+    this.#rounds = [...valid.filter(({ sentUs }) => nowUs - sentUs < lengthUs), { number: round, sentUs: nowUs }]
+    this.#lengthUs = lengthUs
+  }
+
+  /** Returns the end of the lease, given that a quorum has promised in this round or a later one. */
+  expiryUs(round: number): number {
+    const found = this.#rounds.find(({ number }) => number === round)
+    return found === undefined ? Number.NEGATIVE_INFINITY : found.sentUs + this.#lengthUs
+  }
+}
+
+/** Called by the leader at the start of a heartbeat round. Returns the promise duration to request, or 0 if lease reads are off. */
+export function requestLeasePromise(raft: RaftState): number {
+  const { leadership, options, nowUs } = raft
+  if (leadership === null || options.reads !== 'lease') return 0
+  leadership.lease.recordRound(leadership.round, nowUs, leaseLengthUs(raft))
+  return options.electionMinUs
+}
+
+/** The lease is shorter than the promise, as a margin for clock drift. */
+function leaseLengthUs({ options, bug }: RaftState): number {
+  const percent = bug === 'no-lease-margin' ? 100 : options.leasePercent
+  return Math.floor((options.electionMinUs * percent) / 100)
+}
+
+/** Whether this node is the leader and its lease guarantees that no other leader has been elected. */
+export function holdsLease(raft: RaftState): boolean {
+  const { leadership, options, bug, nowUs } = raft
+  if (leadership === null || options.reads !== 'lease' || leadership.lease.isRevoked) return false
+  if (bug === 'lease-from-answer') {
+    return (
+      nowUs <
+      quorumProgress(raft, nowUs, (peer) => (peer.promisedRound > 0 ? peer.lastAckUs : Number.NEGATIVE_INFINITY)) + leaseLengthUs(raft)
+    )
+  }
+  const checkedAtUs = bug === 'lease-by-timer' ? leadership.nextHeartbeatUs - options.heartbeatUs : nowUs
+  return checkedAtUs < leadership.lease.expiryUs(quorumProgress(raft, leadership.round, (peer) => peer.promisedRound))
+}
+
+/** Revokes the lease on a leadership transfer, since voters may elect the target despite their promises. */
+export function revokeLease({ leadership, bug }: RaftState): void {
+  if (leadership !== null && bug !== 'lease-after-transfer') leadership.lease.isRevoked = true
+}
+
+/** Promises the leader not to vote for `requestedUs`. Returns the promised duration, or 0 if no promise is made. */
+export function grantLeasePromise(raft: RaftState, requestedUs: number): number {
+  if (requestedUs === 0 || !raft.options.leaseRefusal || raft.lostDisk || !raft.storeLongestPromise(requestedUs)) return 0
+  raft.promisedUntilUs = Math.max(raft.promisedUntilUs, raft.nowUs + requestedUs)
+  return requestedUs
+}
+
+/** A restarted voter may have just made a lease promise, so it does not vote for the longest promise duration. */
+export function honourOldPromises(raft: RaftState): void {
+  if (raft.bug !== 'forget-promise') raft.promisedUntilUs = raft.nowUs + raft.longestPromiseUs
+}
+
+/** Whether a lease promise may still forbid this node to vote, even for itself. */
+export function hasActivePromise(raft: RaftState): boolean {
+  return raft.nowUs < raft.promisedUntilUs
+}

@@ -1,0 +1,173 @@
+/**
+ * Linearizable reads with ReadIndex (Raft dissertation §6.4): record the commit index, confirm leadership with a heartbeat round, wait
+ * until the index is applied, and reply. The leader numbers the rounds itself: with an id that a client or the network can repeat, an old
+ * acknowledgement could confirm a new read.
+ */
+
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { ClientMessage } from '../../shared/client/messages.ts'
+import { isTransferring } from '../election/leadership-transfer.ts'
+import type { RaftPeerMessage } from '../messages.ts'
+import type { RaftState } from '../node-state.ts'
+import { refuseClient } from '../replication/client-refusals.ts'
+import { sendCommitIndex, sendHeartbeats } from '../replication/log-replication.ts'
+import { quorumProgress } from '../replication/quorum-progress.ts'
+import { situations } from '../situations.ts'
+import { holdsLease } from './leader-lease.ts'
+import type { ClientRead, PendingRead } from './read-queues.ts'
+
+export function handleRead(raft: RaftState, client: EndpointId, request: Extract<ClientMessage, { type: 'read' }>): void {
+  const read: ClientRead = { client, request: request.request, attempt: request.attempt, key: request.key }
+  if (raft.leadership !== null) {
+    if (raft.bug === 'local-reads') {
+      serveRead(raft, read)
+      return
+    }
+    if (!raft.leadership.reads.add({ kind: 'client', read })) refuseRead(raft, { kind: 'client', read }, 'overloaded')
+    return
+  }
+  if (raft.leader === null) {
+    refuseRead(raft, { kind: 'client', read })
+    return
+  }
+  if (!raft.followerReads.add(read)) refuseRead(raft, { kind: 'client', read }, 'overloaded')
+}
+
+/** Handles a follower's request for a read index. */
+export function handleReadIndex(raft: RaftState, peer: EndpointId, request: Extract<RaftPeerMessage, { type: 'read-index' }>): void {
+  if (raft.leadership?.reads.add({ kind: 'peer', peer, id: request.id }) !== true) refuseRead(raft, { kind: 'peer', peer, id: request.id })
+}
+
+export function handleReadIndexReply(raft: RaftState, reply: Extract<RaftPeerMessage, { type: 'read-index-reply' }>): void {
+  if (reply.index !== null) {
+    if (reply.index > raft.applied) reached(situations.followerReadAwaitsLog)
+    raft.followerReads.resolve(reply.id, reply.index)
+    return
+  }
+  if (raft.followerReads.inFlight?.id === reply.id) refuseFollowerReads(raft)
+}
+
+/**
+ * Called at the end of a leader's step. Serves waiting reads under the lease, or starts a heartbeat round for them if none is in flight.
+ */
+export function startReadRound(raft: RaftState): void {
+  const { leadership } = raft
+  if (leadership === null || !leadership.reads.hasWaiting) return
+  if (!hasCommittedInTerm(raft)) {
+    reached(holdsLease(raft) ? situations.leaseBeforeCommit : situations.readAwaitsCommit)
+    return
+  }
+  if (holdsLease(raft)) {
+    reached(situations.leaseRead)
+    const reads = leadership.reads.takeWaiting()
+    raft.leaseReads += reads.length
+    serveReads(raft, reads, raft.log.commit)
+    return
+  }
+  if (raft.options.reads === 'lease' && leadership.lease.isRevoked && !isTransferring(raft)) reached(situations.readAfterAbandonedOffer)
+  if (leadership.reads.hasRoundInFlight) {
+    if (raft.bug === 'join-old-round') assignReadsToRound(raft)
+    return
+  }
+  sendHeartbeats(raft, leadership.readRounds.begin(raft))
+  assignReadsToRound(raft)
+}
+
+/** Called on a leader's tick. Sends heartbeats to all followers if the chosen quorum is slow to confirm a read round. */
+export function broadcastSlowReadRound(raft: RaftState): void {
+  const { leadership } = raft
+  if (leadership === null || raft.nowUs < leadership.readRounds.broadcastAtUs) return
+  sendHeartbeats(raft)
+  assignReadsToRound(raft)
+}
+
+/** Assigns all waiting reads to the heartbeat round that has just started. */
+export function assignReadsToRound(raft: RaftState): void {
+  const { leadership } = raft
+  if (leadership !== null && hasCommittedInTerm(raft)) leadership.reads.assignToRound(leadership.round, raft.log.commit)
+}
+
+/** Until it commits an entry of its own term, a leader's commit index may lag behind its predecessor's (Raft paper §8). */
+function hasCommittedInTerm(raft: RaftState): boolean {
+  return raft.log.termAt(raft.log.commit) === raft.term
+}
+
+/** Serves the reads whose heartbeat round a quorum has acknowledged. All committed entries are already applied. */
+export function confirmReads(raft: RaftState): void {
+  const { leadership } = raft
+  if (leadership === null || !leadership.reads.hasRoundInFlight) return
+  const round = quorumProgress(raft, leadership.round, (peer) => peer.round)
+  const confirmed = leadership.reads.confirm(round)
+  if (confirmed.length > 0) leadership.readRounds.recordConfirmed(raft, round)
+  for (const { reads, index } of confirmed) serveReads(raft, reads, index)
+}
+
+function serveReads(raft: RaftState, reads: readonly PendingRead[], index: number): void {
+  for (const pending of reads) {
+    if (pending.kind === 'client') serveRead(raft, pending.read)
+    else sendReadIndex(raft, pending, index)
+  }
+}
+
+/** Also sends the commit index, because the follower must apply up to the read index before it serves its clients. */
+function sendReadIndex(raft: RaftState, { peer, id }: Extract<PendingRead, { kind: 'peer' }>, index: number): void {
+  raft.send(peer, { type: 'read-index-reply', id, index })
+  const progress = raft.leadership?.progress.get(peer)
+  if (progress !== undefined) sendCommitIndex(raft, progress)
+}
+
+/** Called at the end of each step. Serves follower reads whose index is applied, and requests a read index for new ones. */
+export function serveFollowerReads(raft: RaftState): void {
+  const { followerReads } = raft
+  for (const read of followerReads.takeServable(raft.applied)) serveRead(raft, read)
+  if (raft.role === 'leader') return
+  if (raft.leader === null) {
+    refuseFollowerReads(raft)
+    return
+  }
+  if (!followerReads.hasWaiting || followerReads.inFlight !== null) return
+  const request = followerReads.startRequest(raft.incarnation, raft.nowUs)
+  raft.send(raft.leader, { type: 'read-index', id: request.id })
+}
+
+/** Resends a follower's ReadIndex request, which may have been lost, and gives up after an election timeout. */
+export function retryReadIndex(raft: RaftState): void {
+  const { inFlight } = raft.followerReads
+  if (inFlight === null || raft.leader === null) return
+  if (raft.nowUs - inFlight.firstUs >= raft.options.electionMaxUs) {
+    refuseFollowerReads(raft)
+    return
+  }
+  if (raft.nowUs - inFlight.sentUs < raft.options.heartbeatUs) return
+  inFlight.sentUs = raft.nowUs
+  raft.send(raft.leader, { type: 'read-index', id: inFlight.id })
+}
+
+function refuseFollowerReads(raft: RaftState): void {
+  if (raft.followerReads.inFlight !== null) reached(situations.followerReadAbandoned)
+  for (const read of raft.followerReads.takeUnconfirmed()) refuseRead(raft, { kind: 'client', read })
+}
+
+function serveRead(raft: RaftState, { client, request, attempt, key }: ClientRead): void {
+  const { term, leader, incarnation } = raft
+  raft.send(client, {
+    type: 'reply',
+    request,
+    heard: attempt,
+    ...raft.store.readResponse(key),
+    session: 0,
+    term,
+    leader,
+    life: incarnation,
+  })
+}
+
+/** A read has no effect, so every refusal is definite. */
+export function refuseRead(raft: RaftState, pending: PendingRead, code: 'no-leader' | 'overloaded' = 'no-leader'): void {
+  if (pending.kind === 'peer') {
+    raft.send(pending.peer, { type: 'read-index-reply', id: pending.id, index: null })
+    return
+  }
+  refuseClient(raft, pending.read, code, true)
+}

@@ -1,0 +1,148 @@
+/** Bounded queues of pending ReadIndex reads, at the leader and at a follower (Raft dissertation §6.4). */
+import type { EndpointId } from '../../../protocol/machine.ts'
+
+export const MAX_PENDING_READS = 4_096
+
+export interface ClientRead {
+  readonly client: EndpointId
+  readonly request: string
+  readonly attempt: number
+  readonly key: string
+}
+
+/** A read pending at the leader: a client's read, or a follower's ReadIndex request. */
+export type PendingRead =
+  | { readonly kind: 'client'; readonly read: ClientRead }
+  | { readonly kind: 'peer'; readonly peer: EndpointId; readonly id: string }
+
+interface ReadBatch {
+  /** The batch is confirmed when a quorum has acknowledged this heartbeat round or a later one. */
+  readonly round: number
+  /** The commit index when the round began. */
+  readonly index: number
+  readonly reads: readonly PendingRead[]
+}
+
+export class LeaderReadQueue {
+  /** Reads not yet assigned to a heartbeat round. */
+  private waiting: PendingRead[] = []
+  private readonly batches: ReadBatch[] = []
+  private count = 0
+
+  get hasWaiting(): boolean {
+    return this.waiting.length > 0
+  }
+
+  get hasRoundInFlight(): boolean {
+    return this.batches.length > 0
+  }
+
+  /** Returns false if the queue is full. */
+  add(read: PendingRead): boolean {
+    if (this.count >= MAX_PENDING_READS) return false
+    this.waiting.push(read)
+    this.count++
+    return true
+  }
+
+  /** Assigns all waiting reads to the heartbeat round that starts now. */
+  assignToRound(round: number, index: number): void {
+    if (this.waiting.length === 0) return
+    this.batches.push({ round, index, reads: this.waiting })
+    this.waiting = []
+  }
+
+  /** Removes and returns the reads that have no round yet, to be served under the lease. */
+  takeWaiting(): readonly PendingRead[] {
+    const reads = this.waiting
+    this.waiting = []
+    this.count -= reads.length
+    return reads
+  }
+
+  /** Removes and returns the batches up to this round, which a quorum has acknowledged. */
+  confirm(round: number): readonly ReadBatch[] {
+    const done: ReadBatch[] = []
+    while (this.batches[0] !== undefined && this.batches[0].round <= round) {
+      const batch = this.batches.shift()
+      if (batch === undefined) break
+      this.count -= batch.reads.length
+      done.push(batch)
+    }
+    return done
+  }
+
+  /** Removes and returns all pending reads, when the leader steps down. */
+  drain(): readonly PendingRead[] {
+    const all = [...this.batches.flatMap((batch) => batch.reads), ...this.waiting]
+    this.batches.length = 0
+    this.waiting = []
+    this.count = 0
+    return all
+  }
+}
+
+interface ReadIndexRequest {
+  readonly id: string
+  readonly reads: readonly ClientRead[]
+  readonly firstUs: number
+  sentUs: number
+}
+
+interface ConfirmedReads {
+  readonly index: number
+  readonly reads: readonly ClientRead[]
+}
+
+export class FollowerReadQueue {
+  private waiting: ClientRead[] = []
+  private ready: ConfirmedReads[] = []
+  private count = 0
+  private requestCount = 0
+  /** The only ReadIndex request in flight. Reads that arrive meanwhile join the next request. */
+  inFlight: ReadIndexRequest | null = null
+
+  get hasWaiting(): boolean {
+    return this.waiting.length > 0
+  }
+
+  add(read: ClientRead): boolean {
+    if (this.count >= MAX_PENDING_READS) return false
+    this.waiting.push(read)
+    this.count++
+    return true
+  }
+
+  /** Moves the waiting reads into a new request, whose id is unique across this node's incarnations. */
+  startRequest(incarnation: number, nowUs: number): ReadIndexRequest {
+    this.requestCount++
+    this.inFlight = { id: `${incarnation}.${this.requestCount}`, reads: this.waiting, firstUs: nowUs, sentUs: nowUs }
+    this.waiting = []
+    return this.inFlight
+  }
+
+  /** Records the read index from the leader. A reply to any other request is ignored. */
+  resolve(id: string, index: number): void {
+    if (this.inFlight?.id !== id) return
+    this.ready.push({ index, reads: this.inFlight.reads })
+    this.inFlight = null
+  }
+
+  /** Removes and returns the reads whose read index has been applied locally. */
+  takeServable(applied: number): readonly ClientRead[] {
+    if (this.ready.length === 0) return []
+    const reads = this.ready.filter((item) => item.index <= applied).flatMap((item) => item.reads)
+    this.ready = this.ready.filter((item) => item.index > applied)
+    this.count -= reads.length
+    return reads
+  }
+
+  /** Removes and returns the reads that have no read index yet, so that they can be refused. */
+  takeUnconfirmed(): readonly ClientRead[] {
+    const reads = [...(this.inFlight?.reads ?? []), ...this.waiting]
+    this.inFlight = null
+    this.waiting = []
+    this.count -= reads.length
+    return reads
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * Chooses the followers for a ReadIndex heartbeat round. A quorum suffices and each message costs a wake-up, so the leader contacts only
+ * the fastest followers of the last round, and falls back to all if they are slow.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { RaftState } from '../node-state.ts'
+import type { FollowerProgress } from '../replication/follower-progress.ts'
+
+/** A shorter delay would trigger the fallback whenever a process has to wait for the CPU. */
+const MIN_FALLBACK_DELAY_US = 2_000
+
+export class ReadRounds {
+  /** Followers that form a quorum with the leader. If empty, all followers are contacted. */
+  private fastestPeers: readonly EndpointId[] = []
+  private startedUs = 0
+  private lastRoundUs = 0
+  /** When to fall back to all followers; Infinity if no round is pending or all were contacted. */
+  broadcastAtUs = Number.POSITIVE_INFINITY
+
+  /** Starts a read round and returns the followers to contact. */
+  begin(raft: RaftState): readonly FollowerProgress[] {
+    const all = [...(raft.leadership?.progress.values() ?? [])]
+    const fastest = all.filter(({ id }) => this.fastestPeers.includes(id))
+    const counted = [raft.id, ...fastest.filter(({ lost }) => !lost).map(({ id }) => id)]
+    // With lease reads, every follower is asked for its promise.
+    const isQuorum = raft.options.reads === 'index' && raft.membership.hasQuorum((id) => counted.includes(id))
+    this.startedUs = raft.nowUs
+    this.broadcastAtUs = isQuorum ? raft.nowUs + Math.max(MIN_FALLBACK_DELAY_US, 2 * this.lastRoundUs) : Number.POSITIVE_INFINITY
+    return isQuorum ? fastest : all
+  }
+
+  /** Remembers which followers acknowledged the round first, and how long the quorum took. */
+  recordConfirmed(raft: RaftState, round: number): void {
+    const first = [...(raft.leadership?.progress.values() ?? [])].filter((peer) => peer.round >= round && raft.membership.isVoter(peer.id))
+    this.fastestPeers = first.map(({ id }) => id)
+    this.lastRoundUs = raft.nowUs - this.startedUs
+    this.broadcastAtUs = Number.POSITIVE_INFINITY
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Batches the leader's messages, since waking a receiver usually costs more than the payload. New entries go to all followers at once, so
+ * that their logs are equally long and any of them can be elected if the leader fails.
+ */
+
+import type { RaftState } from '../node-state.ts'
+import type { FollowerProgress } from './follower-progress.ts'
+
+/**
+ * New entries wait until the previous batch is committed, but at most this long, so that one fsync covers many entries. A longer delay
+ * would leave a slow disk idle between fsyncs.
+ */
+const MAX_BATCH_DELAY_US = 3_000
+/** Delay before a new commit index is sent on its own, if no append has carried it. */
+const COMMIT_NOTICE_DELAY_US = 10_000
+
+/** Releases new entries for sending if they are due. Returns when the waiting entries will be due, or Infinity if none wait. */
+export function releaseEntries({ log, leadership, options, nowUs }: RaftState): number {
+  if (leadership === null || leadership.released >= log.last) return Number.POSITIVE_INFINITY
+  const dueUs = leadership.releasedUs + MAX_BATCH_DELAY_US
+  if (leadership.released > log.commit && nowUs < dueUs && !fillsBatch(leadership.released + 1, log, options.batchBytes)) return dueUs
+  leadership.released = log.last
+  leadership.releasedUs = nowUs
+  return Number.POSITIVE_INFINITY
+}
+
+/** Whether the entries from `first` on fill a whole append. */
+function fillsBatch(first: number, log: RaftState['log'], batchBytes: number): boolean {
+  let bytes = 0
+  for (let index = first; index <= log.last && bytes < batchBytes; index++) bytes += log.sizeAt(index)
+  return bytes >= batchBytes
+}
+
+/** Returns when to send the commit index to this follower, or Infinity if it is up to date. */
+export function commitDueUs({ log, leadership }: RaftState, peer: FollowerProgress): number {
+  const isBehind = peer.state === 'replicate' && Math.min(log.commit, peer.match) > peer.sentCommit
+  return isBehind && leadership !== null ? leadership.committedUs + COMMIT_NOTICE_DELAY_US : Number.POSITIVE_INFINITY
+}

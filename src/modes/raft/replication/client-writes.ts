@@ -1,0 +1,147 @@
+/** Proposes client writes and session opens, applies committed entries, and replies to the clients (Raft paper §8; dissertation §6.3). */
+
+import { parseFence } from '../../../models/fencing-token.ts'
+import { isOperand, needsLogTime } from '../../../models/operations.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { isTooLarge } from '../../../protocol/size-limits.ts'
+import type { ClientMessage, RefusalCode } from '../../shared/client/messages.ts'
+import type { ClientCommand } from '../../shared/replication/client-command.ts'
+import { type ApplyResult, isDuplicate, NO_RESULT, type StoreResult } from '../../shared/replication/replicated-store.ts'
+import { NO_SERIAL } from '../../shared/rpc-semantics.ts'
+import { isTransferring } from '../election/leadership-transfer.ts'
+import type { RaftState, WaitingClient } from '../node-state.ts'
+import { situations } from '../situations.ts'
+import { startSnapshotIfDue } from '../snapshot/snapshot-writer.ts'
+import type { RaftCommand } from '../storage/wal-records.ts'
+import { refuseClient } from './client-refusals.ts'
+
+type MessageOf<T extends ClientMessage['type']> = Extract<ClientMessage, { type: T }>
+
+export function handleOpen(raft: RaftState, client: EndpointId, message: MessageOf<'open'>): void {
+  const waiter: WaitingClient = { client, request: message.request, attempt: message.attempt }
+  if (raft.leadership === null) {
+    refuseClient(raft, waiter, 'no-leader', true)
+    return
+  }
+  if (isTransferring(raft)) {
+    refuseClient(raft, waiter, 'handing-over', true)
+    return
+  }
+  if (propose(raft, { kind: 'open', client, request: message.request }, waiter) === null) refuseClient(raft, waiter, 'overloaded', true)
+}
+
+export function handleWrite(raft: RaftState, client: EndpointId, message: MessageOf<'write'>): void {
+  const { session, serial, f, key, value, fence, op } = message
+  if (!isOperand(f, value) || (fence !== undefined && parseFence(fence) === null)) {
+    raft.drop('malformed-request')
+    return
+  }
+  const waiter: WaitingClient = { client, request: message.request, attempt: message.attempt }
+  const code = refusalCodeFor(raft, message)
+  if (code !== null) {
+    refuseWrite(raft, waiter, message, code)
+    return
+  }
+  if (handleDuplicate(raft, waiter, session, serial)) return
+  const extras = {
+    ...(needsLogTime(f) ? { atMs: raft.clock.read(raft.nowUs) } : {}),
+    ...(fence === undefined ? {} : { fence }),
+    ...(op === undefined ? {} : { op }),
+  }
+  const index = propose(raft, { kind: 'write', client, session, serial, f, key, value, ...extras }, waiter)
+  if (index === null) {
+    reached(situations.writeOverloaded)
+    refuseWrite(raft, waiter, message, 'overloaded')
+    return
+  }
+  raft.attempts.recordAppended(session, message.attempt)
+  raft.leadership?.pendingWrites.set(session, { serial, index, sinceUs: raft.nowUs })
+}
+
+function refusalCodeFor(raft: RaftState, message: MessageOf<'write'>): RefusalCode | null {
+  if (isTooLarge(message.key, message.value)) return 'too-large'
+  if (raft.leadership === null) return 'no-leader'
+  if (message.life !== raft.incarnation && raft.bug !== 'any-life') return 'other-life'
+  if (isTransferring(raft)) return 'handing-over'
+  if (raft.bug === 'forget-refusals') return null
+  // A duplicate of a refused attempt must stay refused: the client may have been told that it definitely failed.
+  if (!raft.attempts.mustStayRefused(message.session, message.attempt)) return null
+  reached(situations.refusedCopyReturned)
+  return 'no-leader'
+}
+
+/** Returns true for a retry. It is answered from the session if already applied, or waits for the pending entry of the first copy. */
+function handleDuplicate(raft: RaftState, waiter: WaitingClient, session: number, serial: number): boolean {
+  if (raft.bug === 'no-sessions' || serial === NO_SERIAL) return false
+  const clientSession = raft.store.session(session)
+  const pending = raft.leadership?.pendingWrites.get(session)
+  if (raft.bug === 'volatile-answers' && pending?.serial !== serial) return false
+  if (isDuplicate(clientSession, serial)) {
+    reached(situations.retryAnsweredFromSession)
+    if (serial === clientSession.serial && clientSession.result !== null) reply(raft, waiter, clientSession.result)
+    return true
+  }
+  if (pending?.serial !== serial) return false
+  reached(situations.retryJoinedEntry)
+  const { waiters } = raft.leadership ?? {}
+  waiters?.set(pending.index, { ...waiter, heard: waiters.get(pending.index)?.heard ?? waiter.attempt })
+  return true
+}
+
+/** Appends the command and returns its index, or null if the limit on uncommitted bytes is reached. */
+function propose(raft: RaftState, command: RaftCommand, waiter: WaitingClient): number | null {
+  const { leadership } = raft
+  if (leadership === null || leadership.uncommittedBytes >= raft.options.uncommittedLimit) return null
+  const { index, bytes } = raft.appendCommand(command)
+  leadership.uncommittedBytes += bytes.length
+  leadership.waiters.set(index, waiter)
+  return index
+}
+
+/** Applies the committed entries in order, and replies to waiting clients. */
+export function applyCommitted(raft: RaftState): void {
+  while (raft.applied < raft.log.commit) {
+    raft.applied++
+    const index = raft.applied
+    const command = raft.log.commandAt(index)
+    raft.log.evictCommand(index)
+    const { result, expired } = apply(raft, index, command)
+    if (expired !== null) {
+      reached(situations.sessionExpired)
+      raft.emit('session-expired', expired)
+    }
+    replyToWaiter(raft, index, command, result)
+    startSnapshotIfDue(raft, index)
+  }
+  // Update the log clock in every step, so that it also picks up the time from recovery or an installed snapshot.
+  raft.clock.observe(raft.store.timeMs, raft.nowUs)
+}
+
+function apply(raft: RaftState, index: number, command: RaftCommand): ApplyResult {
+  if (command.kind === 'noop' || command.kind === 'members') return NO_RESULT
+  return raft.store.apply(index, raft.bug === 'own-clock' ? withLocalTimestamp(raft, command) : command)
+}
+
+function withLocalTimestamp(raft: RaftState, command: ClientCommand): ClientCommand {
+  return command.kind === 'write' && command.atMs !== undefined ? { ...command, atMs: raft.clock.read(raft.nowUs) } : command
+}
+
+function replyToWaiter(raft: RaftState, index: number, command: RaftCommand, result: StoreResult | null): void {
+  const { leadership } = raft
+  if (leadership === null) return
+  const isLast = command.kind === 'write' && leadership.pendingWrites.get(command.session)?.index === index
+  // The known-bad variant `volatile-answers` keeps the pending write, as its only record of what was answered.
+  if (isLast && raft.bug !== 'volatile-answers') leadership.pendingWrites.delete(command.session)
+  const waiter = leadership.waiters.get(index)
+  leadership.waiters.delete(index)
+  if (waiter !== undefined && result !== null) reply(raft, waiter, result)
+}
+
+function reply(raft: RaftState, { client, request, attempt, heard = attempt }: WaitingClient, result: StoreResult): void {
+  raft.send(client, { type: 'reply', request, heard, ...result, term: raft.term, leader: raft.leader, life: raft.incarnation })
+}
+
+function refuseWrite(raft: RaftState, waiter: WaitingClient, message: MessageOf<'write'>, code: RefusalCode): void {
+  refuseClient(raft, waiter, code, raft.attempts.refuseWrite(message, raft.incarnation))
+}

@@ -1,0 +1,68 @@
+/**
+ * Invariants on one node's replies to clients: a definitely refused write is never appended, and a change reported as done is committed.
+ */
+
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import type { Membership } from '../../membership/membership.ts'
+import type { MembershipRequest } from '../../messages.ts'
+import type { MembershipInvariants } from './membership-invariants.ts'
+import type { RaftStep } from './observed-step.ts'
+
+export class ClientReplyInvariants {
+  readonly #members: MembershipInvariants
+  /**
+   * The outcome of each attempt, by client, request and attempt number. Kept across restarts, since duplicates in the network survive them.
+   */
+  readonly #attempts = new Map<string, 'appended' | 'refused'>()
+
+  constructor(members: MembershipInvariants) {
+    this.#members = members
+  }
+
+  checkStep(step: RaftStep): void {
+    if (step.after.role === 'leader') this.#recordAppends(step)
+    for (const { peer, message } of step.sent) {
+      if (message.type === 'refusal' && message.definite)
+        this.#recordOutcome(step, `${peer} ${message.request} ${message.attempt}`, 'refused')
+      if (message.type === 'change-reply' && message.state === 'done') this.#checkChangeDone(step, message.request)
+    }
+  }
+
+  #recordAppends(step: RaftStep): void {
+    for (const { term, command } of step.appended) {
+      if (term !== step.after.term || command.kind !== 'write') continue
+      const attempts = step.received.flatMap(({ peer, message }) =>
+        message.type === 'write' && message.session === command.session ? [`${peer} ${message.request} ${message.attempt}`] : [],
+      )
+      // If several attempts arrived in one step, the entry cannot be attributed to one of them.
+      const [attempt, other] = new Set(attempts)
+      if (attempt !== undefined && other === undefined) this.#recordOutcome(step, attempt, 'appended')
+    }
+  }
+
+  #recordOutcome({ id }: RaftStep, attempt: string, outcome: 'appended' | 'refused'): void {
+    if ((this.#attempts.get(attempt) ?? outcome) !== outcome) {
+      throw new Violation('refused for certain', `${id} has a write in its log, and told the client that it certainly did not happen`)
+    }
+    this.#attempts.set(attempt, outcome)
+  }
+
+  #checkChangeDone({ id, received, after, before, log }: RaftStep, request: string): void {
+    const change = received.find(({ message }) => message.type === 'change' && message.request === request)?.message
+    if (change?.type !== 'change' || change.f === 'transfer') return
+    const committed = [before?.commit ?? 0, after.commit].map((index) =>
+      this.#members.configurationOf(log.entries[index - 1] ?? { membership: null }),
+    )
+    if (committed.some((membership) => satisfiesRequest(membership, change))) return
+    throw new Violation(
+      'membership',
+      `${id} says that ${change.f} ${change.node} is done, but it has committed ${committed[1]?.description}`,
+    )
+  }
+}
+
+function satisfiesRequest(membership: Membership, { f, node, standby }: MembershipRequest): boolean {
+  if (membership.isJoint) return false
+  if (f === 'leave' || f === 'remove') return !membership.has(node)
+  return membership.voters.includes(node) || (standby && membership.standbys.includes(node))
+}

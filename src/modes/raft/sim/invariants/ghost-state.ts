@@ -1,0 +1,180 @@
+/** Ghost state for Raft's invariants: the cluster's global history of leaders, votes, entries and commits, whatever any node remembers. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import type { Membership } from '../../membership/membership.ts'
+import type { SnapshotMetadata } from '../../snapshot/snapshot-format.ts'
+import type { ModelEntry, RaftLogModel } from './log-model.ts'
+
+/** Terms and indexes in a run stay far below this, so that both can be packed into one number. */
+const MAX_INDEX = 2 ** 24
+
+export class RaftGhostState {
+  /** The node and incarnation that led each term. */
+  readonly #leaders = new Map<number, string>()
+  /** The log digest for each term and index. */
+  readonly #digests = new Map<number, number>()
+  /** The session table's digest, by applied index. */
+  readonly #sessions = new Map<number, string>()
+  /** The hash of each snapshot, by its last index. */
+  readonly #snapshots = new Map<number, string>()
+  /** The entry digests of each term's leader. A leader's log only grows during its term. */
+  readonly #leaderLogs = new Map<number, number[]>()
+  readonly #committed: (ModelEntry & { readonly inTerm: number })[] = []
+  #configurations = 0
+  #newestTerm = 0
+  /** The candidate voted for, keyed by `voter/term`. Records only votes that were sent, and a leader's own vote. */
+  readonly #votes = new Map<string, EndpointId>()
+
+  /** Number of committed configurations, not counting the initial one. */
+  get configurationCount(): number {
+    return this.#configurations
+  }
+
+  get committed(): number {
+    return this.#committed.length
+  }
+
+  /** Returns the committed entries up to `index`, or all of them if fewer are committed. */
+  readonly committedUpTo = (index: number): readonly ModelEntry[] => this.#committed.slice(0, index)
+
+  /** Checks that snapshots at the same index are identical, as State Machine Safety implies (Raft paper §5.4.3). */
+  recordSnapshot(node: EndpointId, { index, hash }: SnapshotMetadata): void {
+    const recorded = this.#snapshots.get(index)
+    if (recorded !== undefined && recorded !== hash) {
+      throw new Violation('equal stores', `the snapshot of ${node} up to entry ${index} differs from that of another node`)
+    }
+    this.#snapshots.set(index, hash)
+  }
+
+  /** The newest committed configuration; null if none has been committed. */
+  get membership(): Membership | null {
+    return this.#committed.at(-1)?.membership ?? null
+  }
+
+  /** Number of distinct indexes at which a snapshot was taken. */
+  get snapshotCount(): number {
+    return this.#snapshots.size
+  }
+
+  /** The highest term that had a leader. */
+  get newestTerm(): number {
+    return this.#newestTerm
+  }
+
+  get termCount(): number {
+    return this.#leaders.size
+  }
+
+  /**
+   * Election Safety (Raft paper §5.2): at most one leader per term, where a restarted node counts as another. Returns true for a new
+   * leader.
+   */
+  recordLeader(node: EndpointId, incarnation: number, term: number, voter: string = node): boolean {
+    const name = `${node}, life ${incarnation}`
+    const recorded = this.#leaders.get(term)
+    if (recorded === undefined) {
+      this.#leaders.set(term, name)
+      this.#newestTerm = Math.max(this.#newestTerm, term)
+      this.recordVote(voter, term, node)
+      return true
+    }
+    if (recorded !== name) throw new Violation('election safety', `term ${term} has two leaders: ${recorded} and ${name}`)
+    return false
+  }
+
+  leaderOf(term: number): string | null {
+    return this.#leaders.get(term)?.split(',')[0] ?? null
+  }
+
+  /** A node that serves a lease read must be the newest leader in real time (Raft dissertation §6.4.1). */
+  checkLeaseRead(node: EndpointId, term: number): void {
+    const newest = this.#newestTerm
+    if (newest > term) {
+      throw new Violation(
+        'lease',
+        `${node} answers reads under its lease of term ${term}, while ${this.#leaders.get(newest)} leads term ${newest}`,
+      )
+    }
+  }
+
+  /** Checks that equal logs give equal session tables: the same requests, responses and expiry order (Raft dissertation §6.3). */
+  recordSessions(node: EndpointId, applied: number, sessions: string): void {
+    const recorded = this.#sessions.get(applied)
+    if (recorded !== undefined && recorded !== sessions) {
+      throw new Violation('equal sessions', `after entry ${applied} the sessions of ${node} differ from those of another node`)
+    }
+    this.#sessions.set(applied, sessions)
+  }
+
+  recordLeaderLog(term: number, log: RaftLogModel): void {
+    const recorded = this.#leaderLogs.get(term) ?? []
+    for (const { digest } of log.entries.slice(recorded.length)) recorded.push(digest)
+    this.#leaderLogs.set(term, recorded)
+  }
+
+  /** Whether a log with this digest at `index` equals the log of the term's leader up to that index. */
+  matchesLeaderLog(term: number, index: number, digest: number | null): boolean {
+    return index === 0 || this.#leaderLogs.get(term)?.[index - 1] === digest
+  }
+
+  /** Checks that a node votes once per term, across restarts (Raft paper §5.2). A node readmitted after a disk loss is a new voter. */
+  recordVote(node: string, term: number, candidate: EndpointId): void {
+    const key = `${node}/${term}`
+    const recorded = this.#votes.get(key)
+    if (recorded !== undefined && recorded !== candidate) {
+      throw new Violation('one vote a term', `${node} voted for ${recorded} and for ${candidate} in term ${term}`)
+    }
+    this.#votes.set(key, candidate)
+  }
+
+  /** Log Matching (Raft paper §5.3): logs with an entry of the same index and term are identical up to that entry. */
+  recordEntry(node: EndpointId, index: number, term: number, digest: number): void {
+    const key = term * MAX_INDEX + index
+    const recorded = this.#digests.get(key)
+    if (recorded !== undefined && recorded !== digest) {
+      throw new Violation('log matching', `entry ${index} of term ${term} on ${node} differs, or stands on another log, than elsewhere`)
+    }
+    this.#digests.set(key, digest)
+  }
+
+  /** Returns how many committed entries this log has. Digests are chained, so a binary search finds the common prefix. */
+  committedPrefixLength(log: RaftLogModel): number {
+    let low = 0
+    let high = Math.min(log.last, this.#committed.length)
+    while (low < high) {
+      const middle = (low + high + 1) >> 1
+      if (log.digestAt(middle) === this.#committed[middle - 1]?.digest) low = middle
+      else high = middle - 1
+    }
+    return low
+  }
+
+  /** State Machine Safety (Raft paper §5.4.3): all nodes commit the same entries. Returns true if the committed log grew. */
+  recordCommit(node: EndpointId, log: RaftLogModel, commit: number, term: number): boolean {
+    const shared = Math.min(commit, this.#committed.length)
+    if (this.committedPrefixLength(log) < shared) {
+      throw new Violation('state machine safety', `${node} commits up to ${commit}, but its log leaves the committed one before ${shared}`)
+    }
+    const grew = commit > this.#committed.length
+    for (let index = this.#committed.length + 1; index <= commit; index++) {
+      const entry = log.entries[index - 1]
+      if (entry === undefined) throw new Violation('index order', `${node} commits ${commit} beyond its last entry ${log.last}`)
+      if (entry.membership !== this.membership) this.#configurations++
+      this.#committed.push({ ...entry, inTerm: term })
+    }
+    return grew
+  }
+
+  /** Leader Completeness (Raft paper §5.4): a leader has every entry that was committed in an earlier term. */
+  checkLeaderCompleteness(node: EndpointId, log: RaftLogModel, term: number): void {
+    const matched = this.committedPrefixLength(log)
+    const next = this.#committed[matched]
+    // A leader of an older term may be elected after a newer term has committed entries, and need not have those.
+    if (next !== undefined && next.inTerm < term) {
+      throw new Violation(
+        'leader completeness',
+        `${node} leads term ${term} without entry ${matched + 1}, committed in term ${next.inTerm}`,
+      )
+    }
+  }
+}

@@ -1,0 +1,425 @@
+/**
+ * Checks Raft's invariants after every simulator step: the safety properties (Ongaro & Ousterhout 2014, Figure 3), one vote per term,
+ * durability before reply, and monotonic terms. The checks rely on each node's WAL records and what of them is synced; the status that a
+ * node reports is only compared with those.
+ */
+import type { EndpointId, Input, Stream } from '../../../../protocol/machine.ts'
+import { reached } from '../../../../protocol/situations.ts'
+import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import { withoutMember, withPromoted } from '../../membership/configuration-changes.ts'
+import type { Membership } from '../../membership/membership.ts'
+import type { RaftMessage } from '../../messages.ts'
+import { situations } from '../../situations.ts'
+import type { DecodedEntry } from '../../storage/wal-records.ts'
+import { formatRaftTraceRow, type RaftStatus, requireRaftStatus } from '../node-status.ts'
+import { ClientReplyInvariants } from './client-reply-invariants.ts'
+import { findRaftDivergence } from './convergence.ts'
+import { RaftGhostState } from './ghost-state.ts'
+import { decodeRecordOrFail, RaftLogModel } from './log-model.ts'
+import { isQuorum, MembershipInvariants } from './membership-invariants.ts'
+import { type RaftStep, receivedMessagesOf, sentMessagesOf, wasLeaderThroughout } from './observed-step.ts'
+import { ReadInvariants } from './read-invariants.ts'
+import { VoteInvariants } from './vote-invariants.ts'
+import { RaftWalModel } from './wal-model.ts'
+
+/** The checker's state for one node. */
+interface ObservedNode {
+  readonly id: EndpointId
+  readonly records: RaftWalModel
+  readonly votes: VoteInvariants
+  readonly reads: ReadInvariants
+  readonly replies: ClientReplyInvariants
+  /** Last indexes of the snapshots of which this incarnation has received a chunk. */
+  readonly offeredSnapshots: Set<number>
+  incarnation: number
+  /**
+   * The node's durable log before it lost its disk; null once it is readmitted. Its earlier acknowledgements were valid, so this log still
+   * counts when checking that committed entries are on a quorum.
+   */
+  logBeforeWipe: RaftLogModel | null
+  /** Number of disks that the node has had. With each new disk it counts as a new voter. */
+  disks: number
+  /** The status after the last step of this incarnation; null before the first. */
+  status: RaftStatus | null
+}
+
+export class RaftInvariantChecker implements InvariantChecker {
+  readonly needsStatus = true
+  readonly #ghost = new RaftGhostState()
+  readonly #nodes: ReadonlyMap<EndpointId, ObservedNode>
+  readonly #membershipInvariants: MembershipInvariants
+  /** Nodes whose removal was requested, with no later request to join. */
+  readonly #leaving = new Set<EndpointId>()
+  /** The last leadership transfer started in each term. */
+  readonly #transfers = new Map<number, { readonly to: EndpointId; readonly isAbandoned: boolean }>()
+  /** Number of snapshots that followers installed from a leader. */
+  #installed = 0
+  #checksEarly = true
+
+  /** `spares` are nodes that are not members at the start. */
+  constructor(initialVoters: readonly EndpointId[], spares: readonly EndpointId[] = []) {
+    this.#membershipInvariants = new MembershipInvariants(initialVoters)
+    this.#nodes = new Map(
+      [...initialVoters, ...spares].map((id) => {
+        const rules = {
+          votes: new VoteInvariants(),
+          reads: new ReadInvariants(this.#ghost),
+          replies: new ClientReplyInvariants(this.#membershipInvariants),
+        }
+        const records = new RaftWalModel(id, this.#ghost.committedUpTo)
+        return [
+          id,
+          { id, records, ...rules, offeredSnapshots: new Set<number>(), incarnation: 0, logBeforeWipe: null, disks: 1, status: null },
+        ]
+      }),
+    )
+  }
+
+  get counters(): Readonly<Record<string, number>> {
+    const { termCount: elections, snapshotCount: snapshots, configurationCount: configurations } = this.#ghost
+    return { elections, snapshots, installed: this.#installed, configurations }
+  }
+
+  skipEarlyChecks(): void {
+    this.#checksEarly = false
+  }
+
+  onStep({ node: id, input, output, status }: NodeStep): void {
+    const node = this.#observed(id)
+    for (const item of input.inputs) if (item.kind === 'start') this.#recordStart(node, item)
+    const received = receivedMessagesOf(input)
+    for (const { message } of received) this.#recordReceived(node, message)
+    const before = node.status
+    const after = requireRaftStatus(status)
+    const { records } = node
+    const { committed } = this.#ghost
+    // Only a WAL write can change the log, and thus its common prefix with the committed log.
+    const changesLog = output.store.some(({ stream }) => stream === 'log')
+    const heldCommitted = changesLog ? this.#ghost.committedPrefixLength(records.stored) : 0
+    // Use the configuration from before this step: a leader appends a new one only after it has committed.
+    const configuration = this.#membershipInvariants.configurationOf(records.stored)
+    const appended: DecodedEntry[] = []
+    for (const { stream, bytes } of output.store) {
+      if (stream === 'log') appended.push(...this.#recordStored(node, bytes, before, after))
+      else records.recordBulkWrite(bytes)
+    }
+    for (const { stream, upTo } of output.compact) records.checkCompaction(stream, upTo)
+    this.#checkStatusMatchesWal(node, after)
+    if (output.events.some(({ type }) => type === 'snapshot-installed')) this.#checkSnapshotInstall(node, after)
+    if (changesLog || before === null) this.#membershipInvariants.checkActiveConfiguration(id, records.stored, after)
+    if (changesLog && this.#ghost.committedPrefixLength(records.stored) < heldCommitted) {
+      throw new Violation('committed immutable', `${id} cut entry ${heldCommitted}, which is committed`)
+    }
+    this.#checkMonotonic(node, before, after)
+    // The log from before the wipe counts until the node's readmission is committed.
+    if (node.logBeforeWipe !== null && !after.lostDisk && records.stored.membershipIndex <= this.#ghost.committed) {
+      node.logBeforeWipe = null
+      this.#checkCommittedOnQuorum(this.#committingConfigurations(), `when ${id} was taken in anew`)
+    }
+    this.#ghost.recordSessions(id, after.applied, after.sessionDigest)
+    if (after.role === 'leader' && this.#ghost.recordLeader(id, node.incarnation, after.term, voterOf(node)))
+      this.#ghost.checkLeaderCompleteness(id, records.stored, after.term)
+    if (after.role === 'leader') this.#ghost.recordLeaderLog(after.term, records.stored)
+    if (after.commit > (before?.commit ?? 0)) this.#checkCommit(node, configuration, before, after)
+    if (after.role === 'leader') this.#checkLeaderProgress(node, before, after)
+    const memberships = [configuration, this.#membershipInvariants.configurationOf(records.stored)]
+    const { nowUs } = input
+    const step: RaftStep = {
+      id,
+      nowUs,
+      received,
+      sent: sentMessagesOf(output),
+      events: output.events,
+      appended,
+      committed,
+      before,
+      after,
+      log: records.stored,
+      memberships,
+    }
+    if (this.#checksEarly) for (const rules of [node.votes, node.reads, node.replies]) rules.checkStep(step)
+    this.#trackTransfers(step)
+    node.status = after
+  }
+
+  /** Returns the target of the last transfer started in this node's current term, or null. */
+  transferTarget(id: EndpointId): EndpointId | null {
+    return this.#transfers.get(this.#observed(id).status?.term ?? 0)?.to ?? null
+  }
+
+  /** Detects a late TimeoutNow. Only the checker can: the receiver does not know that the leader abandoned the transfer. */
+  #trackTransfers({ events, received }: RaftStep): void {
+    for (const { type, term, to } of events) {
+      if (type === 'transfer-began' || type === 'transfer-given-up') {
+        this.#transfers.set(Number(term), { to: String(to), isAbandoned: type === 'transfer-given-up' })
+      }
+      if (type !== 'election-started' || this.#transfers.get(Number(term) - 1)?.isAbandoned !== true) continue
+      if (received.some(({ message }) => message.type === 'timeout-now')) reached(situations.lateOfferAccepted)
+    }
+  }
+
+  onSend(from: EndpointId, to: EndpointId, message: unknown): void {
+    const sent = message as RaftMessage
+    const node = this.#observed(from)
+    const { durable } = node.records
+    if (sent.type === 'vote-reply' && sent.granted) {
+      this.#ghost.recordVote(voterOf(node), sent.term, to)
+      const safe = durable.term > sent.term || (durable.term === sent.term && durable.vote === to)
+      if (!safe) this.#failSentBeforeSync(from, `its vote for ${to} in term ${sent.term}`)
+    } else if (sent.type === 'vote-reply' || sent.type === 'append-reply') {
+      // These replies need a durable term. Heartbeat replies do not, because they only confirm past leadership.
+      if (durable.term < sent.term) this.#failSentBeforeSync(from, `term ${sent.term}, which its answer names,`)
+      if (sent.type === 'append-reply' && sent.ok) this.#checkAcknowledgement(from, durable, sent)
+    } else if (sent.type === 'heartbeat-reply') {
+      const { promiseUs = 0 } = sent
+      if (durable.promiseUs < promiseUs) this.#failSentBeforeSync(from, `that it may promise to elect nobody else for ${promiseUs} µs`)
+    } else if (sent.type === 'vote') {
+      this.#checkVoteRequest(from, durable, sent)
+    } else if (sent.type === 'append' || sent.type === 'heartbeat' || sent.type === 'snapshot') {
+      const leader = this.#ghost.leaderOf(sent.term)
+      if (leader !== from)
+        throw new Violation('election safety', `${from} speaks as leader of term ${sent.term}, which ${leader ?? 'nobody'} leads`)
+      if (durable.term < sent.term) this.#failSentBeforeSync(from, `term ${sent.term}, which it leads,`)
+    }
+  }
+
+  /**
+   * A candidate's vote and log must be durable before it requests votes, or after a crash it could campaign in that term with a shorter
+   * log.
+   */
+  #checkVoteRequest(from: EndpointId, durable: RaftLogModel, { term, lastIndex, lastTerm }: Extract<RaftMessage, { type: 'vote' }>): void {
+    if (durable.term > term) return
+    if (durable.term < term || durable.vote !== from) this.#failSentBeforeSync(from, `its candidacy in term ${term}`)
+    // Once the term has a leader, that leader may have overwritten the entries, and the request cannot win any more.
+    if (durable.termAt(lastIndex) !== lastTerm && this.#ghost.leaderOf(term) === null) {
+      this.#failSentBeforeSync(from, `a log that ends at ${lastIndex} in term ${lastTerm}, for which it asks for votes,`)
+    }
+  }
+
+  /** Acknowledged entries must be durable and must equal the leader's (Raft paper §5.3). Comparing lengths is not enough. */
+  #checkAcknowledgement(from: EndpointId, durable: RaftLogModel, { term, index }: { readonly term: number; readonly index: number }): void {
+    // A newer term may have overwritten the entries since. The reply to the older leader is then harmless.
+    if (durable.term !== term) return
+    if (durable.last < index) this.#failSentBeforeSync(from, `entry ${index}, which it says it has,`)
+    if (!this.#ghost.matchesLeaderLog(term, index, durable.digestAt(index))) {
+      throw new Violation('acknowledged log', `${from} says in term ${term} that its log matches up to ${index}, but the leader's differs`)
+    }
+  }
+
+  onDurable(id: EndpointId, stream: Stream, upTo: number): void {
+    const { records } = this.#observed(id)
+    const before = this.#ghost.committedPrefixLength(records.durable)
+    records.recordSync(stream, upTo)
+    if (this.#ghost.committedPrefixLength(records.durable) < before)
+      this.#checkCommittedOnQuorum([this.#membershipInvariants.configurationOf(this.#ghost)], `after ${id} rewrote its log`)
+  }
+
+  onCrash(id: EndpointId): void {
+    const node = this.#observed(id)
+    node.status = null
+    node.records.recordCrash()
+  }
+
+  formatStatus(node: EndpointId, status: unknown): string {
+    return formatRaftTraceRow(node, requireRaftStatus(status))
+  }
+
+  onWipe(id: EndpointId): void {
+    this.#recordDiskLoss(this.#observed(id))
+  }
+
+  hasRecoveredFromDiskLoss(id: EndpointId): boolean {
+    return this.#observed(id).logBeforeWipe === null
+  }
+
+  canLoseDisk(id: EndpointId): boolean {
+    // Also consider imminent configurations: a learner may be promoted or a voter removed at any moment, which changes the quorum.
+    const possible = this.#activeConfigurations().flatMap((membership) => [
+      membership,
+      ...membership.promotable.map((learner) => withPromoted(membership, learner)),
+      ...[...this.#leaving].map((voter) => withoutMember(membership, voter)).filter(({ voters }) => voters.length > 0),
+    ])
+    return possible.every((membership) => isQuorum(membership, (voter) => voter !== id && this.hasRecoveredFromDiskLoss(voter)))
+  }
+
+  canRejoinAsNew(id: EndpointId): boolean {
+    return this.#activeConfigurations().every((membership) => !membership.has(id))
+  }
+
+  /** Returns every configuration that some node uses, since any of them may end up committed. */
+  #activeConfigurations(): readonly Membership[] {
+    return [this.#ghost, ...[...this.#nodes.values()].map(({ records }) => records.stored)].map((log) =>
+      this.#membershipInvariants.configurationOf(log),
+    )
+  }
+
+  /** Returns the committed configuration and all newer ones. Quorums of older configurations are irrelevant. */
+  #committingConfigurations(): readonly Membership[] {
+    const newer = [...this.#nodes.values()].filter(({ records }) => records.stored.membershipIndex > this.#ghost.committed)
+    return [this.#ghost, ...newer.map(({ records }) => records.stored)].map((log) => this.#membershipInvariants.configurationOf(log))
+  }
+
+  isFullReplica(id: EndpointId): boolean {
+    return this.#membershipInvariants.configurationOf(this.#ghost).has(id)
+  }
+
+  unsettledReason(nodes: readonly SimNodeView[]): string | null {
+    return findRaftDivergence(nodes, (id, index) => this.#observed(id).records.stored.digestAt(index))
+  }
+
+  #observed(id: EndpointId): ObservedNode {
+    const node = this.#nodes.get(id)
+    if (node === undefined) throw new Violation('message', `${id} is no node of this cluster`)
+    return node
+  }
+
+  #recordReceived(node: ObservedNode, message: RaftMessage): void {
+    if (message.type === 'snapshot') node.offeredSnapshots.add(message.about.index)
+    if (message.type !== 'change') return
+    if (message.f === 'leave' || message.f === 'remove') this.#leaving.add(message.node)
+    if (message.f === 'join') this.#leaving.delete(message.node)
+  }
+
+  #recordStart(node: ObservedNode, start: Extract<Input, { kind: 'start' }>): void {
+    // The host reports a lost disk in every later incarnation too, so also require an empty log.
+    const lostDisk = start.log.length === 0 && (start.lostDisk || node.logBeforeWipe !== null)
+    if (lostDisk) this.#recordDiskLoss(node)
+    node.records.recordStart({ ...start, lostDisk })
+    node.offeredSnapshots.clear()
+    node.incarnation = start.incarnation
+    node.status = null
+  }
+
+  #recordDiskLoss(node: ObservedNode): void {
+    node.votes.recordWipe()
+    if (node.logBeforeWipe !== null) return
+    node.disks++
+    node.logBeforeWipe = new RaftLogModel(this.#ghost.committedUpTo)
+    node.logBeforeWipe.copyFrom(node.records.durable)
+  }
+
+  /** Checks and records one WAL record. Returns the entry that it holds, if any. */
+  #recordStored(node: ObservedNode, bytes: Uint8Array, before: RaftStatus | null, after: RaftStatus): readonly DecodedEntry[] {
+    const record = decodeRecordOrFail(node.id, bytes)
+    const { stored } = node.records
+    if (record.kind === 'snapshot') this.#ghost.recordSnapshot(node.id, record.note.about)
+    if (record.kind === 'entry') {
+      const { index, term } = record.entry
+      // Leader Append-Only (Raft paper, Figure 3): a leader never overwrites or deletes entries.
+      if (wasLeaderThroughout({ before, after }) && index <= stored.last) {
+        throw new Violation('leader append-only', `${node.id} rewrote entry ${index} while it led term ${term}`)
+      }
+      if (term < (stored.termAt(index - 1) ?? 0))
+        throw new Violation('log matching', `${node.id} stored term ${term} at ${index} after a newer term`)
+    }
+    if (record.kind === 'entry' && record.entry.command.kind === 'members') {
+      const { membership } = record.entry.command
+      if (after.role === 'leader' && record.entry.term === after.term)
+        this.#membershipInvariants.checkChangeStart(node.id, stored, after.commit, membership)
+      this.#membershipInvariants.checkTransition(node.id, stored, membership)
+    }
+    node.records.recordLogWrite(record)
+    if (record.kind === 'snapshot') this.#membershipInvariants.checkSnapshot(node.id, stored, record.note.about)
+    if (record.kind !== 'entry') return []
+    const { index, term } = record.entry
+    this.#ghost.recordEntry(node.id, index, term, stored.digestAt(index) ?? 0)
+    return [record.entry]
+  }
+
+  #checkSnapshotInstall({ id, offeredSnapshots }: ObservedNode, after: RaftStatus): void {
+    this.#installed++
+    // A power loss can keep the chunks but drop their sender's term. The node would then acknowledge them to an older leader.
+    if (!offeredSnapshots.has(after.snapshot)) {
+      throw new Violation('snapshot', `${id} installs a snapshot up to entry ${after.snapshot} that no leader has sent it since it started`)
+    }
+  }
+
+  #checkStatusMatchesWal(node: ObservedNode, after: RaftStatus): void {
+    if (after.term !== node.records.stored.term) {
+      throw new Violation('records', `${node.id} is in term ${after.term}, but its records say ${node.records.stored.term}`)
+    }
+    if (after.vote !== node.records.stored.vote) {
+      throw new Violation(
+        'records',
+        `${node.id} voted for ${after.vote} in term ${after.term}, but its records say ${node.records.stored.vote}`,
+      )
+    }
+    if (after.last !== node.records.stored.last) {
+      throw new Violation('records', `${node.id} has ${after.last} entries, but its records say ${node.records.stored.last}`)
+    }
+  }
+
+  #checkMonotonic(node: ObservedNode, before: RaftStatus | null, after: RaftStatus): void {
+    const { id } = node
+    const { first, snapshot, applied, commit, last } = after
+    if (applied > commit || commit > last) {
+      throw new Violation('index order', `${id} applied ${applied}, committed ${commit}, last ${last}`)
+    }
+    if (first > snapshot + 1 || snapshot > applied) {
+      throw new Violation('index order', `${id} begins with entry ${first}, its snapshot ends at ${snapshot}, and it applied ${applied}`)
+    }
+    if (before === null) return
+    if (after.term < before.term) throw new Violation('monotonic term', `${id} went back from term ${before.term} to ${after.term}`)
+    if (after.commit < before.commit)
+      throw new Violation('monotonic commit', `${id} went back from commit ${before.commit} to ${after.commit}`)
+    if (after.applied < before.applied)
+      throw new Violation('monotonic commit', `${id} went back from applied ${before.applied} to ${after.applied}`)
+  }
+
+  #checkCommit(node: ObservedNode, configuration: Membership, before: RaftStatus | null, after: RaftStatus): void {
+    if (wasLeaderThroughout({ before, after }) && node.records.stored.termAt(after.commit) !== after.term) {
+      throw new Violation(
+        'commit only the current term',
+        `${node.id} leads term ${after.term} and counted entry ${after.commit} of term ${node.records.stored.termAt(after.commit)}`,
+      )
+    }
+    if (this.#ghost.recordCommit(node.id, node.records.stored, after.commit, after.term))
+      this.#checkCommittedOnQuorum([configuration], `when ${node.id} committed it`)
+  }
+
+  /** Checks that each match index is backed by the follower's disk, unless the follower has moved to a newer term. */
+  #checkLeaderProgress(node: ObservedNode, before: RaftStatus | null, after: RaftStatus): void {
+    if (after.commit === after.last && after.uncommittedBytes !== 0) {
+      throw new Violation('progress', `${node.id} has committed its whole log, but counts ${after.uncommittedBytes} uncommitted bytes`)
+    }
+    for (const { id, match, next } of after.peers) {
+      if (match >= next) throw new Violation('progress', `${node.id} sends ${id} entry ${next} next, but holds ${match} for matched`)
+      if (match === 0 || before?.peers.find((peer) => peer.id === id)?.match === match) continue
+      const {
+        records: { durable },
+        logBeforeWipe,
+      } = this.#observed(id)
+      if (durable.term > after.term) continue
+      const leaderDigest = node.records.stored.digestAt(match)
+      if (durable.digestAt(match) === leaderDigest || logBeforeWipe?.digestAt(match) === leaderDigest) continue
+      throw new Violation(
+        'progress',
+        `${node.id} believes that ${id} holds its log up to ${match}; the disk of ${id} ends at ${durable.last} or differs`,
+      )
+    }
+  }
+
+  /**
+   * Checks that every committed entry is durable on a quorum, so that no power loss can remove it. A quorum of any one of the
+   * configurations suffices, since a newer one takes effect as soon as its leader appends it.
+   */
+  #checkCommittedOnQuorum(memberships: readonly Membership[], when: string): void {
+    const tip = this.#ghost.committed
+    const holders = [...this.#nodes.values()]
+      .filter(({ logBeforeWipe, records }) =>
+        [logBeforeWipe, records.durable].some((log) => log !== null && this.#ghost.committedPrefixLength(log) >= tip),
+      )
+      .map((node) => node.id)
+    if (!memberships.some((membership) => isQuorum(membership, (id) => holders.includes(id)))) {
+      throw new Violation('committed on a quorum of disks', `entry ${tip} was synced on ${holders.join(' ') || 'no node'} only, ${when}`)
+    }
+  }
+
+  #failSentBeforeSync(from: EndpointId, what: string): never {
+    throw new Violation('durable before reply', `${from} let out ${what} before its disk had it`)
+  }
+}
+
+function voterOf({ id, disks }: ObservedNode): string {
+  return disks === 1 ? id : `${id} with disk ${disks}`
+}

@@ -1,0 +1,91 @@
+/**
+ * Invariants on Raft membership changes (dissertation §4), checked on the logs: quorums of consecutive configurations intersect, changes do
+ * not overlap, and no node is both voter and learner.
+ */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import { Membership } from '../../membership/membership.ts'
+import { type SnapshotMetadata, snapshotMembershipOf } from '../../snapshot/snapshot-format.ts'
+import type { RaftStatus } from '../node-status.ts'
+import type { RaftLogModel } from './log-model.ts'
+
+export class MembershipInvariants {
+  readonly #initial: Membership
+
+  constructor(initialVoters: readonly EndpointId[]) {
+    this.#initial = new Membership({ voters: initialVoters })
+  }
+
+  /** Returns the configuration in effect for a node's log, or for the globally committed log. */
+  configurationOf(log: { readonly membership: Membership | null }): Membership {
+    return log.membership ?? this.#initial
+  }
+
+  /** A node must use the newest configuration in its log, committed or not, and revert if that entry is truncated (dissertation §4.1). */
+  checkActiveConfiguration(node: EndpointId, log: RaftLogModel, status: RaftStatus): void {
+    const [claimed, logged] = [new Membership(status), this.configurationOf(log)]
+    // An initial voter that left and rejoins with an empty disk is started with only the other initial voters.
+    const isRejoining = log.membership === null && !claimed.has(node)
+    if (claimed.description === (isRejoining ? new Membership({ voters: logged.others(node) }) : logged).description) return
+    throw new Violation('membership', `${node} goes by ${claimed.description}, but its log says ${logged.description}`)
+  }
+
+  /** A snapshot must hold the configuration in effect at its last entry, not a later one (Raft dissertation §5.1). */
+  checkSnapshot(node: EndpointId, log: RaftLogModel, about: SnapshotMetadata): void {
+    const logged = log.entries[about.index - 1]?.membership ?? null
+    const held = snapshotMembershipOf(about)
+    if (
+      logged === null ? !held.isJoint && held.learners.length === 0 : JSON.stringify(held.serialized) === JSON.stringify(logged.serialized)
+    )
+      return
+    const expected = this.configurationOf({ membership: logged }).description
+    throw new Violation(
+      'snapshot',
+      `the snapshot of ${node} up to entry ${about.index} holds ${held.description}, but the log had ${expected} there`,
+    )
+  }
+
+  /** Checks that leader `node`, with this commit index, may append the configuration `next`. */
+  checkChangeStart(node: EndpointId, log: RaftLogModel, commit: number, next: Membership): void {
+    const { membershipIndex } = log
+    const before = this.configurationOf(log)
+    // Until the leader commits in its own term, an earlier leader's change may be in effect elsewhere (the 2015 correction to §4.1).
+    if (log.termAt(commit) !== log.term) {
+      throw new Violation('membership', `${node} goes to ${next.description} before an entry of its term ${log.term} is committed`)
+    }
+    // Leaving a joint configuration completes a change and does not start a new one.
+    const isBusy = before.isJoint && next.isJoint
+    if (membershipIndex <= commit && !isBusy) return
+    throw new Violation('membership', `${node} goes to ${next.description} before the change to ${before.description} is over`)
+  }
+
+  /** Checks that `next` is a safe successor of the configuration in the node's log. */
+  checkTransition(node: EndpointId, log: RaftLogModel, next: Membership): void {
+    const before = this.configurationOf(log)
+    const both = next.voters.find((id) => next.learners.includes(id))
+    if (both !== undefined) throw new Violation('membership', `${node} has ${both} as voter and as learner`)
+    const disjoint = findDisjointQuorum(before, next)
+    if (disjoint !== null) {
+      throw new Violation(
+        'membership',
+        `${node} goes from ${before.description} to ${next.description}: ${disjoint.join(' ')} would decide without the others`,
+      )
+    }
+  }
+}
+
+/** Independent of `Membership.hasQuorum`, so that a quorum bug in the nodes does not also affect the checker. */
+export function isQuorum({ voters, outgoing }: Membership, predicate: (id: EndpointId) => boolean): boolean {
+  const isMajority = (ids: readonly EndpointId[]): boolean => 2 * ids.filter(predicate).length > ids.length
+  return isMajority(voters) && (outgoing.length === 0 || isMajority(outgoing))
+}
+
+/** Returns a quorum of `a` that is disjoint from some quorum of `b`, or null if all quorums intersect. */
+function findDisjointQuorum(a: Membership, b: Membership): readonly EndpointId[] | null {
+  const ids = [...new Set([...a.ids, ...b.ids])]
+  for (let set = 0; set < 2 ** ids.length; set++) {
+    const subset = ids.filter((_, i) => (set & (1 << i)) !== 0)
+    if (isQuorum(a, (id) => subset.includes(id)) && isQuorum(b, (id) => !subset.includes(id))) return subset
+  }
+  return null
+}

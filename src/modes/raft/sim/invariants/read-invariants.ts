@@ -1,0 +1,111 @@
+/**
+ * Invariants on one node's reads (Raft dissertation §6.4), checked when the node replies. They catch an unsafe read of any key, whereas a
+ * client notices one only if the key has just changed.
+ */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import type { RaftGhostState } from './ghost-state.ts'
+import { isQuorum } from './membership-invariants.ts'
+import { type RaftStep, wasLeaderThroughout } from './observed-step.ts'
+
+/** The cluster's state when the first copy of a read arrived. */
+interface ReadArrival {
+  readonly committed: number
+  readonly newestTerm: number
+  /** The term that the node led at that time; null if it was not the leader. */
+  readonly ledTerm: number | null
+}
+
+/** The promises on which a leader may base its lease. Times are on the leader's clock. */
+interface LeaseBasis {
+  readonly term: number
+  /** For each heartbeat round, the earliest time at which a promise made in reply to it expires. */
+  readonly rounds: Map<number, number>
+  /** For each voter, the earliest time at which its newest promise expires. */
+  readonly promises: Map<EndpointId, number>
+  transferTarget: EndpointId | null
+}
+
+export class ReadInvariants {
+  readonly #ghost: RaftGhostState
+  /** Arrivals by sender and request id. Served reads are kept, since the network may deliver a duplicate. */
+  readonly #arrivals = new Map<string, ReadArrival>()
+  #lease: LeaseBasis | null = null
+
+  constructor(ghost: RaftGhostState) {
+    this.#ghost = ghost
+  }
+
+  checkStep(step: RaftStep): void {
+    const { id, before, after } = step
+    if (after.role === 'leader' && this.#lease?.term !== after.term) {
+      this.#lease = { term: after.term, rounds: new Map(), promises: new Map(), transferTarget: null }
+    }
+    this.#recordReceived(step)
+    if (after.leaseReads > (before?.leaseReads ?? 0)) {
+      this.#ghost.checkLeaseRead(id, after.term)
+      this.#checkLease(step)
+    }
+    this.#checkSent(step)
+  }
+
+  #recordReceived(step: RaftStep): void {
+    const lease = this.#lease
+    for (const { peer, message } of step.received) {
+      if (message.type === 'read') this.#recordArrival(`${peer} ${message.request}`, step)
+      else if (message.type === 'read-index') this.#recordArrival(`${peer} ${message.id}`, step)
+      else if (message.type === 'heartbeat-reply' && message.promiseUs !== undefined && message.term === lease?.term) {
+        lease.promises.set(peer, Math.max(lease.promises.get(peer) ?? 0, lease.rounds.get(message.round) ?? 0))
+      }
+    }
+  }
+
+  #checkSent(step: RaftStep): void {
+    const lease = this.#lease
+    for (const { peer, message } of step.sent) {
+      if (message.type === 'reply') this.#checkReadReply(`${peer} ${message.request}`, step.after.applied, step)
+      else if (message.type === 'read-index-reply' && message.index !== null)
+        this.#checkReadReply(`${peer} ${message.id}`, message.index, step)
+      else if (message.type === 'timeout-now' && message.term === lease?.term) lease.transferTarget = peer
+      else if (message.type === 'heartbeat' && message.promiseUs !== undefined && message.term === lease?.term) {
+        lease.rounds.set(message.round, step.nowUs + message.promiseUs)
+      }
+    }
+  }
+
+  #recordArrival(read: string, step: RaftStep): void {
+    if (this.#arrivals.has(read)) return
+    const { committed } = step
+    const { newestTerm } = this.#ghost
+    this.#arrivals.set(read, { committed, newestTerm, ledTerm: wasLeaderThroughout(step) ? step.after.term : null })
+  }
+
+  /** `index` is the log index whose state the reply reflects. */
+  #checkReadReply(read: string, index: number, { id, after, log }: RaftStep): void {
+    const arrival = this.#arrivals.get(read)
+    if (arrival === undefined) return
+    if (index < arrival.committed) {
+      const why = `${id} answers a read as of entry ${index}, but entry ${arrival.committed} was committed before the read arrived`
+      throw new Violation('read safety', why)
+    }
+    if (after.role !== 'leader' || after.term !== arrival.ledTerm) return
+    if (arrival.newestTerm > after.term) {
+      const why = `${id} answers a read as leader of term ${after.term}, but term ${arrival.newestTerm} had a leader before the read arrived`
+      throw new Violation('read safety', why)
+    }
+    if (log.termAt(after.commit) !== after.term) {
+      throw new Violation('read safety', `${id} answers a read before an entry of its term ${after.term} is committed`)
+    }
+  }
+
+  /** A lease needs unexpired promises from a quorum, and ends permanently once TimeoutNow is sent, since that may still arrive. */
+  #checkLease({ id, nowUs, after, memberships }: RaftStep): void {
+    const lease = this.#lease
+    const reads = `${id} answers reads under its lease of term ${after.term}`
+    if (lease !== null && lease.transferTarget !== null)
+      throw new Violation('lease', `${reads}, after it offered the lead to ${lease.transferTarget}`)
+    const hasPromised = (voter: EndpointId): boolean => voter === id || nowUs < (lease?.promises.get(voter) ?? 0)
+    if (memberships.some((membership) => isQuorum(membership, hasPromised))) return
+    throw new Violation('lease', `${reads}, without running promises of a majority`)
+  }
+}

@@ -1,0 +1,140 @@
+/** A model of one Raft node's write-ahead log: the records written, those that are synced, and whether compaction is safe. */
+import type { EndpointId, Input, Stream } from '../../../../protocol/machine.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import { WalRecordCount } from '../../../../sim/invariants/wal-record-count.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../../shared/replication/hash-chain.ts'
+import { decodeBulkRecord, type RaftBulkRecord, type SnapshotMarker } from '../../snapshot/snapshot-format.ts'
+import type { RaftWalRecord } from '../../storage/wal-records.ts'
+import { type CommittedPrefix, decodeRecordOrFail, RaftLogModel } from './log-model.ts'
+
+interface PositionedRecord<T> {
+  readonly position: number
+  readonly record: T
+}
+
+/** One WAL stream within one incarnation. */
+class StreamModel<T> {
+  readonly #count: WalRecordCount
+  /** Synced records that have not been compacted. */
+  retained: PositionedRecord<T>[] = []
+  pending: PositionedRecord<T>[] = []
+
+  constructor(count: WalRecordCount) {
+    this.#count = count
+  }
+
+  append(record: T): void {
+    this.pending.push({ position: this.#count.store(), record })
+  }
+
+  /** Returns the records that became durable, oldest first. */
+  sync(upTo: number): readonly T[] {
+    const newlySynced = this.pending.filter(({ position }) => position <= upTo)
+    this.pending = this.pending.slice(newlySynced.length)
+    this.retained.push(...newlySynced)
+    this.#count.sync(upTo)
+    return newlySynced.map(({ record }) => record)
+  }
+
+  drop(upTo: number): void {
+    this.#count.compact(upTo)
+    this.retained = this.retained.filter(({ position }) => position > upTo)
+  }
+
+  restart(found: readonly T[], lostDisk: boolean): void {
+    this.#count.checkRecovered(found.length, lostDisk)
+    this.retained = found.map((record, i) => ({ position: i + 1, record }))
+    this.pending = []
+  }
+}
+
+export class RaftWalModel {
+  readonly #id: EndpointId
+  readonly #committed: CommittedPrefix
+  readonly #log: StreamModel<RaftWalRecord>
+  readonly #bulk: StreamModel<RaftBulkRecord>
+  /** The state implied by all written records, synced or not. */
+  readonly stored: RaftLogModel
+  /** The state implied by the synced records, which is guaranteed to survive a power loss. */
+  readonly durable: RaftLogModel
+
+  constructor(id: EndpointId, committed: CommittedPrefix) {
+    this.#id = id
+    this.#log = new StreamModel(new WalRecordCount(id, 'log'))
+    this.#bulk = new StreamModel(new WalRecordCount(id, 'bulk'))
+    this.#committed = committed
+    this.stored = new RaftLogModel(committed)
+    this.durable = new RaftLogModel(committed)
+  }
+
+  /** Resets the model to the records that a new incarnation recovered. No synced record may be missing unless it was compacted. */
+  recordStart({ log, bulk, lostDisk }: Extract<Input, { kind: 'start' }>): void {
+    const found = log.map((bytes) => decodeRecordOrFail(this.#id, bytes))
+    this.#log.restart(found, lostDisk)
+    this.#bulk.restart(
+      bulk.map((bytes) => decodeBulkOrFail(this.#id, bytes)),
+      lostDisk,
+    )
+    const model = RaftLogModel.fromRecords(this.#id, found, this.#committed)
+    this.stored.copyFrom(model)
+    this.durable.copyFrom(model)
+  }
+
+  recordLogWrite(record: RaftWalRecord): void {
+    if (record.kind === 'snapshot') this.#checkSnapshotChunks(record.note)
+    this.stored.apply(this.#id, record)
+    this.#log.append(record)
+  }
+
+  recordBulkWrite(bytes: Uint8Array): void {
+    this.#bulk.append(decodeBulkOrFail(this.#id, bytes))
+  }
+
+  recordSync(stream: Stream, upTo: number): void {
+    if (stream === 'bulk') this.#bulk.sync(upTo)
+    else for (const record of this.#log.sync(upTo)) this.durable.apply(this.#id, record)
+  }
+
+  /** Checks that the records left after a compaction imply the same state as before. */
+  checkCompaction(stream: Stream, upTo: number): void {
+    const records = stream === 'log' ? this.#log : this.#bulk
+    const unsynced = records.pending.find(({ position }) => position <= upTo)
+    if (unsynced !== undefined) {
+      throw new Violation('compaction', `${this.#id} lets record ${unsynced.position} of its ${stream} go, which is not synced`)
+    }
+    records.drop(upTo)
+    if (this.durable.marker !== null) this.#checkSnapshotChunks(this.durable.marker)
+    const remaining = RaftLogModel.fromRecords(
+      this.#id,
+      this.#log.retained.map(({ record }) => record),
+      this.#committed,
+    )
+    const difference = remaining.describeDifference(this.durable)
+    if (difference !== null) throw new Violation('compaction', `${this.#id} let records go that it needs: what is left says ${difference}`)
+  }
+
+  recordCrash(): void {
+    this.#log.pending = []
+    this.#bulk.pending = []
+    this.stored.copyFrom(this.durable)
+  }
+
+  /** Checks that all chunks of the snapshot are durable and match its hash. */
+  #checkSnapshotChunks({ series, about }: SnapshotMarker): void {
+    const chunks = this.#bulk.retained.flatMap(({ record }) => (record.kind === 'chunk' && record.series === series ? [record.bytes] : []))
+    if (chunks.length < about.chunks) {
+      throw new Violation(
+        'snapshot',
+        `${this.#id} counts on a snapshot of ${about.chunks} chunks, of which ${chunks.length} are on its disk`,
+      )
+    }
+    if (formatDigest(chunks.reduce(extendDigest, EMPTY_DIGEST)) === about.hash) return
+    throw new Violation('snapshot', `${this.#id} took chunks of another snapshot for one up to entry ${about.index}`)
+  }
+}
+
+function decodeBulkOrFail(node: EndpointId, bytes: Uint8Array): RaftBulkRecord {
+  const record = decodeBulkRecord(bytes)
+  if (record === null) throw new Violation('records', `${node} stored bytes in its bulk stream that are no record`)
+  return record
+}

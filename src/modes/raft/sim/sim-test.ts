@@ -1,0 +1,102 @@
+/**
+ * Raft's simulator test: the linearizable key-value workload under Raft's invariants, with a per-seed subset of tight limits, membership
+ * requests and scripted faults.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Settings } from '../../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { SECOND } from '../../../protocol/time.ts'
+import { drawKvScenario, enableLeaseReads, type KvScenario } from '../../../sim/kv-workload/scenario.ts'
+import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'
+import type { FaultInjector } from '../../../sim/nemesis/fault-injector.ts'
+import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import type { ClientRequest, SimTestFactory } from '../../../sim/sim-test.ts'
+import { RaftInvariantChecker } from './invariants/invariant-checker.ts'
+import { requireRaftStatus } from './node-status.ts'
+import {
+  compactFollowerAhead,
+  delayFirstCommit,
+  delayTimeoutNow,
+  dropSnapshotChunks,
+  isolateNewConfiguration,
+  restartSnapshotReceiver,
+} from './scripted-faults.ts'
+
+/**
+ * The fraction of seeds that use each scripted fault, and the fraction that draw transfers and membership changes from the cluster's state.
+ */
+const SCRIPT_SHARE = 0.5
+const MEMBERSHIP_REQUEST_SHARE = 0.55
+/** The fraction of seeds that use each tight limit. */
+const LIMIT_SHARE = 0.12
+/** Tight values for limits that a few clients would never reach at the defaults. */
+const TIGHT_LIMITS: Settings = { 'uncommitted-limit': '60', inflight: '1', 'inflight-size': '60', 'snapshot-size': '300' }
+/** Chunks sent together share a datagram, so only a large store's snapshot can arrive partially or out of order. */
+const LARGE_STORE = { long: 0.6, settings: { 'snapshot-after': '10', 'keep-tail': '0', 'batch-size': '1kb' } } as const
+const LARGE_STORE_SHARE = 0.15
+/** The fault phase is extended by up to this long if the clients have received hardly any replies. */
+const EXTRA_CHAOS_US = 4 * SECOND
+/** Operations that some seeds omit: a register that is never deleted or compared keeps a wrong value for longer. */
+const OPTIONAL_OPERATIONS = ['cas', 'del'] as const
+
+export const drawRaftSimTest: SimTestFactory = (mode, seed, changes) => {
+  const random = seededRandom(`${seed}/raft`)
+  const scenario = { ...addRaftVariations(drawKvScenario(mode, seed), random), ...changes }
+  const checker = new RaftInvariantChecker(scenario.nodes, scenario.spares)
+  const simTest = drawKvSimTest(() => checker, { fullyReplicated: true, servesAsPredicted: true })(mode, seed, scenario)
+  return Object.assign(simTest, {
+    drawAdminRequest: drawMembershipRequest,
+    scriptedFaults: drawScriptedFaults(scenario.settings, checker, random),
+  })
+}
+
+function addRaftVariations(drawn: KvScenario, random: Random): KvScenario {
+  const requestWeight = random.chance(MEMBERSHIP_REQUEST_SHARE) ? random.between(2, 6) : 0
+  // Favour lease reads in these seeds, since leadership transfers are most dangerous under a lease.
+  const scenario = requestWeight > 0 && drawn.settings.reads !== 'lease' && random.chance(0.5) ? enableLeaseReads(drawn) : drawn
+  const limits = Object.entries(TIGHT_LIMITS).filter(() => random.chance(LIMIT_SHARE))
+  const store = random.chance(LARGE_STORE_SHARE) ? LARGE_STORE : { long: scenario.long, settings: {} }
+  return {
+    ...scenario,
+    settings: { ...scenario.settings, ...Object.fromEntries(limits), ...store.settings },
+    long: store.long,
+    faults: { ...scenario.faults, order: requestWeight },
+    maxFaultPhaseUs: scenario.faultPhaseUs + EXTRA_CHAOS_US,
+    omitted: OPTIONAL_OPERATIONS.filter(() => random.chance(0.25)),
+  }
+}
+
+function drawScriptedFaults(settings: Settings, checker: RaftInvariantChecker, random: Random): readonly ScriptedFault[] {
+  const scripts = [
+    isolateNewConfiguration(settings),
+    delayFirstCommit(),
+    ...restartSnapshotReceiver(),
+    compactFollowerAhead(settings),
+    dropSnapshotChunks(),
+  ]
+  // The TimeoutNow fault is always on, because transfers themselves are already chosen per seed.
+  return [delayTimeoutNow(settings, checker), ...scripts.filter(() => random.chance(SCRIPT_SHARE))]
+}
+
+/**
+ * Draws a request that the leader can grant. The shared fault mix names arbitrary nodes, so most of its transfers and promotions are
+ * refused.
+ */
+function drawMembershipRequest(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'leader'>): ClientRequest | null {
+  const leader = cluster.leader()
+  if (leader?.state !== 'up') return null
+  const { voters, learners, standbys } = requireRaftStatus(leader.inspect({ what: 'status' }))
+  const followers = voters.filter((id) => id !== leader.id)
+  const outsiders = cluster.nodes.flatMap(({ id, state }) => (state === 'up' && !voters.includes(id) && !learners.includes(id) ? [id] : []))
+  const choices: readonly (readonly [f: string, candidates: readonly EndpointId[]])[] = [
+    ['transfer', followers],
+    ['transfer', followers],
+    ['promote', standbys],
+    ['join', outsiders],
+    ['leave', followers.length >= 2 ? [leader.id] : []],
+  ]
+  const possible = choices.filter(([, candidates]) => candidates.length > 0)
+  if (possible.length === 0) return null
+  const [f, candidates] = random.pick(possible)
+  return { f, key: random.pick(candidates), value: null }
+}

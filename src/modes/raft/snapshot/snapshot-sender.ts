@@ -1,0 +1,81 @@
+/**
+ * The leader's side of InstallSnapshot (Raft paper §7): sends a window of chunks to a follower whose next entry was compacted. Heartbeats
+ * and other followers are not delayed.
+ */
+import { assert } from '../../../protocol/assert.ts'
+import { ChunkWindow } from '../../shared/replication/chunk-window.ts'
+import type { RaftPeerMessage } from '../messages.ts'
+import type { RaftState } from '../node-state.ts'
+import type { FollowerProgress } from '../replication/follower-progress.ts'
+import type { RaftSnapshot } from './snapshot-format.ts'
+
+export class OutgoingSnapshot extends ChunkWindow {
+  readonly snapshot: RaftSnapshot
+  readonly appliedBytesAtStart: number
+
+  constructor(snapshot: RaftSnapshot, { nowUs, snapshots }: RaftState) {
+    super(snapshot.chunks.length, nowUs)
+    this.snapshot = snapshot
+    this.appliedBytesAtStart = snapshots.appliedBytes
+  }
+
+  /** The number of chunks that the follower has acknowledged, out of the total. */
+  get progress(): { readonly index: number; readonly chunks: number; readonly of: number } {
+    const { index, chunks } = this.snapshot.about
+    return { index, chunks: this.requested ?? 0, of: chunks }
+  }
+}
+
+/** Sends the snapshot chunks that are due to a follower whose next entry was compacted. */
+export function sendSnapshot(raft: RaftState, peer: FollowerProgress): void {
+  const { newest } = raft.snapshots
+  assert(newest !== null, `a snapshot holds what came before entry ${raft.log.first}`)
+  // Switch to the newest snapshot if the entries that follow the current one have been compacted too.
+  const isUsable = peer.snapshotTransfer !== null && peer.snapshotTransfer.snapshot.about.index >= raft.log.before.index
+  const transfer = peer.snapshotTransfer !== null && isUsable ? peer.snapshotTransfer : new OutgoingSnapshot(newest, raft)
+  peer.snapshotTransfer = transfer
+  // Retransmit only after a heartbeat reply has shown that the follower is alive.
+  if (peer.forceAppend && raft.nowUs - transfer.lastActivityUs >= raft.options.heartbeatUs) transfer.rewind()
+  peer.forceAppend = false
+  const { about, chunks } = transfer.snapshot
+  for (; transfer.next < transfer.end; transfer.next++) {
+    const bytes = chunks[transfer.next]
+    assert(bytes !== undefined, 'a window ends with the snapshot')
+    raft.send(peer.id, { type: 'snapshot', term: raft.term, about, number: transfer.next, bytes })
+    transfer.lastActivityUs = raft.nowUs
+  }
+}
+
+/** Ends the transfer, because the follower installed the snapshot or can be served from the log after all. */
+export function endSnapshotTransfer(raft: RaftState, peer: FollowerProgress): void {
+  const index = peer.snapshotTransfer?.snapshot.about.index ?? 0
+  if (peer.snapshotTransfer !== null && peer.match >= index) raft.emit('snapshot-sent', { to: peer.id, index })
+  peer.snapshotTransfer = null
+}
+
+export function handleSnapshotReply(
+  raft: RaftState,
+  peer: FollowerProgress,
+  reply: Extract<RaftPeerMessage, { type: 'snapshot-reply' }>,
+): void {
+  const { snapshotTransfer: transfer } = peer
+  if (transfer === null || transfer.snapshot.about.index !== reply.index || reply.next > transfer.snapshot.chunks.length) {
+    raft.drop('late-snapshot-reply')
+    return
+  }
+  transfer.acknowledge(reply.next, reply.missing, raft.nowUs)
+}
+
+/**
+ * Returns the highest index that may be compacted, since a follower needs the entries after the snapshot it is receiving. Transfers that
+ * are too slow ever to catch up are ignored, and get a newer snapshot.
+ */
+export function compactionLimit({ leadership, nowUs, options, snapshots }: RaftState): number {
+  let limit = Number.POSITIVE_INFINITY
+  for (const { snapshotTransfer: transfer, lastAckUs } of leadership?.progress.values() ?? []) {
+    if (transfer === null || nowUs - lastAckUs >= options.electionMaxUs) continue
+    const { index, bytes } = transfer.snapshot.about
+    if (snapshots.appliedBytes - transfer.appliedBytesAtStart <= 2 * Math.max(bytes, options.snapshotBytes)) limit = Math.min(limit, index)
+  }
+  return limit
+}

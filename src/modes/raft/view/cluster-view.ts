@@ -1,0 +1,201 @@
+/** The lab's view of a Raft cluster: `expect` subjects, the status line summary, and event descriptions. */
+
+import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { ClusterSummary, HealthConcern, NodeView, SubjectSpec } from '../../../protocol/mode.ts'
+import { Membership } from '../membership/membership.ts'
+import { quorumSize } from '../membership/quorum.ts'
+import type { RaftStatus } from './inspect.ts'
+
+/** A status older than this is ignored as stale. */
+export const MAX_STATUS_AGE_MS = 1_500
+
+export type RaftNodeView = NodeView & { readonly status: RaftStatus }
+
+export function raftStatusOf(view: NodeView | undefined): RaftStatus | null {
+  return asRaftStatus(view?.status)
+}
+
+/** Returns a node's counters since its start, as in `metric(lease-reads)`. Empty if the node has no status. */
+export function raftCounters(status: unknown): Readonly<Record<string, number>> {
+  const raftStatus = asRaftStatus(status)
+  return raftStatus === null ? {} : { 'lease-reads': raftStatus.leaseReads }
+}
+
+export function asRaftStatus(status: unknown): RaftStatus | null {
+  return typeof status === 'object' && status !== null && 'role' in status && 'term' in status ? (status as RaftStatus) : null
+}
+
+function freshNodes(nodes: readonly NodeView[]): readonly RaftNodeView[] {
+  return nodes.flatMap((node) => {
+    const status = raftStatusOf(node)
+    return status !== null && node.state === 'live' && node.statusAgeMs <= MAX_STATUS_AGE_MS ? [{ ...node, status }] : []
+  })
+}
+
+function leaders(nodes: readonly NodeView[]): readonly RaftNodeView[] {
+  return freshNodes(nodes).filter((node) => node.status.role === 'leader')
+}
+
+/** Returns the leader with the highest term, since a deposed leader may not know yet that it was replaced. */
+export function findRaftLeader(nodes: readonly NodeView[]): RaftNodeView | null {
+  return leaders(nodes).reduce<RaftNodeView | null>(
+    (best, node) => (best === null || node.status.term > best.status.term ? node : best),
+    null,
+  )
+}
+
+function highestTerm(nodes: readonly NodeView[]): number | null {
+  const terms = freshNodes(nodes).map((node) => node.status.term)
+  return terms.length === 0 ? null : Math.max(...terms)
+}
+
+/** Returns the configuration of the most up-to-date log, which would win an election (Raft paper §5.4.1); null if no node has reported. */
+export function clusterMembershipOf(nodes: readonly NodeView[]): Membership | null {
+  const statuses = nodes.flatMap((node) => raftStatusOf(node) ?? raftStatusOf({ ...node, status: node.lastStatus }) ?? [])
+  const [best] = statuses.sort((a, b) => b.lastTerm - a.lastTerm || b.last - a.last)
+  return best === undefined ? null : new Membership(best)
+}
+
+/** Reads a value from the leader's status, or from any live node's if there is no leader. */
+function clusterSubjectReader(read: (status: RaftStatus) => number | null): SubjectSpec['read'] {
+  return (nodes) => {
+    const source = findRaftLeader(nodes) ?? freshNodes(nodes)[0]
+    return source === undefined ? null : read(source.status)
+  }
+}
+
+/** Returns the role to display: a non-voting follower is shown as `learner` or `outsider`. */
+export function displayRoleOf(status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]): string {
+  if (status.role !== 'follower') return status.role
+  // A removed node may never learn of its removal, so consult the most up-to-date log among the members that it knows.
+  const own = new Membership(status)
+  const isRemoved = clusterMembershipOf(nodes.filter((node) => own.has(node.id)))?.has(id) === false
+  if (isRemoved) return 'outsider'
+  return status.standing === 'voter' ? status.role : status.standing
+}
+
+type ReadNode = (status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]) => string | number | null
+
+function nodeSubject(name: string, help: string, read: ReadNode): SubjectSpec {
+  return {
+    name,
+    args: 'node',
+    help,
+    read: (nodes, id) => {
+      const node = nodes.find((candidate) => candidate.id === id)
+      // A paused node's last status may be out of date.
+      const status = node?.state === 'live' ? raftStatusOf(node) : null
+      return node === undefined || status === null ? null : read(status, node.id, nodes)
+    },
+  }
+}
+
+export const raftSubjects: readonly SubjectSpec[] = [
+  { name: 'leader', args: 'none', help: 'the leader of the highest term', read: (nodes) => findRaftLeader(nodes)?.id ?? null },
+  { name: 'leaders', args: 'none', help: 'how many nodes believe they lead', read: (nodes) => leaders(nodes).length },
+  { name: 'term', args: 'none', help: 'the highest term', read: highestTerm },
+  {
+    name: 'members',
+    args: 'none',
+    help: 'how many nodes the configuration has, as the leader knows it',
+    read: clusterSubjectReader(({ members }) => members),
+  },
+  {
+    name: 'voters',
+    args: 'none',
+    help: 'how many of them vote; none while that changes',
+    read: clusterSubjectReader(({ voters, outgoing }) => (outgoing.length > 0 ? null : voters.length)),
+  },
+  {
+    name: 'learners',
+    args: 'none',
+    help: 'how many get the log and do not vote',
+    read: clusterSubjectReader(({ learners }) => learners.length),
+  },
+  nodeSubject('role', 'follower, pre-candidate, candidate or leader; learner; outsider, which is no member', displayRoleOf),
+  nodeSubject('first', 'the index of the first entry in the log; what came before is in a snapshot', (status) => status.first),
+  nodeSubject('last', 'the index of the last entry', (status) => status.last),
+  nodeSubject('commit', 'the commit index', (status) => status.commit),
+  nodeSubject('applied', 'the last entry applied', (status) => status.applied),
+  nodeSubject('uncommitted', 'entries after the commit index', (status) => status.uncommitted),
+  nodeSubject('snapshot', 'the last entry that its newest snapshot covers; 0 without one', (status) => status.snapshot),
+  nodeSubject('vote', 'whom it voted for in its term', (status) => status.vote),
+]
+
+export function summarizeRaft(nodes: readonly NodeView[]): ClusterSummary {
+  const leader = findRaftLeader(nodes)
+  const voters = clusterMembershipOf(nodes)?.voters.length ?? 0
+  return {
+    leader: leader?.id ?? null,
+    term: leader?.status.term ?? highestTerm(nodes),
+    concern: concernOf(leader),
+    ...(voters > 0 && { tolerates: voters - quorumSize(voters) }),
+  }
+}
+
+function concernOf(leader: RaftNodeView | null): HealthConcern {
+  if (leader === null) return { kind: 'unclear', why: 'there is no leader now' }
+  const { peers } = leader.status
+  const unresponsive = peers.filter((peer) => !peer.acknowledged).map((peer) => peer.id)
+  if (unresponsive.length > 0) return { kind: 'degraded', why: `leader does not hear ${abbreviateIds(unresponsive)}`, nodes: unresponsive }
+  const lost = peers.filter((peer) => peer.lost).map((peer) => peer.id)
+  const lostText = lost.length === 1 ? 'lost its disk and does not count' : 'lost their disks and do not count'
+  if (lost.length > 0) return { kind: 'degraded', why: `${abbreviateIds(lost)} ${lostText}` }
+  const { promotable } = new Membership(leader.status)
+  if (promotable.length > 0)
+    return {
+      kind: 'degraded',
+      why: `${abbreviateIds(promotable)} ${promotable.length === 1 ? 'learns and does' : 'learn and do'} not vote yet`,
+    }
+  // Joint consensus needs majorities of both the old and the new voters.
+  if (leader.status.outgoing.length > 0) return { kind: 'unclear', why: 'the voters are changing' }
+  // Some followers have not replied to the new leader yet, and clients have just been without a leader.
+  const isNew = peers.some((peer) => peer.ackAgeMs === null)
+  return isNew ? { kind: 'none', settling: `${leader.id} has just become leader` } : { kind: 'none' }
+}
+
+type RaftEvent = { readonly type: string; readonly [field: string]: unknown }
+
+/** Formatters by event type. A formatter returns null if the event should not be shown. */
+const EVENT_FORMATTERS: Readonly<Record<string, (node: EndpointId, event: RaftEvent) => string | null>> = {
+  'election-started': (node, { term }) => `${node} asked for votes in term ${term}`,
+  'became-leader': (node, { term }) => `${node} became leader, term ${term}`,
+  'stepped-down': (node, { term, why }) => `${node} stepped down, term ${term}: ${why}`,
+  'entries-overwritten': (node, { from, count, byTerm, leader, write, writes }) =>
+    write === undefined
+      ? `${node} deleted ${formatEntryCount(count)} from ${from} on, never committed: the leader of term ${byTerm} has others there`
+      : `${node} deleted ${formatWrites(write, writes)}: not committed, and leader ${leader} lacks it`,
+  'committed-late': (node, { write, writes }) => `${node} committed ${formatWrites(write, writes)}: a majority has it on disk`,
+  'session-expired': (node, { session, client }) => `${node} let session ${session} of ${client} expire`,
+  'lost-disk': (node) => `${node} lost its disk: it neither votes nor counts until the others have taken it in anew`,
+  'follower-lost-log': (node, { follower, had }) => `${node} sees that ${follower} lost its log: it had ${formatEntryCount(had)}`,
+  'two-leaders': (node, { term, other }) => `${node} and ${other} both lead term ${term}`,
+  // All nodes snapshot at about the same index, so show only the leader's event.
+  'snapshot-taken': (node, { index, bytes, leads }) =>
+    leads === true ? `${node} wrote a snapshot of its store up to entry ${index}, ${formatSize(bytes)}, as every node does` : null,
+  'snapshot-sent': (node, { to, index }) => `${node} sent ${to} a snapshot up to entry ${index}: the log begins later than ${to} needs`,
+  'snapshot-installed': (node, { index, from }) =>
+    `${node} took the snapshot of ${from} up to entry ${index} in the place of its own store`,
+  'transfer-began': (node, { to }) => `${node} hands over to ${to}`,
+  'transfer-given-up': (node, { to }) => `${node} leads on: ${to} did not take over in time`,
+  'members-changed': (_node, { words }) => `members: ${words}`,
+  'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
+}
+
+function formatWrites(write: unknown, writes: unknown): string {
+  return writes === 1 ? `"${write}"` : `"${write}" and ${Number(writes) - 1} more`
+}
+
+function formatEntryCount(count: unknown): string {
+  return count === 1 ? '1 entry' : `${count} entries`
+}
+
+function formatSize(bytes: unknown): string {
+  const size = Number(bytes)
+  return size < 1_000 ? `${size} bytes` : `${Math.round(size / 1_000)} kB`
+}
+
+export function describeRaftEvent(node: EndpointId, event: RaftEvent): string | null {
+  return EVENT_FORMATTERS[event.type]?.(node, event) ?? null
+}

@@ -1,0 +1,153 @@
+/**
+ * Checks Raft's safety properties (Ongaro & Ousterhout 2014, Figure 3) on the real cluster, from statuses sampled a few times a second.
+ * This sees less than the simulator does. Logs are compared by chained digests, so any difference shows at every later index.
+ */
+
+import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
+import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
+import type { NodeView } from '../../../protocol/mode.ts'
+import { BoundedMap } from '../../../util/bounded-map.ts'
+import { LiveInvariant } from '../../shared/live-invariant.ts'
+import { raftStatusOf } from './cluster-view.ts'
+import type { RaftStatus } from './inspect.ts'
+
+/** Maximum number of log points or terms in each map. */
+const MAX_REMEMBERED = 4_096
+
+interface ReportedDigest {
+  readonly by: EndpointId
+  readonly digest: string
+}
+
+/** An entry that node `by` reported as committed while it was in term `inTerm`. */
+interface ReportedCommit {
+  readonly by: EndpointId
+  readonly term: number
+  readonly inTerm: number
+}
+
+export class RaftLiveInvariants implements InvariantWatch {
+  readonly #electionSafety = new LiveInvariant('at most one leader in each term', 'nobody has led yet')
+  readonly #logMatching = new LiveInvariant('log matching', 'no two nodes have said how their logs end at one entry')
+  readonly #committedKept = new LiveInvariant('committed entries are kept', 'nothing is committed')
+  readonly #stateMachineSafety = new LiveInvariant('same state at the same entry', 'no two nodes have applied as far')
+  readonly #monotonicity = new LiveInvariant('terms and commits never go back', 'no node has said how far it is')
+  readonly #leaders = new BoundedMap<number, EndpointId>(MAX_REMEMBERED)
+  /** The reported log digest for each index and term. */
+  readonly #logDigests = new BoundedMap<string, ReportedDigest>(MAX_REMEMBERED)
+  /** The reported digest of the committed prefix, by commit index. */
+  readonly #commitDigests = new BoundedMap<number, ReportedDigest>(MAX_REMEMBERED)
+  readonly #committed = new BoundedMap<number, ReportedCommit>(MAX_REMEMBERED)
+  /** The reported session digest, by applied index. */
+  readonly #sessionDigests = new BoundedMap<number, ReportedDigest>(MAX_REMEMBERED)
+  readonly #lastStatus = new Map<EndpointId, RaftStatus>()
+  #highestCommit: { readonly commit: number; readonly by: EndpointId; readonly inTerm: number } = { commit: 0, by: '', inTerm: 0 }
+
+  checkStatuses(nodes: readonly NodeView[]): void {
+    for (const id of this.#lastStatus.keys()) if (!nodes.some((node) => node.id === id)) this.#lastStatus.delete(id)
+    const updated = nodes.flatMap((node) => {
+      const status = raftStatusOf(node)
+      return status === null || status === this.#lastStatus.get(node.id) ? [] : [{ id: node.id, status }]
+    })
+    for (const { id, status } of updated) {
+      this.#checkMonotonic(id, status)
+      this.#checkLogMatching(id, status)
+      this.#checkCommitted(id, status)
+      this.#checkAppliedState(id, status)
+      this.#lastStatus.set(id, status)
+    }
+    for (const { id, status } of updated) if (status.role === 'leader') this.#checkLeaderCompleteness(id, status)
+  }
+
+  onEvent(node: EndpointId, event: MachineEvent): void {
+    if (typeof event.term !== 'number') return
+    if (event.type === 'became-leader') this.#checkElectionSafety(node, event.term)
+    if (event.type === 'two-leaders') this.#electionSafety.markViolated(`${node} and ${String(event.other)} both lead term ${event.term}`)
+  }
+
+  /** Number of remembered data points, which stays bounded however long the run is. */
+  get remembered(): number {
+    const maps = [this.#leaders, this.#logDigests, this.#commitDigests, this.#committed, this.#sessionDigests]
+    return maps.reduce((sum, { size }) => sum + size, 0)
+  }
+
+  rows(): readonly InvariantRow[] {
+    return [this.#electionSafety, this.#logMatching, this.#committedKept, this.#stateMachineSafety, this.#monotonicity].map(
+      ({ row }) => row,
+    )
+  }
+
+  #checkElectionSafety(id: EndpointId, term: number): void {
+    const leader = this.#leaders.getOrInsert(term, id)
+    if (leader !== id) this.#electionSafety.markViolated(`${leader} and ${id} both led term ${term}`)
+    this.#electionSafety.markHeld(this.#leaders.size === 1 ? `term ${term}: ${leader}` : `${this.#leaders.size} terms with one leader each`)
+  }
+
+  /** Leader Completeness (Raft paper §5.4.3): a leader has every entry that was committed in an earlier term. */
+  #checkLeaderCompleteness(id: EndpointId, status: RaftStatus): void {
+    this.#checkElectionSafety(id, status.term)
+    const { commit, by, inTerm } = this.#highestCommit
+    if (status.term > inTerm && status.last < commit)
+      this.#committedKept.markViolated(
+        `${id} leads term ${status.term} and ends at entry ${status.last}, but ${by} had committed up to ${commit} in term ${inTerm}`,
+      )
+    for (const [index, term] of tailOf(status)) {
+      const earlier = this.#committed.get(index)
+      if (earlier === undefined || earlier.term === term || status.term <= earlier.inTerm) continue
+      this.#committedKept.markViolated(
+        `${id} leads term ${status.term} with an entry ${index} of term ${term}; ${earlier.by} had committed one of term ${earlier.term} there`,
+      )
+    }
+  }
+
+  /** Log Matching (Raft paper §5.3): logs with an entry of the same index and term are identical up to that entry. */
+  #checkLogMatching(id: EndpointId, { last, lastTerm, digest }: RaftStatus): void {
+    if (last === 0) return
+    const earlier = this.#logDigests.getOrInsert(`${last} ${lastTerm}`, { by: id, digest })
+    if (earlier.digest !== digest)
+      this.#logMatching.markViolated(`the logs of ${earlier.by} and ${id} differ up to entry ${last} of term ${lastTerm}`)
+    else if (earlier.by !== id) this.#logMatching.markHeld(`logs that end at entry ${last} of term ${lastTerm} are equal`)
+  }
+
+  #checkCommitted(id: EndpointId, status: RaftStatus): void {
+    const { commit, commitDigest, term: inTerm } = status
+    if (commit === 0) return
+    const earlier = this.#commitDigests.getOrInsert(commit, { by: id, digest: commitDigest })
+    if (earlier.digest !== commitDigest)
+      this.#committedKept.markViolated(`${earlier.by} and ${id} both committed ${commit} entries, and they differ`)
+    for (const [index, term] of tailOf(status)) {
+      if (index > commit) break
+      const entry = this.#committed.getOrInsert(index, { by: id, term, inTerm })
+      if (entry.term !== term)
+        this.#committedKept.markViolated(`entry ${index}: ${entry.by} committed one of term ${entry.term}, ${id} one of term ${term}`)
+    }
+    if (commit > this.#highestCommit.commit) this.#highestCommit = { commit, by: id, inTerm }
+    this.#committedKept.markHeld(`up to entry ${this.#highestCommit.commit}`)
+  }
+
+  #checkAppliedState(id: EndpointId, { applied, sessionDigest }: RaftStatus): void {
+    if (applied === 0) return
+    const earlier = this.#sessionDigests.getOrInsert(applied, { by: id, digest: sessionDigest })
+    if (earlier.digest !== sessionDigest)
+      this.#stateMachineSafety.markViolated(`${earlier.by} and ${id} applied ${applied} entries and are in different states`)
+    else if (earlier.by !== id) this.#stateMachineSafety.markHeld(`nodes that applied ${applied} entries agree`)
+  }
+
+  #checkMonotonic(id: EndpointId, status: RaftStatus): void {
+    if (status.applied > status.commit)
+      this.#monotonicity.markViolated(`${id} applied entry ${status.applied}, but committed only ${status.commit}`)
+    const before = this.#lastStatus.get(id)
+    if (before !== undefined && before.life === status.life) {
+      for (const name of ['term', 'commit', 'applied'] as const) {
+        if (status[name] < before[name]) this.#monotonicity.markViolated(`${id} went back from ${name} ${before[name]} to ${status[name]}`)
+      }
+    }
+    this.#monotonicity.markHeld('within each life of each node')
+  }
+}
+
+/** Index and term of the newest entries, oldest first. */
+function tailOf({ tail, last }: RaftStatus): readonly (readonly [index: number, term: number])[] {
+  const terms = tail.flatMap(([term, count]) => Array.from({ length: count }, () => term))
+  return terms.map((term, i) => [last - terms.length + 1 + i, term])
+}

@@ -1,0 +1,35 @@
+/** The `expect` subjects for locks and queues. They read the leader's local store, without going through the log. */
+import type { ResultFacts } from '../../../protocol/machine.ts'
+import type { ClusterInspector, KeySubjectSpec } from '../../../protocol/mode.ts'
+import { findRaftLeader } from './cluster-view.ts'
+
+/** Distinct from `none`, which would mean that the lock is free. */
+const UNKNOWN = 'unknown: nobody leads'
+
+async function inspectLeader(port: ClusterInspector, about: 'locks' | 'queues', key: string): Promise<ResultFacts | null> {
+  const leader = findRaftLeader(port.nodes())
+  const facts = leader === null ? null : await port.inspect(leader.id, { what: 'mode', about, args: { key } })
+  return facts === null ? null : (facts as ResultFacts)
+}
+
+export const lockQueueSubjects: readonly KeySubjectSpec[] = [
+  {
+    name: 'holder',
+    help: 'the client that has a lock; none if its lease is over or it was given back',
+    read: async (port, key) => {
+      const facts = await inspectLeader(port, 'locks', key)
+      if (facts === null) return UNKNOWN
+      return Number(facts.untilMs) > Number(facts.atMs) ? (facts.holder ?? null) : null
+    },
+  },
+  {
+    name: 'token',
+    help: 'the newest token that a lock gave out; 0 if none',
+    read: async (port, key) => (await inspectLeader(port, 'locks', key))?.token ?? UNKNOWN,
+  },
+  {
+    name: 'jobs',
+    help: 'how many jobs a queue has that are not done',
+    read: async (port, key) => (await inspectLeader(port, 'queues', key))?.jobs ?? UNKNOWN,
+  },
+]

@@ -1,0 +1,134 @@
+/** Validates requested changes of the shard map (move, grow, drain, split, merge) and plans their steps. All functions are pure. */
+
+import type { MapChangeRequest } from '../messages.ts'
+import {
+  assignShards,
+  initialShards,
+  isDirectoryPlacement,
+  type Placement,
+  parseSplitPoint,
+  shardContains,
+} from '../shard-map/placement.ts'
+import type { AssignedShard } from '../shard-map/shard-map.ts'
+import type { ShardControllerState, ShardMove, ShardReshape } from './persistent-state.ts'
+
+/** The cluster's static layout. `allGroups` includes the groups that own no shards. */
+export interface ClusterLayout {
+  readonly placement: Placement
+  readonly allGroups: readonly string[]
+  /** Number of servers in a group. */
+  readonly replicas: number
+}
+
+type RequestedChange = Pick<MapChangeRequest, 'f' | 'key' | 'value'>
+
+export function validateMapChange(
+  { map }: ShardControllerState,
+  { f, key, value = '' }: RequestedChange,
+  { placement, allGroups }: ClusterLayout,
+): string | null {
+  const { groups, parts: shards } = map
+  const checkGroup = (name: string): string | null =>
+    allGroups.includes(name) ? null : `there is no group ${name}; the groups are ${allGroups.join(' ')}`
+  if (f === 'grow') {
+    const why = checkGroup(key)
+    return why === null ? null : `${why}; to start the next one, type: add g${allGroups.length + 1}`
+  }
+  if (f === 'drain') return checkGroup(key) ?? (groups.length === 1 && groups.includes(key) ? `${key} is the last group with keys` : null)
+  const shard = shards.find(({ id }) => id === key)
+  if (shard === undefined) return noSuchShard(key)
+  switch (f) {
+    case 'move':
+      return checkGroup(value) ?? (groups.includes(value) ? null : `${value} has no keys yet: add ${value} first`)
+    case 'split':
+      return validateSplit(shard, value, placement)
+    case 'merge':
+      return validateMerge(shard, value, shards, placement)
+    default:
+      return `the controller does not know ${f}`
+  }
+}
+
+function noSuchShard(id: string): string {
+  return `there is no part ${id}; shards shows all parts`
+}
+
+function validateSplit(shard: AssignedShard, at: string, placement: Placement): string | null {
+  if (isDirectoryPlacement(placement)) return `${shard.id} is a single key, and a key cannot be cut`
+  const position = parseSplitPoint(at, placement)
+  if (position === null) return `${at} is no place: with placement=${placement} a place is a number like 07`
+  // Under hash placement a split must fall between two slots, or it would create a shard that can hold no key.
+  const isBoundary = placement === 'range' || initialShards(placement).some(({ from }) => from === position)
+  return isBoundary && shardContains(shard, position) && position !== shard.from ? null : `${shard.id} does not have ${position} inside`
+}
+
+function validateMerge(shard: AssignedShard, id: string, shards: readonly AssignedShard[], placement: Placement): string | null {
+  const other = shards.find((candidate) => candidate.id === id)
+  if (other === undefined) return noSuchShard(id)
+  if (isDirectoryPlacement(placement)) return `with placement=${placement} each key is a part of its own`
+  if (placement === 'mod') return 'with placement=mod neighbours belong to different groups, and stay apart'
+  if (shard.to !== other.from && other.to !== shard.from) return `${shard.id} and ${id} are not neighbours`
+  return shard.group === other.group
+    ? null
+    : `${shard.id} is in ${shard.group}, and ${id} in ${other.group}: move one of them first, with move ${id} ${shard.group}`
+}
+
+/** Returns the controller's state with the steps of a valid change added. */
+export function planMapChange(state: ShardControllerState, change: RequestedChange, { placement }: ClusterLayout): ShardControllerState {
+  const { f, key, value = '' } = change
+  const { groups } = state.map
+  switch (f) {
+    case 'move':
+      return { ...state, moves: [[key, value]] }
+    case 'grow':
+      return planRebalance(state, [...new Set([...groups, key])].sort(byNumber), placement)
+    case 'drain':
+      return planRebalance(
+        state,
+        groups.filter((group) => group !== key),
+        placement,
+      )
+    default:
+      return { ...state, reshape: f === 'split' ? planSplit(state, key, parseSplitPoint(value, placement)) : planMerge(state, key, value) }
+  }
+}
+
+/** Sorts `g2` before `g10`. */
+function byNumber(a: string, b: string): number {
+  return Number(a.slice(1)) - Number(b.slice(1))
+}
+
+function planRebalance(state: ShardControllerState, groups: readonly string[], placement: Placement): ShardControllerState {
+  const { map } = state
+  const owners = assignShards(placement, map.parts, groups)
+  const moves = map.parts.flatMap(({ id, group }, i): readonly ShardMove[] => (owners[i] === group ? [] : [[id, owners[i] ?? group]]))
+  return { ...state, map: { ...map, version: map.version + 1, groups }, moves }
+}
+
+function planSplit({ map }: ShardControllerState, id: string, to: string | null): ShardReshape {
+  return { f: 'part-split', id, next: nextShardId(map.parts, 0), to }
+}
+
+/** The lower shard absorbs the higher one, in whichever order they are named. */
+function planMerge({ map }: ShardControllerState, a: string, b: string): ShardReshape | null {
+  const [first, last] = map.parts.filter(({ id }) => id === a || id === b)
+  return first === undefined || last === undefined ? null : { f: 'part-merge', id: first.id, next: last.id, to: last.to }
+}
+
+/** Returns the id for the `i`-th new shard, counted from 0. */
+export function nextShardId(shards: readonly AssignedShard[], i: number): string {
+  return `p${shards.reduce((max, { id }) => Math.max(max, Number(id.slice(1))), -1) + 1 + i}`
+}
+
+export function applyReshape(shards: readonly AssignedShard[], { f, id, next, to }: ShardReshape): readonly AssignedShard[] {
+  return shards.flatMap((shard) => {
+    if (shard.id === id)
+      return f === 'part-merge'
+        ? [{ ...shard, to }]
+        : [
+            { ...shard, to },
+            { ...shard, id: next, from: to ?? '' },
+          ]
+    return shard.id === next ? [] : [shard]
+  })
+}

@@ -1,0 +1,107 @@
+/**
+ * Sends the controller's commands to the groups. Each command is a write to one group's Raft log, and is retried until the group replies.
+ */
+import type { EndpointId, Message, OperationResult } from '../../../protocol/machine.ts'
+import type { Settings } from '../../../protocol/mode.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { SECOND } from '../../../protocol/time.ts'
+import { RaftClient } from '../../raft/client.ts'
+import { EmbeddedClient } from '../../shared/client/embedded-client.ts'
+import { AT_MOST_ONCE_SETTINGS } from '../../shared/rpc-semantics.ts'
+import type { ShardCommand } from '../group/shard-state-machine.ts'
+
+const COMMAND_TIMEOUT_US = 5 * SECOND
+
+/** One command to a group, with its callbacks. */
+export interface GroupCommandStep {
+  readonly group: string
+  readonly f: string
+  readonly command: ShardCommand
+  onDone(value: string | null): void
+  /** Called if the group has seen a newer map version, or has not applied the previous step. */
+  anew(): void
+}
+
+interface GroupCommandSenderOptions {
+  readonly id: EndpointId
+  readonly groups: ReadonlyMap<string, readonly EndpointId[]>
+  readonly settings: Settings
+  readonly random: Random
+  send(to: EndpointId, message: Message): void
+}
+
+export class GroupCommandSender {
+  #groups: GroupCommandSenderOptions['groups']
+  #clients: Map<string, EmbeddedClient>
+  readonly #newClient: (nodes: readonly EndpointId[]) => EmbeddedClient
+  readonly #send: GroupCommandSenderOptions['send']
+  readonly #steps = new Map<number, GroupCommandStep>()
+  #operations = 0
+
+  constructor({ id, groups, settings: given, random, send }: GroupCommandSenderOptions) {
+    const settings = { ...given, ...AT_MOST_ONCE_SETTINGS }
+    this.#newClient = (nodes) => new EmbeddedClient(new RaftClient({ id, nodes, settings, random }), 1)
+    this.#groups = groups
+    this.#clients = this.#newClients()
+    this.#send = send
+  }
+
+  #newClients(): Map<string, EmbeddedClient> {
+    return new Map([...this.#groups].map(([group, nodes]) => [group, this.#newClient(nodes)]))
+  }
+
+  /** Makes a group reachable that was added after the controller started. */
+  addGroup(group: string, nodes: readonly EndpointId[]): void {
+    if (this.#groups.has(group)) return
+    this.#groups = new Map([...this.#groups, [group, nodes]])
+    this.#clients.set(group, this.#newClient(nodes))
+  }
+
+  get deadlineUs(): number {
+    return Math.min(...[...this.#clients.values()].map((client) => client.deadlineUs))
+  }
+
+  /**
+   * Drops all callbacks and queued commands. A command in flight may still take effect, but a queued one must not start after another
+   * controller has been active.
+   */
+  reset(): void {
+    this.#steps.clear()
+    if (this.#operations > 0) this.#clients = this.#newClients()
+  }
+
+  submit(step: GroupCommandStep): void {
+    const id = ++this.#operations
+    this.#steps.set(id, step)
+    const value = JSON.stringify(step.command)
+    this.#clients.get(step.group)?.invoke({ id, f: step.f, key: step.command.id, value, timeoutUs: COMMAND_TIMEOUT_US })
+  }
+
+  receive(group: string, from: EndpointId, raw: unknown): void {
+    this.#clients.get(group)?.receive(from, raw)
+  }
+
+  /** Steps the Raft clients of the groups. Returns true if a command has finished. */
+  run(nowUs: number): boolean {
+    let hasProgress = false
+    for (const client of this.#clients.values()) {
+      const output = client.step(nowUs)
+      for (const { to, message } of output?.send ?? []) this.#send(to, message as Message)
+      for (const result of output?.results ?? []) {
+        this.#onResult(result)
+        hasProgress = true
+      }
+    }
+    return hasProgress
+  }
+
+  #onResult({ id, outcome, code, value = null }: OperationResult): void {
+    const step = this.#steps.get(id)
+    this.#steps.delete(id)
+    if (step === undefined) return
+    // `gone` means that the group has already handed over and dropped the shard, so the migration is nearly complete.
+    if (outcome === 'ok' || code === 'gone') step.onDone(outcome === 'ok' ? value : null)
+    else if (code === 'old-map' || code === 'not-frozen') step.anew()
+    else this.submit(step)
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Carries out shard migrations (freeze, copy, drop), splits and merges, one at a time. Each step is an idempotent command to one group, so
+ * a new controller can restart an interrupted migration from the beginning.
+ */
+import { reached } from '../../../protocol/situations.ts'
+import type { ShardCommand } from '../group/shard-state-machine.ts'
+import type { AssignedShard } from '../shard-map/shard-map.ts'
+import { situations } from '../situations.ts'
+import { applyReshape } from './change-planner.ts'
+import type { GroupCommandSender, GroupCommandStep } from './group-command-sender.ts'
+import type { ShardControllerState, ShardReshape } from './persistent-state.ts'
+
+interface ShardMigratorOptions {
+  readonly commandSender: GroupCommandSender
+  state(): ShardControllerState
+  persist(state: ShardControllerState): void
+  onAllMoved(): void
+}
+
+export class ShardMigrator {
+  readonly #options: ShardMigratorOptions
+  #isBusy = false
+  #keysInShard = 0
+  movedKeys = 0
+
+  constructor(options: ShardMigratorOptions) {
+    this.#options = options
+  }
+
+  /** Abandons the operation in progress, so that `advance` starts it again. */
+  reset(): void {
+    this.#isBusy = false
+  }
+
+  /** Starts the pending split or merge, or else the next migration. */
+  advance(): void {
+    if (this.#isBusy) return
+    const { map, fresh, moves, reshape } = this.#options.state()
+    const [next] = moves
+    if (reshape !== null) this.#reshape(reshape)
+    if (reshape !== null || next === undefined || fresh.includes(next[0])) return
+    const [id, to] = next
+    const shard = map.parts.find((candidate) => candidate.id === id)
+    if (shard === undefined || shard.group === to) {
+      this.#persist({ moves: moves.slice(1) })
+      return
+    }
+    this.#isBusy = true
+    reached(situations.moveBegun)
+    const command = shardCommandFor(shard, map.version + 1)
+    const copy = (keys: string | null): void => {
+      this.#keysInShard = Number(keys ?? 0)
+      this.#copy(shard, to, command, 0)
+    }
+    this.#sendCommand({ group: shard.group, f: 'part-freeze', command, onDone: copy })
+  }
+
+  #persist(changes: Partial<ShardControllerState>): void {
+    this.#options.persist({ ...this.#options.state(), ...changes })
+  }
+
+  #sendCommand(step: Omit<GroupCommandStep, 'anew'>): void {
+    this.#options.commandSender.submit({ ...step, anew: () => this.reset() })
+  }
+
+  /** Copies a shard chunk by chunk. If the source group has dropped the shard, the copy was already completed. */
+  #copy(shard: AssignedShard, to: string, command: ShardCommand, at: number): void {
+    const after = (value: string | null): void => {
+      if (value === null) {
+        reached(situations.movedAlready)
+        this.#finish(shard, to)
+        return
+      }
+      const { text, length } = JSON.parse(value) as { readonly text: string; readonly length: number }
+      const onInstalled = (done: string | null): void => {
+        const upTo = Number(done ?? 0)
+        if (upTo < length) this.#copy(shard, to, command, upTo)
+        else this.#drop(shard, to, command)
+      }
+      this.#sendCommand({ group: to, f: 'part-give', command: { ...command, at, text, length }, onDone: onInstalled })
+    }
+    this.#sendCommand({ group: shard.group, f: 'part-take', command: { ...command, at }, onDone: after })
+  }
+
+  #drop(shard: AssignedShard, to: string, command: ShardCommand): void {
+    const after = (): void => {
+      this.movedKeys += this.#keysInShard
+      this.#finish(shard, to)
+    }
+    this.#sendCommand({ group: shard.group, f: 'part-drop', command, onDone: after })
+  }
+
+  #finish({ id }: AssignedShard, group: string): void {
+    const { map, moves } = this.#options.state()
+    const shards = map.parts.map((shard) => (shard.id === id ? { ...shard, group } : shard))
+    const remaining = moves.filter(([shard]) => shard !== id)
+    this.#isBusy = false
+    this.#persist({ map: { ...map, version: map.version + 1, parts: shards }, moves: remaining })
+    if (remaining.length === 0) this.#options.onAllMoved()
+  }
+
+  /** Tells the owning group of a split or merge. No data moves, but the group must know the new bounds before either shard migrates. */
+  #reshape(reshape: ShardReshape): void {
+    const { map } = this.#options.state()
+    const shard = map.parts.find(({ id }) => id === reshape.id)
+    if (shard === undefined) return
+    reached(situations.reshapeBegun)
+    const version = map.version + 1
+    this.#isBusy = true
+    const after = (): void => {
+      this.#isBusy = false
+      this.#persist({ map: { ...map, version, parts: applyReshape(map.parts, reshape) }, reshape: null })
+    }
+    const command = {
+      ...shardCommandFor(shard, version),
+      next: reshape.next,
+      ...(reshape.f === 'part-split' && { place: reshape.to ?? '' }),
+    }
+    this.#sendCommand({ group: shard.group, f: reshape.f, command, onDone: after })
+  }
+}
+
+export function shardCommandFor({ id, from, to }: AssignedShard, version: number): ShardCommand {
+  return { id, from, to, version }
+}

@@ -1,0 +1,45 @@
+/**
+ * A shard's deduplication table, which makes retried writes idempotent. Operation ids are `c1.INCARNATION.SEQUENCE`, and a client has one
+ * operation in flight at a time. So only the newest per client incarnation is kept, and a lower sequence number is stale.
+ */
+import type { StoreResponse } from '../../../models/state-machine.ts'
+
+export interface CompletedOperation {
+  readonly op: string
+  readonly answer: StoreResponse
+}
+
+const STALE_REQUEST: StoreResponse = { status: 'late', value: null, why: 'its client has done other things since' }
+
+export class DeduplicationTable {
+  /** The newest completed operation of each client incarnation. */
+  readonly #newest: Map<string, CompletedOperation>
+
+  constructor(entries: Iterable<CompletedOperation> = []) {
+    this.#newest = new Map()
+    for (const completed of entries) this.add(completed)
+  }
+
+  get entries(): readonly CompletedOperation[] {
+    return [...this.#newest.values()]
+  }
+
+  /** Returns null if the operation has not been applied in this shard. */
+  cachedResultOf(op: string): StoreResponse | null {
+    const newest = this.#newest.get(incarnationOf(op))
+    if (newest === undefined || sequenceOf(op) > sequenceOf(newest.op)) return null
+    return newest.op === op ? newest.answer : STALE_REQUEST
+  }
+
+  add(completed: CompletedOperation): void {
+    if (this.cachedResultOf(completed.op) === null) this.#newest.set(incarnationOf(completed.op), completed)
+  }
+}
+
+function incarnationOf(op: string): string {
+  return op.slice(0, op.lastIndexOf('.'))
+}
+
+function sequenceOf(op: string): number {
+  return Number(op.slice(op.lastIndexOf('.') + 1))
+}

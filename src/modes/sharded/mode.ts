@@ -1,0 +1,120 @@
+/** Sharded mode: the key space is divided into shards, each owned by a replica group that runs its own Raft log. */
+
+import { operationsOf } from '../../models/operations.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { raft } from '../raft/mode.ts'
+import { RaftNode } from '../raft/node.ts'
+import { findSettingsConflict as refuseRaft } from '../raft/settings-conflicts.ts'
+import { situations as raftSituations } from '../raft/situations.ts'
+import { asRaftStatus, raftSubjects } from '../raft/view/cluster-view.ts'
+import type { ControllerLogicFactory } from '../shared/controller/controller.ts'
+import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
+import { SingleController } from '../shared/controller/single-controller.ts'
+import { bugs } from './bugs.ts'
+import { clusterCommands, commands } from './commands.ts'
+import { controllerIds } from './controller/controller-ids.ts'
+import { ShardController } from './controller/shard-controller.ts'
+import { glossary } from './glossary.ts'
+import { ShardStateMachine } from './group/shard-state-machine.ts'
+import { ShardedLiveInvariants } from './live-invariants.ts'
+import { MAP_CHANGE_OPERATIONS } from './messages.ts'
+import { deadEnd } from './quorum-loss.ts'
+import { parseShardOptions, settings } from './settings.ts'
+import { groupOf, groupsOf, serversOf } from './shard-map/shard-map.ts'
+import { situations } from './situations.ts'
+import { dataCommands } from './tables/commands.ts'
+import { FragmentScanner } from './tables/fragment-scanner.ts'
+import { tableOfKey } from './tables/reserved-keys.ts'
+import { validateTableSettings } from './tables/schema/catalog.ts'
+import { TableClient } from './tables/table-client.ts'
+import {
+  asShardControllerStatus,
+  controllerSubjects,
+  describeShardedEvent,
+  predictShardedHealth,
+  shardedStatusRow,
+  shardOverviewOf,
+  summarize,
+} from './view.ts'
+
+/** Each group is a Raft cluster, so Raft mode's timings and counters apply unchanged. */
+function inheritedFromRaft({
+  settleTimeMs: settlesMs,
+  failureTimeoutMs: silenceMs,
+  counters,
+}: Mode): Pick<Mode, 'settleTimeMs' | 'failureTimeoutMs' | 'counters'> {
+  return { ...(settlesMs && { settleTimeMs: settlesMs }), ...(silenceMs && { failureTimeoutMs: silenceMs }), ...(counters && { counters }) }
+}
+
+/** The Raft situations that a group's shard state must survive. */
+const RAFT_SITUATIONS = [
+  raftSituations.leaderElected,
+  raftSituations.snapshotRestored,
+  raftSituations.snapshotInstalled,
+  raftSituations.wipedNodeRenewed,
+]
+
+const RAFT_NODE_SUBJECTS = raftSubjects.filter(({ args }) => args === 'node')
+
+export const sharded: Mode = {
+  name: 'sharded',
+  defaultNodeCount: 6,
+  settings,
+  presets: raft.presets,
+  banner: {
+    claim: 'keep the keys in groups of three',
+    // Under every placement this key is in shard p0, which the first group owns.
+    tries: ['put Arles France', 'where Arles', 'move p0 g2'],
+    keeps: { word: 'parts', means: 'which group has which parts of the keys' },
+  },
+  glossary,
+  bugs,
+  situations: [...Object.values(situations), ...RAFT_SITUATIONS],
+  operations: ['get', ...operationsOf('keys'), ...dataCommands.map(({ name }) => name), ...MAP_CHANGE_OPERATIONS],
+  unsupported: {
+    leader: 'each group here has its own; type nodes to see them, then name one, such as n1',
+    join: 'the servers of a group are fixed; add g3 starts the servers of one more group',
+    leave: 'the servers of a group are fixed; drain takes the keys from a group',
+  },
+  clusterCommands,
+  viewCommands: commands,
+  dataCommands,
+  isInternalKey: (key, given) => tableOfKey(key, given) !== null,
+  // A wiped controller has recovered once it has a shard map again.
+  hasRecoveredFromDiskLoss: (status) => asRaftStatus(status)?.lostDisk === false || (asShardControllerStatus(status)?.version ?? 0) > 0,
+  createNode: (options) => {
+    const { replicas, placement } = parseShardOptions(options.settings)
+    const members = serversOf(groupOf(options.id, replicas), replicas)
+    const isShardedBug = bugs.some(({ name }) => name === options.bug)
+    const given = { ...options, members, bug: isShardedBug ? 'none' : options.bug }
+    return new RaftNode(given, (keys) => new FragmentScanner(new ShardStateMachine(keys, placement, options.bug), keys))
+  },
+  createClient: (options) => new TableClient(options),
+  helperKinds: [{ letter: 'v', name: 'controller', hasDisk: true, tracksNodes: true }],
+  helpers: controllerIds,
+  groups: (nodes, given) => groupsOf(nodes, parseShardOptions(given).replicas),
+  createHelper: (options) => {
+    const createController: ControllerLogicFactory = (keeper) => new ShardController(options, keeper)
+    return options.helpers.length === 1
+      ? new SingleController(createController, false)
+      : new ReplicatedController(options, createController, true)
+  },
+  validateSettings: (given, nodes) => {
+    const { replicas, groups, placement } = parseShardOptions(given)
+    if (nodes % replicas !== 0) return `nodes=${nodes} makes no whole groups of replicas=${replicas}`
+    if (groups * replicas > nodes)
+      return `groups=${groups} with replicas=${replicas} needs ${groups * replicas} nodes, and there are ${nodes}`
+    return validateTableSettings(given, placement) ?? refuseRaft(given)
+  },
+  predictHealth: predictShardedHealth,
+  findDeadEnd: deadEnd,
+  ...inheritedFromRaft(raft),
+  subjects: [...RAFT_NODE_SUBJECTS, ...controllerSubjects],
+  summarize,
+  readSource: () => 'lead',
+  statusRow: shardedStatusRow,
+  shardLayout: shardOverviewOf,
+  createInvariantWatch: (given) => new ShardedLiveInvariants(parseShardOptions(given).replicas),
+  describeEvent: describeShardedEvent,
+  finalChecks: ['nothing-lost', 'linearizable', 'tables'],
+}

@@ -1,0 +1,84 @@
+/** A sharded cluster on a fault-free network, with helpers for directed scenarios. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { DirectedCluster } from '../../../../sim/directed/directed-cluster.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import type { SimEndpoint } from '../../../../sim/world/endpoint.ts'
+import { FAULT_FREE_NETWORK, type NetworkProfile } from '../../../../sim/world/network.ts'
+import { sharded } from '../../mode.ts'
+import { parseShardOptions } from '../../settings.ts'
+import { keyPosition, type Placement } from '../../shard-map/placement.ts'
+import { type AssignedShard, EMPTY_SHARD_MAP, groupOf, type ShardMap, shardAt } from '../../shard-map/shard-map.ts'
+import { asShardControllerStatus } from '../../view.ts'
+import { GroupRaftInvariants } from '../invariants/group-raft-invariants.ts'
+import { ShardedInvariantChecker } from '../invariants/invariant-checker.ts'
+
+const NODES: readonly EndpointId[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
+export const KEY = 'city'
+
+interface ShardSceneOptions {
+  readonly bug?: string
+  readonly nodes?: readonly EndpointId[]
+  readonly settings?: Readonly<Record<string, string>>
+  readonly network?: NetworkProfile
+  /**
+   * Whether to also check the ownership and controller invariants. Without them, a known-bad variant runs until a client sees the damage.
+   */
+  readonly allInvariants?: boolean
+}
+
+/** The cluster has two groups by default. */
+export class ShardScene extends DirectedCluster {
+  readonly #placement: Placement
+
+  constructor(
+    seed: number,
+    { bug = 'none', nodes = NODES, settings = {}, network = FAULT_FREE_NETWORK, allInvariants = false }: ShardSceneOptions = {},
+  ) {
+    const monitor = (ids: readonly EndpointId[]): GroupRaftInvariants =>
+      allInvariants ? new ShardedInvariantChecker(ids, settings) : new GroupRaftInvariants(ids)
+    super({ mode: sharded, seed, bug, nodes, settings, network, createChecker: monitor })
+    this.#placement = parseShardOptions(settings).placement
+  }
+
+  get controller(): SimEndpoint {
+    const [controller] = this.world.helpers
+    if (controller === undefined) throw new Violation('scenario', 'there is no controller')
+    return controller
+  }
+
+  get map(): ShardMap {
+    return asShardControllerStatus(this.controller.inspect({ what: 'status' }))?.map ?? EMPTY_SHARD_MAP
+  }
+
+  /** Returns a key's shard, the group that owns it, and another group. */
+  locate(key = KEY): { readonly part: string; readonly group: string; readonly other: string } {
+    const part = this.#shardOf(key)
+    if (part === null) throw new Violation('scenario', `${key} has no part`)
+    return { part: part.id, group: part.group, other: part.group === 'g1' ? 'g2' : 'g1' }
+  }
+
+  untilOwnedBy(group: string): void {
+    this.until(`${group} has the part`, () => this.#shardOf(KEY)?.group === group)
+  }
+
+  /** Also returns null while the controller is down. */
+  #shardOf(key: string): AssignedShard | null {
+    return shardAt(this.map, keyPosition(key, this.#placement))
+  }
+
+  nodesOf(group: string): readonly SimEndpoint[] {
+    return this.world.nodes.filter(({ id }) => groupOf(id, 3) === group)
+  }
+
+  isOpen(group: string, part: string): boolean {
+    return this.nodesOf(group).some((node) => {
+      const facts = node.inspect({ what: 'mode', about: 'parts', args: { key: part } }) as { readonly standing?: string } | null
+      return facts?.standing === 'open'
+    })
+  }
+
+  mustRead(rule: string, expected: string): void {
+    const { value } = this.sendAndWait('c5', 'get', KEY)
+    if (value !== expected) throw new Violation(rule, `get ${KEY} showed ${value}, not ${expected}`)
+  }
+}

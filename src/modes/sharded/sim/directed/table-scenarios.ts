@@ -1,0 +1,53 @@
+/** Directed scenarios in which the `tables` checker must catch the known-bad variants of the table client. */
+import { modeStoreChecker } from '../../../../checkers/mode-store-adapter.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import { tables } from '../../tables/checker/table-checker.ts'
+import { ShardScene } from './shard-scene.ts'
+
+const TABLE = 'users'
+const LIMITS = { timeMs: 60_000, configurations: 100_000 }
+
+/** A cluster of two groups with the table `users`. */
+class TableScene extends ShardScene {
+  constructor(seed: number, bug: string, fragmentation: string) {
+    super(seed, { bug, settings: { 'cut-users': fragmentation } })
+  }
+
+  write(f: 'insert' | 'update', value: string): void {
+    const { outcome, why } = this.sendAndWait('c1', f, TABLE, value)
+    if (outcome !== 'ok') throw new Violation('scenario', `${f} ${value}: ${why}`)
+  }
+
+  mustBeAsWritten(): void {
+    this.sendAndWait('c5', 'table', TABLE)
+    const { verdict, why } = modeStoreChecker(tables).check(this.history, LIMITS)
+    if (verdict === 'invalid') throw new Violation('tables', why)
+    if (verdict === 'unknown') throw new Violation('scenario', why)
+  }
+}
+
+export function nullIsWritten(bug: string, seed: number): void {
+  const scene = new TableScene(seed, bug, 'birthdate')
+  scene.write('insert', '103 Lebron James "Los Angeles" USA Premium 1984-12-30')
+  scene.write('insert', '102 Tova Milo "Tel Aviv" Israel Premium null')
+  scene.mustBeAsWritten()
+}
+
+export function rowMoves(bug: string, seed: number): void {
+  const scene = new TableScene(seed, bug, 'account')
+  scene.write('insert', '101 Rubi Boim "Tel Aviv" Israel Normal null')
+  scene.write('update', '101 account=Premium')
+  scene.mustBeAsWritten()
+}
+
+/** A client selects all rows while one of the two groups is down. */
+export function groupIsSilent(bug: string, seed: number): void {
+  const scene = new TableScene(seed, bug, 'account')
+  scene.write('insert', '101 Rubi Boim "Tel Aviv" Israel Normal null')
+  scene.write('insert', '102 Tova Milo "Tel Aviv" Israel Premium null')
+  const dead = scene.nodesOf('g2')
+  for (const node of dead) scene.world.crash(node, false)
+  scene.sendAndWait('c2', 'select', TABLE, 'show=user_id', { timeoutMs: 1_000 })
+  for (const node of dead) scene.world.restart(node)
+  scene.mustBeAsWritten()
+}

@@ -1,0 +1,78 @@
+/**
+ * Invariants on the messages that shard controllers send: only the current leader gives authoritative replies, and every map is accurate.
+ */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { reached } from '../../../../protocol/situations.ts'
+import { type NodeStep, Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import { parseControllerRequest, type ShardControllerReply } from '../../messages.ts'
+import type { ShardMap } from '../../shard-map/shard-map.ts'
+import { situations } from '../../situations.ts'
+import type { ShardLedger } from './ownership-ledger.ts'
+
+/** A Raft message between replicated controllers. */
+interface ControllerRaftMessage {
+  readonly type: 'council'
+  readonly body: { readonly type: string; readonly term: number }
+}
+
+export class ControllerInvariants {
+  readonly #ledger: Pick<ShardLedger, 'hasOpened'>
+  /** The last term in which each controller sent a message as the leader. Empty with a single controller. */
+  readonly #terms = new Map<EndpointId, number>()
+  /** The newest term that had a leader when a request first reached a controller, keyed by controller and request id. */
+  readonly #arrivals = new Map<string, number>()
+  /** The bounds and group announced to clients, keyed by map version and shard id. */
+  readonly #announced = new Map<string, string>()
+  readonly #checked = new WeakSet<ShardMap>()
+  #newestTerm = 0
+
+  constructor(ledger: Pick<ShardLedger, 'hasOpened'>) {
+    this.#ledger = ledger
+  }
+
+  stepped({ node, input, output }: NodeStep): void {
+    for (const item of input.inputs) if (item.kind === 'message' && item.from.startsWith('c')) this.#recordRequest(node, item.message)
+    for (const { message } of [...output.send, ...output.sendAfter]) {
+      const { type, body } = message as Partial<ControllerRaftMessage>
+      if (type !== 'council' || (body?.type !== 'append' && body?.type !== 'heartbeat')) continue
+      this.#terms.set(node, body.term)
+      this.#newestTerm = Math.max(this.#newestTerm, body.term)
+    }
+    // A message that waits for an fsync may never be sent, so only those sent now are checked.
+    for (const { message } of output.send) {
+      const reply = message as ShardControllerReply
+      if (reply.type === 'shard-map') this.#checkShardMap(node, reply.map)
+      if (reply.type === 'changed' || (reply.type === 'no-row' && reply.why === undefined)) this.#checkLeadership(node, reply)
+    }
+  }
+
+  #recordRequest(node: EndpointId, message: unknown): void {
+    const request = parseControllerRequest(message)
+    if (request === null || request.type === 'map-wanted' || this.#arrivals.has(`${node} ${request.request}`)) return
+    this.#arrivals.set(`${node} ${request.request}`, this.#newestTerm)
+    if ((this.#terms.get(node) ?? this.#newestTerm) < this.#newestTerm) reached(situations.deposedAsked)
+  }
+
+  /** Once a later term has a leader, no majority confirms an earlier one (Raft dissertation §6.4). */
+  #checkLeadership(node: EndpointId, { type, request }: Exclude<ShardControllerReply, { type: 'shard-map' }>): void {
+    const term = this.#terms.get(node) ?? 0
+    const newest = this.#arrivals.get(`${node} ${request}`) ?? 0
+    if (term >= newest) return
+    throw new Violation(
+      'one decider',
+      `${node} answers ${type} as the leader of term ${term}, but was asked after term ${newest} had a leader`,
+    )
+  }
+
+  #checkShardMap(node: EndpointId, map: ShardMap): void {
+    if (this.#checked.has(map)) return
+    this.#checked.add(map)
+    for (const { id, from, to, group } of map.parts) {
+      if (!this.#ledger.hasOpened(group, id)) throw new Violation('true map', `${node} says that ${group} has ${id}, which it never opened`)
+      const now = `"${from}" to "${to ?? ''}" in ${group}`
+      const before = this.#announced.get(`${map.version} ${id}`) ?? now
+      if (before !== now) throw new Violation('true map', `in map ${map.version}, ${id} was ${before}, and now ${node} says ${now}`)
+      this.#announced.set(`${map.version} ${id}`, now)
+    }
+  }
+}

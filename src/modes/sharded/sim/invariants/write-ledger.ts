@@ -1,0 +1,81 @@
+/** Records every write applied in any group, and checks that each is applied once and that its client reports the true outcome. */
+
+import type { ShardOwner, StoreCommand, StoreResponse } from '../../../../models/state-machine.ts'
+import type { EndpointId, OperationResult } from '../../../../protocol/machine.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+
+export interface WriteSite {
+  readonly group: string
+  readonly part: string
+}
+
+interface AppliedWrite {
+  readonly change: StoreCommand
+  readonly answer: StoreResponse
+  readonly site: WriteSite
+}
+
+/** Operation ids are `c1.INCARNATION.SEQUENCE`, counted from 1. A simulated client never restarts. */
+function sequenceOf({ op = '' }: StoreCommand): number {
+  return Number(op.slice(op.lastIndexOf('.') + 1))
+}
+
+export class WriteLedger {
+  /** Applied writes, keyed by client and sequence number. */
+  readonly #writes = new Map<string, AppliedWrite>()
+  /** The writes that were reported as failed, as client and sequence number. */
+  readonly #failed = new Set<string>()
+  /** The last applied write of each client, by key. */
+  readonly #last = new Map<string, Map<EndpointId, AppliedWrite>>()
+  /** Each client's highest applied sequence number. */
+  readonly #newest = new Map<EndpointId, number>()
+
+  firstSiteOf(change: StoreCommand): WriteSite | null {
+    return this.#writes.get(`${change.client} ${sequenceOf(change)}`)?.site ?? null
+  }
+
+  /** Returns the sequence number of the client's newest applied write, or 0 if there is none. */
+  newestOf(client: EndpointId): number {
+    return this.#newest.get(client) ?? 0
+  }
+
+  recordApplied(change: StoreCommand, answer: StoreResponse, site: WriteSite): void {
+    const { client, f, key, op } = change
+    if (op === undefined) return
+    const name = `${client} ${sequenceOf(change)}`
+    const first = this.#writes.get(name)
+    if (first !== undefined)
+      throw new Violation('exactly once', `${f} ${key} of ${client} ran in ${first.site.group}, and again in ${site.group}`)
+    if (answer.status === 'ok' && this.#failed.has(name))
+      throw new Violation('true outcome', `${f} ${key} ran in ${site.group} after ${client} reported that it failed`)
+    const write = { change, answer, site }
+    this.#writes.set(name, write)
+    this.#last.set(key, (this.#last.get(key) ?? new Map<EndpointId, AppliedWrite>()).set(client, write))
+    this.#newest.set(client, Math.max(sequenceOf(change), this.#newest.get(client) ?? 0))
+  }
+
+  /** Checks the outcome that a client reports for a write against what the groups applied. */
+  checkReportedOutcome(client: EndpointId, number: number, { outcome, why }: OperationResult): void {
+    const name = `${client} ${number}`
+    const write = this.#writes.get(name)
+    const tookEffect = write?.answer.status === 'ok'
+    if (outcome === 'ok' && !tookEffect) throw new Violation('true outcome', `${client} reports ok for a write that no group ran`)
+    if (outcome !== 'fail') return
+    if (tookEffect)
+      throw new Violation('true outcome', `${write.site.group} ran ${write.change.f} ${write.change.key}, but ${client} reports: ${why}`)
+    this.#failed.add(name)
+  }
+
+  /**
+   * A key's owner must not reapply any client's last write of that key, and must still have its result if the client may be waiting for it.
+   */
+  checkDeduplication(group: string, owner: ShardOwner, key: string): void {
+    for (const [client, { change, answer }] of this.#last.get(key) ?? []) {
+      const retryResult = owner.intercept(change)
+      const mayWait = sequenceOf(change) === this.#newest.get(client)
+      if (retryResult !== null && (!mayWait || (retryResult.status === answer.status && retryResult.value === answer.value))) continue
+      const retry = retryResult === null ? 'run it again' : 'give another answer'
+      throw new Violation('deduplication travels', `${group} owns ${key}, and if ${client} retried its ${change.f} it would ${retry}`)
+    }
+  }
+}

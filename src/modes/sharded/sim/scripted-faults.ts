@@ -1,0 +1,233 @@
+/** Scripted faults of sharded mode. Each reaches a state around a shard migration that independent random faults rarely produce. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import { ADMIN_CLIENT, type ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import { MAX_DELAY_US } from '../../../sim/runner/scenario.ts'
+import type { ClientRequest } from '../../../sim/sim-test.ts'
+import { FAULT_FREE_NETWORK, type NetworkProfile } from '../../../sim/world/network.ts'
+import { type AssignedShard, EMPTY_SHARD_MAP, type ShardMap } from '../shard-map/shard-map.ts'
+import { situations } from '../situations.ts'
+import { FaultScriptRunner, type FaultScriptSteps } from './fault-script-runner.ts'
+import type { ShardedInvariantChecker } from './invariants/invariant-checker.ts'
+import type { MapChangeGenerator } from './map-change-generator.ts'
+import { longValue } from './workload.ts'
+
+/** Clients reserved for scripts, so that they are idle when a script needs them. */
+const WRITER: EndpointId = 'c70'
+const READER: EndpointId = 'c71'
+
+export class ShardedFaults {
+  readonly #checker: ShardedInvariantChecker
+  readonly #changeGenerator: MapChangeGenerator
+  readonly #network: NetworkProfile
+  /** While a script runs it needs the admin client, so no random map changes are drawn. */
+  #isScriptRunning = false
+  #keyCount = 0
+
+  constructor(checker: ShardedInvariantChecker, changeGenerator: MapChangeGenerator, network: NetworkProfile) {
+    this.#network = network
+    this.#checker = checker
+    this.#changeGenerator = changeGenerator
+  }
+
+  /** Returns a random change of the shard map, or null if none is possible now. */
+  drawMapChange(random: Random): ClientRequest | null {
+    return this.#isScriptRunning ? null : this.#changeGenerator.draw(this.#map, this.#checker.ledger.keyPositions, random)
+  }
+
+  /** Swarm testing: each seed enables a random subset of the scripts. */
+  draw(random: Random, isReplicatedController: boolean): readonly ScriptedFault[] {
+    const weight = (): number => random.pick([0, 2, 5])
+    const { moveBegun, partFrozen, pieceStored, partArrived, partDropped, reshapeBegun, partSplit, partsMerged } = situations
+    const steps = [moveBegun, partFrozen, pieceStored, partArrived, partDropped, reshapeBegun, partSplit, partsMerged]
+    const depose = this.#script('the controller is deposed', (runner) => this.#depose(runner, (peers) => this.#askDeposed(runner, peers)))
+    const delay = this.#script('the orders of the controller are delayed', (runner) => this.#delayCommands(runner))
+    const interrupt = this.#script('the controller dies in a procedure', (runner) => this.#killController(runner))
+    return [
+      { weight: random.between(2, 8), play: (script) => this.#changeBurst(new FaultScriptRunner(script), random.between(2, 5)) },
+      { weight: random.pick([0, 4, 8]), play: this.#script('an answer is lost in a move', (runner) => this.#loseReply(runner, false)) },
+      { weight: weight(), play: this.#script('an answer is lost, and a second move hangs', (runner) => this.#loseReply(runner, true)) },
+      { weight: weight(), play: this.#script('a key is deleted while its part is away', (runner) => this.#roundTrip(runner)) },
+      { weight: random.pick([0, 0, 6]), play: this.#script('a large part moves', (runner) => this.#moveLargePart(runner)) },
+      { weight: isReplicatedController ? random.pick([1, 3]) : 0, play: depose },
+      ...[moveBegun, reshapeBegun].map((on) => ({ on, chance: random.pick([0, 0.3, 0.6]), play: delay })),
+      // Crash after the last two steps of a migration, which a successor or a recovery must recognise as done.
+      ...[partArrived, partDropped].map((on) => ({ on, chance: random.pick([0, 0.2, 0.6]), play: interrupt })),
+      { on: situations.rowAdded, chance: isReplicatedController ? 0.2 : 0, play: depose },
+      { on: situations.recoveryBegun, chance: random.pick([0, 0.3]), play: interrupt },
+      ...steps.map((on) => ({
+        on,
+        chance: random.pick([0, 0.1, 0.5]),
+        play: isReplicatedController && random.chance(0.4) ? depose : random.pick([interrupt, interrupt, delay]),
+      })),
+    ]
+  }
+
+  get #map(): ShardMap {
+    return this.#checker.activeController?.map ?? EMPTY_SHARD_MAP
+  }
+
+  #script(text: string, steps: (runner: FaultScriptRunner) => FaultScriptSteps<void>): ScriptedFault['play'] {
+    return (script) => {
+      if (this.#checker.activeController === null) return null
+      this.#isScriptRunning = true
+      const runner = new FaultScriptRunner(script)
+      runner.run(steps(runner), () => {
+        this.#isScriptRunning = false
+      })
+      return text
+    }
+  }
+
+  /** Requests `count` map changes back to back. Other scripts may start meanwhile. */
+  #changeBurst(runner: FaultScriptRunner, count: number): string | null {
+    const change = count === 0 ? null : this.drawMapChange(runner.random)
+    const next = (): void => runner.arena.at(runner.arena.now(), () => this.#changeBurst(runner, count - 1))
+    return change !== null && runner.script.ask(ADMIN_CLIENT, change, 2 * SECOND, next) ? `${count} orders in a row` : null
+  }
+
+  /**
+   * Writes a new key and returns it with its shard. `kind` is the key prefix that the oracle expects: `r` for a register, `s` for a list.
+   */
+  *#newKey(
+    runner: FaultScriptRunner,
+    kind: 'r' | 's',
+    value: string,
+  ): FaultScriptSteps<{ readonly key: string; readonly part: AssignedShard } | null> {
+    const key = `${kind}${runner.random.pick(['d', 'k', 't'])}.${++this.#keyCount}`
+    if (!(yield* runner.succeeds(WRITER, { f: kind === 'r' ? 'put' : 'append', key, value }))) return null
+    const part = this.#shardOf(key)
+    return part === null ? null : { key, part }
+  }
+
+  #shardOf(key: string): AssignedShard | null {
+    const id = this.#checker.ledger.ownerOf(key)?.part.id
+    return this.#map.parts.find((part) => part.id === id) ?? null
+  }
+
+  /** Draws a change of this kind for the key's shard; null if the map allows none. */
+  #drawChangeFor(runner: FaultScriptRunner, kind: 'move' | 'split' | 'merge', key: string): ClientRequest | null {
+    const part = this.#shardOf(key)
+    const changes = part === null ? [] : this.#changeGenerator.validChanges(kind, this.#map, part, this.#checker.ledger.keyPositions)
+    return changes.length === 0 ? null : runner.random.pick(changes)
+  }
+
+  *#change(runner: FaultScriptRunner, kind: 'move' | 'split' | 'merge', key: string): FaultScriptSteps<boolean> {
+    const change = this.#drawChangeFor(runner, kind, key)
+    return change !== null && (yield* runner.succeeds(ADMIN_CLIENT, change))
+  }
+
+  /**
+   * A group applies an append, and its reply is lost. The shard migrates, perhaps after a split or merge, and the client retries at the new
+   * group. With `hangs`, a second migration freezes the shard before the client learns of the first, and stalls until the client times out.
+   */
+  *#loseReply(runner: FaultScriptRunner, hangs: boolean): FaultScriptSteps<void> {
+    const { ledger } = this.#checker
+    const written = yield* this.#newKey(runner, 's', 'first;')
+    if (written === null) return
+    const { key, part } = written
+    const sourceServers = runner.serversOf(part.group)
+    runner.cut(sourceServers, [WRITER])
+    const healControllers = runner.cut(runner.controllers, [WRITER])
+    const before = ledger.writes.newestOf(WRITER)
+    const append = runner.begin(WRITER, { f: 'append', key, value: 'second;' }, (hangs ? 2 : 4) * SECOND)
+    if (!(yield* runner.until(() => ledger.writes.newestOf(WRITER) > before))) return
+    const reshapes = hangs ? [] : runner.random.pick([['merge'], ['merge'], ['split'], ['merge', 'split'], []] as const)
+    for (const reshape of reshapes) yield* this.#change(runner, reshape, key)
+    if (!(yield* this.#change(runner, 'move', key))) return
+    if (hangs) {
+      runner.cut(runner.controllers, sourceServers)
+      runner.begin(ADMIN_CLIENT, { f: 'move', key: part.id, value: part.group })
+      yield* runner.until(() => ledger.ownerOf(key) === null)
+    }
+    healControllers()
+    yield* runner.until(append.hasEnded)
+  }
+
+  /** Migrates a shard away, deletes one of its keys, and migrates it back. */
+  *#roundTrip(runner: FaultScriptRunner): FaultScriptSteps<void> {
+    const written = yield* this.#newKey(runner, 'r', 'to be deleted')
+    if (written === null) return
+    const { key, part } = written
+    if (!(yield* this.#change(runner, 'move', key)) || !(yield* runner.succeeds(WRITER, { f: 'del', key, value: null }))) return
+    yield* runner.succeeds(ADMIN_CLIENT, { f: 'move', key: part.id, value: part.group })
+    runner.begin(READER, { f: 'get', key, value: null })
+  }
+
+  /** Starts migrating a shard of several chunks. The script ends then, so that other faults can target the chunks. */
+  *#moveLargePart(runner: FaultScriptRunner): FaultScriptSteps<void> {
+    if (this.#checker.ledger.held.some(({ part }) => part.standing !== 'open')) return
+    const written = yield* this.#newKey(runner, 'r', longValue('large', runner.random))
+    const move = written === null ? null : this.#drawChangeFor(runner, 'move', written.key)
+    if (move !== null) runner.begin(ADMIN_CLIENT, move)
+  }
+
+  /** Crashes the active controller. Only a single controller may also be wiped here; of three, the random fault mix wipes at most one. */
+  *#killController(runner: FaultScriptRunner): FaultScriptSteps<void> {
+    const { arena, random } = runner
+    const controller = arena.helpers.find(({ id }) => id === this.#checker.activeController?.id)
+    if (controller?.state !== 'up') return
+    arena.crash(controller, random.chance(0.5))
+    if (arena.helpers.length === 1 && random.chance(0.5)) arena.wipe(controller)
+    yield random.between(1, 200) * MS
+    arena.restart(controller)
+  }
+
+  /**
+   * Partitions the active controller from its peers and pauses it. Once a successor is elected, runs `meanwhile`, then resumes the old
+   * controller with its queued messages.
+   */
+  *#depose(runner: FaultScriptRunner, meanwhile: (peers: readonly EndpointId[]) => FaultScriptSteps<void>): FaultScriptSteps<void> {
+    const { arena } = runner
+    const old = arena.helpers.find(({ id }) => id === this.#checker.activeController?.id)
+    if (old === undefined) return
+    const peers = runner.controllers.filter((id) => id !== old.id)
+    const { incarnation } = old
+    runner.cut([old.id], peers)
+    runner.cut(peers, [old.id])
+    if (old.state === 'up') arena.pause(old)
+    if (yield* runner.until(() => peers.some((id) => runner.isActiveController(id)))) yield* meanwhile(peers)
+    if (old.state === 'asleep' && old.incarnation === incarnation) arena.resume(old)
+    yield 100 * MS
+  }
+
+  /** Writes a new key through the successor, then sends a read of that key and a map change to the deposed controller only. */
+  *#askDeposed(runner: FaultScriptRunner, peers: readonly EndpointId[]): FaultScriptSteps<void> {
+    const written = yield* this.#newKey(runner, 'r', 'new')
+    if (written === null) return
+    runner.cut([READER, ADMIN_CLIENT], peers)
+    runner.begin(READER, { f: 'get', key: written.key, value: null }, SECOND)
+    runner.begin(ADMIN_CLIENT, { f: 'move', key: written.part.id, value: written.part.group }, SECOND)
+    // A client tries the three controllers in turn, one every 100 ms.
+    yield 320 * MS
+  }
+
+  /**
+   * A controller crashes while its commands are delayed. They arrive after its successor has finished the change or recovered, and has
+   * moved the shard again.
+   */
+  *#delayCommands(runner: FaultScriptRunner): FaultScriptSteps<void> {
+    const { arena, random } = runner
+    const { activeController: decider } = this.#checker
+    if (decider === null) return
+    const servers = arena.nodes.map(({ id }) => id)
+    for (const id of servers) arena.network.hold(decider.id, id)
+    yield random.between(20, 200) * MS
+    // Held datagrams arrive as soon as they are released. So duplicate each with a long delay, and drop the prompt copy in a brief
+    // partition.
+    arena.network.setProfile({ ...FAULT_FREE_NETWORK, duplicate: 1, lateCopies: 1, lateUs: MAX_DELAY_US })
+    arena.releaseHeld()
+    arena.network.setProfile(this.#network)
+    const heal = runner.cut([decider.id], servers)
+    yield* this.#killController(runner)
+    heal()
+    const isOver = (): boolean => this.#map.version > decider.version && this.#checker.activeController?.moving === null
+    if (!(yield* runner.until(isOver))) return
+    const map = this.#map
+    const isChanged = ({ id, to, group }: AssignedShard): boolean =>
+      !decider.map.parts.some((old) => old.id === id && old.to === to && old.group === group)
+    const moves = map.parts.filter(isChanged).flatMap((part) => this.#changeGenerator.validChanges('move', map, part, []))
+    if (moves.length > 0) yield* runner.succeeds(ADMIN_CLIENT, random.pick(moves))
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * The simulator test of sharded mode: the store must stay linearizable while shards migrate, split and merge, groups are added and drained,
+ * and controllers crash. It extends the shared key-value test with its own invariants, workload, map changes and scripted faults.
+ */
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { Mode, Settings } from '../../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'
+import { defaultSettings, drawFaults, HELPER_FAULTS, type ScenarioChanges } from '../../../sim/runner/scenario.ts'
+import type { SimTestFactory } from '../../../sim/sim-test.ts'
+import { parseShardOptions } from '../settings.ts'
+import { PLACEMENTS } from '../shard-map/placement.ts'
+import { groupsOf } from '../shard-map/shard-map.ts'
+import { REPLICAS } from './invariants/group-raft-invariants.ts'
+import { ShardedInvariantChecker } from './invariants/invariant-checker.ts'
+import { MapChangeGenerator } from './map-change-generator.ts'
+import { ShardedFaults } from './scripted-faults.ts'
+import { ShardedWorkload } from './workload.ts'
+
+export const drawShardedSimTest: SimTestFactory = (mode, seed, changes) => {
+  const random = seededRandom(`${seed}/sharded`)
+  const scenarioChanges = { ...drawScenarioChanges(mode, random), ...changes }
+  const monitor = new ShardedInvariantChecker(scenarioChanges.nodes, scenarioChanges.settings)
+  const atomic = drawKvSimTest(() => monitor, { fullyReplicated: false, servesAsPredicted: false })(mode, seed, scenarioChanges)
+  const { placement, controller } = parseShardOptions(scenarioChanges.settings)
+  const all = [...groupsOf(scenarioChanges.nodes, REPLICAS).keys()]
+  const faults = new ShardedFaults(
+    monitor,
+    new MapChangeGenerator({ placement, allGroups: all, replicas: REPLICAS }, random),
+    atomic.scenario.network,
+  )
+  return {
+    scenario: atomic.scenario,
+    description: atomic.description,
+    minOkOps: atomic.minOkOps,
+    checker: monitor,
+    workload: new ShardedWorkload(atomic.workload, monitor.ledger, placement, random),
+    drawAdminRequest: (changeRandom) => faults.drawMapChange(changeRandom),
+    scriptedFaults: faults.draw(random, controller === 'raft'),
+    checkRecovery: (stage) => atomic.checkRecovery(stage),
+    checkHistory: (history) => atomic.checkHistory(history),
+  }
+}
+
+function drawScenarioChanges(mode: Mode, random: Random): ScenarioChanges & Required<Pick<ScenarioChanges, 'nodes' | 'settings'>> {
+  const groups = random.pick([2, 2, 3])
+  const preset = random.pick(['default', 'fast'])
+  const settings = { ...defaultSettings(mode), ...mode.presets[preset], ...drawSettings(groups, random) }
+  const helperFaults = Object.fromEntries(HELPER_FAULTS.map((name) => [name, random.between(0, 2)]))
+  return {
+    nodes: nodeIds(groups * REPLICAS),
+    spares: [],
+    settings,
+    faults: { ...drawFaults(random), ...helperFaults, order: random.between(1, 4), 'helper-wipe': random.pick([0, 0, 1, 2]) },
+    preset: `${preset}, ${settings.placement}`,
+    liveSettingValues: {},
+    // Use a long think time: a seed's cost grows with its operations, and this mode needs map changes more than operations.
+    thinkUs: random.pick([25, 50, 100]) * MS,
+    faultEveryUs: random.pick([100, 200, 300, 500]) * MS,
+    faultHoldUs: random.pick([150, 300, 600, 1200]) * MS,
+    // Allow a long run, because each group must elect a leader and open its shards before any client is served.
+    faultPhaseUs: random.between(5, 9) * SECOND,
+    maxFaultPhaseUs: 60 * SECOND,
+  }
+}
+
+function drawSettings(groups: number, random: Random): Settings {
+  return {
+    groups: String(random.chance(0.15) ? 1 : random.between(2, groups)),
+    // Only `range` placement can split a shard at any key, so it gets extra weight.
+    placement: random.pick([...PLACEMENTS, 'range', 'range']),
+    controller: random.pick(['one', 'raft']),
+    // With a short log tail, a server that was down needs a snapshot.
+    'snapshot-after': random.pick(['10', '30', '30', '20000']),
+    'keep-tail': random.pick(['0', '0', '5']),
+    reads: random.pick(['index', 'index', 'lease']),
+  }
+}

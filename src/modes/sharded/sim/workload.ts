@@ -1,0 +1,96 @@
+/**
+ * Extends the shared key-value workload, whose few keys are overwritten so often that they hide what a migration loses or resurrects. It
+ * adds new keys throughout a run, keys that stay deleted, and values longer than one migration chunk.
+ */
+
+import { storeOf } from '../../../models/operations.ts'
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { ClientRequest, Workload } from '../../../sim/sim-test.ts'
+import { MIGRATION_CHUNK_CHARACTERS } from '../group/shard-state-machine.ts'
+import { MAP_CHANGE_OPERATIONS } from '../messages.ts'
+import type { Placement } from '../shard-map/placement.ts'
+import { situations } from '../situations.ts'
+import type { ShardLedger } from './invariants/ownership-ledger.ts'
+import { isCarriedOut } from './map-change-generator.ts'
+
+/** Choices for the mean time between new keys; each seed picks one. More keys cost more, as each is read again at the end. */
+const NEW_KEY_EVERY_US = [150_000, 400_000, 1_000_000] as const
+/** The chance that an operation reads or deletes one of the new keys. */
+const REVISIT_SHARE = 0.08
+
+/** Returns a value that makes its shard migrate in two or three chunks. */
+export function longValue(prefix: string, random: Random): string {
+  return prefix.padEnd(random.between(MIGRATION_CHUNK_CHARACTERS, 2.5 * MIGRATION_CHUNK_CHARACTERS), '~')
+}
+
+export class ShardedWorkload implements Workload {
+  readonly #inner: Workload
+  readonly #ledger: ShardLedger
+  readonly #placement: Placement
+  readonly #newKeyEveryUs: number
+  /** Each client's current operation and its sequence number. */
+  readonly #inFlight = new Map<EndpointId, { readonly ask: ClientRequest; readonly number: number }>()
+  readonly #newKeys: string[] = []
+  /** A new key whose write was just acknowledged. */
+  #unread: { readonly key: string; readonly writer: EndpointId } | null = null
+  #nowUs = 0
+  #nextKeyUs = 0
+  /** A map change with an unknown outcome may still start, and undo a later one before that one's reply arrives. */
+  #hasIndeterminateChange = false
+
+  constructor(inner: Workload, ledger: ShardLedger, placement: Placement, random: Random) {
+    this.#inner = inner
+    this.#ledger = ledger
+    this.#placement = placement
+    this.#newKeyEveryUs = random.pick(NEW_KEY_EVERY_US)
+  }
+
+  next(client: EndpointId, random: Random): ClientRequest {
+    if (this.#unread !== null && this.#unread.writer !== client) {
+      const { key } = this.#unread
+      this.#unread = null
+      reached(situations.newKeyRead)
+      return { f: 'get', key, value: null }
+    }
+    if (this.#nowUs >= this.#nextKeyUs) {
+      this.#nextKeyUs = this.#nowUs + random.between(0, 2 * this.#newKeyEveryUs)
+      const key = this.#keyAt(this.#newKeys.length)
+      this.#newKeys.push(key)
+      return { f: 'put', key, value: `first of ${key}` }
+    }
+    if (!random.chance(REVISIT_SHARE)) return this.#inner.next(client, random)
+    // The index may be one past the end, which reads a key that has not been written yet.
+    const index = random.between(0, this.#newKeys.length)
+    return { f: index < this.#newKeys.length && random.chance(0.3) ? 'del' : 'get', key: this.#keyAt(index), value: null }
+  }
+
+  /** The oracle treats keys that start with `r` as registers. The second letter spreads them under range placement. */
+  #keyAt(index: number): string {
+    return `r${'mcxhq'.charAt(index % 5)}${index}`
+  }
+
+  onRequest(client: EndpointId, ask: ClientRequest, nowUs: number): void {
+    this.#nowUs = nowUs
+    this.#inFlight.set(client, { ask, number: (this.#inFlight.get(client)?.number ?? 0) + 1 })
+    this.#inner.onRequest(client, ask, nowUs)
+  }
+
+  onResult(client: EndpointId, result: OperationResult): void {
+    this.#inner.onResult(client, result)
+    const asked = this.#inFlight.get(client)
+    if (asked === undefined) return
+    const { ask, number } = asked
+    if (storeOf(ask.f) === 'keys') this.#ledger.writes.checkReportedOutcome(client, number, result)
+    if (MAP_CHANGE_OPERATIONS.some((name) => name === ask.f)) this.#onMapChangeEnded(ask, result)
+    if (ask.f === 'put' && result.outcome === 'ok' && this.#newKeys.includes(ask.key)) this.#unread = { key: ask.key, writer: client }
+  }
+
+  #onMapChangeEnded(ask: ClientRequest, { outcome }: OperationResult): void {
+    this.#hasIndeterminateChange ||= outcome === 'info'
+    if (outcome !== 'ok' || this.#hasIndeterminateChange || isCarriedOut(ask, this.#ledger.held, this.#placement)) return
+    throw new Violation('true outcome', `${ask.f} ${ask.key} was answered with ok, but the groups have not carried it out`)
+  }
+}

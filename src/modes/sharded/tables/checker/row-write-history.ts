@@ -1,0 +1,132 @@
+/** The writes of each table row in a history, and the values that a read may therefore return. */
+import type { RecordedOperation } from '../../../store-registry.ts'
+import { primaryKeyOf, type TableRow } from '../rows/table-row.ts'
+import type { FragmentedTable } from '../schema/table-schema.ts'
+import { parseInsertRow } from '../statements/insert.ts'
+import { parseRowUpdate } from '../statements/update.ts'
+
+interface RowWrite {
+  readonly operation: RecordedOperation
+  readonly sets: TableRow
+}
+
+/** The start and end of a read, as positions in the history. */
+type ReadInterval = Pick<RecordedOperation, 'begin' | 'end'>
+
+/** The acknowledged and indeterminate writes of one row. */
+export class RowWriteHistory {
+  readonly #writes: RowWrite[] = []
+
+  add(write: RowWrite): void {
+    this.#writes.push(write)
+  }
+
+  get operations(): readonly RecordedOperation[] {
+    return this.#writes.map(({ operation }) => operation)
+  }
+
+  /** Whether an insert was acknowledged before the read began. Rows are never deleted. */
+  mustExist({ begin }: ReadInterval): boolean {
+    return this.#writes.some(({ operation }) => isInsert(operation) && operation.outcome === 'ok' && operation.end < begin)
+  }
+
+  /** Whether a write overlapped the read. An indeterminate write never ends, so it overlaps all later reads. */
+  hasConcurrentWrite({ begin, end }: ReadInterval): boolean {
+    return this.#writes.some(({ operation }) => operation.begin < end && operation.end > begin)
+  }
+
+  /** The values that a read may return for a column: those written and not certainly overwritten before it began. */
+  possibleValues(column: string, { begin, end }: ReadInterval): readonly (string | null)[] {
+    const writes = this.#writes.filter(({ operation, sets }) => sets.has(column) && operation.begin < end)
+    const lastBegin = latestBegin(writes.filter(({ operation }) => operation.outcome === 'ok' && operation.end < begin))
+    return writes.filter(({ operation }) => operation.end >= lastBegin).map(({ sets }) => sets.get(column) ?? null)
+  }
+
+  /**
+   * Whether an acknowledged write overlapped the read, or an indeterminate one began during it. The fragments may then show different
+   * points in time.
+   */
+  changesDuring({ begin, end }: ReadInterval): boolean {
+    return this.#writes.some(
+      ({ operation }) => operation.begin < end && (operation.outcome === 'ok' ? operation.end : operation.begin) > begin,
+    )
+  }
+
+  /**
+   * Whether `row` can result from one insert followed by atomic updates (all acknowledged ones and any indeterminate ones) in an order
+   * consistent with real time. The order is built backwards: an update can come last if the row has all its values, and then its columns
+   * put no constraint on earlier writes. Taking the candidate that ended last rules out the fewest others, so no backtracking is needed.
+   * Each round explains at least one column.
+   */
+  canProduce(row: TableRow, read: ReadInterval): boolean {
+    const writes = this.#writes.filter(({ operation }) => operation.begin < read.end)
+    const updates = writes.filter(({ operation }) => !isInsert(operation))
+    const unexplained = new Set(row.keys())
+    const agrees = ({ sets }: RowWrite): boolean =>
+      [...sets].every(([column, value]) => !unexplained.has(column) || row.get(column) === value)
+    for (let earliestEnd = Number.POSITIVE_INFINITY; ; ) {
+      // An acknowledged update that the row contradicts must come before the next one that is taken.
+      const contradicted = updates.filter((write) => write.operation.outcome === 'ok' && !agrees(write))
+      const after = latestBegin(contradicted)
+      const candidates = updates.filter((write) => {
+        const { operation, sets } = write
+        return (
+          operation.begin < earliestEnd &&
+          operation.end > after &&
+          agrees(write) &&
+          [...sets.keys()].some((column) => unexplained.has(column))
+        )
+      })
+      if (candidates.length === 0) {
+        const inserts = writes.filter(({ operation }) => isInsert(operation))
+        const isInserted = inserts.length === 0 || inserts.some(agrees)
+        return contradicted.length === 0 && isInserted && inserts.every((write) => write.operation.outcome !== 'ok' || agrees(write))
+      }
+      const last = candidates.reduce((best, write) => (write.operation.end > best.operation.end ? write : best))
+      for (const column of last.sets.keys()) unexplained.delete(column)
+      earliestEnd = Math.min(earliestEnd, last.operation.end)
+    }
+  }
+
+  /** Returns the only row that the read can see, or null if concurrent writes leave a column ambiguous. */
+  certainRow(columns: readonly string[], read: ReadInterval): TableRow | null {
+    const values = columns.map((column) => [column, new Set(this.possibleValues(column, read))] as const)
+    return values.every(([, candidates]) => candidates.size === 1)
+      ? new Map(values.map(([column, [value = null]]) => [column, value]))
+      : null
+  }
+}
+
+function latestBegin(writes: readonly RowWrite[]): number {
+  return writes.reduce((latest, { operation }) => Math.max(latest, operation.begin), Number.NEGATIVE_INFINITY)
+}
+
+function isInsert({ f }: RecordedOperation): boolean {
+  return f === 'insert'
+}
+
+/** Groups a history's writes by primary key, ignoring those that failed. */
+export function writeHistoriesByRow(
+  table: FragmentedTable,
+  operations: readonly RecordedOperation[],
+): ReadonlyMap<string, RowWriteHistory> {
+  const rows = new Map<string, RowWriteHistory>()
+  for (const operation of operations) {
+    const write = operation.outcome === 'fail' ? null : writeOf(table, operation)
+    if (write === null) continue
+    const row = rows.get(write.key) ?? new RowWriteHistory()
+    row.add({ operation, sets: write.sets })
+    rows.set(write.key, row)
+  }
+  return rows
+}
+
+function writeOf(table: FragmentedTable, { f, value: text }: RecordedOperation): { readonly key: string; readonly sets: TableRow } | null {
+  if (f === 'insert') {
+    const row = parseInsertRow(table, text)
+    const key = typeof row === 'string' ? null : primaryKeyOf(table, row)
+    return typeof row === 'string' || key === null ? null : { key, sets: row }
+  }
+  const rowUpdate = f === 'update' ? parseRowUpdate(table, text) : ''
+  return typeof rowUpdate === 'string' ? null : { key: rowUpdate.key, sets: rowUpdate.changes }
+}

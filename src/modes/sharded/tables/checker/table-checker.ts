@@ -1,0 +1,153 @@
+/** The `tables` checker for histories of table statements. */
+import type { ModeStore, RecordedOperation, StoreVerdict } from '../../../store-registry.ts'
+import { formatFieldValue } from '../rows/field-syntax.ts'
+import { comparePrimaryKeys, normalizePrimaryKey } from '../rows/row-keys.ts'
+import { columnNames, formatTableRow, parseFragmentScan, primaryKeyColumns, type TableRow } from '../rows/table-row.ts'
+import { BUILT_IN_TABLE_NAMES } from '../schema/built-in-tables.ts'
+import { tableFromFacts } from '../schema/catalog.ts'
+import { type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } from '../schema/table-schema.ts'
+import { type KeyedRow, matchesWhere, parseSelectQuery, reconstructRows } from '../statements/select.ts'
+import { type RowWriteHistory, writeHistoriesByRow } from './row-write-history.ts'
+
+/**
+ * Checks that the table reconstructed from its fragments is the table that clients wrote. Under horizontal fragmentation each row must be
+ * in exactly the fragment of its value; under vertical, in every fragment. A select that reported success must be complete.
+ */
+export const tables: ModeStore = {
+  name: 'tables',
+  help: 'the fragments of each table, put together, are what was written: no row is lost, doubled, half there or mixed',
+  operations: TABLE_OPERATIONS,
+  readAllOperation: 'table',
+  notFoundCode: 'no-table',
+  matches: ({ key, error, facts }) => BUILT_IN_TABLE_NAMES.includes(key ?? '') || error === 'no-table' || facts?.asked !== undefined,
+  check: checkTableHistory,
+}
+
+function checkTableHistory(operations: readonly RecordedOperation[]): StoreVerdict {
+  const last = operations.findLast(({ f, outcome }) => f === 'table' && outcome === 'ok')
+  const facts = last?.facts
+  const name = last?.key ?? operations[0]?.key ?? ''
+  const table = facts === undefined ? null : tableFromFacts(name, facts)
+  if (last === undefined || facts === undefined || table === null) {
+    return { verdict: 'unknown', why: `${name}: nobody could look at all of its fragments`, witness: [] }
+  }
+  const written = writeHistoriesByRow(table, operations)
+  const fragments = table.fragments.map((_, i) => rowsFromFact(facts[`rows${i}`]))
+  const rows = reconstructRows(table, fragments)
+  const violation =
+    checkPlacement(table, fragments, written, last) ??
+    checkContents(table, rows, written, last) ??
+    checkSelects(table, operations, written) ??
+    null
+  if (violation !== null) return violation
+  const hasLaterWrite = operations.some(({ f, begin, end, outcome }) => {
+    return (f === 'insert' || f === 'update') && outcome !== 'fail' && (begin > last.begin || (outcome === 'ok' && end > last.begin))
+  })
+  if (hasLaterWrite) return { verdict: 'unknown', why: `${name}: it was written after the last look at its fragments`, witness: [] }
+  return {
+    verdict: 'valid',
+    why: `${name}: ${rows.length} ${rows.length === 1 ? 'row' : 'rows'}, each whole, in its place, and as it was written`,
+    witness: [],
+  }
+}
+
+/** Normalises row keys to NFC, as writes do. Earlier versions stored a key as it was typed. */
+function rowsFromFact(fact: string | number | undefined): ReadonlyMap<string, TableRow> {
+  return new Map([...parseFragmentScan(String(fact ?? ''))].map(([key, row]) => [normalizePrimaryKey('NFC', key), row]))
+}
+
+function invalid(why: string, formatCell: readonly RecordedOperation[]): StoreVerdict {
+  return { verdict: 'invalid', why, witness: formatCell }
+}
+
+/** Finds a row that is in two fragments or the wrong one or, under vertical fragmentation, missing from one. */
+function checkPlacement(
+  table: FragmentedTable,
+  fragments: readonly ReadonlyMap<string, TableRow>[],
+  written: ReadonlyMap<string, RowWriteHistory>,
+  finalScan: RecordedOperation,
+): StoreVerdict | null {
+  const { name, rangeColumn } = table
+  const keys = [...new Set(fragments.flatMap((rows) => [...rows.keys()]))].toSorted(comparePrimaryKeys)
+  for (const key of keys) {
+    if (written.get(key)?.changesDuring(finalScan) === true) continue
+    const has = table.fragments.filter((_, i) => fragments[i]?.has(key))
+    const lacks = table.fragments.filter((_, i) => fragments[i]?.has(key) !== true)
+    const names = (listed: FragmentedTable['fragments']): string => listed.map((fragment) => fragment.name).join(' and ')
+    const violation = (why: string): StoreVerdict => invalid(`${name}: ${why}`, written.get(key)?.operations ?? [])
+    if (rangeColumn === null) {
+      if (lacks.length > 0) return violation(`half of row ${key} is missing: it has ${names(has)}, and no ${names(lacks)}`)
+      continue
+    }
+    if (has.length > 1) return violation(`row ${key} is in two fragments, ${names(has)}`)
+    const [fragmentWithRow] = has
+    const value = fragmentWithRow === undefined ? null : fragments[table.fragments.indexOf(fragmentWithRow)]?.get(key)?.get(rangeColumn)
+    const fragmentingValue = table.key.includes(rangeColumn) ? (primaryKeyColumns(table, key).get(rangeColumn) ?? null) : (value ?? null)
+    if (fragmentWithRow !== undefined && !fragmentAccepts(fragmentWithRow, fragmentingValue))
+      return violation(`row ${key} has ${rangeColumn} ${formatFieldValue(fragmentingValue)}, and is in ${fragmentWithRow.name}`)
+  }
+  return null
+}
+
+/** Compares the reconstructed table with the writes in the history. */
+function checkContents(
+  table: FragmentedTable,
+  rows: readonly KeyedRow[],
+  written: ReadonlyMap<string, RowWriteHistory>,
+  finalScan: RecordedOperation,
+): StoreVerdict | null {
+  const rowsByKey = new Map(rows)
+  for (const [key, row] of written) {
+    if (row.changesDuring(finalScan)) continue
+    const found = rowsByKey.get(key)
+    const violation = (why: string): StoreVerdict => invalid(`${table.name}: row ${key} ${why}`, [...row.operations, finalScan])
+    if (found === undefined && row.mustExist(finalScan)) return violation('was inserted, and is in no fragment')
+    if (found === undefined || row.canProduce(found, finalScan)) continue
+    const columns = columnNames(table)
+    const wrong = columns.find((column) => isImpossibleValue(row, column, found, finalScan))
+    if (wrong !== undefined) return violation(`has ${wrong} ${formatCell(found, wrong)}, which is not what was written last`)
+    return violation(`is ${formatTableRow(found, columns)}, a mix of different writes that no order of them leaves`)
+  }
+  return null
+}
+
+function isImpossibleValue(written: RowWriteHistory, column: string, row: TableRow, read: RecordedOperation): boolean {
+  const possible = written.possibleValues(column, read)
+  return possible.length > 0 && !possible.includes(row.get(column) ?? null)
+}
+
+function formatCell(row: TableRow, column: string): string {
+  return formatFieldValue(row.get(column) ?? null)
+}
+
+/** Finds a successful select that omitted a matching row, showed another one, or showed a stale value. */
+function checkSelects(
+  table: FragmentedTable,
+  operations: readonly RecordedOperation[],
+  written: ReadonlyMap<string, RowWriteHistory>,
+): StoreVerdict | null {
+  for (const select of operations) {
+    const query = select.f === 'select' && select.outcome === 'ok' ? parseSelectQuery(table, select.value) : ''
+    if (typeof query === 'string') continue
+    const answered = rowsFromFact(select.facts?.rows)
+    for (const [key, row] of written) {
+      // A select may legitimately see part of a concurrent write.
+      if (row.hasConcurrentWrite(select) || !row.mustExist(select)) continue
+      const expected = row.certainRow(columnNames(table), select)
+      if (expected === null) continue
+      const name = `${select.client}'s select ${select.value}`.trim()
+      const found = answered.get(key)
+      if (found === undefined) {
+        if (matchesWhere(expected, query.where))
+          return invalid(`${table.name}: ${name} did not show row ${key}`, [...row.operations, select])
+        continue
+      }
+      if (!matchesWhere(expected, query.where))
+        return invalid(`${table.name}: ${name} showed row ${key}, which does not match`, [...row.operations, select])
+      const wrong = query.show.find((column) => found.get(column) !== expected.get(column))
+      if (wrong !== undefined)
+        return invalid(`${table.name}: ${name} did not show ${wrong} of row ${key} as it was written last`, [...row.operations, select])
+    }
+  }
+  return null
+}

@@ -1,0 +1,40 @@
+/** The table commands: their syntax, help and implementations. */
+import type { DataCommandSpec } from '../../../protocol/mode.ts'
+import type { TableOperation } from './schema/table-schema.ts'
+import { describeTable } from './statements/describe-table.ts'
+import { insert } from './statements/insert.ts'
+import { select } from './statements/select.ts'
+import type { StatementContext, StatementRun } from './statements/statement-steps.ts'
+import { update } from './statements/update.ts'
+
+export const STATEMENT_RUNNERS: Readonly<Record<TableOperation, (context: StatementContext, text: string) => StatementRun>> = {
+  insert,
+  select,
+  update,
+  table: describeTable,
+}
+
+export const dataCommands: readonly DataCommandSpec[] = [
+  {
+    name: 'insert',
+    usage: ['insert TABLE VALUE…', 'insert TABLE COLUMN=VALUE…'],
+    help: 'adds a row to a table; null is a value too',
+    examples: ['insert users 101 Rubi Boim "Tel Aviv" Israel Normal null', 'insert artists id=4 fname=Jim lname=Pepper colour=aubergine'],
+    value: { kind: 'words' },
+  },
+  {
+    name: 'select',
+    usage: ['select TABLE [COLUMN=VALUE…] [show=COLUMN,COLUMN]'],
+    help: 'the rows of a table that have these values, and how many groups were asked',
+    examples: ['select users city="Tel Aviv" show=fname', 'select users user_id=101'],
+    value: { kind: 'words' },
+  },
+  {
+    name: 'update',
+    usage: ['update TABLE KEY COLUMN=VALUE…'],
+    help: 'changes columns of one row; the row moves if it belongs to another fragment then',
+    examples: ['update users 101 account=Premium'],
+    value: { kind: 'words' },
+  },
+  { name: 'table', usage: ['table TABLE'], help: 'how a table is cut, and which rows each fragment has', examples: ['table users'] },
+]

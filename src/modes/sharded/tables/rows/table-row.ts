@@ -1,0 +1,68 @@
+/** Table rows: their encoding, formatting, validation and assignment to fragments. */
+
+import { type FragmentedTable, fragmentAccepts, type TableFragment, validateValue } from '../schema/table-schema.ts'
+import { formatFieldValue, formatRowFields, parseNormalizedFields, parseRowFields } from './field-syntax.ts'
+import { decodePrimaryKey, encodePrimaryKey } from './row-keys.ts'
+
+/** Values by column name. A column is missing if its fragment lacks the row or was not read. */
+export type TableRow = ReadonlyMap<string, string | null>
+
+export function encodeColumns({ columns }: Pick<TableFragment, 'columns'>, row: TableRow): string {
+  return formatRowFields(columns.map((name) => [name, row.get(name) ?? null]))
+}
+
+export function decodeColumns(text: string): TableRow {
+  return new Map(parseNormalizedFields(text).flatMap(({ name, value }) => (name === null ? [] : [[name, value] as const])))
+}
+
+/** Parses the reply to a fragment scan into rows by primary key. */
+export function parseFragmentScan(text: string): ReadonlyMap<string, TableRow> {
+  const lines = text.split('\n').filter((line) => line !== '')
+  return new Map(lines.map((line) => [parseRowFields(line)[0]?.value ?? '', decodeColumns(line)]))
+}
+
+/** Formats columns as the cells of an aligned table. A missing column shows as `?`. */
+export function formatRowCells(row: TableRow, columns: readonly string[]): readonly string[] {
+  return columns.map((name) => {
+    const value = row.get(name)
+    if (value === undefined) return '?'
+    // Single spaces need no quotes in an aligned table.
+    return value !== null && /^[^\s?"\\]+( [^\s?"\\]+)*$/.test(value) && value !== 'null' ? value : formatFieldValue(value)
+  })
+}
+
+/** Formats columns on one line, such as `101 Rubi "Tel Aviv"`. */
+export function formatTableRow(row: TableRow, columns: readonly string[]): string {
+  return columns.map((name) => (row.has(name) ? formatFieldValue(row.get(name) ?? null) : '?')).join(' ')
+}
+
+export function columnNames({ columns }: Pick<FragmentedTable, 'columns'>): readonly string[] {
+  return columns.map(({ name }) => name)
+}
+
+/** Returns the row's encoded primary key, or null if a key column is missing. */
+export function primaryKeyOf({ key }: Pick<FragmentedTable, 'key'>, row: TableRow): string | null {
+  const values = key.map((name) => row.get(name) ?? '')
+  return values.includes('') ? null : encodePrimaryKey(values)
+}
+
+/** Recovers the key columns from an encoded primary key; fragments do not store them with the other columns. */
+export function primaryKeyColumns({ key }: Pick<FragmentedTable, 'key'>, text: string): TableRow {
+  const values = decodePrimaryKey(text)
+  return new Map(key.map((name, i) => [name, values[i]?.normalize('NFC') ?? null]))
+}
+
+export function validateRow({ columns }: FragmentedTable, row: TableRow): string | null {
+  return columns.reduce<string | null>((why, column) => why ?? validateValue(column, row.get(column.name) ?? null), null)
+}
+
+/** Returns the fragments that store a row: one under horizontal fragmentation (none if no range matches), and all under vertical. */
+export function fragmentsForRow({ rangeColumn, fragments }: FragmentedTable, row: TableRow): readonly TableFragment[] {
+  return rangeColumn === null ? fragments : fragments.filter((fragment) => fragmentAccepts(fragment, row.get(rangeColumn) ?? null))
+}
+
+/** Formats an error such as `users is cut by account, and Gold is in none of its ranges: Normal, Premium, null`. */
+export function formatNoFragmentError({ name, rangeColumn, fragments }: FragmentedTable, row: TableRow): string {
+  const ranges = fragments.map((fragment) => fragment.name).join(', ')
+  return `${name} is cut by ${rangeColumn}, and ${formatFieldValue(row.get(rangeColumn ?? '') ?? null)} is in none of its ranges: ${ranges}`
+}

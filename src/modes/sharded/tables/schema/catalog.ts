@@ -1,0 +1,55 @@
+/** The catalog of a cluster's tables: the built-in ones, and those that its settings define. */
+import type { ResultFacts } from '../../../../protocol/machine.ts'
+import type { Settings } from '../../../../protocol/mode.ts'
+import { isDirectoryPlacement, type Placement } from '../../shard-map/placement.ts'
+import { fragmentationSettingOf, NO_TABLES, TABLES_SETTING } from '../settings.ts'
+import { BUILT_IN_TABLE_NAMES, builtInTable } from './built-in-tables.ts'
+import { parseTableDefinitions } from './definition-parser.ts'
+import { buildTable, type FragmentedTable, fitsPlacement, type TableDefinition } from './table-schema.ts'
+
+/** Returns no tables for invalid definitions, which are rejected when a cluster starts. */
+function userTablesIn(settings: Settings): readonly TableDefinition[] {
+  const tables = parseTableDefinitions(definitionsTextIn(settings))
+  return typeof tables === 'string' ? [] : tables
+}
+
+function definitionsTextIn(settings: Settings): string {
+  const text = settings[TABLES_SETTING] ?? NO_TABLES
+  return text === NO_TABLES ? '' : text
+}
+
+export function tableNames(settings: Settings): readonly string[] {
+  return [...BUILT_IN_TABLE_NAMES, ...userTablesIn(settings).map(({ name }) => name)]
+}
+
+export function findTable(name: string, settings: Settings, placement: Placement): FragmentedTable | null {
+  const definition = BUILT_IN_TABLE_NAMES.includes(name)
+    ? builtInTable(name, fragmentationSettingOf(name, settings))
+    : (userTablesIn(settings).find((table) => table.name === name) ?? null)
+  return definition === null ? null : buildTable(definition, placement)
+}
+
+/**
+ * Rebuilds a table from a history's `cut` fact, which is a built-in table's fragmentation or a whole definition. Returns null if it is
+ * neither.
+ */
+export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTable | null {
+  const declared = parseTableDefinitions(String(cut))
+  const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)
+  const definition = userTable ?? builtInTable(name, String(cut))
+  return definition === null ? null : buildTable(definition, 'slots')
+}
+
+/** Returns why the table definitions in these settings are invalid, or null if they are valid. */
+export function validateTableSettings(settings: Settings, placement: Placement): string | null {
+  const tables = parseTableDefinitions(definitionsTextIn(settings))
+  if (typeof tables === 'string') return `${TABLES_SETTING}: ${tables}`
+  const clash = tables.find(({ name }) => BUILT_IN_TABLE_NAMES.includes(name))
+  if (clash !== undefined) return `${TABLES_SETTING}: there is a table ${clash.name} already`
+  if (tables.length > 0 && isDirectoryPlacement(placement))
+    return `${TABLES_SETTING}: placement=${placement} puts each key in a part of its own, and the rows of a table need parts that hold many`
+  const tooFragmented = tables.find((table) => !fitsPlacement(buildTable(table, placement), placement))
+  return tooFragmented === undefined
+    ? null
+    : `${TABLES_SETTING}: ${tooFragmented.name} has more fragments than placement=${placement} has room for`
+}

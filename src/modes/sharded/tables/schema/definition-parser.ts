@@ -1,0 +1,234 @@
+/**
+ * Parses user-defined tables from the `tables` setting. Definitions are separated by a semicolon or a newline:
+ *
+ *    orders: region number=number customer, key region number, rows region: Europe Africa | Asia
+ *    cars: plate maker built=date, columns maker | built
+ *
+ * Any error rejects the whole setting with a one-sentence message.
+ */
+
+import { formatFieldValue } from '../rows/field-syntax.ts'
+import {
+  COLUMN_TYPES,
+  type Fragmentation,
+  type RowFragmentSpec,
+  rangesOverlap,
+  type TableColumn,
+  type TableDefinition,
+  type ValueRange,
+  validateValue,
+} from './table-schema.ts'
+
+/** Enough tables for any lesson, and few enough to list on one screen. */
+const MAX_TABLES = 16
+const MAX_COLUMNS = 32
+const DATE_BOUND = /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/
+
+const TABLE_NAME = /^[a-z][a-z0-9_-]{0,39}$/
+const COLUMN_NAME = /^[A-Za-z][\w-]{0,39}$/
+/** These are options of the table commands, so they cannot be column names. */
+const RESERVED_COLUMN_NAMES = ['show', 'as', 'via', 'timeout']
+const EXAMPLE = 'orders: id=number region city, rows region: Europe | Asia'
+
+interface Token {
+  /** One of `, : ; | =`; null for a word. */
+  readonly punctuation: string | null
+  readonly text: string
+  readonly isQuoted: boolean
+  readonly start: number
+  readonly end: number
+}
+
+class DefinitionError extends Error {}
+
+function refuse(why: string): never {
+  throw new DefinitionError(why)
+}
+
+/** Returns the definitions, or an error message. */
+export function parseTableDefinitions(text: string): readonly TableDefinition[] | string {
+  try {
+    const tables = split(tokenize(text), ';').flatMap((tokens) => (tokens.length === 0 ? [] : [parseTable(tokens, text)]))
+    if (tables.length > MAX_TABLES) refuse(`${tables.length} tables are too many; ${MAX_TABLES} are possible`)
+    const duplicate = tables.find(({ name }, i) => tables.findIndex((table) => table.name === name) < i)
+    return duplicate === undefined ? tables : `${duplicate.name} is there twice`
+  } catch (error) {
+    if (error instanceof DefinitionError) return error.message
+    throw error
+  }
+}
+
+const TOKEN = /"(?:[^"\\]|\\.)*"|[,:;|=\n]|[^\s",:;|=]+/y
+
+function tokenize(text: string): readonly Token[] {
+  const tokens: Token[] = []
+  for (let at = 0; at < text.length; ) {
+    TOKEN.lastIndex = at
+    const found = TOKEN.exec(text)?.[0]
+    if (found === undefined) {
+      if (!/\s/.test(text.charAt(at))) refuse('a quote is never closed')
+      at++
+      continue
+    }
+    const isQuoted = found.startsWith('"')
+    const punctuation = !isQuoted && /^[,:;|=\n]$/.test(found) ? (found === '\n' ? ';' : found) : null
+    tokens.push({ punctuation, text: (isQuoted ? unquoted(found) : found).normalize('NFC'), isQuoted, start: at, end: at + found.length })
+    at += found.length
+  }
+  return tokens
+}
+
+function unquoted(text: string): string {
+  try {
+    return String(JSON.parse(text))
+  } catch {
+    return refuse(`${text} is no text: a \\ in quotes stands before a quote or another \\`)
+  }
+}
+
+function split(tokens: readonly Token[], punctuation: string): readonly (readonly Token[])[] {
+  const pieces: Token[][] = [[]]
+  for (const token of tokens) {
+    if (token.punctuation === punctuation) pieces.push([])
+    else pieces.at(-1)?.push(token)
+  }
+  return pieces
+}
+
+function parseTable(tokens: readonly Token[], source: string): TableDefinition {
+  const [head = [], ...clauses] = split(tokens, ',')
+  const [first, colon, ...fields] = head
+  if (first === undefined || first.punctuation !== null || colon?.punctuation !== ':')
+    refuse(`a table begins with its name and a colon, like ${EXAMPLE}`)
+  const name = first.text
+  if (!TABLE_NAME.test(name)) refuse(`a table has a name in small letters, like orders, not ${formatFieldValue(name)}`)
+  try {
+    const columns = parseColumns(fields)
+    const [key, fragmentation] = parseClauses(clauses, columns)
+    const told = source.slice(first.start, tokens.at(-1)?.end)
+    return { name, key, columns, cut: fragmentation, told }
+  } catch (error) {
+    throw error instanceof DefinitionError ? new DefinitionError(`${name}: ${error.message}`) : error
+  }
+}
+
+/** Parses a column list such as `region number=number born=date`. */
+function parseColumns(tokens: readonly Token[]): readonly TableColumn[] {
+  const columns: TableColumn[] = []
+  for (let at = 0; at < tokens.length; at++) {
+    const name = expectWord(tokens, at, 'a column')
+    let kind: string = 'text'
+    if (tokens[at + 1]?.punctuation === '=') {
+      kind = expectWord(tokens, at + 2, `${name}= and then what it is`)
+      at += 2
+    }
+    if (!COLUMN_NAME.test(name)) refuse(`a column has a name like city or user_id, not ${formatFieldValue(name)}`)
+    if (RESERVED_COLUMN_NAMES.includes(name)) refuse(`a column cannot be called ${name}, since commands have an option of that name`)
+    if (columns.some((column) => column.name === name)) refuse(`the column ${name} is there twice`)
+    if (!isKind(kind)) refuse(`${name} is ${Object.keys(COLUMN_TYPES).join(', ')}, not ${formatFieldValue(kind)}`)
+    columns.push({ name, kind })
+  }
+  if (columns.length < 2) refuse('a table has two columns or more')
+  if (columns.length > MAX_COLUMNS) refuse(`${columns.length} columns are too many; ${MAX_COLUMNS} are possible`)
+  return columns
+}
+
+function isKind(kind: string): kind is TableColumn['kind'] {
+  return Object.hasOwn(COLUMN_TYPES, kind)
+}
+
+function expectWord(tokens: readonly Token[], at: number, wanted: string): string {
+  const token = tokens[at]
+  if (token === undefined || token.punctuation !== null)
+    refuse(`here should be ${wanted}${token === undefined ? '' : `, not ${token.text}`}`)
+  return token.text
+}
+
+/** Parses the `key`, `rows` and `columns` clauses. The key defaults to the first column. */
+function parseClauses(
+  clauses: readonly (readonly Token[])[],
+  columns: readonly TableColumn[],
+): readonly [readonly string[], Fragmentation] {
+  const byKeyword = new Map<string, readonly Token[]>()
+  for (const [word, ...rest] of clauses) {
+    const name = word?.punctuation === null && !word.isQuoted ? word.text : ''
+    if (!['key', 'rows', 'columns'].includes(name)) refuse(`after a comma comes key, rows or columns, not ${word?.text ?? 'nothing'}`)
+    if (byKeyword.has(name)) refuse(`${name} is there twice`)
+    byKeyword.set(name, rest)
+  }
+  const [first] = columns
+  const named = byKeyword.get('key')
+  const key = named === undefined ? [first?.name ?? ''] : parseColumnNames(named, columns, 'the key')
+  const [rows, sets] = [byKeyword.get('rows'), byKeyword.get('columns')]
+  if ((rows === undefined) === (sets === undefined))
+    refuse('say how it is cut: either rows with a column and its values, or columns, like rows region: Europe | Asia')
+  const fragmentation =
+    rows === undefined ? parseVerticalFragmentation(sets ?? [], columns, key) : parseHorizontalFragmentation(rows, columns)
+  return [key, fragmentation]
+}
+
+function parseColumnNames(tokens: readonly Token[], columns: readonly TableColumn[], what: string): readonly string[] {
+  const names = tokens.map((_, at) => expectWord(tokens, at, 'a column'))
+  if (names.length === 0) refuse(`${what} needs a column`)
+  for (const [at, name] of names.entries()) {
+    if (!columns.some((column) => column.name === name)) refuse(`there is no column ${formatFieldValue(name)}`)
+    if (names.indexOf(name) < at) refuse(`${what} has ${name} twice`)
+  }
+  return names
+}
+
+/** Parses `columns city | maker built`. A bare `columns` puts each column in its own fragment. */
+function parseVerticalFragmentation(tokens: readonly Token[], columns: readonly TableColumn[], key: readonly string[]): Fragmentation {
+  const others = columns.map(({ name }) => name).filter((name) => !key.includes(name))
+  if (others.length === 0) refuse('all columns belong to the key, so there are none to cut')
+  if (tokens.length === 0) return { by: 'columns', sets: others.map((name) => [name]) }
+  const sets = split(tokens, '|').map((piece) => parseColumnNames(piece, columns, 'a fragment'))
+  const all = sets.flat()
+  const inKey = all.find((name) => key.includes(name))
+  if (inKey !== undefined) refuse(`${inKey} belongs to the key, which stands in every fragment; leave it out`)
+  const duplicate = all.find((name, at) => all.indexOf(name) < at)
+  if (duplicate !== undefined) refuse(`${duplicate} is in two fragments`)
+  const missing = others.find((name) => !all.includes(name))
+  if (missing !== undefined) refuse(`no fragment has the column ${missing}`)
+  return { by: 'columns', sets }
+}
+
+/** Parses `rows region: Europe Africa | Asia` or `rows id: 1..99 | 100..`. */
+function parseHorizontalFragmentation(tokens: readonly Token[], columns: readonly TableColumn[]): Fragmentation {
+  const [name, colon, ...values] = tokens
+  const column = columns.find((candidate) => name?.punctuation === null && candidate.name === name.text)
+  if (column === undefined) refuse(name === undefined ? 'rows needs a column' : `there is no column ${formatFieldValue(name.text)}`)
+  if (colon?.punctuation !== ':') refuse(`after rows ${column.name} come a colon and its values, like rows region: Europe | Asia`)
+  const pieces = split(values, '|').map((piece) => parseRowFragment(piece, column))
+  const all = pieces.flatMap(({ ranges }) => ranges)
+  for (const [at, range] of all.entries()) {
+    const other = all.slice(0, at).find((candidate) => rangesOverlap(candidate, range))
+    if (other !== undefined) refuse(`${column.name} ${formatRange(other)} and ${formatRange(range)} have values in common`)
+  }
+  return { by: 'rows', column: column.name, pieces }
+}
+
+function parseRowFragment(tokens: readonly Token[], column: TableColumn): RowFragmentSpec {
+  if (tokens.length === 0) refuse(`a fragment needs a value of ${column.name}; null has a place of its own already`)
+  const ranges = tokens.map((token) => parseRange(token, column))
+  return { name: ranges.map(formatRange).join(' '), ranges }
+}
+
+function parseRange({ punctuation, text, isQuoted }: Token, column: TableColumn): ValueRange {
+  if (punctuation !== null) refuse(`here should be a value of ${column.name}, not ${punctuation}`)
+  if (text === 'null' && !isQuoted) refuse(`null has a place of its own already; leave it out`)
+  const at = isQuoted ? -1 : text.indexOf('..')
+  const range = at === -1 ? { from: text, to: text } : { from: text.slice(0, at) || null, to: text.slice(at + 2) || null }
+  for (const end of [range.from, range.to]) {
+    // A bound is only compared, so it need not be a valid date: ..2024-02-31 ends with February.
+    const why = column.kind === 'date' && DATE_BOUND.test(end ?? '') ? null : validateValue(column, end)
+    if (why !== null) refuse(why)
+  }
+  // Only an empty range does not overlap itself.
+  if (!rangesOverlap(range, range)) refuse(`${text} holds nothing: the lower end comes first`)
+  return range
+}
+
+function formatRange({ from, to }: ValueRange): string {
+  return from !== null && from === to ? formatFieldValue(from) : `${from ?? ''}..${to ?? ''}`
+}

@@ -1,0 +1,59 @@
+/** The `table` statement, which shows how a table is fragmented and which rows each fragment has. */
+import { alignColumns } from '../../../../util/aligned-columns.ts'
+import { formatFieldValue } from '../rows/field-syntax.ts'
+import { comparePrimaryKeys } from '../rows/row-keys.ts'
+import { parseFragmentScan, type TableRow } from '../rows/table-row.ts'
+import type { TableFragment } from '../schema/table-schema.ts'
+import {
+  formatGroupsAsked,
+  formatUnanswered,
+  fragmentScanRequest,
+  groupsOfFragments,
+  hasTooManyRows,
+  type StatementContext,
+  type StatementRun,
+} from './statement-steps.ts'
+
+const MAX_SHOWN_KEYS = 10
+
+export function* describeTable(context: StatementContext): StatementRun {
+  const { table } = context
+  const { fragments, rangeColumn } = table
+  const answers = yield fragments.map((fragment) => fragmentScanRequest(context, fragment))
+  const rows = answers.map(({ outcome, value = null }) => (outcome === 'ok' ? parseFragmentScan(value ?? '') : null))
+  const count = formatGroupsAsked(context, fragments)
+  const unanswered = fragments.filter((_, i) => rows[i] === null)
+  const cells = fragments.map((fragment, i) =>
+    fragmentCells(context, fragment, rows[i] ?? null, hasTooManyRows(answers[i]) ? 'too many rows' : 'no answer'),
+  )
+  if (unanswered.length > 0) {
+    const received = cells.map((line) => line.join(' ')).join('; ')
+    return {
+      outcome: 'info',
+      code: 'partial',
+      why: `${formatUnanswered(context, unanswered, answers)}, so this is not all; ${received} (${count})`,
+    }
+  }
+  const head = rangeColumn === null ? `${table.name} is cut by columns` : `${table.name} is cut by ${rangeColumn}`
+  const facts = {
+    asked: count,
+    cut: table.told,
+    ...Object.fromEntries(answers.map(({ value }, i) => [`rows${i}`, value ?? ''])),
+  }
+  return { outcome: 'ok', value: [head, ...alignColumns(cells), count].join('\n'), facts }
+}
+
+/** The cells of one output line, such as `Normal  p16  g1  2 rows: 101 104`. */
+function fragmentCells(
+  context: StatementContext,
+  fragment: TableFragment,
+  rows: ReadonlyMap<string, TableRow> | null,
+  errorText: string,
+): readonly string[] {
+  const where = [fragment.name, context.shardOf(fragment)?.id ?? fragment.part, groupsOfFragments(context, [fragment]).join()]
+  if (rows === null) return [...where, errorText]
+  const keys = [...rows.keys()].toSorted(comparePrimaryKeys)
+  const shown = keys.slice(0, MAX_SHOWN_KEYS).map(formatFieldValue).join(' ')
+  const more = keys.length > MAX_SHOWN_KEYS ? ` and ${keys.length - MAX_SHOWN_KEYS} more` : ''
+  return [...where, `${keys.length} ${keys.length === 1 ? 'row' : 'rows'}${keys.length === 0 ? '' : `: ${shown}${more}`}`]
+}

@@ -1,0 +1,84 @@
+/**
+ * Moves a row to another fragment in three compare-and-set writes:
+ *
+ * 1. Lock the old copy. No update changes a locked copy.
+ * 2. Write the new copy, with the id of that lock. This commits the move.
+ * 3. Replace the old copy with a tombstone.
+ *
+ * The client may fail after any step. The next update of the row finds the lock and looks at the new fragment: it finishes a committed move, and aborts
+ * any other. So only one copy takes updates at any time, and a copy is deleted only after its content was written elsewhere.
+ */
+
+import type { TableFragment } from '../schema/table-schema.ts'
+import { casRequest, type RowCopy, rowCopyOf } from './row-copies.ts'
+import {
+  formatGroupsAsked,
+  groupsOfFragments,
+  type StatementContext,
+  type StatementResult,
+  type StatementRun,
+  type StatementSteps,
+} from './statement-steps.ts'
+import { combineWriteResults } from './write-outcome.ts'
+
+const NO_ANSWER: StatementResult = { outcome: 'info' }
+
+interface RowMove {
+  /** The unlocked copies that hold the row. There are several if the same key was inserted into several fragments. */
+  readonly from: readonly RowCopy[]
+  /** The target's record, which must be unlocked and read before the first lock is taken. */
+  readonly to: RowCopy
+  readonly columns: string
+  readonly asked: readonly TableFragment[]
+}
+
+export function* moveRow(context: StatementContext, { from, to, columns, asked }: RowMove): StatementRun {
+  const locks = from.map((copy) => casRequest(copy, { lock: { to: to.fragment.part, id: copy.version + 1 } }))
+  const answers = yield locks
+  const locked = locks.flatMap((request, i) => (answers[i]?.outcome === 'ok' ? [rowCopyOf(request, request.value[1])] : []))
+  const failure = answers.find(({ outcome }) => outcome !== 'ok')
+  const commits = { ...to.commits, ...Object.fromEntries(locked.map(({ fragment, version }) => [fragment.part, version])) }
+  const [commit = NO_ANSWER] = failure === undefined ? yield [casRequest(to, { columns, commits })] : [definiteFailure(failure)]
+  if (commit.outcome === 'fail') for (const copy of locked) yield* unlock(copy, copy.columns)
+  if (commit.outcome !== 'ok' || context.bug === 'move-inserts-only')
+    return combineWriteResults(
+      context,
+      asked,
+      asked.map(() => commit),
+    )
+  const stillLocked: TableFragment[] = []
+  for (const copy of locked) if ((yield* unlock(copy, null)) !== null) stillLocked.push(copy.fragment)
+  const [count, targetGroup] = [formatGroupsAsked(context, asked), groupsOfFragments(context, [to.fragment]).join()]
+  if (stillLocked.length === 0) return { outcome: 'ok', value: `ok, moved to ${targetGroup}, ${count}`, facts: { asked: count } }
+  const why = `${targetGroup} has the row now, and ${groupsOfFragments(context, stillLocked).join(' and ')} may have the old one still (${count})`
+  return { outcome: 'info', code: 'two-rows', why }
+}
+
+/**
+ * Finishes or aborts the move that locked `copy`; `target` is the record in its new fragment. Returns null if the caller should reread the
+ * row, or the error of a failed write.
+ */
+export function* resolveLock(copy: RowCopy, target: RowCopy): StatementSteps<StatementResult | null> {
+  if (target.commits?.[copy.fragment.part] === copy.lock?.id) return yield* unlock(copy, null)
+  // The commit may still be in flight. Fence it by writing a new version of the target before the old copy is unlocked.
+  const [fence = NO_ANSWER] = yield [casRequest(target, {})]
+  if (fence.outcome === 'ok') return yield* unlock(copy, copy.columns)
+  return fence.code === 'conflict' ? null : definiteFailure(fence)
+}
+
+/** Removes the lock and leaves these columns; null leaves a tombstone. Returns null once the lock is gone, whoever removed it. */
+function* unlock(locked: RowCopy, columns: string | null): StatementSteps<StatementResult | null> {
+  // Retry on conflict, because aborting a move into this fragment changes the version but leaves the lock.
+  for (let copy = locked; copy.lock?.id === locked.lock?.id; ) {
+    const [answer = NO_ANSWER] = yield [casRequest(copy, { columns, lock: undefined })]
+    if (answer.outcome === 'ok') break
+    if (answer.code !== 'conflict' || answer.was === undefined) return definiteFailure(answer)
+    copy = rowCopyOf(copy, answer.was)
+  }
+  return null
+}
+
+/** A metadata write changes no column, so the update has certainly failed even if that write's outcome is unknown. */
+function definiteFailure({ outcome, code = 'timeout', why = 'no answer' }: StatementResult): StatementResult {
+  return { outcome: 'fail', code, why: outcome === 'info' ? 'no answer in time; nothing was changed' : why }
+}

@@ -1,0 +1,132 @@
+/**
+ * The `select` statement, such as `select users city="Tel Aviv" show=fname`: a scatter-gather over the relevant fragments. There is no
+ * snapshot across fragments, so a concurrent write may be partly visible.
+ */
+import { alignColumns } from '../../../../util/aligned-columns.ts'
+import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
+import { comparePrimaryKeys } from '../rows/row-keys.ts'
+import { parseRowRecord } from '../rows/row-record.ts'
+import {
+  columnNames,
+  decodeColumns,
+  formatRowCells,
+  formatTableRow,
+  fragmentsForRow,
+  parseFragmentScan,
+  primaryKeyColumns,
+  primaryKeyOf,
+  type TableRow,
+  validateRow,
+} from '../rows/table-row.ts'
+import type { FragmentedTable, TableFragment } from '../schema/table-schema.ts'
+import { keySpellingsOf, rowReadRequest } from './row-copies.ts'
+import {
+  formatGroupsAsked,
+  formatUnanswered,
+  fragmentScanRequest,
+  type StatementContext,
+  type StatementResult,
+  type StatementRun,
+  statementFailure,
+} from './statement-steps.ts'
+
+const MAX_PARTIAL_ROWS = 5
+
+export interface SelectQuery {
+  /** Equality conditions, all of which must hold. */
+  readonly where: TableRow
+  readonly show: readonly string[]
+}
+
+export function* select(context: StatementContext, text: string): StatementRun {
+  const { table, bug } = context
+  const query = parseSelectQuery(table, text)
+  if (typeof query === 'string') return statementFailure('malformed', query)
+  const { where, show } = query
+  const why = validateRow(table, where)
+  if (why !== null) return statementFailure('malformed', why)
+  const asked = fragmentsToRead(table, query)
+  const key = primaryKeyOf(table, where)
+  const keys = key === null ? [null] : keySpellingsOf(context, key)
+  const reads = asked.flatMap((fragment) => keys.map((key) => ({ fragment, key })))
+  const answers = yield reads.map(({ fragment, key }) =>
+    key === null ? fragmentScanRequest(context, fragment) : rowReadRequest(context, fragment, key),
+  )
+  const fragmentRows = answers.map((answer, i) => rowsInReply(answer, reads[i]?.key ?? null))
+  const rows = reconstructRows(table, fragmentRows)
+    .filter(([, row]) => matchesWhere(row, where))
+    .toSorted(([a], [b]) => comparePrimaryKeys(a, b))
+  const count = formatGroupsAsked(context, asked)
+  const unanswered = reads.filter((_, i) => answers[i]?.outcome !== 'ok').map(({ fragment }) => fragment)
+  if (unanswered.length > 0 && bug !== 'gather-ignores-silent')
+    return partialResult(formatUnanswered(context, unanswered, answers), rows, show, count)
+  const cells = rows.map(([, row]) => formatRowCells(row, show))
+  const lines = cells.length === 0 ? ['no rows'] : alignColumns([show, ...cells])
+  return { outcome: 'ok', value: [...lines, count].join('\n'), facts: factsOf(rows, show, count) }
+}
+
+/** A partial result has the outcome `info`, so that it is never taken for a complete one. */
+function partialResult(why: string, rows: readonly KeyedRow[], show: readonly string[], count: string): StatementResult {
+  const shown = rows.map(([, row]) => formatTableRow(row, show))
+  const more = shown.length > MAX_PARTIAL_ROWS ? `; and ${shown.length - MAX_PARTIAL_ROWS} more` : ''
+  const received = shown.length === 0 ? 'no row came' : `what came: ${shown.slice(0, MAX_PARTIAL_ROWS).join('; ')}${more}`
+  return { outcome: 'info', code: 'partial', why: `${why}, so this is not all; ${received} (${count})` }
+}
+
+export type KeyedRow = readonly [key: string, row: TableRow]
+
+/** The machine-readable result: one row per line, in the format of a fragment scan. */
+function factsOf(rows: readonly KeyedRow[], show: readonly string[], asked: string): NonNullable<StatementResult['facts']> {
+  const lines = rows.map(
+    ([key, row]) =>
+      `${formatFieldValue(key)} ${formatRowFields(show.flatMap((name) => (row.has(name) ? [[name, row.get(name) ?? null] as const] : [])))}`,
+  )
+  return { asked, count: rows.length, rows: lines.join('\n') }
+}
+
+/** Returns the query, or an error message. */
+export function parseSelectQuery(table: FragmentedTable, text: string): SelectQuery | string {
+  const names = columnNames(table)
+  const where = new Map<string, string | null>()
+  let show = names
+  for (const { name, value } of parseNormalizedFields(text)) {
+    if (name === null) return `select takes column=value, and show=column,column; not ${value}`
+    if (name === 'show') show = (value ?? '').split(',')
+    else if (where.has(name)) return `${name} is given twice`
+    else where.set(name, value)
+  }
+  const unknown = [...where.keys(), ...show].find((name) => !names.includes(name))
+  return unknown === undefined ? { where, show } : `${table.name} has no column ${unknown || '""'}; it has ${names.join(' ')}`
+}
+
+/** Prunes fragments: horizontal ones by their ranges, and vertical ones by the columns that the query uses. */
+export function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQuery): readonly TableFragment[] {
+  const { rangeColumn, fragments } = table
+  if (rangeColumn !== null) return where.has(rangeColumn) ? fragmentsForRow(table, where) : fragments
+  const wanted = new Set([...where.keys(), ...show])
+  const needed = fragments.filter(({ columns }) => columns.some((name) => wanted.has(name)))
+  // If only key columns are needed, any one fragment has them.
+  return needed.length > 0 ? needed : fragments.slice(0, 1)
+}
+
+export function rowsInReply({ outcome, value = null }: StatementResult, key: string | null): ReadonlyMap<string, TableRow> {
+  if (outcome !== 'ok' || value === null) return new Map()
+  if (key === null) return parseFragmentScan(value)
+  const { columns } = parseRowRecord(value)
+  return new Map(columns === null ? [] : [[key, decodeColumns(columns)]])
+}
+
+/** Joins vertical fragments on the primary key, or takes the union of horizontal ones, where a key in two fragments gives two rows. */
+export function reconstructRows(table: FragmentedTable, fragmentRows: readonly ReadonlyMap<string, TableRow>[]): readonly KeyedRow[] {
+  const rows = fragmentRows.flatMap((fragment) =>
+    [...fragment].map(([key, row]): KeyedRow => [key, new Map([...primaryKeyColumns(table, key), ...row])]),
+  )
+  if (table.rangeColumn !== null) return rows
+  const all = new Map<string, TableRow>()
+  for (const [key, row] of rows) all.set(key, new Map([...(all.get(key) ?? []), ...row]))
+  return [...all]
+}
+
+export function matchesWhere(row: TableRow, where: TableRow): boolean {
+  return [...where].every(([name, value]) => row.has(name) && row.get(name) === value)
+}

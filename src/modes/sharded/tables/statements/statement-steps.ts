@@ -1,0 +1,64 @@
+/**
+ * A table statement is a generator: each step yields a batch of parallel fragment requests and resumes with all their results. It has no
+ * clock and no network; its caller sends the requests.
+ */
+import type { Operation, OperationResult } from '../../../../protocol/machine.ts'
+import type { AssignedShard } from '../../shard-map/shard-map.ts'
+import { fragmentScanKey } from '../rows/row-keys.ts'
+import type { FragmentedTable, TableFragment } from '../schema/table-schema.ts'
+
+export interface FragmentRequest extends Pick<Operation, 'f' | 'key' | 'value'> {
+  readonly fragment: TableFragment
+}
+
+export type StatementResult = Omit<OperationResult, 'id' | 'attempts'>
+
+/** Results are passed back in the order of the requests. */
+export type StatementSteps<Result> = Generator<readonly FragmentRequest[], Result, readonly StatementResult[]>
+
+export type StatementRun = StatementSteps<StatementResult>
+
+/** The statement's table, and where its fragments are stored. */
+export interface StatementContext {
+  readonly table: FragmentedTable
+  /**
+   * Returns the shard that currently contains the fragment (splits and merges can change it) and its group, or null if no shard map is
+   * known.
+   */
+  shardOf(fragment: TableFragment): Pick<AssignedShard, 'id' | 'group'> | null
+  /** `none`, or the name of a known-bad variant. */
+  readonly bug: string
+}
+
+export function statementFailure(code: string, why: string): StatementResult {
+  return { outcome: 'fail', code, why }
+}
+
+/** Formats `asked 1 of 2`: the groups contacted, out of those that hold a fragment of the table. */
+export function formatGroupsAsked(context: StatementContext, asked: readonly TableFragment[]): string {
+  return `asked ${groupsOfFragments(context, asked).length} of ${groupsOfFragments(context, context.table.fragments).length}`
+}
+
+export function groupsOfFragments({ shardOf }: StatementContext, fragments: readonly TableFragment[]): readonly string[] {
+  return [...new Set(fragments.flatMap((fragment) => shardOf(fragment)?.group ?? []))].sort()
+}
+
+export function hasTooManyRows(answer: StatementResult | undefined): answer is StatementResult {
+  return answer?.code === 'too-many-rows'
+}
+
+/** Formats `g1 and g2 did not answer`, or the reason if a scan was too large. */
+export function formatUnanswered(
+  context: StatementContext,
+  unanswered: readonly TableFragment[],
+  answers: readonly StatementResult[],
+): string {
+  const full = answers.find(hasTooManyRows)
+  if (full?.why !== undefined) return full.why
+  const groups = groupsOfFragments(context, unanswered)
+  return `${groups.length === 0 ? 'no group' : groups.join(' and ')} ${groups.length === 0 ? 'answered' : 'did not answer'}`
+}
+
+export function fragmentScanRequest({ table }: StatementContext, fragment: TableFragment): FragmentRequest {
+  return { fragment, f: 'get', key: fragmentScanKey(table, fragment), value: null }
+}

@@ -1,0 +1,171 @@
+/**
+ * The `update` statement, such as `update users 101 account=Premium`. Under horizontal fragmentation, changing the range column moves the
+ * row.
+ */
+
+import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
+import { decodePrimaryKey, encodePrimaryKey } from '../rows/row-keys.ts'
+import {
+  columnNames,
+  decodeColumns,
+  encodeColumns,
+  formatNoFragmentError,
+  fragmentsForRow,
+  primaryKeyColumns,
+  type TableRow,
+  validateRow,
+} from '../rows/table-row.ts'
+import { COLUMN_TYPES, type FragmentedTable, type TableFragment } from '../schema/table-schema.ts'
+import { casRequest, findStoredKey, type RowCopiesRead, type RowCopy, readRowCopies } from './row-copies.ts'
+import { moveRow, resolveLock } from './row-move.ts'
+import { formatGroupsAsked, type StatementContext, type StatementResult, type StatementRun, statementFailure } from './statement-steps.ts'
+import { combineWriteResults } from './write-outcome.ts'
+
+/** An update rereads the row whenever it runs into a move, and gives up after this many reads. */
+const MAX_READS = 8
+
+interface RowUpdate {
+  readonly key: string
+  readonly changes: TableRow
+}
+
+export function* update(context: StatementContext, text: string): StatementRun {
+  const { table } = context
+  const rowUpdate = parseRowUpdate(table, text)
+  if (typeof rowUpdate === 'string') return statementFailure('malformed', rowUpdate)
+  const { key, changes } = rowUpdate
+  const why = validateRow(table, new Map([...primaryKeyColumns(table, key), ...changes]))
+  if (why !== null) return statementFailure('malformed', why)
+  if (table.rangeColumn !== null && changes.has(table.rangeColumn) && fragmentsForRow(table, changes).length === 0)
+    return statementFailure('no-range', formatNoFragmentError(table, changes))
+  const asked = fragmentsToUpdate(table, rowUpdate)
+  const stored = yield* findStoredKey(context, asked, key)
+  if (typeof stored !== 'string') return stored
+  let before: readonly RowCopy[] = []
+  for (let reads = 0; reads < MAX_READS; reads++) {
+    const reading = yield* readRowCopies(context, asked, stored)
+    const { copies, failure: readFailure } = reading
+    const locked = copies.find(({ lock }) => lock !== undefined)
+    if (locked !== undefined) {
+      const target = copies.find(({ fragment }) => fragment.part === locked.lock?.to)
+      const failure = target === undefined ? readFailure : yield* resolveLock(locked, target)
+      if (failure !== null) return failure
+    } else if (table.rangeColumn === null) return yield* updateVertical(context, rowUpdate, reading, asked)
+    else if (isStableRead(reading, before)) return yield* updateHorizontal(context, rowUpdate, reading, asked)
+    before = copies
+  }
+  return statementFailure('conflict', `other clients keep moving row ${key}; nothing was changed (${formatGroupsAsked(context, asked)})`)
+}
+
+/**
+ * Fragments are not read atomically, so during a move they may show the row twice, or only tombstones. Such a read is trusted only if it
+ * equals the previous one.
+ */
+function isStableRead({ copies, failure: readFailure }: RowCopiesRead, before: readonly RowCopy[]): boolean {
+  if (readFailure !== null || copies.filter(hasRow).length === 1) return true
+  return copies.every(({ text }, i) => text === (before[i]?.text ?? null))
+}
+
+function hasRow({ columns }: RowCopy): boolean {
+  return columns !== null
+}
+
+/** Parses the primary key and at least one `column=value`. Returns an error message if the text is invalid. */
+export function parseRowUpdate(table: FragmentedTable, text: string): RowUpdate | string {
+  const fields = parseNormalizedFields(text)
+  const [values, rest] = [fields.slice(0, table.key.length), fields.slice(table.key.length)]
+  const key = values.flatMap(({ name, value }) => (name !== null || value === null || value === '' ? [] : [value]))
+  if (key.length < table.key.length) return `which row? update ${table.name} ${exampleKey(table)} column=value`
+  const changes = new Map<string, string | null>()
+  for (const { name, value } of rest) {
+    if (name === null) return `update takes column=value, not ${value}`
+    if (table.key.includes(name)) return `${name} is ${table.key.length > 1 ? 'in ' : ''}the key, which does not change`
+    if (!columnNames(table).includes(name)) return `${table.name} has no column ${name}; it has ${columnNames(table).join(' ')}`
+    if (changes.has(name)) return `${name} is given twice`
+    changes.set(name, value)
+  }
+  const typed = key.map(formatFieldValue).join(' ')
+  return changes.size === 0 ? `what changes? update ${table.name} ${typed} column=value` : { key: encodePrimaryKey(key), changes }
+}
+
+function exampleKey({ key, columns }: FragmentedTable): string {
+  return key.map((name) => COLUMN_TYPES[columns.find((column) => column.name === name)?.kind ?? 'text'].example).join(' ')
+}
+
+/** Horizontal fragments can be pruned only if the range column is part of the key; vertical ones are pruned by the changed columns. */
+function fragmentsToUpdate(table: FragmentedTable, { key, changes }: RowUpdate): readonly TableFragment[] {
+  const { rangeColumn, fragments } = table
+  if (rangeColumn !== null && table.key.includes(rangeColumn)) return fragmentsForRow(table, primaryKeyColumns(table, key))
+  return rangeColumn === null ? fragments.filter(({ columns }) => columns.some((name) => changes.has(name))) : fragments
+}
+
+function noRow(context: StatementContext, key: string, asked: readonly TableFragment[]): StatementResult {
+  return statementFailure('no-row', `${context.table.name} has no row ${key}, or only a part of it (${formatGroupsAsked(context, asked)})`)
+}
+
+function withChanges({ columns }: RowCopy, changes: TableRow): TableRow {
+  return new Map([...decodeColumns(columns ?? ''), ...changes])
+}
+
+function* updateVertical(
+  context: StatementContext,
+  { key, changes }: RowUpdate,
+  { copies, failure: readFailure }: RowCopiesRead,
+  asked: readonly TableFragment[],
+): StatementRun {
+  if (readFailure !== null) return readFailure
+  if (!copies.every(hasRow)) return noRow(context, key, asked)
+  return combineWriteResults(
+    context,
+    asked,
+    yield copies.map((copy) => casRequest(copy, { columns: encodeColumns(copy.fragment, withChanges(copy, changes)) })),
+  )
+}
+
+function* updateHorizontal(
+  context: StatementContext,
+  rowUpdate: RowUpdate,
+  { copies, failure: readFailure }: RowCopiesRead,
+  asked: readonly TableFragment[],
+): StatementRun {
+  const { table } = context
+  const { key, changes } = rowUpdate
+  const found = copies.filter(hasRow)
+  const [first] = found
+  if (readFailure !== null && found.length !== 1) return readFailure
+  if (first === undefined) return noRow(context, key, asked)
+  const why = whyAmbiguous(table, rowUpdate, found)
+  if (why !== null) return statementFailure('two-rows', why)
+  const row = new Map([...primaryKeyColumns(table, key), ...withChanges(first, changes)])
+  const [targetFragment] = fragmentsForRow(table, row)
+  if (targetFragment === undefined) return statementFailure('no-range', formatNoFragmentError(table, row))
+  const to = copies.find(({ fragment }) => fragment === targetFragment)
+  if (to === undefined) return statementFailure('timeout', readFailure?.why ?? 'no answer in time')
+  const columns = encodeColumns(targetFragment, row)
+  const from = found.filter((copy) => copy !== to)
+  if (from.length > 0) return yield* moveRow(context, { from, to, columns, asked })
+  const [answer = { outcome: 'info' }] = yield [casRequest(to, { columns })]
+  return combineWriteResults(
+    context,
+    asked,
+    asked.map(() => answer),
+  )
+}
+
+/**
+ * Two inserts of one key leave two copies, as did an interrupted move in earlier versions. Either may hold acknowledged values, so an
+ * update merges them only if it sets every column in which they differ. Returns null if this one does.
+ */
+function whyAmbiguous(table: FragmentedTable, { key, changes }: RowUpdate, found: readonly RowCopy[]): string | null {
+  const rows = found.map((copy) => withChanges(copy, changes))
+  const valuesOf = (column: string): readonly (string | null)[] => [...new Set(rows.map((row) => row.get(column) ?? null))]
+  const differing = columnNames(table).filter((column) => valuesOf(column).length > 1)
+  if (differing.length === 0) return null
+  const places = found.map(({ fragment }) => fragment.name).join(' and in ')
+  const choices = differing
+    .filter((column) => column !== table.rangeColumn)
+    .map((column) => `${column} is ${valuesOf(column).map(formatFieldValue).join(' or ')}`)
+  const question = choices.length === 0 ? 'say where it belongs' : `${choices.join(', ')}; say which values stay`
+  const fields = formatRowFields([...changes, ...differing.map((column) => [column, valuesOf(column)[0] ?? null] as const)])
+  return `row ${key} is in ${places}; ${question}: update ${table.name} ${decodePrimaryKey(key).map(formatFieldValue).join(' ')} ${fields}`
+}

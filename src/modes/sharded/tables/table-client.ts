@@ -1,0 +1,223 @@
+/**
+ * The client of sharded mode, which adds table statements to the key-value client. A statement is scattered as key operations over parallel
+ * sub-clients (lanes), so its latency is that of the slowest group.
+ */
+import {
+  type Control,
+  emptyOutput,
+  type Input,
+  type InspectQuery,
+  type Machine,
+  type Operation,
+  type OperationResult,
+  type Output,
+  type StepInput,
+} from '../../../protocol/machine.ts'
+import type { ClientMachineOptions } from '../../../protocol/mode.ts'
+import { EmbeddedClient } from '../../shared/client/embedded-client.ts'
+import { AT_MOST_ONCE_SETTINGS } from '../../shared/rpc-semantics.ts'
+import { ShardClient } from '../client.ts'
+import { MAP_CHANGE_OPERATIONS, parseControllerReply } from '../messages.ts'
+import { parseShardOptions } from '../settings.ts'
+import { isDirectoryPlacement, keyPosition, type Placement } from '../shard-map/placement.ts'
+import { EMPTY_SHARD_MAP, type ShardMap, shardAt } from '../shard-map/shard-map.ts'
+import { STATEMENT_RUNNERS } from './commands.ts'
+import { tableOfKey, whyReserved } from './reserved-keys.ts'
+import { fragmentScanKey, isFragmentScanKey } from './rows/row-keys.ts'
+import { parseRowRecord } from './rows/row-record.ts'
+import { findTable, tableNames } from './schema/catalog.ts'
+import { isTableOperation, type TableOperation } from './schema/table-schema.ts'
+import {
+  type FragmentRequest,
+  type StatementContext,
+  type StatementResult,
+  type StatementRun,
+  statementFailure,
+} from './statements/statement-steps.ts'
+
+/** A new lane is given the cached shard map as if this controller had sent it. */
+const MAP_SENDER = 'v0'
+
+interface QueuedStatement {
+  readonly operation: Operation
+  readonly f: TableOperation
+}
+
+interface ActiveStatement {
+  readonly operation: Operation
+  readonly deadlineUs: number
+  readonly work: StatementRun
+  /** The results of the current round, in request order; null while outstanding. */
+  answers: (StatementResult | null)[]
+}
+
+export class TableClient implements Machine {
+  readonly #options: ClientMachineOptions
+  readonly #placement: Placement
+  readonly #keyClient: ShardClient
+  /** Sub-clients, each with at most one fragment request in flight. */
+  readonly #lanes: EmbeddedClient[] = []
+  readonly #queue: QueuedStatement[] = []
+  readonly #rowReads = new Set<number>()
+  #active: ActiveStatement | null = null
+  #map: ShardMap = EMPTY_SHARD_MAP
+  #reach: Extract<Control, { type: 'reach' }>['nodes'] = null
+  #incarnation = 1
+  #lastRequestId = 0
+  #nowUs = 0
+  #output: Output = emptyOutput()
+
+  constructor(options: ClientMachineOptions) {
+    this.#options = options
+    this.#placement = parseShardOptions(options.settings).placement
+    this.#keyClient = new ShardClient(options)
+  }
+
+  step({ nowUs, wallMs, inputs }: StepInput): Output {
+    this.#nowUs = nowUs
+    // Reset the output first, because handling an input may refuse an operation at once.
+    this.#output = emptyOutput()
+    const keyOutput = this.#keyClient.step({ nowUs, wallMs, inputs: inputs.filter((input) => !this.#interceptInput(input)) })
+    const output = {
+      ...keyOutput,
+      results: [...this.#output.results, ...keyOutput.results.map((result) => this.#stripRowMetadata(result))],
+    }
+    this.#output = output
+    this.#work()
+    output.deadlineUs = Math.min(output.deadlineUs, ...this.#lanes.map((lane) => lane.deadlineUs))
+    return output
+  }
+
+  inspect(query: InspectQuery): unknown {
+    return this.#keyClient.inspect(query)
+  }
+
+  /** Returns true if the input was consumed and must not reach the key-value client. */
+  #interceptInput(input: Input): boolean {
+    if (input.kind === 'start') this.#incarnation = input.incarnation
+    if (input.kind === 'message') this.#onMessage(input.from, input.message)
+    if (input.kind !== 'control') return false
+    const { control } = input
+    if (control.type === 'reach') {
+      this.#reach = control.nodes
+      for (const lane of this.#lanes) lane.setReachable(control.nodes)
+    }
+    if (control.type !== 'invoke') return false
+    if (!isTableOperation(control.operation.f)) return this.#refuseReservedKey(control.operation)
+    this.#queue.push({ operation: control.operation, f: control.operation.f })
+    return true
+  }
+
+  #refuseReservedKey(operation: Operation): boolean {
+    const { id, f, key } = operation
+    if (MAP_CHANGE_OPERATIONS.some((name) => name === f)) return false
+    const why = whyReserved(operation, this.#options.settings)
+    if (why !== null) this.#finish(operation, statementFailure('refused', why))
+    else if (tableOfKey(key, this.#options.settings) !== null && !isFragmentScanKey(key)) this.#rowReads.add(id)
+    return why !== null
+  }
+
+  /** A `get` of a row returns its columns without the metadata, and null for a tombstone. */
+  #stripRowMetadata(result: OperationResult): OperationResult {
+    const isRow = this.#rowReads.delete(result.id)
+    return isRow && typeof result.value === 'string' ? { ...result, value: parseRowRecord(result.value).columns } : result
+  }
+
+  #onMessage(from: string, message: unknown): void {
+    const reply = parseControllerReply(message)
+    if (reply?.type === 'shard-map' && reply.map.version > this.#map.version) this.#map = reply.map
+    for (const lane of this.#lanes) lane.receive(from, message)
+  }
+
+  #work(): void {
+    for (;;) {
+      if (this.#active === null) {
+        const next = this.#queue.shift()
+        if (next !== undefined) this.#startStatement(next)
+      }
+      const hasProgress = this.#runLanes()
+      const active = this.#active
+      if (active?.answers.every((answer) => answer !== null)) this.#onRoundComplete(active)
+      else if (!hasProgress && (active !== null || this.#queue.length === 0)) return
+    }
+  }
+
+  #onRoundComplete(active: ActiveStatement): void {
+    const answers = active.answers.flatMap((answer) => answer ?? [])
+    const [first] = answers
+    // Without a shard map no group was contacted, so report that error directly.
+    if (first !== undefined && answers.every(({ code }) => code === 'no-map')) {
+      this.#active = null
+      this.#finish(active.operation, first)
+    } else this.#advance(active, () => active.work.next(answers))
+  }
+
+  #startStatement({ operation, f }: QueuedStatement): void {
+    if (isDirectoryPlacement(this.#placement)) {
+      const why = `placement=${this.#placement} puts each key in a part of its own, and the rows of a table need parts that hold many: use placement=slots`
+      this.#finish(operation, { outcome: 'fail', code: 'unsupported', why })
+      return
+    }
+    const { settings } = this.#options
+    const table = findTable(operation.key, settings, this.#placement)
+    if (table === null) {
+      const why = `there is no table ${operation.key}; there are ${tableNames(settings).join(', ')}`
+      this.#finish(operation, { outcome: 'fail', code: 'no-table', why })
+      return
+    }
+    const context: StatementContext = {
+      table,
+      bug: this.#options.bug ?? 'none',
+      shardOf: (fragment) => shardAt(this.#map, keyPosition(fragmentScanKey(table, fragment), this.#placement)),
+    }
+    const text = typeof operation.value === 'string' ? operation.value : ''
+    const work = STATEMENT_RUNNERS[f](context, text)
+    const active = { operation, deadlineUs: this.#nowUs + operation.timeoutUs, work, answers: [] }
+    this.#active = active
+    this.#advance(active, () => work.next([]))
+  }
+
+  #advance(active: ActiveStatement, next: () => IteratorResult<readonly FragmentRequest[], StatementResult>): void {
+    const { done, value } = next()
+    if (done === true) {
+      this.#active = null
+      this.#finish(active.operation, value)
+      return
+    }
+    active.answers = value.map(() => null)
+    const timeoutUs = active.deadlineUs - this.#nowUs
+    for (const [i, { f, key, value: operand }] of value.entries()) {
+      if (timeoutUs <= 0) active.answers[i] = { outcome: 'fail', code: 'timeout', why: 'no time was left to ask' }
+      else this.#lane(i).invoke({ id: ++this.#lastRequestId, f, key, value: operand, timeoutUs })
+    }
+  }
+
+  #lane(i: number): EmbeddedClient {
+    const existing = this.#lanes[i]
+    if (existing !== undefined) return existing
+    const settings = { ...this.#options.settings, ...AT_MOST_ONCE_SETTINGS }
+    const lane = new EmbeddedClient(new ShardClient({ ...this.#options, settings }), this.#incarnation)
+    if (this.#reach !== null) lane.setReachable(this.#reach)
+    if (this.#map.version > 0) lane.receive(MAP_SENDER, { type: 'shard-map', map: this.#map })
+    this.#lanes[i] = lane
+    return lane
+  }
+
+  /** Steps the lanes. Returns true if any of them produced a result. */
+  #runLanes(): boolean {
+    let hasProgress = false
+    for (const [i, lane] of this.#lanes.entries()) {
+      const output = lane.step(this.#nowUs)
+      this.#output.send.push(...(output?.send ?? []))
+      for (const { id: _, attempts: __, ...answer } of output?.results ?? []) {
+        if (this.#active !== null) this.#active.answers[i] = answer
+        hasProgress = true
+      }
+    }
+    return hasProgress
+  }
+
+  #finish({ id }: Operation, answer: StatementResult): void {
+    this.#output.results.push({ id, attempts: 1, ...answer } satisfies OperationResult)
+  }
+}

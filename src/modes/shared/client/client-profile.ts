@@ -1,0 +1,26 @@
+/** The mode-specific parameters of the leader-based client. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+
+export interface ClientProfile {
+  /** The mode's name, such as `raft`. */
+  readonly mode: string
+  /** Minimum and maximum time without a leader after the leader fails, in microseconds. */
+  readonly failoverUs: readonly [number, number]
+  /** Operations that change the cluster rather than data. */
+  readonly membershipOperations: readonly string[]
+  readonly phrases: LeaderPhrases
+}
+
+/** The mode's wording for its leader in error messages. */
+export interface LeaderPhrases {
+  /** The failure code when there is no leader, such as `no-leader`. */
+  readonly code: string
+  /** Completes "none of the servers that this client reaches …", as in `knows a leader`. */
+  readonly knowsOne: string
+  /** Follows the name of the only server that was asked, as in `knows no leader`. */
+  readonly knowsNone: string
+  /** Returns a phrase such as `n1 leads`. */
+  leads(node: EndpointId): string
+  /** Returns a phrase such as `n2 does not lead; n1 does`. */
+  otherLeads(node: EndpointId, leader: EndpointId): string
+}

@@ -1,0 +1,315 @@
+/**
+ * The client of leader-based modes. It runs one operation at a time and numbers each write within a session, so that a retried write is
+ * applied once (Raft dissertation §6.3). Reads need no session.
+ */
+
+import { parseFence } from '../../../models/fencing-token.ts'
+import { describeOperand, isOperand, storeOf } from '../../../models/operations.ts'
+import { assert } from '../../../protocol/assert.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../../protocol/machine.ts'
+import type { ClientMachineOptions } from '../../../protocol/mode.ts'
+import type { Random } from '../../../protocol/random.ts'
+import { isTooLarge } from '../../../protocol/size-limits.ts'
+import { DisklessMachine } from '../diskless-machine.ts'
+import { NO_SERIAL, type RpcSemantics, readRpcSemantics, rpcSetting } from '../rpc-semantics.ts'
+import type { ClientProfile } from './client-profile.ts'
+import { LatencyEstimator } from './latency-estimator.ts'
+import { LeaderRouter } from './leader-router.ts'
+import { type ClientMessage, type NodeReply, parseNodeReply } from './messages.ts'
+import { PendingOperation } from './pending-operation.ts'
+
+const MAX_QUEUED = 1_024
+const INITIAL_BACKOFF_US = 20_000
+/** Interval at which the leader is polled for the progress of a membership change. */
+const CHANGE_POLL_US = 50_000
+/** If all attempts were refused, no retry is sent this close to the deadline. */
+const RETRY_CUTOFF_US = 100_000
+
+export class LeaderClient extends DisklessMachine {
+  private readonly profile: ClientProfile
+  private rpc: RpcSemantics
+  private readonly random: Random
+  protected readonly router: LeaderRouter
+  private readonly latency = new LatencyEstimator()
+  private readonly queue: Operation[] = []
+  private pending: PendingOperation | null = null
+  /** The latest known incarnation of each node. A write names the incarnation that it is addressed to. */
+  private readonly incarnations = new Map<EndpointId, number>()
+  private session: { readonly id: number; serial: number } | null = null
+  private attempts = 0
+  private requests = 0
+  /** Prefix of every request id, so that replies to an earlier incarnation of this client are ignored. */
+  private requestPrefix = ''
+
+  constructor({ nodes, random, settings }: ClientMachineOptions, profile: ClientProfile) {
+    super()
+    assert(nodes.length > 0, 'a client needs a node')
+    this.profile = profile
+    this.rpc = readRpcSemantics(settings)
+    this.random = random
+    this.router = new LeaderRouter(nodes, random)
+  }
+
+  protected override get deadlineUs(): number {
+    return this.pending === null ? Number.POSITIVE_INFINITY : Math.min(this.pending.retryUs, this.pending.deadlineUs)
+  }
+
+  inspect(query: InspectQuery): unknown {
+    if (query.what !== 'status') return null
+    return {
+      queued: this.queue.length,
+      busy: this.pending !== null,
+      session: this.session?.id ?? null,
+      serial: this.session?.serial ?? null,
+    }
+  }
+
+  protected override start(incarnation: number): void {
+    this.requestPrefix = `${incarnation}.${this.random.between(0, 0xffffff).toString(36)}`
+  }
+
+  protected override control(control: Control): void {
+    if (control.type === 'reach') {
+      this.router.setReachable(control.nodes)
+      // The current target has become unreachable and may never reply: retry at a reachable node now.
+      const { pending } = this
+      if (pending !== null && pending.operation.via === undefined && pending.target !== null && !this.router.canReach(pending.target))
+        pending.retryUs = this.nowUs
+    }
+    if (control.type === 'nodes') this.router.addNodes(control.nodes)
+    if (control.type === 'invoke') this.invoke(control.operation)
+    if (control.type !== 'set') return
+    if (control.name === rpcSetting.name) this.rpc = readRpcSemantics({ rpc: control.value })
+    this.onSettingChanged(control.name, control.value)
+  }
+
+  /** Hook for subclasses, called when a live setting changes. */
+  protected onSettingChanged(_name: string, _value: string): void {}
+
+  private invoke(operation: Operation): void {
+    const { id } = operation
+    const refuse = (code: string, why: string): void => this.emitResult({ id, outcome: 'fail', code, why, attempts: 0 })
+    if (isTooLarge(operation.key, operation.value)) {
+      refuse('too-large', 'keys take 256 bytes and values 64 kB')
+      return
+    }
+    const { f, key, value, options = {} } = operation
+    const isChange = this.profile.membershipOperations.includes(f)
+    if (f !== 'get' && !isChange && storeOf(f) === null) {
+      refuse('unsupported', `${this.profile.mode} has no operation ${f}`)
+      return
+    }
+    if (isChange ? !isNode(key) || value !== null : f !== 'get' && !isOperand(f, value)) {
+      refuse('malformed', isChange ? `${f} takes a node, such as n6` : describeOperand(f))
+      return
+    }
+    if (options.fence !== undefined && parseFence(options.fence) === null) {
+      refuse('malformed', `a fence is a lock and a token of it, like printer:33, not ${options.fence}`)
+      return
+    }
+    if (this.queue.length >= MAX_QUEUED) {
+      refuse('overloaded', 'too many operations wait for this client')
+      return
+    }
+    this.queue.push(operation)
+  }
+
+  /** Starts, retries and completes operations until it has to wait. Each iteration sends an attempt or completes an operation. */
+  protected override work(): void {
+    for (;;) {
+      if (this.pending === null) {
+        const next = this.queue.shift()
+        if (next === undefined) return
+        this.pending = this.begin(next)
+      }
+      const { pending } = this
+      if (this.nowUs >= pending.deadlineUs) this.complete(pending.timeoutResult((node) => this.router.canReach(node)))
+      else if (this.nowUs >= pending.retryUs) {
+        this.sendAttempt(pending)
+        return
+      } else return
+    }
+  }
+
+  private begin(operation: Operation): PendingOperation {
+    const isWrite = storeOf(operation.f) !== null
+    const phase = isWrite && this.session === null ? 'open' : 'run'
+    const rpc = isWrite ? this.rpc : 'at-most-once'
+    const pending = new PendingOperation(operation, { phase, request: this.nextRequestId(), nowUs: this.nowUs, profile: this.profile, rpc })
+    if (isWrite && this.session !== null) pending.serial = this.nextSerial(pending)
+    return pending
+  }
+
+  private nextSerial({ rpc }: PendingOperation): number {
+    assert(this.session !== null, 'only a session has numbers')
+    return rpc === 'at-most-once' ? ++this.session.serial : NO_SERIAL
+  }
+
+  private sendAttempt(pending: PendingOperation): void {
+    if (pending.waiting && pending.target !== null) {
+      pending.timeouts++
+      this.router.recordTimeout(pending.target)
+    }
+    if (pending.rpc === 'maybe' && !pending.isDefinitelyNotApplied) {
+      pending.retryUs = pending.deadlineUs
+      return
+    }
+    // The outcome so far is a definite failure. An attempt whose reply may miss the deadline would make it indeterminate.
+    if (pending.refusals > 0 && pending.isDefinitelyNotApplied && pending.deadlineUs - this.nowUs < RETRY_CUTOFF_US) {
+      pending.retryUs = pending.deadlineUs
+      return
+    }
+    const target = this.targetOf(pending)
+    if (target === null) {
+      pending.waiting = false
+      pending.retryUs = this.nowUs + this.backoffUs(pending)
+      return
+    }
+    this.attempts++
+    pending.recordAttempt(this.attempts, target, this.nowUs + this.attemptTimeoutUs(pending))
+    this.latency.recordSent(this.attempts, this.nowUs)
+    this.output.send.push({ to: target, message: this.messageOf(pending) })
+  }
+
+  /** Returns null if no node is reachable. */
+  protected targetOf(pending: PendingOperation): EndpointId | null {
+    return pending.operation.via ?? this.router.choose()
+  }
+
+  /** Hook for subclasses: additional fields of a read request. */
+  protected readExtras(): Partial<Extract<ClientMessage, { type: 'read' }>> {
+    return {}
+  }
+
+  private messageOf(pending: PendingOperation): ClientMessage {
+    const { request, attempt, serial } = pending
+    const { f, key, value, options } = pending.operation
+    if (pending.phase === 'open') return { type: 'open', request, attempt }
+    if (f === 'get') return { type: 'read', request, attempt, key, ...this.readExtras() }
+    if (pending.isChange) {
+      const standby = pending.operation.options?.as === 'learner'
+      return { type: 'change', request, attempt, f, node: key, standby, ...pending.seen }
+    }
+    assert(this.session !== null, 'a write needs a session')
+    const incarnation = this.incarnations.get(pending.target ?? '') ?? 0
+    const fence = options?.fence === undefined ? {} : { fence: options.fence }
+    const op = options?.op === undefined ? {} : { op: options.op }
+    return { type: 'write', request, attempt, life: incarnation, session: this.session.id, serial, f, key, value, ...fence, ...op }
+  }
+
+  /** The reply timeout: about half the shortest failover time, and longer after timeouts or when measured latency is high. */
+  private attemptTimeoutUs(pending: PendingOperation): number {
+    const [minGapUs, maxGapUs] = this.profile.failoverUs
+    const baseUs = minGapUs / (this.router.suspectsLeader ? 4 : 2)
+    const waitUs = Math.min(baseUs * 1.5 ** Math.min(pending.timeouts, 8), maxGapUs)
+    return this.jitter(Math.max(waitUs, this.latency.minTimeoutUs))
+  }
+
+  /** Exponential backoff after a refusal. A slow refusal suggests a busy node and lengthens the wait. */
+  private backoffUs(pending: PendingOperation, tookUs = 0): number {
+    const [minGapUs, maxGapUs] = this.profile.failoverUs
+    const waitUs = Math.min(INITIAL_BACKOFF_US * 1.5 ** Math.min(pending.refusals, 8), minGapUs / 4)
+    return this.jitter(Math.max(waitUs, Math.min(2 * tookUs, maxGapUs)))
+  }
+
+  private jitter(us: number): number {
+    return Math.round(us * (0.75 + this.random.next() / 2))
+  }
+
+  protected override receive(from: EndpointId, raw: unknown): void {
+    const message = parseNodeReply(raw)
+    const { pending } = this
+    if (message === null) return
+    if (message.type === 'reply' || message.type === 'refusal')
+      this.incarnations.set(from, Math.max(message.life, this.incarnations.get(from) ?? 0))
+    if (pending === null) return
+    if (message.type === 'reply' && message.request === pending.request) {
+      this.handleReply(pending, from, message)
+      return
+    }
+    if (message.type === 'refusal' && message.request === pending.request) this.handleRefusal(pending, from, message)
+    if (message.type === 'change-reply' && message.request === pending.request) this.handleChangeReply(pending, from, message)
+  }
+
+  /** Hook for subclasses, called for each reply to the current request. */
+  protected onReply(_reply: Extract<NodeReply, { type: 'reply' }>): void {}
+
+  private handleReply(pending: PendingOperation, from: EndpointId, reply: Extract<NodeReply, { type: 'reply' }>): void {
+    this.onReply(reply)
+    if (reply.leader === from) this.router.confirmLeader(from, reply.term)
+    // The duration of a membership change is not a latency sample.
+    if (!pending.isChange) this.latency.recordReply(reply.heard, this.nowUs, 2 * this.profile.failoverUs[1])
+    if (pending.phase === 'open') {
+      this.session = { id: reply.session, serial: 0 }
+      pending.startRunPhase(this.nextRequestId(), this.nextSerial(pending), this.nowUs)
+      return
+    }
+    this.complete(pending.resultOf(reply, from))
+  }
+
+  private handleChangeReply(pending: PendingOperation, from: EndpointId, reply: Extract<NodeReply, { type: 'change-reply' }>): void {
+    // Ignore a delayed reply to an earlier attempt: it would roll back the known term and configuration index.
+    if (reply.attempt !== pending.attempt) return
+    // A controller may handle membership changes, but it must not become the target for writes.
+    if (isNode(from)) this.router.confirmLeader(from, reply.term)
+    const result = pending.handleChangeReply(reply, from)
+    if (result !== null) this.complete(result)
+    else pending.retryUs = this.nowUs + (reply.state === 'ask-again' ? 0 : CHANGE_POLL_US)
+  }
+
+  private handleRefusal(pending: PendingOperation, from: EndpointId, refusal: Extract<NodeReply, { type: 'refusal' }>): void {
+    const tookUs = this.latency.elapsedUs(refusal.attempt, this.nowUs)
+    const isLatest = pending.handleRefusal(refusal)
+    if (refusal.nodes !== undefined) this.router.setMembers(refusal.nodes)
+    const { via, f } = pending.operation
+    if (refusal.code === 'too-large') {
+      this.complete(pending.giveUp('too-large', 'keys take 256 bytes and values 64 kB'))
+      return
+    }
+    const otherLeader = refusal.leader !== from ? refusal.leader : null
+    // Only writes fail at once. A read keeps retrying, since this node may become leader before the deadline.
+    if (via !== undefined && f !== 'get' && refusal.code === 'no-leader' && otherLeader !== null) {
+      this.complete(pending.giveUp('no-leader', this.profile.phrases.otherLeads(via, otherLeader)))
+      return
+    }
+    if (refusal.code === 'other-life') {
+      // The attempt named the wrong incarnation. The refusal carries the current one, so retry at once.
+      if (refusal.leader === from) this.router.confirmLeader(from, refusal.term)
+      if (isLatest) pending.retryUs = this.nowUs
+      return
+    }
+    const isFromLeader = refusal.code === 'overloaded' || refusal.code === 'handing-over' || refusal.code === 'no-lease'
+    const hasNewHint = !isFromLeader && this.applyLeaderHint(from, refusal)
+    if (isLatest) pending.retryUs = this.nowUs + (hasNewHint && via === undefined ? 0 : this.backoffUs(pending, tookUs))
+    // A refusal of an earlier attempt names a leader other than the current target: retry there at once.
+    else if (hasNewHint && via === undefined && refusal.leader !== pending.target) pending.retryUs = this.nowUs
+  }
+
+  /** Returns true if the refusal names a node to try immediately. */
+  private applyLeaderHint(from: EndpointId, { leader, term }: Extract<NodeReply, { type: 'refusal' }>): boolean {
+    if (leader !== from) return this.router.applyHint(from, leader, term)
+    this.router.confirmLeader(from, term)
+    return true
+  }
+
+  private complete(result: OperationResult): void {
+    const { pending } = this
+    // An indeterminate write may still be applied, and a later serial of the same session would hide which came first, so drop the session.
+    // Writes without serials do not have this problem.
+    const mustDropSession = pending?.rpc === 'at-most-once' || result.code === 'expired'
+    if (result.outcome === 'info' && mustDropSession && storeOf(pending?.operation.f ?? '') !== null) this.session = null
+    this.pending = null
+    this.emitResult(pending?.withCopies(result) ?? result)
+  }
+
+  private emitResult(result: OperationResult): void {
+    this.output.results.push(result)
+  }
+
+  private nextRequestId(): string {
+    this.requests++
+    this.latency.startRequest()
+    return `${this.requestPrefix}.${this.requests}`
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Chooses the node that a client contacts next. Leader hints of older terms are ignored. So are same-term hints once that leader has timed
+ * out repeatedly or denied leading, so that two nodes that name each other cannot trap a client.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Random } from '../../../protocol/random.ts'
+
+/** Number of leader timeouts after which a same-term hint is still followed: one timeout may be just a lost datagram. */
+const MAX_SUSPICION = 1
+
+export class LeaderRouter {
+  private nodes: readonly EndpointId[]
+  /** The cluster members, as last reported by a node. */
+  private members: readonly EndpointId[]
+  private readonly random: Random
+  private reachable: readonly EndpointId[] | null = null
+  private order: EndpointId[] = []
+  private leader: EndpointId | null = null
+  private term = 0
+  private suspicion = 0
+
+  constructor(nodes: readonly EndpointId[], random: Random) {
+    this.nodes = nodes
+    this.members = nodes
+    this.random = random
+  }
+
+  get suspectsLeader(): boolean {
+    return this.suspicion > 0
+  }
+
+  /** Members are tried first. Other known nodes are kept, since the reporting node may be out of date. */
+  setMembers(nodes: readonly EndpointId[]): void {
+    if (nodes.length === this.members.length && nodes.every((id) => this.members.includes(id))) return
+    this.members = nodes
+    this.addNodes(nodes)
+    this.order = []
+  }
+
+  /** Adds running nodes, members or not: if all known nodes are dead, one of these may know the leader. */
+  addNodes(nodes: readonly EndpointId[]): void {
+    const added = nodes.filter((id) => !this.nodes.includes(id))
+    if (added.length === 0) return
+    this.nodes = [...this.nodes, ...added]
+    this.order = []
+  }
+
+  setReachable(nodes: readonly EndpointId[] | null): void {
+    this.reachable = nodes
+    this.order = []
+  }
+
+  /** Returns null if no node is reachable. */
+  choose(): EndpointId | null {
+    if (this.leader !== null && this.canReach(this.leader)) return this.leader
+    if (this.order.length === 0) {
+      const [first, rest] = [this.members, this.nodes.filter((id) => !this.members.includes(id))]
+      this.order = [first, rest].flatMap((nodes) => this.random.shuffle(nodes.filter((id) => this.canReach(id))))
+    }
+    return this.order.shift() ?? null
+  }
+
+  /** Returns a random reachable member, leader or not; null if there is none. */
+  randomMember(): EndpointId | null {
+    const reachable = this.members.filter((id) => this.canReach(id))
+    return reachable.length === 0 ? null : this.random.pick(reachable)
+  }
+
+  canReach(node: EndpointId): boolean {
+    return this.reachable === null || this.reachable.includes(node)
+  }
+
+  /** Records that the node itself replied as leader of this term. */
+  confirmLeader(node: EndpointId, term: number): void {
+    if (term < this.term) return
+    this.leader = node
+    this.term = term
+    this.suspicion = 0
+  }
+
+  /** Applies the leader hint in a refusal from `from`. Returns true if there is a new node to try immediately. */
+  applyHint(from: EndpointId, leader: EndpointId | null, term: number): boolean {
+    if (from === this.leader && term >= this.term) {
+      this.leader = null
+      this.suspicion = MAX_SUSPICION + 1
+    }
+    if (leader === null || leader === from) return false
+    const newer = term > this.term
+    if (!newer && (term < this.term || this.leader !== null || this.suspicion > MAX_SUSPICION)) return false
+    if (newer) this.suspicion = 0
+    this.leader = leader
+    this.term = term
+    return this.canReach(leader)
+  }
+
+  recordTimeout(node: EndpointId): void {
+    if (node !== this.leader) return
+    this.leader = null
+    this.suspicion++
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * Messages between clients and nodes in leader-based modes. Each is a one-way datagram that may be lost, delayed, duplicated or reordered,
+ * so replies repeat the id of their request.
+ */
+import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
+import type { OperationValue } from '../../../protocol/size-limits.ts'
+import {
+  booleanField,
+  isCount,
+  listOf,
+  type MessageSchema,
+  messageParser,
+  nameField,
+  nodeIdField,
+  nullable,
+  oneOf,
+  optional,
+  textField,
+} from '../message-schema.ts'
+
+export type ClientMessage =
+  | { readonly type: 'open'; readonly request: string; readonly attempt: number }
+  | {
+      readonly type: 'write'
+      readonly request: string
+      /** Increases with every message of the session, across requests. Network duplicates share the number. */
+      readonly attempt: number
+      /**
+       * The node incarnation that this attempt is addressed to; 0 if unknown. No other incarnation may run it, because a later one cannot
+       * know whether an earlier one did.
+       */
+      readonly life: number
+      readonly session: number
+      readonly serial: number
+      readonly f: string
+      readonly key: string
+      readonly value: OperationValue
+      /** A fencing token such as `printer:33`. The write applies only if this is the lock's newest token. */
+      readonly fence?: string
+      /** The client's operation id, for deduplication across shard moves. */
+      readonly op?: string
+    }
+  /** `seen` is the newest log position that this client has written or read. A reply from an earlier position would be stale. */
+  | { readonly type: 'read'; readonly request: string; readonly attempt: number; readonly key: string; readonly seen?: SeenPosition }
+  /** A membership change. It starts only if `term` and `index` match the leader's term and configuration index. */
+  | {
+      readonly type: 'change'
+      readonly request: string
+      readonly attempt: number
+      readonly f: string
+      readonly node: EndpointId
+      /** Whether a joining node should stay a learner. */
+      readonly standby: boolean
+      readonly term: number
+      readonly index: number
+    }
+
+export interface SeenPosition {
+  readonly term: number
+  readonly index: number
+}
+
+/** `waiting`: poll again later. `ask-again`: retry at once with the returned term and index. `slow`: the change may never finish. */
+export type ChangeState = 'done' | 'waiting' | 'ask-again' | 'refused' | 'slow'
+const CHANGE_STATES: readonly ChangeState[] = ['done', 'waiting', 'ask-again', 'refused', 'slow']
+
+export interface ChangeProgress {
+  readonly state: ChangeState
+  /** Explanation for the user; empty when the change is done. */
+  readonly why: string
+}
+
+export const REFUSAL_CODES = [
+  'no-leader',
+  /** The node is the leader, but may not serve without a valid lease. */
+  'no-lease',
+  'overloaded',
+  'too-large',
+  'stepped-down',
+  'other-life',
+  'handing-over',
+] as const
+export type RefusalCode = (typeof REFUSAL_CODES)[number]
+
+/** A node's response to a client. The leader hint carries its term, so that stale hints can be ignored. */
+export type NodeReply =
+  | {
+      readonly type: 'reply'
+      readonly request: string
+      /** The first attempt that reached this node. Earlier attempts were lost, and later ones waited for the same result. */
+      readonly heard: number
+      /** `ok`, `expired` (unknown session), or the state machine's failure code, such as `conflict` or `held`. */
+      readonly status: string
+      /** The value read (get), the new value (add, mul, append), the current value (cas conflict), or null. */
+      readonly value: string | null
+      /** Explanation of a failure, where the status code is not enough. */
+      readonly why?: string
+      readonly facts?: ResultFacts
+      /** The new session's id, in a reply to `open`. */
+      readonly session: number
+      readonly term: number
+      readonly leader: EndpointId | null
+      /** The sender's incarnation. */
+      readonly life: number
+      /** The sender's log position, in modes where a lagging replica may serve reads. */
+      readonly at?: SeenPosition
+    }
+  | {
+      readonly type: 'refusal'
+      readonly request: string
+      readonly attempt: number
+      readonly code: RefusalCode
+      /** Whether this attempt is guaranteed never to take effect. */
+      readonly definite: boolean
+      readonly term: number
+      readonly leader: EndpointId | null
+      readonly life: number
+      /** The cluster members as this node knows them, since the client's list may be out of date. */
+      readonly nodes?: readonly EndpointId[]
+    }
+  | (ChangeProgress & {
+      readonly type: 'change-reply'
+      readonly request: string
+      readonly attempt: number
+      readonly term: number
+      readonly index: number
+      /** With `refused`: no attempt of this request that named this term has started the change, and none ever will. */
+      readonly neverBegun?: boolean
+    })
+
+const MAX_FACTS = 20
+const MAX_NODES = 1_000
+const isFacts = (value: unknown): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  Object.values(value).length <= MAX_FACTS &&
+  Object.values(value).every((fact) => textField(fact) || Number.isFinite(fact))
+const operand = nullable((value) => textField(value) || (Array.isArray(value) && value.length === 2 && value.every(nullable(textField))))
+const isSeenPosition = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && 'term' in value && 'index' in value && isCount(value.term) && isCount(value.index)
+
+export const CLIENT_MESSAGE_SCHEMAS: Readonly<Record<(ClientMessage | NodeReply)['type'], MessageSchema>> = {
+  open: { request: nameField, attempt: isCount },
+  write: {
+    request: nameField,
+    attempt: isCount,
+    life: isCount,
+    session: isCount,
+    serial: isCount,
+    f: nameField,
+    key: textField,
+    value: operand,
+    fence: optional(textField),
+    op: optional(nameField),
+  },
+  read: { request: nameField, attempt: isCount, key: textField, seen: optional(isSeenPosition) },
+  change: { request: nameField, attempt: isCount, f: nameField, node: nodeIdField, standby: booleanField, term: isCount, index: isCount },
+  reply: {
+    request: nameField,
+    heard: isCount,
+    status: nameField,
+    value: nullable(textField),
+    why: optional(textField),
+    facts: optional(isFacts),
+    session: isCount,
+    term: isCount,
+    leader: nullable(nameField),
+    life: isCount,
+    at: optional(isSeenPosition),
+  },
+  refusal: {
+    request: nameField,
+    attempt: isCount,
+    code: oneOf(REFUSAL_CODES),
+    definite: booleanField,
+    term: isCount,
+    leader: nullable(nameField),
+    life: isCount,
+    nodes: optional(listOf(nodeIdField, MAX_NODES)),
+  },
+  'change-reply': {
+    request: nameField,
+    attempt: isCount,
+    state: oneOf(CHANGE_STATES),
+    why: textField,
+    term: isCount,
+    index: isCount,
+    neverBegun: optional(booleanField),
+  },
+}
+
+const { reply, refusal, 'change-reply': changeReply } = CLIENT_MESSAGE_SCHEMAS
+
+export const parseNodeReply = messageParser<NodeReply>({ reply, refusal, 'change-reply': changeReply })

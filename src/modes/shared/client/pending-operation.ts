@@ -1,0 +1,197 @@
+/** The client's state for one operation in flight: its attempts, which were refused, and how that maps to an outcome (ok, fail or info). */
+import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
+import type { RpcSemantics } from '../rpc-semantics.ts'
+import type { ClientProfile } from './client-profile.ts'
+import type { NodeReply } from './messages.ts'
+
+type Reply = Extract<NodeReply, { type: 'reply' }>
+type Refusal = Extract<NodeReply, { type: 'refusal' }>
+type ChangeReply = Extract<NodeReply, { type: 'change-reply' }>
+
+export interface PendingOperationOptions {
+  readonly phase: PendingOperation['phase']
+  readonly request: string
+  readonly nowUs: number
+  readonly profile: ClientProfile
+  readonly rpc: RpcSemantics
+}
+
+export class PendingOperation {
+  readonly #profile: ClientProfile
+  readonly operation: Operation
+  readonly deadlineUs: number
+  /** The RPC semantics. Operations other than writes use at-most-once, since retrying them is harmless. */
+  readonly rpc: RpcSemantics
+  /** `open` while a session is being opened; the operation itself has not been sent yet. */
+  phase: 'open' | 'run'
+  /** The request id, shared by all attempts of the current phase. */
+  request: string
+  serial = 0
+  /** The node to which the latest attempt was sent. */
+  target: EndpointId | null = null
+  attempt = 0
+  /** Whether the latest attempt still awaits a reply or refusal. */
+  waiting = false
+  retryUs: number
+  timeouts = 0
+  refusals = 0
+  private sent = 0
+  private readonly refusedAttempts = new Set<number>()
+  private lastCode: string | null = null
+  /** The leader named by the latest refusal. */
+  private leaderHint: EndpointId | null = null
+  /** The term and configuration index that a membership change is conditional on; 0 until they are known. */
+  seen = { term: 0, index: 0 }
+  /** The term named by each attempt of a membership change. Only that term's leader can start the change. */
+  private readonly attemptTerms = new Map<number, number>()
+  /** The leader's latest explanation of why a membership change is still pending. */
+  private waitReason: string | null = null
+
+  constructor(operation: Operation, { phase, request, nowUs, profile, rpc }: PendingOperationOptions) {
+    this.operation = operation
+    this.rpc = rpc
+    this.#profile = profile
+    this.phase = phase
+    this.request = request
+    this.deadlineUs = nowUs + operation.timeoutUs
+    this.retryUs = nowUs
+  }
+
+  recordAttempt(attempt: number, target: EndpointId, retryUs: number): void {
+    if (this.phase === 'run') this.sent++
+    if (this.isChange) this.attemptTerms.set(attempt, this.seen.term)
+    if (this.isChange && this.seen.term === 0) this.refusedAttempts.add(attempt)
+    this.attempt = attempt
+    this.target = target
+    this.waiting = true
+    this.retryUs = retryUs
+  }
+
+  /** Returns true if the refusal is for the latest attempt. */
+  handleRefusal(refusal: Refusal): boolean {
+    this.lastCode = refusal.code
+    this.leaderHint = refusal.leader
+    if (this.phase === 'run' && refusal.definite) this.refusedAttempts.add(refusal.attempt)
+    if (refusal.attempt !== this.attempt || !this.waiting) return false
+    this.waiting = false
+    this.refusals++
+    return true
+  }
+
+  /** Whether this is a membership change rather than a data operation. */
+  get isChange(): boolean {
+    return this.#profile.membershipOperations.includes(this.operation.f)
+  }
+
+  /** Returns the result of a membership change, or null while the change is in progress. */
+  handleChangeReply({ state, why, term, index, attempt, neverBegun }: ChangeReply, node: EndpointId): OperationResult | null {
+    const { id } = this.operation
+    this.waiting = false
+    this.seen = { term, index }
+    this.waitReason = why
+    switch (state) {
+      case 'done':
+        return { id, outcome: 'ok', node, attempts: this.sent }
+      case 'refused':
+        this.refusedAttempts.add(attempt)
+        for (const [earlier, namedTerm] of this.attemptTerms)
+          if (neverBegun === true && namedTerm === term) this.refusedAttempts.add(earlier)
+        return this.giveUp('refused', why)
+      case 'slow':
+        return { id, outcome: 'info', code: 'slow', why, attempts: this.sent }
+      case 'waiting':
+      case 'ask-again':
+        return null
+    }
+  }
+
+  startRunPhase(request: string, serial: number, nowUs: number): void {
+    this.phase = 'run'
+    this.request = request
+    this.serial = serial
+    this.waiting = false
+    this.retryUs = nowUs
+    this.timeouts = 0
+    this.refusals = 0
+  }
+
+  /** Whether every attempt was definitely refused, or none was sent. */
+  get isDefinitelyNotApplied(): boolean {
+    return this.refusedAttempts.size === this.sent
+  }
+
+  timeoutResult(canReach: (node: EndpointId) => boolean): OperationResult {
+    if (this.waitReason !== null) return this.giveUp(null, this.waitReason)
+    if (!this.isDefinitelyNotApplied || this.failCode() !== this.#profile.phrases.code) return this.giveUp(null, 'no answer in time')
+    const suffix = this.operation.f === 'get' ? '' : '; nothing was written'
+    return this.giveUp(null, `${this.whyLeaderless(canReach)}${suffix}`)
+  }
+
+  /** Describes only what this client observed: it cannot know that there is no leader. */
+  private whyLeaderless(canReach: (node: EndpointId) => boolean): string {
+    const { via } = this.operation
+    if (this.target === null) return 'this client reaches no server'
+    if (this.leaderHint === null && via !== undefined) return `${via} ${this.#profile.phrases.knowsNone}`
+    if (this.leaderHint === null) return `none of the servers that this client reaches ${this.#profile.phrases.knowsOne}`
+    const leaderText = this.#profile.phrases.leads(this.leaderHint)
+    if (this.lastCode === 'no-lease') return `${leaderText}, but its lease is over`
+    // The leader was never contacted, so do not claim that it is unresponsive.
+    if (via !== undefined && via !== this.leaderHint) return `${via} cannot answer yet; ${leaderText}`
+    return canReach(this.leaderHint) ? `${leaderText}, but does not answer` : `${leaderText}, but this client does not reach it`
+  }
+
+  /** Returns `fail` if the operation certainly had no effect, and `info` (indeterminate) otherwise. */
+  giveUp(code: string | null, why: string): OperationResult {
+    const { id } = this.operation
+    if (!this.isDefinitelyNotApplied)
+      return { id, outcome: 'info', code: code ?? 'timeout', why: `${why}; it may still happen`, attempts: this.sent }
+    return { id, outcome: 'fail', code: code ?? this.failCode(), why, attempts: this.sent }
+  }
+
+  private failCode(): string {
+    const { code } = this.#profile.phrases
+    if (this.lastCode === null) return this.target === null ? code : 'timeout'
+    if (this.lastCode === 'other-life') return 'timeout'
+    return ['stepped-down', 'no-leader', 'no-lease'].includes(this.lastCode) ? code : this.lastCode
+  }
+
+  /**
+   * For a write without a serial number, records how many copies may have been applied. A failure of a later copy, such as a cas that finds
+   * its own new value, says nothing about earlier copies.
+   */
+  withCopies(result: OperationResult): OperationResult {
+    const copies = this.sent - this.refusedAttempts.size
+    if (this.rpc === 'at-most-once' || copies === 0) return result
+    const facts = { ...result.facts, copies }
+    if (result.outcome !== 'fail' || copies === 1) return { ...result, facts }
+    const { was: _, ...rest } = result
+    return { ...rest, outcome: 'info', why: `${rest.why}; but an earlier copy of this request may have been carried out`, facts }
+  }
+
+  resultOf(reply: Reply, node: EndpointId): OperationResult {
+    const base = { id: this.operation.id, node, attempts: this.sent, ...(reply.facts === undefined ? {} : { facts: reply.facts }) }
+    switch (reply.status) {
+      case 'ok':
+        return { ...base, outcome: 'ok', ...(this.operation.f === 'get' || reply.value !== null ? { value: reply.value } : {}) }
+      case 'conflict':
+        return { ...base, outcome: 'fail', code: 'conflict', why: describeConflict(this.operation, reply.value), was: reply.value }
+      case 'not-a-number':
+        return { ...base, outcome: 'fail', code: 'not-a-number', why: 'the value there, or the operand, is not a decimal' }
+      case 'too-large':
+        return { ...base, outcome: 'fail', code: 'too-large', why: 'the result would be too large' }
+      case 'expired':
+        // Indeterminate even after one attempt: the network may have duplicated it, and the first copy may have run before the session
+        // expired.
+        return { ...base, outcome: 'info', code: 'expired', why: 'the session is gone, and with it the memory of what was applied' }
+      default:
+        return { ...base, outcome: 'fail', code: reply.status, why: reply.why ?? reply.status }
+    }
+  }
+}
+
+/** Points out values that differ only in Unicode normalization: the store compares code points, but users cannot see the difference. */
+function describeConflict({ value }: Operation, was: string | null): string {
+  const expected: unknown = Array.isArray(value) ? value[0] : null
+  const looksSame = typeof expected === 'string' && expected.normalize() === was?.normalize()
+  return `the value was ${was ?? 'none'}${looksSame ? '; it looks the same, but its accents are stored in another way' : ''}`
+}

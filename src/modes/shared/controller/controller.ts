@@ -1,0 +1,38 @@
+/**
+ * The interfaces of a controller: a helper process that makes cluster-wide decisions, such as choosing the primary or assigning shards.
+ * Decisions are made durable before they are announced, on one disk (single-controller.ts) or in a Raft log (replicated-controller.ts).
+ */
+import type { EndpointId, Message } from '../../../protocol/machine.ts'
+
+export interface ControllerHost {
+  /** Replaces the persisted state. */
+  persist(state: string): void
+  /** Whether everything persisted so far would survive a crash. */
+  readonly isDurable: boolean
+  /** Sends once all persisted state is durable. With `confirmLeadership`, only if this controller is still the active one by then. */
+  sendWhenDurable(to: EndpointId, message: Message, confirmLeadership: boolean): void
+  emit(type: string, fields: Readonly<Record<string, unknown>>): void
+}
+
+export interface ControllerLogic {
+  /** Called at the start of each step. */
+  setTime(nowUs: number): void
+  /**
+   * Makes this the active controller. `savedState` is null if nothing was persisted; `lostDisk` means that the state was lost with its
+   * disk.
+   */
+  activate(savedState: string | null, lostDisk: boolean): void
+  receive(from: EndpointId, raw: unknown): void
+  /** Called once per step while this controller is active. */
+  decide(): void
+  /** When the controller needs its next step. */
+  readonly deadlineUs: number
+  readonly status: unknown
+  /** The status to report while another replica is active, derived from the last persisted state. */
+  standbyStatus(savedState: string | null): unknown
+  set(name: string, value: string): void
+  /** Called when the cluster's node list changes, for helpers that subscribe to it. */
+  updateNodes?(nodes: readonly EndpointId[]): void
+}
+
+export type ControllerLogicFactory = (host: ControllerHost) => ControllerLogic

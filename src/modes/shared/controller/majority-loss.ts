@@ -1,0 +1,30 @@
+/** Detects that a replicated controller has permanently lost its majority through disk loss. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { DeadEnd, NodeView } from '../../../protocol/mode.ts'
+
+/** Extra status reported by a controller replica that lost its disk and has not been readmitted. */
+export interface WipedControllerStatus {
+  readonly council: readonly EndpointId[]
+  /** Whether the replicas bootstrap again once all of them have lost their disks (rebootstrap.ts). */
+  readonly beginsAnew: boolean
+}
+
+export function controllerDeadEnd(helpers: readonly NodeView[]): DeadEnd | null {
+  const lost = helpers.filter((helper) => wipedStatusOf(helper) !== undefined)
+  const wipedStatus = lost[0] === undefined ? undefined : wipedStatusOf(lost[0])
+  if (wipedStatus === undefined) return null
+  const ids = lost.map(({ id }) => id)
+  const intact = wipedStatus.council.filter((id) => !ids.includes(id))
+  if (2 * intact.length > wipedStatus.council.length || (wipedStatus.beginsAnew && intact.length === 0)) return null
+  const remedy = wipedStatus.beginsAnew
+    ? `they start afresh from what the servers know after wipe ${intact.join(' ')}, then recover`
+    : 'only reset helps'
+  return {
+    code: 'lost',
+    why: `${ids.join(' ')} lost the disk and cannot vote, so ${wipedStatus.council.join(' ')} have no majority: ${remedy}`,
+  }
+}
+
+function wipedStatusOf({ status }: NodeView): WipedControllerStatus | undefined {
+  return (status as { readonly lostSeat?: WipedControllerStatus } | null)?.lostSeat
+}

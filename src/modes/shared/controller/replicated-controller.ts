@@ -1,0 +1,334 @@
+/**
+ * A controller replicated over three processes with Raft; the Raft leader is the active controller. A decision is announced once a majority
+ * has stored it. Messages that only the active controller may send, such as a primary's lease, wait until a majority has confirmed its
+ * leadership. One replica may fail, and two are never active at once.
+ */
+import {
+  type Control,
+  type EndpointId,
+  emptyOutput,
+  type Input,
+  type InspectQuery,
+  type Machine,
+  type Message,
+  type Operation,
+  type OperationResult,
+  type Output,
+  type StepInput,
+} from '../../../protocol/machine.ts'
+import type { HelperMachineOptions } from '../../../protocol/mode.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { RaftClient } from '../../raft/client.ts'
+import { RaftNode } from '../../raft/node.ts'
+import { presets } from '../../raft/settings.ts'
+import type { RaftStatus } from '../../raft/view/inspect.ts'
+import type { NodeReply } from '../client/messages.ts'
+import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './controller.ts'
+import type { WipedControllerStatus } from './majority-loss.ts'
+import { parseDiskLossNotice, Rebootstrap } from './rebootstrap.ts'
+import { controllerSituations } from './situations.ts'
+
+/** Wraps a Raft message between replicas, addressed to the embedded Raft node or client. */
+interface RaftEnvelope extends Message {
+  readonly type: 'council'
+  readonly for: 'node' | 'client'
+  readonly body: unknown
+}
+
+interface HeldMessage {
+  readonly to: EndpointId
+  readonly message: Message
+  /** The message is sent once the operation with this id has succeeded. */
+  readonly after: number
+}
+
+const KEY = 'kept'
+const TIMEOUT_US = 2_000_000
+const LOSS_NOTICE_INTERVAL_US = 200_000
+/** Bounds the exchanges between the embedded node and client within one step. Real steps need far fewer. */
+const MAX_INNER_ROUNDS = 100
+
+export class ReplicatedController implements Machine, ControllerHost {
+  readonly #helpers: readonly EndpointId[]
+  readonly #replicaIndex: number
+  readonly #node: RaftNode
+  readonly #client: RaftClient
+  readonly #logic: ControllerLogic
+  /** Null if this controller does not re-bootstrap after losing all disks. */
+  readonly #rebootstrap: Rebootstrap | null
+  /** Whether the host reports a lost disk, which it does in every incarnation after the loss. */
+  #lostDisk = false
+  #nextLossNoticeUs = 0
+  /** The term in which this replica is the active controller; null while it is a standby. */
+  #activeTerm: number | null = null
+  /** The newest state written or queued for the Raft log. */
+  #savedState: string | null = null
+  #saveOperationId = 0
+  readonly #held: HeldMessage[] = []
+  readonly #queued: Operation[] = []
+  #running: Operation | null = null
+  #lastQueuedId = 0
+  #lastCompletedId = 0
+  /** Id of a queued read that will confirm leadership and has not started yet; 0 if there is none. */
+  #confirmationId = 0
+  #clientDeadlineUs = Number.POSITIVE_INFINITY
+  #nodeDeadlineUs = Number.POSITIVE_INFINITY
+  #nodeInputs: Input[] = []
+  #clientInputs: Input[] = []
+  #output: Output = emptyOutput()
+
+  /** `canRebootstrap`: the state can be rebuilt from the servers, so the replicas may restart from scratch after all lose their disks. */
+  constructor(
+    { id, helpers, random }: Pick<HelperMachineOptions, 'id' | 'helpers' | 'random'>,
+    createLogic: ControllerLogicFactory,
+    canRebootstrap = false,
+  ) {
+    this.#helpers = helpers
+    this.#replicaIndex = helpers.indexOf(id)
+    const members = helpers.map((_, i) => nodeAt(i))
+    const settings = presets.fast ?? {}
+    this.#node = new RaftNode({ id: nodeAt(this.#replicaIndex), members, settings, bug: 'none', random })
+    this.#client = new RaftClient({ id: clientAt(this.#replicaIndex), nodes: members, settings, random })
+    this.#logic = createLogic(this)
+    this.#rebootstrap = canRebootstrap ? new Rebootstrap(id, helpers) : null
+  }
+
+  step({ nowUs, wallMs, inputs }: StepInput): Output {
+    this.#logic.setTime(nowUs)
+    const received: Extract<Input, { kind: 'message' }>[] = []
+    for (const input of inputs) if (!this.#routeInput(input) && input.kind === 'message') received.push(input)
+    this.#runRaft(nowUs, wallMs)
+    this.#announceDiskLoss(nowUs)
+    for (const { from, message } of received) this.#handleMessage(from, message)
+    if (this.#activeTerm !== null) this.#logic.decide()
+    this.#startNextOperation()
+    this.#runRaft(nowUs, wallMs)
+    const output = this.#output
+    this.#output = emptyOutput()
+    const logicDeadlineUs = this.#activeTerm === null ? Number.POSITIVE_INFINITY : this.#logic.deadlineUs
+    const lossNoticeUs = this.#rebootstrap !== null && this.#node.lostIn > 0 ? this.#nextLossNoticeUs : Number.POSITIVE_INFINITY
+    output.deadlineUs = Math.min(this.#nodeDeadlineUs, this.#clientDeadlineUs, logicDeadlineUs, lossNoticeUs)
+    return output
+  }
+
+  inspect({ what }: InspectQuery): unknown {
+    if (what !== 'status') return null
+    if (this.#activeTerm !== null) return this.#logic.status
+    const { value } = this.#node.inspect({ what: 'peek', key: KEY }) as { readonly value: string | null }
+    const standby = this.#logic.standbyStatus(value)
+    if (this.#node.lostIn === 0) return standby
+    const wipedStatus: WipedControllerStatus = { council: this.#helpers, beginsAnew: this.#rebootstrap !== null }
+    return Object.assign({ lostSeat: wipedStatus }, standby)
+  }
+
+  // -- Embedded Raft node and client
+
+  #routeInput(input: Input): boolean {
+    if (input.kind === 'message') {
+      if (this.#handleDiskLossNotice(input.from, input.message)) return true
+      const envelope = parseEnvelope(input.message)
+      const from = this.#helpers.indexOf(input.from)
+      if (envelope === null || from < 0) return false
+      if (envelope.for === 'node') this.#nodeInputs.push({ kind: 'message', from: senderOf(envelope.body, from), message: envelope.body })
+      else this.#clientInputs.push({ kind: 'message', from: nodeAt(from), message: envelope.body })
+      return true
+    }
+    if (input.kind === 'control') {
+      if (input.control.type === 'set') this.#logic.set(input.control.name, input.control.value)
+      if (input.control.type === 'nodes') this.#logic.updateNodes?.(input.control.nodes)
+      return true
+    }
+    this.#nodeInputs.push(input.kind === 'start' ? this.#raftStartInput(input) : input)
+    if (input.kind === 'start') this.#clientInputs.push({ ...input, log: [], bulk: [] })
+    if (input.kind === 'tick') this.#clientInputs.push(input)
+    return true
+  }
+
+  /** A non-empty log was written after the disk loss, and itself records whether this replica has been readmitted. */
+  #raftStartInput(input: Extract<Input, { kind: 'start' }>): Input {
+    this.#lostDisk = input.lostDisk
+    return { ...input, lostDisk: input.lostDisk && input.log.length === 0 }
+  }
+
+  #announceDiskLoss(nowUs: number): void {
+    if (this.#rebootstrap === null || this.#node.lostIn === 0 || nowUs < this.#nextLossNoticeUs) return
+    this.#nextLossNoticeUs = nowUs + LOSS_NOTICE_INTERVAL_US
+    const message = this.#rebootstrap.notice(this.#node.lostIn)
+    for (const to of this.#helpers)
+      if (message !== null && to !== this.#helpers[this.#replicaIndex]) this.#output.send.push({ to, message })
+  }
+
+  #handleDiskLossNotice(from: EndpointId, raw: unknown): boolean {
+    const loss = parseDiskLossNotice(raw)
+    if (loss === null || this.#rebootstrap === null) return loss !== null
+    const { lostIn } = this.#node
+    if (this.#rebootstrap.receive(from, loss, lostIn)) {
+      this.#node.rebootstrap()
+      this.#nodeInputs.push({ kind: 'tick' })
+    }
+    if (lostIn !== 0 || !loss.asks) return true
+    const { last, vote } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const message = this.#rebootstrap.replyTo(from, loss, last === 0 && vote === null)
+    if (message !== null) this.#output.send.push({ to: from, message })
+    return true
+  }
+
+  #runRaft(nowUs: number, wallMs: number): void {
+    for (let round = 0; round < MAX_INNER_ROUNDS && this.#nodeInputs.length + this.#clientInputs.length > 0; round++) {
+      if (this.#nodeInputs.length > 0) this.#stepNode({ nowUs, wallMs, inputs: this.#nodeInputs.splice(0) })
+      if (this.#clientInputs.length > 0) this.#stepClient({ nowUs, wallMs, inputs: this.#clientInputs.splice(0) })
+    }
+  }
+
+  #stepNode(input: StepInput): void {
+    const { send, sendAfter, store, compact, deadlineUs } = this.#node.step(input)
+    this.#output.store.push(...store)
+    this.#output.compact.push(...compact)
+    this.#nodeDeadlineUs = deadlineUs
+    for (const { to, message } of send) this.#deliver(to, message)
+    for (const { to, message, stream, upTo } of sendAfter) this.#output.sendAfter.push({ ...this.#wrap(to, message), stream, upTo })
+    this.#trackLeadership()
+  }
+
+  #stepClient(input: StepInput): void {
+    const { send, results, deadlineUs } = this.#client.step(input)
+    this.#clientDeadlineUs = deadlineUs
+    for (const { to, message } of send) this.#deliver(to, message)
+    for (const result of results) this.#handleResult(result)
+  }
+
+  /** Delivers messages for the local Raft node or client directly, and sends the others over the network. */
+  #deliver(to: EndpointId, message: Message): void {
+    if (to === nodeAt(this.#replicaIndex)) this.#nodeInputs.push({ kind: 'message', from: clientAt(this.#replicaIndex), message })
+    else if (to === clientAt(this.#replicaIndex)) this.#clientInputs.push({ kind: 'message', from: nodeAt(this.#replicaIndex), message })
+    else this.#output.send.push(this.#wrap(to, message))
+  }
+
+  #wrap(to: EndpointId, body: Message): { readonly to: EndpointId; readonly message: RaftEnvelope } {
+    const replicaIndex = Number(to.slice(1)) - 1
+    return { to: this.#helpers[replicaIndex] ?? '', message: { type: 'council', for: to.startsWith('n') ? 'node' : 'client', body } }
+  }
+
+  // -- Leadership
+
+  /** A replica becomes active when it is the Raft leader and has read the saved state, and stops when it loses that term. */
+  #trackLeadership(): void {
+    const { role, term } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const isLeader = role === 'leader'
+    if (this.#activeTerm !== null && (!isLeader || this.#activeTerm !== term)) this.#deactivate()
+    if (isLeader && this.#activeTerm === null && this.#running === null && this.#queued.length === 0) this.#enqueue('get', null)
+  }
+
+  #deactivate(): void {
+    if (this.#held.length > 0) reached(controllerSituations.deposed)
+    this.#activeTerm = null
+    this.#held.length = 0
+    this.#queued.length = 0
+    // The queued confirmation is dropped with the queue. Keeping its id would stop later terms from requesting one.
+    this.#confirmationId = 0
+    this.#lastCompletedId = this.#lastQueuedId
+    if (this.#running !== null) this.#clientInputs.push(control({ type: 'give-up' }))
+  }
+
+  /** Queues a Raft operation and returns its id. */
+  #enqueue(f: 'get' | 'cas', value: Operation['value']): number {
+    this.#lastQueuedId++
+    // Use only the local Raft node: a reply from another node would not prove that this replica leads.
+    this.#queued.push({ id: this.#lastQueuedId, f, key: KEY, value, timeoutUs: TIMEOUT_US, via: nodeAt(this.#replicaIndex) })
+    return this.#lastQueuedId
+  }
+
+  #startNextOperation(): void {
+    if (this.#running !== null) return
+    const next = this.#queued.shift()
+    if (next === undefined) return
+    this.#running = next
+    if (next.id === this.#confirmationId) this.#confirmationId = 0
+    this.#clientInputs.push(control({ type: 'invoke', operation: next }))
+  }
+
+  #handleResult(result: OperationResult): void {
+    const operation = this.#running
+    this.#running = null
+    if (operation === null || operation.id !== result.id) return
+    const { role, term } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const isLeader = role === 'leader' && (this.#activeTerm === null || this.#activeTerm === term)
+    if (result.outcome !== 'ok' || !isLeader) {
+      this.#deactivate()
+      return
+    }
+    if (this.#activeTerm === null) {
+      this.#savedState = result.value ?? null
+      this.#activeTerm = term
+      if (this.#savedState !== null) reached(controllerSituations.tookOver)
+      this.#logic.activate(this.#savedState, this.#rebootstrap !== null && this.#lostDisk && this.#savedState === null)
+    }
+    this.#lastCompletedId = Math.max(this.#lastCompletedId, operation.id)
+    const released = this.#held.filter(({ after }) => after <= this.#lastCompletedId)
+    this.#held.splice(0, released.length)
+    for (const { to, message } of released) this.#output.send.push({ to, message })
+    this.#startNextOperation()
+  }
+
+  #handleMessage(from: EndpointId, raw: unknown): void {
+    if (this.#activeTerm !== null) {
+      this.#logic.receive(from, raw)
+      return
+    }
+    // A standby refuses change requests, so that the client tries the next replica.
+    const { type, request, attempt } = (raw ?? {}) as Readonly<Record<string, unknown>>
+    if (type !== 'change' || typeof request !== 'string' || typeof attempt !== 'number') return
+    const refusal: NodeReply = { type: 'refusal', request, attempt, code: 'no-leader', definite: true, term: 0, leader: null, life: 1 }
+    const message = this.#node.lostIn > 0 ? { ...refusal, lostDisk: true } : refusal
+    this.#output.send.push({ to: from, message })
+  }
+
+  // -- ControllerHost
+
+  persist(text: string): void {
+    this.#saveOperationId = this.#enqueue('cas', [this.#savedState, text])
+    this.#savedState = text
+  }
+
+  get isDurable(): boolean {
+    return this.#saveOperationId <= this.#lastCompletedId
+  }
+
+  sendWhenDurable(to: EndpointId, message: Message, asDecider: boolean): void {
+    // All messages of one step share one confirming read.
+    if (asDecider && this.#confirmationId === 0) this.#confirmationId = this.#enqueue('get', null)
+    const after = this.#lastQueuedId
+    if (after <= this.#lastCompletedId) this.#output.send.push({ to, message })
+    else this.#held.push({ to, message, after })
+  }
+
+  emit(type: string, fields: Readonly<Record<string, unknown>>): void {
+    this.#output.events.push({ type, ...fields })
+  }
+}
+
+function nodeAt(replicaIndex: number): EndpointId {
+  return `n${replicaIndex + 1}`
+}
+
+function clientAt(replicaIndex: number): EndpointId {
+  return `c${replicaIndex + 1}`
+}
+
+function control(given: Control): Input {
+  return { kind: 'control', control: given }
+}
+
+function parseEnvelope(raw: unknown): RaftEnvelope | null {
+  const message = raw as Partial<RaftEnvelope> | null
+  if (typeof message !== 'object' || message?.type !== 'council') return null
+  return message.for === 'node' || message.for === 'client' ? (message as RaftEnvelope) : null
+}
+
+const CLIENT_MESSAGE_TYPES: readonly unknown[] = ['open', 'write', 'read', 'change']
+
+/** Infers from the message type whether the replica's embedded client or its node is the sender. */
+function senderOf(body: unknown, replicaIndex: number): EndpointId {
+  const { type } = (body ?? {}) as { readonly type?: unknown }
+  return CLIENT_MESSAGE_TYPES.includes(type) ? clientAt(replicaIndex) : nodeAt(replicaIndex)
+}

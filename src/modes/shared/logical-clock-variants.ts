@@ -1,0 +1,30 @@
+/** Adds the known-bad variants of the Lamport clock to a mode. The node runtime implements them, so a mode's machines never see them. */
+import { type ClockBug, clockBugOf } from '../../protocol/logical-clock-bugs.ts'
+import type { BugSpec, Mode } from '../../protocol/mode.ts'
+
+const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
+  {
+    name: 'merge-without-tick',
+    breaks: 'who gets a message takes over the time of the sender, and does not go beyond it',
+    caughtBy: 'the simulator: a receiver is no later than the sender was; metric(received-before-sent-lamport)',
+  },
+  {
+    name: 'tick-without-merge',
+    breaks: 'who gets a message counts on, and does not look at the time of the sender',
+    caughtBy: 'the simulator: a receiver is no later than the sender was; metric(received-before-sent-lamport)',
+  },
+]
+
+/** Returns the mode with the clock variants added. Under such a variant its machines get `bug: 'none'`. */
+export function withClockBugs(mode: Mode): Mode {
+  const { createNode, createClient, createHelper } = mode
+  const withoutClockBug = <O extends { readonly bug?: string }>(options: O): O =>
+    clockBugOf(options.bug ?? 'none') === 'none' ? options : { ...options, bug: 'none' }
+  return {
+    ...mode,
+    bugs: [...mode.bugs, ...CLOCK_BUGS],
+    createNode: (options) => createNode.call(mode, withoutClockBug(options)),
+    createClient: (options) => createClient.call(mode, withoutClockBug(options)),
+    ...(createHelper === undefined ? {} : { createHelper: (options) => createHelper.call(mode, withoutClockBug(options)) }),
+  }
+}

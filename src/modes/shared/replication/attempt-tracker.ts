@@ -1,0 +1,59 @@
+/**
+ * Tracks which write attempts this incarnation refused or appended, so that a definite refusal stays true although the network may
+ * duplicate a request. A refused attempt must not run if the node becomes leader later, and an appended attempt must not be definitely
+ * refused after the node steps down.
+ *
+ * Attempt numbers only grow within a session, so the highest of each kind covers all lower ones.
+ */
+import { RecencyMap } from '../../../util/recency-map.ts'
+
+const MAX_SESSIONS = 4_096
+
+export class AttemptTracker {
+  private readonly refused = new HighestAttempts()
+  private readonly appended = new HighestAttempts()
+
+  recordRefused(session: number, attempt: number): void {
+    this.refused.raise(session, attempt)
+  }
+
+  /**
+   * Records a refused write and returns whether the refusal is definite: no copy of the attempt has run or ever will. Copies reach only
+   * this node, and only the incarnation named in the attempt may run it.
+   */
+  refuseWrite(
+    { session, attempt, life: incarnation }: { session: number; attempt: number; life: number },
+    ownIncarnation: number,
+  ): boolean {
+    const mayHaveRun = incarnation !== 0 && (incarnation !== ownIncarnation || this.mayHaveRun(session, attempt))
+    this.recordRefused(session, attempt)
+    return !mayHaveRun
+  }
+
+  recordAppended(session: number, attempt: number): void {
+    this.appended.raise(session, attempt)
+  }
+
+  mustStayRefused(session: number, attempt: number): boolean {
+    return attempt <= this.refused.get(session)
+  }
+
+  mayHaveRun(session: number, attempt: number): boolean {
+    return attempt <= this.appended.get(session)
+  }
+}
+
+/** The highest attempt number of each session, with least-recently-used eviction. */
+class HighestAttempts {
+  private readonly bySession = new RecencyMap<number, number>()
+
+  get(session: number): number {
+    return this.bySession.get(session) ?? -1
+  }
+
+  raise(session: number, attempt: number): void {
+    this.bySession.set(session, Math.max(this.get(session), attempt))
+    const { oldest, size } = this.bySession
+    if (size > MAX_SESSIONS && oldest !== null) this.bySession.delete(oldest.key)
+  }
+}

@@ -1,0 +1,54 @@
+/** The client commands in a replicated log, and their encoding in a log record. Shared by all leader-based modes. */
+
+import { isOperand } from '../../../models/operations.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { OperationValue } from '../../../protocol/size-limits.ts'
+import { isCount } from '../message-schema.ts'
+
+export type ClientCommand =
+  /**
+   * Opens a session whose id is this entry's index (Raft dissertation §6.3). `request` is the client's request id; it is absent in logs
+   * written by earlier versions.
+   */
+  | { readonly kind: 'open'; readonly client: EndpointId; readonly request?: string }
+  | {
+      readonly kind: 'write'
+      readonly client: EndpointId
+      readonly session: number
+      readonly serial: number
+      readonly f: string
+      readonly key: string
+      readonly value: OperationValue
+      /** Log time at which the entry was appended. Set only for operations that involve leases. */
+      readonly atMs?: number
+      /** A fencing token such as `printer:33`. The write applies only if this is the lock's newest token. */
+      readonly fence?: string
+      /** The client's operation id, such as `c1.x7.12`, for deduplication across shard moves. */
+      readonly op?: string
+    }
+
+/** Returns the record fields that follow the command kind. */
+export function encodeCommandFields(command: ClientCommand): unknown[] {
+  if (command.kind === 'open') return command.request === undefined ? [command.client] : [command.client, command.request]
+  return [command.client, command.session, command.serial, command.f, command.key, command.value, ...optionalFieldsOf(command)]
+}
+
+/** Optional fields are omitted when unset, so that plain writes keep the original record format. */
+function optionalFieldsOf({ atMs, fence, op }: Extract<ClientCommand, { kind: 'write' }>): unknown[] {
+  if (op !== undefined) return [atMs ?? null, fence ?? null, op]
+  return atMs === undefined && fence === undefined ? [] : [atMs ?? null, fence ?? null]
+}
+
+/** Returns null if the fields are not a valid command. */
+export function decodeClientCommand(kind: unknown, fields: readonly unknown[]): ClientCommand | null {
+  const [client, session, serial, f, key, value, atMs = null, fence = null, op = null] = fields
+  if (typeof client !== 'string') return null
+  if (kind === 'open') return { kind, client, ...(typeof session === 'string' ? { request: session } : {}) }
+  if (kind !== 'write' || !isCount(session) || !isCount(serial) || typeof key !== 'string') return null
+  if (typeof f !== 'string' || !isOperand(f, value)) return null
+  if ((atMs !== null && !isCount(atMs)) || (fence !== null && typeof fence !== 'string')) return null
+  if (op !== null && typeof op !== 'string') return null
+  if (atMs === null && fence === null && op === null) return { kind, client, session, serial, f, key, value }
+  const extras = { ...(atMs === null ? {} : { atMs }), ...(fence === null ? {} : { fence }), ...(op === null ? {} : { op }) }
+  return { kind, client, session, serial, f, key, value, ...extras }
+}

@@ -1,0 +1,236 @@
+/**
+ * The state that a replicated log builds on each node: the state machines, plus the client sessions that deduplicate retried requests (Raft
+ * dissertation §6.3). Deterministic: equal logs give equal stores.
+ */
+
+import { CompositeStore, type ShardOwnerFactory } from '../../../models/composite-store.ts'
+import { parseFence } from '../../../models/fencing-token.ts'
+import { decodeSections, encodeSections } from '../../../models/snapshot-encoding.ts'
+import type { SnapshotRow, StoreCommand, StoreResponse } from '../../../models/state-machine.ts'
+import { assert } from '../../../protocol/assert.ts'
+import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
+import { RecencyMap } from '../../../util/recency-map.ts'
+import { NO_SERIAL } from '../rpc-semantics.ts'
+import type { ClientCommand } from './client-command.ts'
+import { formatLane } from './hash-chain.ts'
+
+export interface StoreResult extends StoreResponse {
+  /** The new session's id for `open`; otherwise 0. */
+  readonly session: number
+}
+
+export interface ClientSession {
+  readonly client: EndpointId
+  /** Id of the request that opened the session; null if the log entry does not record it. */
+  readonly opened: string | null
+  /** Serial number of the last applied request, whose response is cached in `result`. */
+  readonly serial: number
+  readonly result: StoreResult | null
+}
+
+/** Whether the session has applied this request or a later one. A request without a serial number is never a duplicate. */
+export function isDuplicate(session: ClientSession | null, serial: number): session is ClientSession {
+  return session !== null && serial !== NO_SERIAL && serial <= session.serial
+}
+
+/** A write, taken from a client request or a log entry. */
+type CommandInput = Omit<StoreCommand, 'atMs' | 'session'> & { readonly session?: number; readonly atMs?: number; readonly fence?: string }
+
+export interface ApplyResult {
+  /** Null if no reply is due: a no-op, or a request older than the session's last. */
+  readonly result: StoreResult | null
+  /** The session that was evicted to make room for a new one. */
+  readonly expired: { readonly session: number; readonly client: EndpointId } | null
+}
+
+const FNV_OFFSET_BASIS = 0x811c9dc5
+/** Results of appends grow long, so only their length and this many trailing characters are hashed. */
+const HASHED_TAIL_LENGTH = 64
+
+/** The result of a log entry that is not a client command. */
+export const NO_RESULT: ApplyResult = { result: null, expired: null }
+/** The snapshot section for sessions. Its first row holds the session hash and the log time; each further row is a session. */
+const SESSIONS_SECTION = 'sessions'
+
+export class ReplicatedStore {
+  private readonly stores: CompositeStore
+  /** Sessions, least recently used first. The order depends only on the log. */
+  private readonly sessions = new RecencyMap<number, ClientSession>()
+  /** Maps "client request" to the session that the request opened. */
+  private readonly sessionByRequest = new Map<string, number>()
+  /** Hash chain over every update of the session table, so it also covers the LRU order. */
+  private sessionHash = FNV_OFFSET_BASIS
+  private newestMs = 0
+  private readonly maxSessions: number
+  /** Known-bad variants `no-sessions` and `volatile-answers`: every copy of a request in the log is applied. */
+  private readonly reappliesRetries: boolean
+  /** Known-bad variant `expire-early`: a session expires while in use, and its retries are applied as new requests. */
+  private readonly expiresEarly: boolean
+
+  constructor(maxSessions: number, bug: string, createOwner: ShardOwnerFactory | null = null) {
+    this.stores = new CompositeStore(bug, createOwner)
+    this.expiresEarly = bug === 'expire-early'
+    this.maxSessions = this.expiresEarly ? 1 : maxSessions
+    this.reappliesRetries = bug === 'no-sessions' || bug === 'volatile-answers'
+  }
+
+  get sessionCount(): number {
+    return this.sessions.size
+  }
+
+  /** Equal for stores that applied the same entries. */
+  get sessionDigest(): string {
+    return formatLane(this.sessionHash)
+  }
+
+  /** Log time of the last timestamped entry. */
+  get timeMs(): number {
+    return this.newestMs
+  }
+
+  read(key: string): string | null {
+    return this.readResponse(key).value
+  }
+
+  /** Like `read`, but returns the full response, which says so if another replica group owns the key. */
+  readResponse(key: string): StoreResponse {
+    return this.stores.read('keys', key, this.newestMs)
+  }
+
+  shardFacts(name: string): ResultFacts {
+    return this.stores.read('parts', name, this.newestMs).facts ?? {}
+  }
+
+  /** Returns the state of a lock or queue at the given log time. */
+  factsOf(store: 'locks' | 'queues', key: string, atMs: number): ResultFacts {
+    return this.stores.read(store, key, atMs).facts ?? {}
+  }
+
+  session(id: number): ClientSession | null {
+    return this.sessions.get(id) ?? null
+  }
+
+  apply(index: number, command: ClientCommand): ApplyResult {
+    return command.kind === 'open' ? this.open(index, command) : this.write(command)
+  }
+
+  /** Applies a write without session deduplication, which is left to the caller. */
+  run({ client, session = 0, f, key, value, atMs = 0, fence, op }: CommandInput): StoreResult {
+    // Leaders stamp entries with their own clocks, and a new leader's may lag slightly. Keep log time monotonic.
+    this.newestMs = Math.max(this.newestMs, atMs)
+    const change = { client, session, f, key, value, atMs: this.newestMs }
+    const response = this.stores.apply(op === undefined ? change : { ...change, op }, parseFence(fence))
+    // Fast path for the common case: V8 is slow at spreading objects of mixed shapes.
+    if (response.why === undefined && response.facts === undefined) return { status: response.status, value: response.value, session: 0 }
+    return { ...response, session: 0 }
+  }
+
+  /**
+   * Returns a point-in-time snapshot, sessions included, in parts of at most 16 kB (more only for a single larger value). Parts are
+   * generated lazily and exclude later writes. Equal stores give equal parts.
+   */
+  snapshot(): Iterable<Uint8Array> {
+    const sessions: SnapshotRow[] = [[this.sessionHash, this.newestMs]]
+    for (const [id, { client, opened, serial, result }] of this.sessions) {
+      const resultFields = result === null ? [] : [result.status, result.value, result.why ?? null, result.facts ?? null]
+      sessions.push([id, client, opened, serial, ...resultFields])
+    }
+    return encodeSections([{ name: SESSIONS_SECTION, rows: sessions }, ...this.stores.snapshot()])
+  }
+
+  /** Replaces the whole state. Throws AssertionFailed if the parts are not a valid snapshot. */
+  restore(parts: Iterable<Uint8Array>): void {
+    const sections = decodeSections(parts)
+    const first = sections.next()
+    assert(first.done !== true && first.value.name === SESSIONS_SECTION, 'a snapshot begins with the sessions')
+    this.restoreSessions([...first.value.rows])
+    this.stores.restore(sections)
+  }
+
+  /** Implements the known-bad variant `forget-sessions`. */
+  forgetSessions(): void {
+    this.sessions.clear()
+  }
+
+  private restoreSessions([head, ...rows]: readonly SnapshotRow[]): void {
+    this.sessions.clear()
+    this.sessionByRequest.clear()
+    this.sessionHash = Number(head?.[0])
+    this.newestMs = Number(head?.[1])
+    for (const [id, client, opened, serial, ...resultFields] of rows) {
+      this.sessions.set(Number(id), {
+        client: String(client),
+        opened: opened as string | null,
+        serial: Number(serial),
+        result: resultOf(resultFields),
+      })
+      this.sessionByRequest.set(`${client} ${opened}`, Number(id))
+    }
+  }
+
+  /** Idempotent per request: a retried `open` would otherwise create a second session, which could evict the client's first. */
+  private open(index: number, { client, request }: Extract<ClientCommand, { kind: 'open' }>): ApplyResult {
+    const existingId = this.sessionByRequest.get(`${client} ${request}`)
+    if (request !== undefined && existingId !== undefined)
+      return { result: { status: 'ok', value: null, session: existingId }, expired: null }
+    let expired: ApplyResult['expired'] = null
+    const { oldest } = this.sessions
+    if (this.sessions.size >= this.maxSessions && oldest !== null) {
+      const session = oldest.key
+      const { client: owner, opened } = oldest.value
+      this.sessions.delete(session)
+      this.sessionByRequest.delete(`${owner} ${opened}`)
+      this.sessionHash = hashText(this.sessionHash, `expired ${session}`)
+      expired = { session, client: owner }
+    }
+    this.sessionByRequest.set(`${client} ${request}`, index)
+    this.updateSession(index, { client, opened: request ?? null, serial: 0, result: null })
+    return { result: { status: 'ok', value: null, session: index }, expired }
+  }
+
+  private write(command: Extract<ClientCommand, { kind: 'write' }>): ApplyResult {
+    const session = this.sessions.get(command.session)
+    if (session === undefined && this.expiresEarly) return { result: this.run(command), expired: null }
+    if (session === undefined) return { result: { status: 'expired', value: null, session: 0 }, expired: null }
+    const repeated = isDuplicate(session, command.serial) && !this.reappliesRetries
+    const result = repeated ? session.result : this.run(command)
+    const isSame = repeated || command.serial === NO_SERIAL
+    const { client, opened } = session
+    this.updateSession(command.session, isSame ? session : { client, opened, serial: command.serial, result })
+    // No reply is due for an older serial: the client has moved on to its next request.
+    return { result: repeated && command.serial < session.serial ? null : result, expired: null }
+  }
+
+  private updateSession(id: number, session: ClientSession): void {
+    const { client, serial, result } = session
+    this.sessions.set(id, session)
+    // Hashes these fields, separated by spaces. Snapshots store the hash, so the formula must not change.
+    let chain = hashText(this.sessionHash, String(id))
+    chain = hashWord(chain, client)
+    chain = hashWord(chain, String(serial))
+    chain = hashWord(chain, result?.status)
+    chain = hashWord(chain, result?.value?.length.toString())
+    this.sessionHash = hashWord(chain, result?.value?.slice(-HASHED_TAIL_LENGTH))
+  }
+}
+
+function hashText(before: number, text: string): number {
+  let chain = before
+  for (let i = 0; i < text.length; i++) chain = Math.imul(chain ^ text.charCodeAt(i), 0x01000193)
+  return chain
+}
+
+function hashWord(before: number, word = 'undefined'): number {
+  return hashText(hashText(before, ' '), word)
+}
+
+function resultOf([status, value, why, facts]: SnapshotRow): StoreResult | null {
+  if (status === undefined) return null
+  return {
+    status: String(status),
+    value: value as string | null,
+    ...(why === null ? {} : { why: String(why) }),
+    ...(facts === null ? {} : { facts: facts as ResultFacts }),
+    session: 0,
+  }
+}

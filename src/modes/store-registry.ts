@@ -1,0 +1,52 @@
+/**
+ * The registry of mode-specific stores, such as tables: their operations and their checkers. The history and checker code knows them only
+ * through this list.
+ */
+import type { ResultFacts } from '../protocol/machine.ts'
+import { tables } from './sharded/tables/checker/table-checker.ts'
+
+export interface ModeStore {
+  /** The name of the store and of its check: `tables`. */
+  readonly name: string
+  /** The guarantee that a valid verdict of the check stands for. */
+  readonly help: string
+  readonly operations: readonly string[]
+  /** The operation that reads a whole object, such as a table. The lab issues it once more for each object before the check. */
+  readonly readAllOperation: string
+  /** The error code for an object that does not exist. */
+  readonly notFoundCode: string
+  /** Whether this history event addressed this store. The operation name is not enough: other systems have an `insert` too. */
+  matches(event: { readonly key: string | null; readonly error?: string; readonly facts?: ResultFacts }): boolean
+  /** Checks all operations on one object, given in history order. */
+  check(operations: readonly RecordedOperation[]): StoreVerdict
+}
+
+/** An operation and its outcome, as recorded in a history. */
+export interface RecordedOperation {
+  readonly f: string
+  readonly key: string
+  /** The display name of the client. */
+  readonly client: string
+  readonly value: string
+  readonly outcome: 'ok' | 'fail' | 'info'
+  readonly facts: ResultFacts | undefined
+  /** Positions of the invocation and the completion in the history. `end` is Infinity if the outcome is unknown. */
+  readonly begin: number
+  readonly end: number
+}
+
+export interface StoreVerdict {
+  readonly verdict: 'valid' | 'invalid' | 'unknown'
+  readonly why: string
+  /** The operations that show the violation. */
+  readonly witness: readonly RecordedOperation[]
+}
+
+export const modeStores: readonly ModeStore[] = [tables]
+
+const byOperation = new Map(modeStores.flatMap((store) => store.operations.map((f) => [f, store] as const)))
+
+/** Returns null if the operation belongs to no mode-specific store. */
+export function modeStoreOf(f: string): ModeStore | null {
+  return byOperation.get(f) ?? null
+}

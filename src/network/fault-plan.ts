@@ -1,0 +1,256 @@
+/**
+ * The desired state of the network: which links are blocked, held or impaired, and by which fault. Pure; `takeUpdates` returns the changes
+ * for the shim.
+ *
+ * `heal` removes partitions, isolations and cuts. Holds last until `release`, so that stale messages can arrive after a heal, and
+ * impairments until `link clear`. No fault affects the health probe.
+ */
+
+import { isClient, isNode, PROBE } from '../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import { type FaultSides, formatLinkBlock, type LinkBlock, linkBlockWithout, linksBetween, withLinkBlock } from './link-blocks.ts'
+import { type ImpairmentRules, LinkImpairments, validateImpairment } from './link-impairments.ts'
+import { buildTopology, type TopologyName } from './partition-topologies.ts'
+import { PlanError } from './plan-error.ts'
+import { type LinkRules, type LinkUpdate, OPEN_LINK } from './types.ts'
+
+/** The owner of faults that come from the prompt or a lab file. */
+const USER = 'person'
+
+export class NetworkPlan {
+  readonly #endpoints: EndpointId[] = []
+  #partition: LinkBlock | null = null
+  #isolated: { readonly id: EndpointId; readonly owner: string }[] = []
+  #cuts: LinkBlock[] = []
+  #holds: LinkBlock[] = []
+  /** Impairments by owner, the user's first. Those of other owners are layered on top, and can be removed without affecting the user's. */
+  readonly #impairments = new Map([[USER, new LinkImpairments()]])
+  /** The rules last sent to the shim, by `from>to`. A link without an entry is open. */
+  readonly #applied = new Map<string, LinkRules>()
+
+  /** Adds an endpoint unless it is known. One that is added during a partition can reach every side. */
+  addEndpoint(id: EndpointId): void {
+    if (!this.#endpoints.includes(id)) this.#endpoints.push(id)
+  }
+
+  /** Nodes, helpers and clients, in the order they were added. */
+  get endpoints(): readonly EndpointId[] {
+    return this.#endpoints
+  }
+
+  get nodes(): readonly EndpointId[] {
+    return this.#endpoints.filter(isNode)
+  }
+
+  /** The clients, including load clients. */
+  get clients(): readonly EndpointId[] {
+    return this.#endpoints.filter(isClient)
+  }
+
+  /** Removes an endpoint from the network and from all active faults. Unknown ids are ignored. */
+  removeEndpoint(id: EndpointId): void {
+    const at = this.#endpoints.indexOf(id)
+    if (at < 0) return
+    this.#endpoints.splice(at, 1)
+    this.#partition = this.#partition === null ? null : linkBlockWithout(this.#partition, id)
+    this.#isolated = this.#isolated.filter((entry) => entry.id !== id)
+    this.#cuts = this.#cuts.flatMap((block) => linkBlockWithout(block, id) ?? [])
+    this.#holds = this.#holds.flatMap((block) => linkBlockWithout(block, id) ?? [])
+    for (const impairments of this.#impairments.values()) impairments.remove(id)
+  }
+
+  /** Replaces the current partition. Every node must be in exactly one group; a client in no group reaches every side. */
+  partition(groups: readonly (readonly EndpointId[])[]): void {
+    if (groups.length < 2) throw new PlanError('empty-side', 'a partition needs two sides: partition n1 n2 | rest')
+    this.#checkSides('partition', groups)
+    const named = groups.flat()
+    const twice = named.find((id, at) => named.indexOf(id) !== at)
+    if (twice !== undefined) throw new PlanError('named-twice', `partition names ${twice} twice`)
+    const missing = this.#endpoints.filter((id) => isNode(id) && !named.includes(id))
+    if (missing.length > 0) throw new PlanError('left-out', `partition leaves out ${missing.join(' ')}; add | rest`)
+    const links = new Set<string>()
+    groups.forEach((group, at) => {
+      const others = groups.filter((_, other) => other !== at).flat()
+      for (const link of linksBetween(group, others, true)) links.add(link)
+    })
+    this.#partition = { owner: USER, prefix: 'partition', sides: { groups, separator: '|' }, suffix: '', links }
+  }
+
+  /** Replaces the current partition with a named topology of these nodes. Clients reach every side. */
+  partitionAs(name: TopologyName, nodes: readonly EndpointId[]): void {
+    this.#checkSides('partition', [nodes])
+    const twice = nodes.find((id, at) => nodes.indexOf(id) !== at)
+    if (twice !== undefined) throw new PlanError('named-twice', `partition names ${twice} twice`)
+    const { cuts, sides, note } = buildTopology(name, nodes)
+    const links = new Set(cuts.flatMap(([a, b]) => [`${a}>${b}`, `${b}>${a}`]))
+    const head = name === 'halves' ? 'partition' : `partition ${name}:`
+    this.#partition = { owner: USER, prefix: head, sides: { groups: sides, separator: '|' }, suffix: note, links }
+  }
+
+  /** Blocks all links of these endpoints, including those to each other and to later endpoints. Earlier isolations remain. */
+  isolate(ids: readonly EndpointId[], owner = USER): void {
+    this.#checkSides('isolate', [ids])
+    const fresh = ids.filter(
+      (id, at) => ids.indexOf(id) === at && !this.#isolated.some((entry) => entry.id === id && entry.owner === owner),
+    )
+    this.#isolated = [...this.#isolated, ...fresh.map((id) => ({ id, owner }))]
+  }
+
+  /** Blocks the links from each of `as` to each of `bs`, and back unless `oneWay`. */
+  cut(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, owner = USER): void {
+    this.#checkSides('cut', [as, bs])
+    const both = as.find((id) => bs.includes(id))
+    if (both !== undefined) throw new PlanError('both-sides', `cut names ${both} on both sides`)
+    this.#cuts = withLinkBlock(this.#cuts, {
+      prefix: 'cut',
+      sides: sidesOf(as, bs, oneWay),
+      suffix: '',
+      owner,
+      links: linksBetween(as, bs, oneWay),
+    })
+  }
+
+  /** Removes the partition, isolations and cuts of all owners. Holds and impairments remain. */
+  heal(): void {
+    this.#partition = null
+    this.#isolated = []
+    this.#cuts = []
+  }
+
+  /** Removes only this owner's isolations and cuts. */
+  healOwnedBy(owner: string): void {
+    this.#isolated = this.#isolated.filter((entry) => entry.owner !== owner)
+    this.#cuts = this.#cuts.filter((entry) => entry.owner !== owner)
+  }
+
+  /** Holds datagrams from each of `as` to each of `bs`, and back unless `oneWay`, until `release`. */
+  hold(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): void {
+    this.#checkSides('hold', [as, bs])
+    const links = linksBetween(as, bs, oneWay)
+    if (links.size === 0) throw new PlanError('both-sides', 'hold needs two different endpoints')
+    this.#holds = withLinkBlock(this.#holds, { prefix: 'hold', sides: sidesOf(as, bs, oneWay), suffix: '', owner: USER, links })
+  }
+
+  /** Call after the shim has delivered the held datagrams. */
+  clearHolds(): void {
+    this.#holds = []
+  }
+
+  /** Sets the given impairments on the links between `as` and `bs`, keeping their other rules. A value of zero resets a rule. */
+  link(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, rules: Partial<ImpairmentRules>, owner = USER): void {
+    this.#checkSides('link', [as, bs])
+    validateImpairment(rules)
+    const links = linksBetween(as, bs, oneWay)
+    if (links.size === 0) throw new PlanError('both-sides', 'link needs two different endpoints')
+    const impairments = this.#impairments.get(owner) ?? new LinkImpairments()
+    this.#impairments.set(owner, impairments)
+    impairments.add({ sides: sidesOf(as, bs, oneWay), links, rules })
+  }
+
+  /** Removes the impairments of all owners. */
+  clearLinks(): void {
+    for (const impairments of this.#impairments.values()) impairments.clear()
+  }
+
+  /** Returns the effective rules of a directed link. */
+  rules(from: EndpointId, to: EndpointId): LinkRules {
+    if (isExempt(from, to)) return OPEN_LINK
+    const { cut, hold } = this.#blockState(from, to)
+    const impaired = [...this.#impairments.values()].reduce(
+      (base: ImpairmentRules, impairments) => impairments.rules(from, to, base),
+      OPEN_LINK,
+    )
+    return { ...impaired, cut, hold }
+  }
+
+  /** Returns the links whose rules changed since the last call, in endpoint order. */
+  takeUpdates(): LinkUpdate[] {
+    const updates: LinkUpdate[] = []
+    for (const from of this.#endpoints) {
+      for (const to of this.#endpoints) {
+        const rules = this.rules(from, to)
+        const name = `${from}>${to}`
+        if (sameRules(rules, this.#applied.get(name) ?? OPEN_LINK)) continue
+        this.#applied.set(name, rules)
+        updates.push({ from, to, rules })
+      }
+    }
+    return [...updates, ...this.#resetRemovedLinks()]
+  }
+
+  /** Reopens the links of removed endpoints, in case one of them returns. */
+  #resetRemovedLinks(): LinkUpdate[] {
+    const updates: LinkUpdate[] = []
+    for (const [name, rules] of this.#applied) {
+      const [from = '', to = ''] = name.split('>')
+      if (this.#endpoints.includes(from) && this.#endpoints.includes(to)) continue
+      this.#applied.delete(name)
+      if (!sameRules(rules, OPEN_LINK)) updates.push({ from, to, rules: OPEN_LINK })
+    }
+    return updates
+  }
+
+  #isIsolated(endpoint: EndpointId): boolean {
+    return this.#isolated.some(({ id }) => id === endpoint)
+  }
+
+  /** Whether the link is neither blocked nor held in this direction. */
+  isOpen(from: EndpointId, to: EndpointId): boolean {
+    if (isExempt(from, to)) return true
+    const { cut, hold } = this.#blockState(from, to)
+    return !cut && !hold
+  }
+
+  /** Whether the link is open in both directions. */
+  isLinked(a: EndpointId, b: EndpointId): boolean {
+    return this.isOpen(a, b) && this.isOpen(b, a)
+  }
+
+  /** Whether any link has a delay, jitter, loss, duplicate, reorder, corrupt or rate rule. */
+  get isImpaired(): boolean {
+    return [...this.#impairments.values()].some(({ isActive: any }) => any)
+  }
+
+  /** Returns the nodes that a client can reach in both directions, or null if it reaches all. */
+  reachableFrom(client: EndpointId, nodes: readonly EndpointId[]): EndpointId[] | null {
+    const reached = nodes.filter((node) => this.isLinked(client, node))
+    return reached.length === nodes.length ? null : reached
+  }
+
+  /** Formats each active fault as a command of the lab language. */
+  describe(): string[] {
+    const isolatedIds = new Set(this.#isolated.map(({ id }) => id))
+    const isolated = isolatedIds.size > 0 ? [`isolate ${[...isolatedIds].join(' ')}`] : []
+    const block = [...(this.#partition === null ? [] : [this.#partition]), ...this.#cuts, ...this.#holds]
+    return [...isolated, ...block.map(formatLinkBlock), ...[...this.#impairments.values()].flatMap((impairments) => impairments.describe())]
+  }
+
+  #blockState(from: EndpointId, to: EndpointId): { cut: boolean; hold: boolean } {
+    const link = `${from}>${to}`
+    const isSeparated = this.#isIsolated(from) || this.#isIsolated(to) || this.#partition?.links.has(link) === true
+    return { cut: isSeparated || this.#cuts.some(({ links }) => links.has(link)), hold: this.#holds.some(({ links }) => links.has(link)) }
+  }
+
+  #checkSides(command: string, sides: readonly (readonly EndpointId[])[]): void {
+    for (const side of sides) {
+      if (side.length === 0) throw new PlanError('empty-side', `${command} needs a node or client on each side`)
+      for (const id of side) {
+        if (id === PROBE) throw new PlanError('probe', `${PROBE} is the health probe, which no fault touches`)
+        if (!this.#endpoints.includes(id)) throw new PlanError('unknown-endpoint', `${command} names ${id}, which is not in this network`)
+      }
+    }
+  }
+}
+
+/** No fault applies between an endpoint and itself, or to the probe. */
+function isExempt(from: EndpointId, to: EndpointId): boolean {
+  return from === to || from === PROBE || to === PROBE
+}
+
+function sidesOf(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): FaultSides {
+  return { groups: [as, bs], separator: oneWay ? '->' : '|' }
+}
+
+function sameRules(a: LinkRules, b: LinkRules): boolean {
+  return (Object.keys(OPEN_LINK) as (keyof LinkRules)[]).every((name) => a[name] === b[name])
+}

@@ -1,0 +1,72 @@
+/** Faults that block directed links (partition, cut, hold), and the sides that a user named for them. */
+import type { EndpointId } from '../protocol/machine.ts'
+
+/** The endpoints on each side of a fault, as the user named them: `n1 n2 | n3`. */
+export interface FaultSides {
+  readonly groups: readonly (readonly EndpointId[])[]
+  /** `->` means one way, from the first group to the second. */
+  readonly separator: '|' | '->'
+}
+
+export interface LinkBlock {
+  /** The fault is displayed as `prefix`, the sides, and `suffix`. */
+  readonly prefix: string
+  readonly sides: FaultSides
+  readonly suffix: string
+  /** The creator of the fault, so that an owner can heal its own faults only. */
+  readonly owner: string
+  /** Directed links as `from>to`. */
+  readonly links: ReadonlySet<string>
+}
+
+export function formatSides({ groups, separator }: FaultSides): string {
+  return groups.map((group) => group.join(' ')).join(` ${separator} `)
+}
+
+export function formatLinkBlock({ prefix: head, sides, suffix: note }: LinkBlock): string {
+  return `${head} ${formatSides(sides)}${note}`
+}
+
+export function linksBetween(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): Set<string> {
+  const links = new Set<string>()
+  for (const a of as) {
+    for (const b of bs) {
+      if (a === b) continue
+      links.add(`${a}>${b}`)
+      if (!oneWay) links.add(`${b}>${a}`)
+    }
+  }
+  return links
+}
+
+/** Adds a block, and drops those of the same owner that the others fully cover. The list thus stays bounded by the number of links. */
+export function withLinkBlock(all: readonly LinkBlock[], added: LinkBlock): LinkBlock[] {
+  const list = all.filter(({ owner: by }) => by === added.owner)
+  const ofOtherOwners = all.filter(({ owner: by }) => by !== added.owner)
+  const isCovered = (block: LinkBlock, by: readonly LinkBlock[]): boolean =>
+    [...block.links].every((link) => by.some(({ links }) => links.has(link)))
+  if (isCovered(added, list)) return [...all]
+  let remaining = [...list, added]
+  for (const block of list) {
+    const others = remaining.filter((item) => item !== block)
+    if (isCovered(block, others)) remaining = others
+  }
+  return [...ofOtherOwners, ...remaining]
+}
+
+/** Removes an endpoint from the block. Returns null if no link remains. */
+export function linkBlockWithout(block: LinkBlock, id: EndpointId): LinkBlock | null {
+  const links = linksWithout(block.links, id)
+  if (links.size === 0) return null
+  if (links.size === block.links.size) return block
+  return { ...block, sides: sidesWithout(block.sides, id), suffix: '', links }
+}
+
+export function linksWithout(links: ReadonlySet<string>, id: EndpointId): Set<string> {
+  return new Set([...links].filter((link) => !link.split('>').includes(id)))
+}
+
+export function sidesWithout({ groups, separator }: FaultSides, id: EndpointId): FaultSides {
+  const remaining = groups.map((group) => group.filter((item) => item !== id))
+  return { groups: remaining.filter((group) => group.length > 0), separator }
+}

@@ -1,0 +1,268 @@
+/**
+ * The model of one directed link, which decides the fate of each datagram. Pure: the caller supplies time and randomness and does the
+ * sending.
+ *
+ * `admit` applies cut, loss, corruption, duplication, rate and delay. When the datagram is due, `leave` applies cut again, hold and
+ * reordering. All random draws happen in `admit`, so the fate of the k-th datagram depends only on the seed and the rules, not on timer
+ * jitter.
+ */
+import { assert } from '../protocol/assert.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { Random } from '../protocol/random.ts'
+import { lengthWithoutVectorClock } from '../runtime/node/wire/envelope.ts'
+import { type LinkCounters, type LinkRules, OPEN_LINK } from './types.ts'
+
+/** Queue size of a rate-limited link, beyond which it tail-drops. */
+export const RATE_QUEUE_BYTES = 64 * 1024
+/** How long a reordered datagram waits for the next one to overtake it. */
+export const REORDER_WAIT_MS = 50
+/** Limits on the datagrams that one link has in flight (delay, rate) and under `hold`. Further ones are dropped as `queue-full`. */
+export const MAX_IN_FLIGHT = 16_384
+export const MAX_HELD = 4_096
+const MAX_QUEUE_BYTES = 8 * 1024 * 1024
+
+export type DropReason = 'cut' | 'loss' | 'rate' | 'queue-full' | 'unmapped' | 'send-error'
+
+/**
+ * A datagram in a link. Fate `travels`: the caller must call `leave` at `releaseAtMs`. `passed`: it is sent now. Any other fate is a drop
+ * reason. Times are on the caller's clock.
+ */
+export interface LinkDatagram {
+  /** Mutated by the link only. One object is reused for the whole way, since this is the relay's hot path. */
+  fate: 'travels' | 'passed' | DropReason
+  readonly bytes: Uint8Array
+  readonly arrivedMs: number
+  readonly releaseAtMs: number
+  /** Whether the datagram was chosen to be overtaken by the next one. */
+  readonly reorders: boolean
+  /** Whether the link flipped bits of the datagram. */
+  readonly damaged: boolean
+}
+
+/** Tracks a queue's datagram and byte counts against their limits. */
+class QueueBudget {
+  readonly #maxDatagrams: number
+  #datagrams = 0
+  #bytes = 0
+
+  constructor(maxDatagrams: number) {
+    this.#maxDatagrams = maxDatagrams
+  }
+
+  enter(bytes: number): boolean {
+    if (this.#datagrams >= this.#maxDatagrams || this.#bytes + bytes > MAX_QUEUE_BYTES) return false
+    this.#datagrams++
+    this.#bytes += bytes
+    return true
+  }
+
+  leave(bytes: number): void {
+    this.#datagrams--
+    this.#bytes -= bytes
+    assert(this.#datagrams >= 0 && this.#bytes >= 0, 'no datagram leaves a queue it never entered')
+  }
+}
+
+export class Link {
+  readonly from: EndpointId
+  readonly to: EndpointId
+  readonly #random: Random
+  #rules: LinkRules = OPEN_LINK
+  /** Bytes that a rate-limited link had yet to send at `#backlogAtMs`. Kept in bytes, so that it survives a change of rate. */
+  #backlogBytes = 0
+  #backlogAtMs = 0
+  readonly #flightBudget = new QueueBudget(MAX_IN_FLIGHT)
+  readonly #holdBudget = new QueueBudget(MAX_HELD)
+  #held: LinkDatagram[] = []
+  #deferred: LinkDatagram | null = null
+  #deferredUntilMs = 0
+  #passed = 0
+  #bytes = 0
+  #corrupted = 0
+  #duplicated = 0
+  #reordered = 0
+  #heldCount = 0
+  readonly #dropped = new Map<DropReason, number>()
+
+  constructor(from: EndpointId, to: EndpointId, random: Random) {
+    this.from = from
+    this.to = to
+    this.#random = random
+  }
+
+  get rules(): LinkRules {
+    return this.#rules
+  }
+
+  /** Throws AssertionFailed on invalid rules. Datagrams in flight keep their release time. */
+  setRules(rules: LinkRules, nowMs: number): void {
+    assertRules(rules)
+    this.#drain(nowMs)
+    if (rules.rate === 0) this.#backlogBytes = 0
+    this.#rules = rules
+  }
+
+  /**
+   * Accepts a datagram, and returns in order those that pass at once, start travelling or are dropped. The result may include a datagram
+   * that was deferred for reordering.
+   */
+  admit(arrived: Uint8Array, nowMs: number): LinkDatagram[] {
+    const rules = this.#rules
+    if (rules.cut) return [this.#drop('cut', arrived, nowMs)]
+    if (rules.loss > 0 && this.#random.chance(rules.loss)) return [this.#drop('loss', arrived, nowMs)]
+    const bytes = rules.corrupt > 0 && arrived.length > 0 && this.#random.chance(rules.corrupt) ? this.#corrupt(arrived) : arrived
+    const isDuplicated = rules.duplicate > 0 && this.#random.chance(rules.duplicate)
+    const damaged = bytes !== arrived
+    const first = this.#schedule(bytes, nowMs, damaged)
+    if (!isDuplicated) return first
+    this.#duplicated++
+    return [...first, ...this.#schedule(bytes, nowMs, damaged)]
+  }
+
+  /** Call when a travelling datagram is due. Returns those that pass or are dropped now; none if it is held or deferred for reordering. */
+  leave(datagram: LinkDatagram, nowMs: number): LinkDatagram[] {
+    this.#flightBudget.leave(datagram.bytes.length)
+    return this.#depart(datagram, nowMs)
+  }
+
+  /** The time at which `expire` must be called; Infinity if no datagram is deferred. */
+  get deferredUntilMs(): number {
+    return this.#deferred === null ? Number.POSITIVE_INFINITY : this.#deferredUntilMs
+  }
+
+  /** Releases the deferred datagram if nothing overtook it in time. */
+  expire(nowMs: number): LinkDatagram[] {
+    const deferred = this.#deferred
+    if (deferred === null || nowMs < this.#deferredUntilMs) return []
+    this.#deferred = null
+    return this.#applyCutAndHold(deferred)
+  }
+
+  /** Lifts the hold and releases the held datagrams in order. A blocked link drops them. */
+  release(): LinkDatagram[] {
+    this.#rules = { ...this.#rules, hold: false }
+    const held = this.#held
+    this.#held = []
+    for (const datagram of held) this.#holdBudget.leave(datagram.bytes.length)
+    return held.flatMap((datagram) => this.#applyCutAndHold(datagram))
+  }
+
+  get heldCount(): number {
+    return this.#held.length
+  }
+
+  /** Counts a datagram that the caller has sent. */
+  countPassed(bytes: number): void {
+    this.#passed++
+    this.#bytes += bytes
+  }
+
+  countDrop(reason: DropReason): void {
+    this.#dropped.set(reason, (this.#dropped.get(reason) ?? 0) + 1)
+  }
+
+  counters(): LinkCounters {
+    return {
+      passed: this.#passed,
+      bytes: this.#bytes,
+      corrupted: this.#corrupted,
+      duplicated: this.#duplicated,
+      reordered: this.#reordered,
+      held: this.#heldCount,
+      dropped: Object.fromEntries(this.#dropped),
+    }
+  }
+
+  /** The reordering stage: defers this datagram, or lets it overtake the deferred one. */
+  #depart(datagram: LinkDatagram, nowMs: number): LinkDatagram[] {
+    if (datagram.reorders && this.#deferred === null && !this.#rules.cut && !this.#rules.hold) {
+      this.#deferred = datagram
+      this.#deferredUntilMs = nowMs + REORDER_WAIT_MS
+      return []
+    }
+    const out = this.#applyCutAndHold(datagram)
+    const deferred = this.#deferred
+    if (deferred === null || out[0]?.fate !== 'passed') return out
+    this.#deferred = null
+    this.#reordered++
+    return [...out, ...this.#applyCutAndHold(deferred)]
+  }
+
+  #applyCutAndHold(datagram: LinkDatagram): LinkDatagram[] {
+    if (this.#rules.cut) return [this.#drop('cut', datagram.bytes, datagram.arrivedMs)]
+    if (!this.#rules.hold) {
+      datagram.fate = 'passed'
+      return [datagram]
+    }
+    if (!this.#holdBudget.enter(datagram.bytes.length)) return [this.#drop('queue-full', datagram.bytes, datagram.arrivedMs)]
+    this.#heldCount++
+    this.#held.push(datagram)
+    return []
+  }
+
+  #schedule(bytes: Uint8Array, nowMs: number, damaged: boolean): LinkDatagram[] {
+    const rules = this.#rules
+    const reorders = rules.reorder > 0 && this.#random.chance(rules.reorder)
+    const waitMs = this.#drawDelay(rules)
+    const datagram: LinkDatagram = { fate: 'travels', bytes, arrivedMs: nowMs, releaseAtMs: nowMs + waitMs, reorders, damaged }
+    // The vector clock exists only for observation, so it does not count against the rate limit.
+    const charged = rules.rate === 0 ? 0 : lengthWithoutVectorClock(bytes)
+    if (rules.rate === 0) {
+      if (waitMs === 0) return this.#depart(datagram, nowMs)
+    } else {
+      this.#drain(nowMs)
+      if (this.#backlogBytes + charged > RATE_QUEUE_BYTES) return [this.#drop('rate', bytes, nowMs)]
+    }
+    if (!this.#flightBudget.enter(bytes.length)) return [this.#drop('queue-full', bytes, nowMs)]
+    if (rules.rate === 0) return [datagram]
+    this.#backlogBytes += charged
+    return [{ ...datagram, releaseAtMs: datagram.releaseAtMs + (this.#backlogBytes / rules.rate) * 1000 }]
+  }
+
+  /**
+   * Negative delays are clamped to zero. Uniform delays are rounded to whole milliseconds; exponential ones are not, to keep their
+   * distribution.
+   */
+  #drawDelay({ delayMs, jitterMs, shape }: LinkRules): number {
+    const jitter = jitterMs > 0 ? (2 * this.#random.next() - 1) * jitterMs : 0
+    if (shape === 'uniform') return Math.max(0, Math.round(delayMs + jitter))
+    const drawnMs = delayMs > 0 ? -Math.log(1 - this.#random.next()) * delayMs : 0
+    return Math.max(0, drawnMs + jitter)
+  }
+
+  #drain(nowMs: number): void {
+    const sentBytes = ((nowMs - this.#backlogAtMs) / 1000) * this.#rules.rate
+    this.#backlogBytes = Math.max(0, this.#backlogBytes - sentBytes)
+    this.#backlogAtMs = nowMs
+  }
+
+  #drop(reason: DropReason, bytes: Uint8Array, arrivedMs: number): LinkDatagram {
+    this.countDrop(reason)
+    return { fate: reason, bytes, arrivedMs, releaseAtMs: arrivedMs, reorders: false, damaged: false }
+  }
+
+  /** Flips one to three bits of a copy. The bits are evenly spaced, so that no flip undoes another. */
+  #corrupt(arrived: Uint8Array): Uint8Array {
+    this.#corrupted++
+    const bytes = Uint8Array.from(arrived)
+    const bits = bytes.length * 8
+    const stride = this.#random.between(1, Math.floor(bits / 3))
+    const first = this.#random.between(0, bits - 1)
+    const count = this.#random.between(1, 3)
+    for (let i = 0; i < count; i++) {
+      const bit = (first + i * stride) % bits
+      bytes[bit >> 3] = (bytes[bit >> 3] ?? 0) ^ (1 << (bit & 7))
+    }
+    return bytes
+  }
+}
+
+function assertRules(rules: LinkRules): void {
+  for (const name of ['loss', 'corrupt', 'duplicate', 'reorder'] as const) {
+    assert(rules[name] >= 0 && rules[name] <= 1, `${name} is a probability, not ${rules[name]}`)
+  }
+  assert(['uniform', 'exp'].includes(rules.shape), `${rules.shape} is no shape of delays`)
+  for (const name of ['rate', 'delayMs', 'jitterMs'] as const) {
+    assert(rules[name] >= 0 && Number.isFinite(rules[name]), `${name} is a finite number from 0, not ${rules[name]}`)
+  }
+}

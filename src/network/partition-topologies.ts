@@ -1,0 +1,67 @@
+/** Named partition topologies, as pure functions of the node order. Each pair in `cuts` is blocked in both directions. */
+import type { EndpointId } from '../protocol/machine.ts'
+import { PlanError } from './plan-error.ts'
+
+const TOPOLOGY_NAMES = ['halves', 'bridge', 'ring'] as const
+export type TopologyName = (typeof TOPOLOGY_NAMES)[number]
+
+export interface Topology {
+  readonly name: TopologyName
+  readonly cuts: readonly (readonly [EndpointId, EndpointId])[]
+  /** The separated groups, or for a ring the nodes in order. Displayed together with `note`. */
+  readonly sides: readonly (readonly EndpointId[])[]
+  readonly note: string
+}
+
+export function buildTopology(name: TopologyName, nodes: readonly EndpointId[]): Topology {
+  switch (name) {
+    case 'halves':
+      return halves(nodes)
+    case 'bridge':
+      return bridge(nodes)
+    case 'ring':
+      return ring(nodes)
+  }
+}
+
+/** Splits the nodes in two. With an odd count the first half is the majority; with an even count neither is. */
+export function halves(nodes: readonly EndpointId[]): Topology {
+  requireNodes('halves', nodes, 2)
+  const middle = Math.ceil(nodes.length / 2)
+  const [left, right] = [nodes.slice(0, middle), nodes.slice(middle)]
+  return { name: 'halves', cuts: pairsBetween(left, right), sides: [left, right], note: '' }
+}
+
+/** Two groups that cannot reach each other, and the middle node, which reaches both. */
+export function bridge(nodes: readonly EndpointId[]): Topology {
+  requireNodes('bridge', nodes, 3)
+  const middle = Math.floor(nodes.length / 2)
+  const [left, right] = [nodes.slice(0, middle), nodes.slice(middle + 1)]
+  return { name: 'bridge', cuts: pairsBetween(left, right), sides: [left, right], note: `, ${nodes[middle]} sees both` }
+}
+
+/**
+ * Jepsen's majorities ring: each node reaches just enough neighbours on either side to see a majority (one on each side for five nodes),
+ * and no two nodes see the same majority. Needs at least four nodes.
+ */
+export function ring(nodes: readonly EndpointId[]): Topology {
+  requireNodes('ring', nodes, 4)
+  const count = nodes.length
+  const reach = Math.ceil(Math.floor(count / 2) / 2)
+  const cuts: [EndpointId, EndpointId][] = []
+  nodes.forEach((a, i) => {
+    nodes.slice(i + 1).forEach((b, offset) => {
+      const steps = offset + 1
+      if (Math.min(steps, count - steps) > reach) cuts.push([a, b])
+    })
+  })
+  return { name: 'ring', cuts, sides: [nodes], note: `, each sees ${reach} on either side` }
+}
+
+function pairsBetween(left: readonly EndpointId[], right: readonly EndpointId[]): [EndpointId, EndpointId][] {
+  return left.flatMap((a) => right.map((b): [EndpointId, EndpointId] => [a, b]))
+}
+
+function requireNodes(name: TopologyName, nodes: readonly EndpointId[], min: number): void {
+  if (nodes.length < min) throw new PlanError('too-few', `${name} needs ${min} nodes, this cluster has ${nodes.length}`)
+}

@@ -1,0 +1,149 @@
+/**
+ * A ring buffer that records the fate and the first bytes (head) of each datagram. Uses typed arrays, so that recording barely allocates
+ * and handing records to the main thread delays no packet.
+ */
+import type { EndpointId } from '../../protocol/machine.ts'
+import { headLength } from '../../runtime/node/wire/envelope.ts'
+import type { DropReason } from '../link-model.ts'
+import type { TraceRecord } from '../types.ts'
+
+export const TRACE_RECORDS = 16_384
+/** Size of the buffer for all heads: 256 bytes per record on average. */
+const HEADS_BYTES = TRACE_RECORDS * 256
+/** Flag in the fate byte of a datagram that the link corrupted. */
+const DAMAGED = 0x80
+
+const FATES: readonly ('passed' | DropReason)[] = ['passed', 'cut', 'loss', 'rate', 'queue-full', 'unmapped', 'send-error']
+const FATE_CODE = new Map(FATES.map((fate, code) => [fate, code]))
+
+/** Trace records in columns of equal length, oldest first, for transfer between threads. */
+export interface PackedTrace {
+  readonly names: readonly EndpointId[]
+  /** Nanoseconds since the run began; `left` is NaN for a datagram that did not pass. */
+  readonly time: Float64Array
+  readonly left: Float64Array
+  readonly from: Uint16Array
+  readonly to: Uint16Array
+  readonly bytes: Uint16Array
+  readonly fate: Uint8Array
+  /** The concatenated heads, and the end offset of each. */
+  readonly heads: Uint8Array
+  readonly headEnds: Uint32Array
+  readonly lost: number
+}
+
+export class TraceRing {
+  readonly #names: EndpointId[] = []
+  readonly #nameCode = new Map<EndpointId, number>()
+  readonly #time = new Float64Array(TRACE_RECORDS)
+  readonly #left = new Float64Array(TRACE_RECORDS)
+  readonly #from = new Uint16Array(TRACE_RECORDS)
+  readonly #to = new Uint16Array(TRACE_RECORDS)
+  readonly #bytes = new Uint16Array(TRACE_RECORDS)
+  readonly #fate = new Uint8Array(TRACE_RECORDS)
+  readonly #heads = new Uint8Array(HEADS_BYTES)
+  /** The start of each record's head, as an offset that never wraps, and its length. */
+  readonly #headAt = new Float64Array(TRACE_RECORDS)
+  readonly #headBytes = new Uint16Array(TRACE_RECORDS)
+  #headsEnd = 0
+  /** Total number of records pushed, and that number at the last `take`. */
+  #pushed = 0
+  #taken = 0
+
+  /** Returns the numeric code that stands for an endpoint in `push`. */
+  codeOf(name: EndpointId): number {
+    const existing = this.#nameCode.get(name)
+    if (existing !== undefined) return existing
+    this.#nameCode.set(name, this.#names.length)
+    return this.#names.push(name) - 1
+  }
+
+  /** `from` and `to` are codes from `codeOf`. */
+  push(from: number, to: number, bytes: Uint8Array, fate: 'passed' | DropReason, timeNs: number, leftNs: number, damaged = false): void {
+    const at = this.#pushed++ % TRACE_RECORDS
+    this.#time[at] = timeNs
+    this.#left[at] = leftNs
+    this.#from[at] = from
+    this.#to[at] = to
+    this.#bytes[at] = bytes.length
+    this.#fate[at] = (FATE_CODE.get(fate) ?? 0) | (damaged ? DAMAGED : 0)
+    const length = headLength(bytes)
+    // A head never wraps around the end of the buffer.
+    const remaining = HEADS_BYTES - (this.#headsEnd % HEADS_BYTES)
+    if (length > remaining) this.#headsEnd += remaining
+    this.#headAt[at] = this.#headsEnd
+    this.#headBytes[at] = length
+    this.#heads.set(bytes.length > length ? bytes.subarray(0, length) : bytes, this.#headsEnd % HEADS_BYTES)
+    this.#headsEnd += length
+  }
+
+  /** Returns the records since the last call that have not been overwritten. */
+  take(): PackedTrace {
+    const count = Math.min(this.#pushed - this.#taken, TRACE_RECORDS)
+    const lost = this.#pushed - this.#taken - count
+    const first = this.#pushed - count
+    this.#taken = this.#pushed
+    return {
+      names: [...this.#names],
+      time: copyFromRing(this.#time, first, new Float64Array(count)),
+      left: copyFromRing(this.#left, first, new Float64Array(count)),
+      from: copyFromRing(this.#from, first, new Uint16Array(count)),
+      to: copyFromRing(this.#to, first, new Uint16Array(count)),
+      bytes: copyFromRing(this.#bytes, first, new Uint16Array(count)),
+      fate: copyFromRing(this.#fate, first, new Uint8Array(count)),
+      ...this.#takeHeads(first, count),
+      lost,
+    }
+  }
+
+  /** A head that was overwritten is returned empty. */
+  #takeHeads(first: number, count: number): Pick<PackedTrace, 'heads' | 'headEnds'> {
+    const headEnds = new Uint32Array(count)
+    const heads = new Uint8Array(Math.min(HEADS_BYTES, this.#headsEnd))
+    let end = 0
+    for (let i = 0; i < count; i++) {
+      const at = (first + i) % TRACE_RECORDS
+      const start = this.#headAt[at] ?? 0
+      if (this.#headsEnd - start <= HEADS_BYTES) {
+        const from = start % HEADS_BYTES
+        const length = this.#headBytes[at] ?? 0
+        heads.set(this.#heads.subarray(from, from + length), end)
+        end += length
+      }
+      headEnds[i] = end
+    }
+    return { heads: heads.slice(0, end), headEnds }
+  }
+}
+
+/** Converts the columns into records, on the main thread. */
+export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost: number } {
+  const name = (code: number | undefined): EndpointId => packed.names[code ?? 0] ?? '?'
+  const records = Array.from(packed.time, (time, i): TraceRecord => {
+    const left = packed.left[i] ?? Number.NaN
+    const bytes = packed.bytes[i] ?? 0
+    const fate = packed.fate[i] ?? 0
+    const record: { -readonly [Field in keyof TraceRecord]: TraceRecord[Field] } = {
+      time,
+      from: name(packed.from[i]),
+      to: name(packed.to[i]),
+      bytes,
+      fate: FATES[fate % DAMAGED] ?? '?',
+      head: packed.heads.subarray(i === 0 ? 0 : packed.headEnds[i - 1], packed.headEnds[i]),
+    }
+    // Avoid object spreads: a lab under load produces tens of thousands of records a second.
+    if (!Number.isNaN(left)) record.left = left
+    if (fate >= DAMAGED) record.damaged = true
+    return record
+  })
+  return { records, lost: packed.lost }
+}
+
+/** Copies `out.length` values from the ring, starting at record number `first`. */
+function copyFromRing<T extends Float64Array | Uint16Array | Uint8Array>(ring: T, first: number, out: T): T {
+  const start = first % TRACE_RECORDS
+  const head = ring.subarray(start, Math.min(start + out.length, TRACE_RECORDS))
+  out.set(head)
+  out.set(ring.subarray(0, out.length - head.length), head.length)
+  return out
+}

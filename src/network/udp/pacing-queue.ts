@@ -1,0 +1,45 @@
+/**
+ * A FIFO queue that paces datagrams to one endpoint, so that its socket buffer does not overflow. Many senders can write at once, and a
+ * held or delayed link releases seconds of traffic in one burst.
+ */
+
+import { Pacer, RECEIVER_PACE } from '../../runtime/node/wire/pacer.ts'
+import { Fifo } from '../../util/fifo-queue.ts'
+
+/** Queue limit per endpoint, large enough for releasing many links at once. */
+const MAX_QUEUED = 65_536
+
+export class PacingQueue<T extends { readonly length: number }> {
+  readonly #pacer = new Pacer(RECEIVER_PACE)
+  readonly #waiting = new Fifo<T>()
+
+  /** Returns true, and counts the datagram as sent, if it may be sent immediately. */
+  tryPass(length: number, nowMs: number): boolean {
+    return this.#waiting.length === 0 && this.#pacer.trySend(length, toUs(nowMs))
+  }
+
+  /** Returns false if the queue is full. */
+  enqueue(item: T): boolean {
+    if (this.#waiting.length >= MAX_QUEUED) return false
+    this.#waiting.push(item)
+    return true
+  }
+
+  /** Removes and returns the first datagram if it may be sent now. */
+  next(nowMs: number): T | undefined {
+    const first = this.#waiting.peek()
+    if (first === undefined || !this.#pacer.trySend(first.length, toUs(nowMs))) return undefined
+    return this.#waiting.shift()
+  }
+
+  /** The time at which the first datagram may be sent; Infinity if the queue is empty. */
+  get nextMs(): number {
+    const first = this.#waiting.peek()
+    return first === undefined ? Number.POSITIVE_INFINITY : this.#pacer.nextUs(first.length) / 1000
+  }
+}
+
+/** Rounds to whole microseconds, so that floating-point error cannot make a datagram early at `nextMs`. */
+function toUs(ms: number): number {
+  return Math.round(ms * 1000)
+}

@@ -1,0 +1,107 @@
+/** The relay's worker thread. Serves the lab's requests, and exits on any unexpected error. */
+import { performance } from 'node:perf_hooks'
+import { parentPort, workerData } from 'node:worker_threads'
+import { assert, unreachable } from '../../protocol/assert.ts'
+import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
+import { Relay, RelayRequestError } from './relay.ts'
+import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './worker-messages.ts'
+
+/** Interval of the timer that measures event-loop stalls. */
+const STALL_PROBE_MS = 20
+
+assert(parentPort !== null, 'the relay runs in a worker thread')
+const port = parentPort
+const { seed, startNs } = workerData as ShimWorkerData
+
+/**
+ * Returns the run clock in milliseconds. `performance.now()` is cheaper per datagram than a bigint, but counts from this thread's start, so
+ * its offset is calibrated from the tightest of a few readings.
+ */
+function createRunClock(): () => number {
+  let offsetMs = 0
+  let closestMs = Number.POSITIVE_INFINITY
+  for (let i = 0; i < 5; i++) {
+    const before = performance.now()
+    const runNs = process.hrtime.bigint() - startNs
+    const after = performance.now()
+    if (after - before >= closestMs) continue
+    closestMs = after - before
+    offsetMs = Number(runNs) / 1e6 - (before + after) / 2
+  }
+  return () => performance.now() + offsetMs
+}
+
+const nowMs = createRunClock()
+const relay = new Relay(seed, nowMs)
+
+let stallMs = 0
+let probedMs = nowMs()
+setInterval(() => {
+  const now = nowMs()
+  stallMs = Math.max(stallMs, now - probedMs - STALL_PROBE_MS)
+  probedMs = now
+}, STALL_PROBE_MS)
+
+async function report(): Promise<RelayResponses['report']> {
+  const drops = await readKernelDrops(relay.virtualPorts())
+  const longest = stallMs
+  stallMs = 0
+  return {
+    links: relay.counters(),
+    strangers: relay.strangers,
+    socketErrors: relay.socketErrors,
+    kernelDrops: drops,
+    stallMs: longest,
+    receiveBufferBytes: relay.receiveBufferBytes(),
+  }
+}
+
+async function close(): Promise<never> {
+  await relay.close()
+  process.exit(0)
+}
+
+function handleRequest(request: RelayRequest): RelayResponses[keyof RelayResponses] | Promise<RelayResponses[keyof RelayResponses]> {
+  switch (request.type) {
+    case 'open':
+      return relay.open(request.id)
+    case 'attach':
+      relay.attach(request.id, request.port)
+      return null
+    case 'detach':
+      relay.detach(request.id)
+      return null
+    case 'apply':
+      return Math.round(relay.apply(request.updates) * 1e6)
+    case 'release':
+      return relay.release()
+    case 'report':
+      return report()
+    case 'delays':
+      return relay.delays()
+    case 'trace':
+      return relay.takeTrace()
+    case 'close':
+      return close()
+    default:
+      return unreachable(request)
+  }
+}
+
+function post(message: FromRelayWorker): void {
+  port.postMessage(message)
+}
+
+/** Reports request errors and system errors (such as EMFILE) to the caller. Any other error ends the thread. */
+async function serve({ ticket, ask: request }: ToRelayWorker): Promise<void> {
+  try {
+    const value = handleRequest(request)
+    post({ type: 'answer', ticket, value: value instanceof Promise ? await value : value })
+  } catch (error) {
+    const isRequestError = error instanceof RelayRequestError || (error instanceof Error && 'syscall' in error)
+    if (!isRequestError) throw error
+    post({ type: 'refused', ticket, message: error.message, code: String('code' in error ? error.code : 'refused') })
+  }
+}
+
+port.on('message', serve)

@@ -1,0 +1,119 @@
+/** The network shim: starts the relay's worker thread and forwards requests to it. */
+import { Worker } from 'node:worker_threads'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import type { Shim } from '../types.ts'
+import { unpackTrace } from './datagram-trace.ts'
+import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './worker-messages.ts'
+
+/**
+ * Codes: `refused` for an invalid request; a system code (`EMFILE`, `EPERM`, …) if no socket could be opened; `failed` if the thread died
+ * (see `cause`); `closed` after `close()`.
+ */
+export class ShimError extends Error {
+  static override readonly name = 'ShimError'
+  readonly code: string
+
+  constructor(code: string, message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.code = code
+  }
+}
+
+export interface ShimOptions {
+  readonly seed: string | number
+  /** `process.hrtime.bigint()` at the run's clock zero, nanoseconds. */
+  readonly startNs: bigint
+}
+
+/**
+ * How long the worker has to close its sockets before it is terminated. Terminating a thread while it receives a datagram aborts the whole
+ * Node process (`FromJust` in `UDPWrap::OnRecv`, seen under load).
+ */
+const CLOSE_TIMEOUT_MS = 2_000
+
+interface PendingRequest {
+  resolve(value: unknown): void
+  reject(error: Error): void
+}
+
+/** Starts the relay thread without waiting for it. Early requests are answered once it is up, or rejected if it fails to start. */
+export function startShim({ seed, startNs }: ShimOptions): Shim {
+  const data: ShimWorkerData = { seed: String(seed), startNs }
+  const thread = new RelayThread(new Worker(bundlePath('shim.cjs'), { workerData: data, name: 'shim', execArgv: [] }))
+  return {
+    open: (id) => thread.request<'open'>({ type: 'open', id }),
+    attach: async (id, realPort) => void (await thread.request<'attach'>({ type: 'attach', id, port: realPort })),
+    detach: async (id) => void (await thread.request<'detach'>({ type: 'detach', id })),
+    apply: (updates) => thread.request<'apply'>({ type: 'apply', updates }),
+    release: () => thread.request<'release'>({ type: 'release' }),
+    report: () => thread.request<'report'>({ type: 'report' }),
+    delays: () => thread.request<'delays'>({ type: 'delays' }),
+    trace: async () => unpackTrace(await thread.request<'trace'>({ type: 'trace' })),
+    onFailure: (listener) => thread.onFailure(listener),
+    close: () => thread.close(),
+  }
+}
+
+class RelayThread {
+  readonly #worker: Worker
+  readonly #exited: Promise<void>
+  readonly #pending = new Map<number, PendingRequest>()
+  readonly #listeners: ((error: Error) => void)[] = []
+  #lastTicket = 0
+  /** The error for all further requests, once the shim has closed or failed. */
+  #ended: ShimError | null = null
+
+  constructor(worker: Worker) {
+    this.#worker = worker
+    this.#exited = new Promise((resolve) => worker.once('exit', () => resolve()))
+    worker.on('message', (message: FromRelayWorker) => this.#onMessage(message))
+    worker.on('error', (error) => this.#fail(error))
+    worker.on('exit', (code) => this.#fail(new Error(`it ended with ${code}`)))
+  }
+
+  request<K extends keyof RelayResponses>(ask: Extract<RelayRequest, { type: K }>): Promise<RelayResponses[K]> {
+    if (this.#ended !== null) return Promise.reject(this.#ended)
+    const message: ToRelayWorker = { ticket: ++this.#lastTicket, ask }
+    return new Promise((resolve, reject) => {
+      this.#pending.set(message.ticket, { resolve: (value) => resolve(value as RelayResponses[K]), reject })
+      this.#worker.postMessage(message)
+    })
+  }
+
+  /** A listener that is added after the failure is still called. */
+  onFailure(listener: (error: Error) => void): void {
+    const ended = this.#ended
+    if (ended?.code === 'failed') queueMicrotask(() => listener(ended))
+    else this.#listeners.push(listener)
+  }
+
+  async close(): Promise<void> {
+    this.#end(new ShimError('closed', 'the network shim is closed'))
+    this.#worker.postMessage({ ticket: 0, ask: { type: 'close' } } satisfies ToRelayWorker)
+    const timer = setTimeout(() => void this.#worker.terminate(), CLOSE_TIMEOUT_MS)
+    await this.#exited
+    clearTimeout(timer)
+  }
+
+  #onMessage(message: FromRelayWorker): void {
+    const pending = this.#pending.get(message.ticket)
+    this.#pending.delete(message.ticket)
+    if (message.type === 'refused') pending?.reject(new ShimError(message.code, message.message))
+    else pending?.resolve(message.value)
+  }
+
+  #fail(cause: unknown): void {
+    if (this.#ended !== null) return
+    const why = cause instanceof Error ? cause.message : String(cause)
+    const failure = new ShimError('failed', `the network shim died: ${why}`, { cause })
+    this.#end(failure)
+    for (const listener of this.#listeners) listener(failure)
+  }
+
+  #end(why: ShimError): void {
+    if (this.#ended !== null) return
+    this.#ended = why
+    for (const pending of this.#pending.values()) pending.reject(why)
+    this.#pending.clear()
+  }
+}

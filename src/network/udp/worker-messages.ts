@@ -1,0 +1,45 @@
+/** Messages between the main thread and the relay's worker thread. Each request carries a ticket and gets one response. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { DelaySample } from '../delay-sampler.ts'
+import type { FateCounts, LinkUpdate, ShimReport } from '../types.ts'
+import type { PackedTrace } from './datagram-trace.ts'
+
+export interface ShimWorkerData {
+  readonly seed: string
+  /** `process.hrtime.bigint()` at the run's clock zero, in nanoseconds. */
+  readonly startNs: bigint
+}
+
+export type RelayRequest =
+  | { readonly type: 'open'; readonly id: EndpointId }
+  | { readonly type: 'attach'; readonly id: EndpointId; readonly port: number }
+  | { readonly type: 'detach'; readonly id: EndpointId }
+  | { readonly type: 'apply'; readonly updates: readonly LinkUpdate[] }
+  | { readonly type: 'release' }
+  | { readonly type: 'report' }
+  | { readonly type: 'delays' }
+  | { readonly type: 'trace' }
+  /** Closes every socket and ends the thread, without a response. */
+  | { readonly type: 'close' }
+
+export interface RelayResponses {
+  readonly open: number
+  readonly attach: null
+  readonly detach: null
+  readonly apply: number
+  readonly release: FateCounts
+  readonly report: ShimReport
+  readonly delays: Readonly<Record<string, readonly DelaySample[]>>
+  readonly trace: PackedTrace
+  readonly close: null
+}
+
+export interface ToRelayWorker {
+  readonly ticket: number
+  readonly ask: RelayRequest
+}
+
+export type FromRelayWorker =
+  | { readonly type: 'answer'; readonly ticket: number; readonly value: RelayResponses[keyof RelayResponses] }
+  /** The request failed, for example on a denied port or an unknown endpoint. The relay keeps running. */
+  | { readonly type: 'refused'; readonly ticket: number; readonly message: string; readonly code: string }

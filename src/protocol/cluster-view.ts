@@ -1,0 +1,69 @@
+/** The views of a cluster that a mode receives: the nodes' latest statuses and the active faults. */
+import type { EndpointId, InspectQuery } from './machine.ts'
+
+/** All settings of the mode as text, by name, after defaults and presets are applied. */
+export type Settings = Readonly<Record<string, string>>
+
+/** The active faults, from which a mode predicts the cluster's health. */
+export interface FaultView {
+  readonly members: readonly EndpointId[]
+  readonly settings: Settings
+  /** The nodes' latest statuses. A mode with dynamic membership or a shard map reads them from here. */
+  readonly nodes: readonly NodeView[]
+  /** The helpers (`Mode.helpers`) that are dead, paused or still restarting. */
+  readonly helpersDown: readonly EndpointId[]
+  /** Whether the node or helper is running, is not paused, and has not lost its disk. */
+  isUp(id: EndpointId): boolean
+  /** Whether messages pass in this direction: the link is neither blocked nor held. */
+  isOpen(from: EndpointId, to: EndpointId): boolean
+  /** Whether the link is open in both directions. */
+  isLinked(a: EndpointId, b: EndpointId): boolean
+  /** Whether any link impairment, clock fault or disk fault is active, which makes a prediction uncertain. */
+  readonly isImpaired: boolean
+}
+
+export type HealthState = 'healthy' | 'degraded' | 'unhealthy'
+
+export interface PredictedHealth {
+  readonly state: HealthState
+  readonly uncertain: boolean
+  /** Number of further node failures that the cluster survives in the worst case. */
+  readonly spare: number
+  /** The reason, in at most ten words. */
+  readonly why: string
+}
+
+/** A state from which the cluster cannot recover by itself. `why` names the command that helps. */
+export interface DeadEnd {
+  readonly code: string
+  readonly why: string
+}
+
+/** A node as the lab sees it: its process state and its latest status. */
+export interface NodeView {
+  readonly id: EndpointId
+  readonly state: 'live' | 'asleep' | 'dead' | 'restarting'
+  /** The node's response to `inspect({what:'status'})`, or null if this incarnation has not reported yet. */
+  readonly status: unknown
+  readonly statusAgeMs: number
+  /** The last status of a dead or restarting node, as long as its disk is certain to hold that state. */
+  readonly lastStatus?: unknown
+}
+
+/** The progress of a node that is leaving the cluster. */
+export interface LeaveProgress {
+  /** Whether the node has handed off everything and accepts nothing new, so that its process may end. */
+  readonly done: boolean
+  /** The nodes that it waits for: the recipients of its data, and members that have not yet learned that it left. */
+  readonly waitsFor: readonly EndpointId[]
+}
+
+/** Read-only access to the running cluster, for a mode's commands, key subjects and live checks. */
+export interface ClusterInspector {
+  /** Returns the cached statuses. `refresh` queries every live node first. */
+  nodes(): readonly NodeView[]
+  refresh(): Promise<readonly NodeView[]>
+  readonly settings: Settings
+  /** Queries one node. Resolves to null if the node is not live or does not respond. */
+  inspect(node: EndpointId, query: InspectQuery): Promise<unknown>
+}

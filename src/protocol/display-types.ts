@@ -1,0 +1,76 @@
+/**
+ * Plain data that a mode provides for display: status rows, logs, the ring, shards, tasks and live invariants. The views that render it
+ * know no protocol.
+ */
+import type { EndpointId, MachineEvent } from './machine.ts'
+import type { NodeView, StatusFact } from './mode.ts'
+
+/** A mode-independent class of roles: `lead` a leader, `seek` a candidate, `plain` any other member, `none` unknown. */
+export type RoleClass = 'lead' | 'seek' | 'plain' | 'none'
+
+/** The tail of a replicated log, run-length encoded by term, oldest first. The first entry has index `from`. */
+export interface LogStrip {
+  readonly from: number
+  readonly runs: readonly (readonly [term: number, count: number])[]
+  readonly last: number
+  readonly commit: number
+  /** The log's name, if the cluster has several independent logs. */
+  readonly name?: string
+}
+
+export interface NodeStatusRow {
+  /** The mode's name for the role: `leader`, `follower`, `member`; null while unknown. */
+  readonly role: string | null
+  readonly weight: RoleClass
+  /** The columns after the role, always in the same order: term, last, commit, applied, lag. */
+  readonly facts: readonly StatusFact[]
+  readonly strip: LogStrip | null
+}
+
+/** Partitions in ring order. `owners[i]` is the index in `nodes` of the first replica of partition i. */
+export interface RingLayout {
+  readonly nodes: readonly EndpointId[]
+  readonly owners: readonly number[]
+}
+
+/** The assignment of shards to replica groups. */
+export interface ShardLayout {
+  readonly groups: readonly { readonly name: string; readonly nodes: readonly EndpointId[] }[]
+  /** The index of each shard's group, by shard number. */
+  readonly owners: readonly number[]
+  /** The shards that still have to move, each with the index of its destination group. */
+  readonly moving: readonly (readonly [part: number, to: number])[]
+}
+
+/** The progress of a job that is split into tasks. */
+export interface JobProgress {
+  /** A one-line summary: `count: 3 of 5 tasks done`. */
+  readonly about: string
+  readonly tasks: readonly TaskProgress[]
+}
+
+export interface TaskProgress {
+  /** The task's kind and number: `map 3`. */
+  readonly name: string
+  /** `lost`: the task was started or finished, but has to run again. */
+  readonly state: 'waits' | 'runs' | 'done' | 'lost'
+  /** The task's attempts, oldest first. */
+  readonly attempts: readonly (readonly [node: EndpointId, state: 'running' | 'done' | 'lost'])[]
+  /** The nodes that hold the task's input. */
+  readonly from: readonly EndpointId[]
+}
+
+export interface InvariantRow {
+  readonly name: string
+  /** Whether the invariant has held so far; null if there is nothing to check yet. */
+  readonly holds: boolean | null
+  /** The evidence of a violation, or a summary of what was checked. */
+  readonly why: string
+}
+
+/** Checks invariants live, from the nodes' reports, in bounded memory. A violation and its evidence are permanent. */
+export interface InvariantWatch {
+  checkStatuses(nodes: readonly NodeView[]): void
+  onEvent(node: EndpointId, event: MachineEvent): void
+  rows(): readonly InvariantRow[]
+}

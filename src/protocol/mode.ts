@@ -1,0 +1,282 @@
+/**
+ * The plug-in interface of a protocol: its machines, settings, known-bad variants, health prediction, `expect` subjects and checks. All
+ * members are pure. A mode is a folder in `modes/` with a `process-main.ts`, and a line in `modes/registry.ts`.
+ */
+
+import type { ClusterInspector, DeadEnd, FaultView, LeaveProgress, NodeView, PredictedHealth, Settings } from './cluster-view.ts'
+import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from './display-types.ts'
+import type {
+  ClusterCommandSpec,
+  DataCommandSpec,
+  DataOptionSpec,
+  GlossaryEntry,
+  KeySubjectSpec,
+  LiveCheckSpec,
+  SubjectSpec,
+  ViewCommandSpec,
+} from './language-extensions.ts'
+import type { EndpointId, Machine } from './machine.ts'
+import type { Random } from './random.ts'
+import type { Situation } from './situations.ts'
+
+export type * from './cluster-view.ts'
+export type * from './language-extensions.ts'
+
+/** Declares a setting, which front matter, a `--flag` or `set` gives as a kebab-case name and a text value. */
+export interface SettingSpec {
+  readonly name: string
+  /**
+   * The value's syntax. `groups`: node lists separated by slashes, `n1,n2/n3,n4,n5`. `groups` and `nodes` also accept one of `choices`.
+   * `counts` and `durations`: one value per node, `3,1`; the last applies to all remaining nodes.
+   */
+  readonly kind:
+    | 'on-off'
+    | 'duration'
+    | 'duration-range'
+    | 'size'
+    | 'count'
+    | 'choice'
+    | 'nodes'
+    | 'groups'
+    | 'counts'
+    | 'durations'
+    /** Free text, which `Mode.validateSettings` checks. */
+    | 'text'
+  readonly choices?: readonly string[]
+  /** A word that is accepted instead of a number or duration: `off`. */
+  readonly keyword?: string
+  readonly defaultValue: string
+  /** The minimum of a count. Default 1. */
+  readonly min?: number
+  /** The maximum of a count, or of a size in bytes. */
+  readonly max?: number
+  /** Whether `set NAME=VALUE` may change the setting on a running cluster. */
+  readonly live: boolean
+  /** Whether stored data depends on the setting, so that a resumed cluster must keep its value. */
+  readonly fixedOnResume?: true
+  /** Whether only clients use the setting. */
+  readonly clientOnly?: true
+  /** Choices that only other modes offer, each with the reason why this mode does not. */
+  readonly unsupportedChoices?: Readonly<Record<string, string>>
+  /** One line for `help settings`. */
+  readonly help: string
+}
+
+/** A known-bad variant: a switch that breaks one rule of the protocol, to prove that a check detects it. Never on by default. */
+export interface BugSpec {
+  readonly name: string
+  readonly breaks: string
+  readonly caughtBy: string
+}
+
+export interface NodeMachineOptions {
+  readonly id: EndpointId
+  /** The initial members. This node is among them unless it joins a running cluster. */
+  readonly members: readonly EndpointId[]
+  readonly settings: Settings
+  /** `none` or the name of a BugSpec. */
+  readonly bug: string
+  readonly random: Random
+}
+
+/** A kind of process that a mode runs beside its nodes: a load balancer, a monitor. */
+export interface HelperKind {
+  /** The first letter of the helpers' ids: `b` for `b0`. Must not be `n` (nodes), `c` or `l` (clients), or `p` (the probe). */
+  readonly letter: string
+  /** The display name: `load balancer`. */
+  readonly name: string
+  /** Whether the helper has a disk that survives restarts. */
+  readonly hasDisk?: true
+  /** Whether clients reach the nodes through this helper, so that its failure stops all service. */
+  readonly inRequestPath?: true
+  /**
+   * Whether several instances may run, with clients failing over between them. The simulator injects no faults into a helper that is
+   * neither redundant nor has a disk.
+   */
+  readonly redundant?: true
+  /** Whether the helper starts with the current nodes rather than the initial ones, and receives the control `nodes` when they change. */
+  readonly tracksNodes?: true
+}
+
+export interface HelperMachineOptions {
+  readonly id: EndpointId
+  readonly nodes: readonly EndpointId[]
+  /** All helpers of the cluster, including this one. */
+  readonly helpers: readonly EndpointId[]
+  readonly settings: Settings
+  /** `none` or the name of a BugSpec. */
+  readonly bug: string
+  readonly random: Random
+}
+
+export interface ClientMachineOptions {
+  readonly id: EndpointId
+  readonly nodes: readonly EndpointId[]
+  readonly settings: Settings
+  readonly random: Random
+  /** `none` (the default) or the name of a BugSpec, for variants that affect the client. */
+  readonly bug?: string
+}
+
+/** The mode-independent facts that the status line and the views show. */
+export interface ClusterSummary {
+  readonly leader: EndpointId | null
+  /** The leader's term, even if others are campaigning in a later one. Without a leader, the highest term. */
+  readonly term: number | null
+  /** Any problem that the nodes' own statuses reveal. */
+  readonly concern: HealthConcern
+  /** Facts for the status line of a leaderless mode, shown instead of leader and term: `hints 3`. */
+  readonly facts?: readonly StatusFact[]
+  /** Number of current members that may fail. Omitted if `Mode.faultTolerance` applies. */
+  readonly tolerates?: number
+}
+
+export interface StatusFact {
+  readonly name: string
+  readonly value: string
+  /** Whether to highlight the value as a warning. */
+  readonly warn?: true
+}
+
+/** A leader-based mode's names for its roles. */
+export interface LeaderLabels {
+  /** The leader's role: `leader`, `primary`. Also usable as a node set (`kill primary`) and a subject (`expect primary = n2`). */
+  readonly lead: string
+  /** The node set of one non-leader: `follower`, `backup`. `followAll` names all of them: `followers`, `backups`. */
+  readonly follow: string
+  readonly followAll: string
+  /** The counter that increases with each change of leader: `term`, `epoch`. */
+  readonly term: string
+  /** The type of the event by which a node announces that it has become leader. */
+  readonly event: string
+}
+
+/** The mode's introduction, shown in help and at the prompt until the first fault. */
+export interface ModeBanner {
+  /** Completes the phrase "5 servers …": `agree on one store`. */
+  readonly claim: string
+  /** Three commands to try: a write, a fault, and a read of the written key. */
+  readonly tries: readonly string[]
+  /** Whether both sides of a network partition keep accepting writes, which become visible after it heals. */
+  readonly partsApart?: true
+  /** The name of the mode's main view (`log`, `ring`), and what that view shows. */
+  readonly keeps?: GlossaryEntry
+}
+
+/**
+ * The health that the nodes' statuses imply. `none`: healthy. `unclear`: undecidable for now, as during an election, so the previous state
+ * is kept. `why` has at most ten words.
+ */
+export type HealthConcern =
+  /** `settling` explains why nodes may not respond yet although none is missing. */
+  | { readonly kind: 'none'; readonly settling?: string }
+  /** `nodes` lists the missing nodes, which are blamed if others do not respond either. */
+  | { readonly kind: 'degraded' | 'unclear'; readonly why: string; readonly nodes?: readonly EndpointId[] }
+
+export type ReadSource = 'lead' | 'one' | 'several'
+
+export interface Mode {
+  readonly name: string
+  readonly settings: readonly SettingSpec[]
+  readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
+  /** Default 5. */
+  readonly defaultNodeCount?: number
+  readonly banner?: ModeBanner
+  /** The names of the roles. Omitted in a leaderless mode. */
+  readonly leaderLabels?: LeaderLabels
+  /** The protocol's terms, in teaching order. */
+  readonly glossary?: readonly GlossaryEntry[]
+  readonly bugs: readonly BugSpec[]
+  /** The rare situations that the mode's code handles. `sim --coverage` fails if one of them never occurs. */
+  readonly situations?: readonly Situation[]
+  /** V8's semi-space size (half of the young generation) in a node process, in MB. Default 1. */
+  readonly semiSpaceMb?: number
+  /** The operations that the mode's clients support. */
+  readonly operations: readonly string[]
+  /** Operations and keywords that only other modes have, each with the reason and an alternative. */
+  readonly unsupported?: Readonly<Record<string, string>>
+  /** Whether a node that lost its disk counts towards quorums at once, and gets its data back from the others. */
+  readonly refillsAfterDiskLoss?: true
+  /**
+   * Without `refillsAfterDiskLoss`: whether this status shows that a wiped node or helper counts towards quorums again. Omitted if it never
+   * does.
+   */
+  hasRecoveredFromDiskLoss?(status: unknown): boolean
+  /**
+   * Whether membership changes are entries in the replicated log: the leader handles them, and a new node catches up before it votes.
+   * Otherwise the request goes to the joining or leaving node.
+   */
+  readonly membershipInLog?: true
+  /** Returns the current members according to the nodes' statuses, or null while unknown. Omitted if every node is a member. */
+  membership?(nodes: readonly NodeView[]): { readonly members: readonly EndpointId[]; readonly voters: readonly EndpointId[] } | null
+  createNode(options: NodeMachineOptions): Machine
+  createClient(options: ClientMachineOptions): Machine
+  /** The kinds of helper process that the mode can run beside its nodes. */
+  readonly helperKinds?: readonly HelperKind[]
+  /** Returns the replica groups that these nodes form, by name (`g1`). Commands accept each name as a node set. */
+  groups?(nodes: readonly EndpointId[], settings: Settings): ReadonlyMap<string, readonly EndpointId[]>
+  /** Returns the helpers that these settings require, such as the load balancer `b0`. Default: none. */
+  helpers?(settings: Settings): readonly EndpointId[]
+  createHelper?(options: HelperMachineOptions): Machine
+  /** Checks the combination of settings and cluster size. Returns an error message (`n=7 is more than 5 nodes`), or null if it is valid. */
+  validateSettings?(settings: Settings, nodes: number): string | null
+  /** Whether the mode itself writes this key, outside any history. Reads of such a key are recorded but not checked. */
+  isInternalKey?(key: string, settings: Settings): boolean
+  /** Returns the key for the health probe's next read, which must be a key that is never written. Default: PROBE_KEY. */
+  probeKey?(turn: number, settings: Settings): string
+  predictHealth(view: FaultView): PredictedHealth
+  /**
+   * Returns what lost disks leave broken after `recover` has undone all faults, or null if the cluster heals by itself. In `view`, only the
+   * wiped processes are down. Default: the data is lost if `predictHealth` returns unhealthy.
+   */
+  findDeadEnd?(view: FaultView, helpers: readonly NodeView[]): DeadEnd | null
+  /**
+   * Returns how long the cluster may take to reach its predicted health, such as a few election timeouts. Omitted if that time is
+   * negligible.
+   */
+  settleTimeMs?(settings: Settings): number
+  /** Returns how long a stall of the host must last to trigger a leader change. Omitted in a mode without elections. */
+  failureTimeoutMs?(settings: Settings): number
+  readonly subjects: readonly SubjectSpec[]
+  readonly keySubjects?: readonly KeySubjectSpec[]
+  readonly viewCommands?: readonly ViewCommandSpec[]
+  readonly liveChecks?: readonly LiveCheckSpec[]
+  /** Mode-specific data operations. They must be listed in `operations` too. */
+  readonly dataCommands?: readonly DataCommandSpec[]
+  /** Administrative operations, which change the cluster but no data. They must be listed in `operations` too. */
+  readonly clusterCommands?: readonly ClusterCommandSpec[]
+  /** The mode-specific operations that a load can issue, with their default weights. Default: key operations only. */
+  readonly loadMix?: Readonly<Record<string, number>>
+  /** Mode-specific options of the data commands. */
+  readonly dataOptions?: readonly DataOptionSpec[]
+  /** Returns a leaving node's progress from its status, or null if it is not leaving. Omitted if nodes cannot leave. */
+  leaveProgress?(status: unknown): LeaveProgress | null
+  /** Returns a key's preference list, coordinator first, and the fallback nodes that currently replace some of its replicas. */
+  homes?(cluster: ClusterInspector, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
+  /** Returns the most recently written keys, or all keys, from the nodes' own state. A truncated history may not name them. */
+  recentKeys?(cluster: ClusterInspector): Promise<readonly string[]>
+  /** Returns whose copy serves a read: the leader's, any one node's, or the merge of several. Omitted if the nodes store no keys. */
+  readSource?(settings: Settings): ReadSource
+  /** Extracts a node's mode-specific counters from its status, for `metrics` and `metric(NAME)`. They count from the node's start. */
+  counters?(status: unknown): Readonly<Record<string, number>>
+  /** Summarizes the nodes' statuses. Without `settings`, facts that depend on them are omitted. */
+  summarize(nodes: readonly NodeView[], settings?: Settings): ClusterSummary
+  /**
+   * Builds a node's status row. `nodes` provides the others, for relative values such as lag. If omitted, only the process state is shown.
+   */
+  statusRow?(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow
+  /** Returns f, the number of failures that a cluster of this size tolerates. Omitted if that depends on which nodes fail. */
+  faultTolerance?(nodes: number): number
+  /** Returns the owners of the ring's partitions, according to the newest ring that any node has. Omitted in a mode without a ring. */
+  ringLayout?(nodes: readonly NodeView[], settings: Settings): RingLayout | null
+  /** Returns the assignment of shards to replica groups. `processes` includes the helpers. */
+  shardLayout?(processes: readonly NodeView[], settings: Settings): ShardLayout | null
+  /** Returns the state of the current job's tasks. `processes` includes the helpers. */
+  jobProgress?(processes: readonly NodeView[]): JobProgress | null
+  /** Creates a live checker of the mode's invariants. */
+  createInvariantWatch?(settings: Settings): InvariantWatch
+  /** Formats an event of `node` as one line for the user, or returns null for an event that only views use. */
+  describeEvent(node: EndpointId, event: { readonly type: string; readonly [field: string]: unknown }): string | null
+  /** Names of the checks that run at the end of every lab in this mode. */
+  readonly finalChecks: readonly string[]
+}

@@ -1,0 +1,87 @@
+/** Defines the exit codes, and derives them from results and errors. */
+import { unreachable } from '../protocol/assert.ts'
+import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
+
+export const exit = { passed: 0, failed: 1, usage: 2, environment: 3, unknown: 4, timeLimit: 124, interrupted: 130 } as const
+export type ExitCode = (typeof exit)[keyof typeof exit]
+
+/** Exit codes from highest to lowest priority. Any unlisted code still outranks `passed`. */
+const PRECEDENCE: readonly number[] = [exit.interrupted, exit.usage, exit.environment, exit.failed, exit.unknown, exit.timeLimit]
+
+/** Returns the code with the highest priority. For example, an interruption outranks a failure. */
+export function combineExitCodes(codes: readonly number[]): number {
+  for (const code of PRECEDENCE) if (codes.includes(code)) return code
+  return codes.find((code) => code !== exit.passed) ?? exit.passed
+}
+
+export function exitOfStatus(status: CaseStatus): ExitCode {
+  switch (status) {
+    case 'passed':
+    case 'skipped':
+      return exit.passed
+    case 'failed':
+      return exit.failed
+    case 'unknown':
+      return exit.unknown
+    case 'environment':
+      return exit.environment
+    default:
+      return unreachable(status)
+  }
+}
+
+/** An inconclusive check is `unknown`, never passed or failed. */
+export function statusOfCheck(check: CheckResult): 'passed' | 'failed' | 'unknown' {
+  if (check.verdict === 'unknown') return 'unknown'
+  return check.passed ? 'passed' : 'failed'
+}
+
+/** Returns the incidents that no lab command explains. Any of them fails the lab. */
+export function unexplainedIncidents({ incidents }: Pick<SuiteResult, 'incidents'>): readonly Incident[] {
+  return incidents.filter(({ explained }) => explained === null)
+}
+
+export function exitOfSuite(suite: SuiteResult): number {
+  const codes: number[] = suite.cases.map((one) => exitOfStatus(one.status))
+  codes.push(...suite.checks.map((check) => exitOfStatus(statusOfCheck(check))))
+  if (unexplainedIncidents(suite).length > 0) codes.push(exit.failed)
+  if (suite.cut === 'time-limit') codes.push(exit.timeLimit)
+  if (suite.cut === 'interrupted') codes.push(exit.interrupted)
+  return combineExitCodes(codes)
+}
+
+export function exitOfRun(run: RunResult): number {
+  return combineExitCodes([
+    ...run.suites.map(exitOfSuite),
+    ...(run.unwritten === undefined ? [] : [exit.environment]),
+    ...(run.missing === undefined ? [] : [exit.unknown]),
+  ])
+}
+
+export function exitCodeLabel(code: number): string {
+  switch (code) {
+    case exit.passed:
+      return 'passed'
+    case exit.failed:
+      return 'failed'
+    case exit.environment:
+      return 'environment'
+    case exit.unknown:
+      return 'unknown'
+    case exit.timeLimit:
+      return 'time limit'
+    case exit.interrupted:
+      return 'interrupted'
+    default:
+      return `exit ${code}`
+  }
+}
+
+const USAGE_ERROR_CODES: readonly unknown[] = ['usage', 'bad-history', 'unknown-model']
+
+/** Maps an uncaught error to an exit code: usage error, invariant violation, or otherwise environment failure. */
+export function exitOfError(error: unknown): ExitCode {
+  const code = error instanceof Error && 'code' in error ? error.code : null
+  if (USAGE_ERROR_CODES.includes(code)) return exit.usage
+  return code === 'invariant' ? exit.failed : exit.environment
+}

@@ -1,0 +1,136 @@
+/** GitHub Actions output: error annotations on lab lines, and the Markdown step summary. */
+
+import { isAbsolute } from 'node:path'
+import { escapeControls } from '../../util/control-characters.ts'
+import { exitCodeLabel, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import type { RunResult, SuiteResult } from '../result.ts'
+import { verdictTableOf } from '../verdict-table.ts'
+import {
+  describeEarlyEnd,
+  failureLocation,
+  failureSummary,
+  formatHealthTimeline,
+  formatReportDuration,
+  incidentLine,
+  incidentTitle,
+} from './shared-text.ts'
+import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
+
+/** GitHub shows ten error annotations per step and drops the rest. */
+const MAX_ANNOTATIONS = 10
+/** GitHub discards a summary over 1024 KB. A character takes at most 4 bytes, so this is safely below that. */
+const MAX_SUMMARY_CHARS = 200_000
+
+interface Annotation {
+  readonly file: string
+  readonly line: number
+  readonly title: string
+  readonly message: string
+}
+
+/** Workflow commands for the first ten failures, a line each. */
+export function githubAnnotations(run: RunResult): readonly string[] {
+  return run.suites
+    .flatMap(annotationsOfSuite)
+    .slice(0, MAX_ANNOTATIONS)
+    .map(
+      ({ file, line, title, message }) => `::error ${locationProperties(file, line)}title=${escapeProperty(title)}::${escapeData(message)}`,
+    )
+}
+
+/** GitHub needs a repository-relative path, so standard input and files outside the repository get no location. */
+function locationProperties(file: string, line: number): string {
+  return file === '-' || isAbsolute(file) ? '' : `file=${escapeProperty(file)},line=${line},`
+}
+
+function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
+  const blocks = suite.cases
+    .filter((one) => one.status !== 'passed' && one.status !== 'skipped')
+    .map((one) => ({
+      ...failureLocation(one),
+      title: `${one.heading} [${suite.mode}]`,
+      message: `${failureSummary(one)}\n${suite.reproduce}`,
+    }))
+  const checks = suite.checks
+    .filter((check) => statusOfCheck(check) !== 'passed')
+    .map((check) => ({
+      file: suite.file,
+      line: 1,
+      title: `${check.name} is ${check.verdict} [${suite.mode}]`,
+      message: `${check.why}\n${suite.reproduce}`,
+    }))
+  const incidents = unexplainedIncidents(suite).map((one) => ({
+    file: suite.file,
+    line: 1,
+    title: `${incidentTitle(one)} [${suite.mode}]`,
+    message: `${incidentLine(one)}\n${suite.reproduce}`,
+  }))
+  const cut = describeEarlyEnd(suite)
+  const ended =
+    cut === null
+      ? []
+      : [{ file: suite.file, line: cut.line, title: `${cut.title} [${suite.mode}]`, message: `${cut.why}\n${suite.reproduce}` }]
+  return [...blocks, ...checks, ...incidents, ...ended]
+}
+
+/** Markdown for the step summary: a row for each suite. */
+export function githubStepSummary(run: RunResult): string {
+  const lines = ['| lab | mode | result | time | observed health |', '|---|---|---|---|---|']
+  let length = 0
+  for (const [at, suite] of run.suites.entries()) {
+    const cells = [
+      suite.title,
+      suite.mode,
+      exitCodeLabel(exitOfSuite(suite)),
+      formatReportDuration(suite.ms),
+      formatHealthTimeline(suite.ribbon),
+    ]
+    const row = `| ${cells.map(escapeCell).join(' | ')} |`
+    length += row.length
+    if (length > MAX_SUMMARY_CHARS) {
+      lines.push('', `and ${run.suites.length - at} more`)
+      break
+    }
+    lines.push(row)
+  }
+  lines.push(...modeComparisonTables(run, MAX_SUMMARY_CHARS - length))
+  return `${lines.join('\n')}\n`
+}
+
+/** Adds a verdict table for each lab that ran in several modes, until the size limit is reached. */
+function modeComparisonTables(run: RunResult, maxChars: number): readonly string[] {
+  const lines: string[] = []
+  let remaining = maxChars
+  for (const { title, result, verdicts } of verdictTableOf(run).labs) {
+    if (verdicts.length === 0) continue
+    const modes = Object.keys(result)
+    const row = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |`
+    const body = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) =>
+      row([name, ...modes.map((mode) => byMode[mode] ?? '–')]),
+    )
+    const table = ['', row([title, ...modes]), `|${'---|'.repeat(modes.length + 1)}`, ...body]
+    remaining -= table.join('\n').length
+    if (remaining < 0) break
+    lines.push(...table)
+  }
+  return lines
+}
+
+/**
+ * Matches everything that GitHub Markdown treats as inline markup: emphasis, code, links, images, HTML, entities, tables, math and
+ * autolinks.
+ */
+const MARKUP = /[\\`*_~[\]()!<>&|#$:@]|(?<=www)\./gi
+
+function escapeCell(text: string): string {
+  return escapeControls(text.replace(/[\r\n]+/g, ' ')).replace(MARKUP, (char) => (char === '<' ? '&lt;' : `\\${char}`))
+}
+
+/** The runner unescapes the message and writes it to the log, so workflow commands in it must be neutralised too. */
+function escapeData(text: string): string {
+  return withoutWorkflowCommands(escapeControls(text)).replaceAll('%', '%25').replaceAll('\n', '%0A')
+}
+
+function escapeProperty(text: string): string {
+  return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C')
+}

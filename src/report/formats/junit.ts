@@ -1,0 +1,246 @@
+/**
+ * Writes the subset of JUnit XML that CI systems share: a suite per lab and mode, and a case per block and check. Failed and unknown map to
+ * `failure`, environment to `error`, and not run to `skipped`.
+ */
+
+import { unreachable } from '../../protocol/assert.ts'
+import { alignColumns } from '../../util/aligned-columns.ts'
+import { escapeControls } from '../../util/control-characters.ts'
+import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import type { CaseResult, CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from '../result.ts'
+import { tableCells, verdictTableOf } from '../verdict-table.ts'
+import {
+  describeEarlyEnd,
+  failureLines,
+  failureSummary,
+  formatHealthTimeline,
+  hostLossLine,
+  incidentLine,
+  incidentTitle,
+} from './shared-text.ts'
+import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
+
+interface TestCase {
+  readonly name: string
+  readonly file: string
+  readonly line: number
+  readonly seconds: number
+  readonly status: CaseStatus
+  /** The `type` attribute of a failure or error: failed, unknown, environment, death, finding, time-limit or interrupted. */
+  readonly type: string
+  readonly message: string
+  /** Must include the reason, because GitLab shows only the body. */
+  readonly body: string
+}
+
+export function toJunit(run: RunResult): string {
+  const suites = run.suites.map((suite) => ({ suite, cases: uniquelyNamedCases(suite) }))
+  const missing = (run.missing ?? []).map(missingCase)
+  const all = [...suites.flatMap(({ cases }) => cases), ...missing]
+  const xml = [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="splitbrain" ${countAttributes(all)} time="${seconds(run.ms)}">`,
+    ...suites.flatMap(({ suite, cases }) => suiteLines(run, suite, cases)),
+    ...missingSuite(missing),
+    ...tableSuite(run),
+    '</testsuites>',
+    '',
+  ].join('\n')
+  // The file may be printed into a CI log.
+  return withoutWorkflowCommands(xml, characterReference)
+}
+
+/** Reports missing CI slices as failures, so that a CI system that reads only this file does not show green. */
+function missingSuite(cases: readonly TestCase[]): readonly string[] {
+  if (cases.length === 0) return []
+  return [
+    `  <testsuite name="missing parts" ${countAttributes(cases)} time="0">`,
+    ...cases.flatMap((item) => caseLines(item, 'join')),
+    '  </testsuite>',
+  ]
+}
+
+function missingCase(why: string): TestCase {
+  return { name: why, file: 'result.json', line: 1, seconds: 0, status: 'unknown', type: 'unknown', message: why, body: why }
+}
+
+/** Adds the cross-mode verdict table as the output of an empty suite, if any lab ran in several modes. */
+function tableSuite(run: RunResult): readonly string[] {
+  const table = verdictTableOf(run)
+  if (table.labs.every(({ verdicts }) => verdicts.length === 0)) return []
+  return [
+    '  <testsuite name="verdicts, modes side by side" tests="0" failures="0" errors="0" skipped="0" time="0">',
+    `    <system-out>${escapeText(alignColumns(tableCells(table)).join('\n'))}</system-out>`,
+    '  </testsuite>',
+  ]
+}
+
+function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase[]): readonly string[] {
+  const name = `${suite.title} ${modeAndRound(suite)}`
+  const classname = `${className(suite.file)} ${modeAndRound(suite)}`
+  const properties = {
+    seed: suite.seed,
+    mode: suite.mode,
+    nodes: String(suite.nodes),
+    node: run.node,
+    version: run.version,
+    patience: String(run.patience),
+    reproduce: suite.reproduce,
+    ...suite.settings,
+  }
+  return [
+    `  <testsuite name="${escapeXml(name)}" file="${escapeXml(suite.file)}" ${countAttributes(cases)} time="${seconds(suite.ms)}" timestamp="${escapeXml(run.startedAt)}">`,
+    '    <properties>',
+    ...Object.entries(properties).map(([key, value]) => `      <property name="${escapeXml(key)}" value="${escapeXml(value)}"/>`),
+    '    </properties>',
+    ...cases.flatMap((item) => caseLines(item, classname)),
+    `    <system-out>${escapeText(transcript(suite))}</system-out>`,
+    '  </testsuite>',
+  ]
+}
+
+/** Maps `labs/dynamo/cap.md` to `labs.dynamo.cap`. Jenkins reads dots as package separators, so dots inside names are replaced. */
+function className(file: string): string {
+  const parts = file.replace(/\.md$/, '').split('/')
+  return parts
+    .filter((part) => part !== '')
+    .map((part) => part.replaceAll('.', '·'))
+    .join('.')
+}
+
+function modeAndRound({ mode, round }: SuiteResult): string {
+  return `[${mode}]${round > 1 ? ` round ${round}` : ''}`
+}
+
+/** Numbers repeated names, because CI systems keep only one case per class and name. */
+function uniquelyNamedCases(suite: SuiteResult): readonly TestCase[] {
+  const occurrences = new Map<string, number>()
+  return allCases(suite).map((item) => {
+    const occurrence = (occurrences.get(item.name) ?? 0) + 1
+    occurrences.set(item.name, occurrence)
+    return occurrence === 1 ? item : { ...item, name: `${item.name} (${occurrence})` }
+  })
+}
+
+function allCases(suite: SuiteResult): readonly TestCase[] {
+  const cases = [
+    ...suite.cases.map((item) => blockCase(item, suite)),
+    ...suite.checks.map((item) => checkCase(item, suite)),
+    ...unexplainedIncidents(suite).map((item) => incidentCase(item, suite)),
+  ]
+  const cut = describeEarlyEnd(suite)
+  if (cut === null) return cases
+  const ended: TestCase = {
+    name: cut.title,
+    file: suite.file,
+    line: cut.line,
+    seconds: 0,
+    status: suite.cut === 'interrupted' ? 'environment' : 'failed',
+    type: suite.cut,
+    message: cut.why,
+    body: `${cut.why}\n${reproduceLine(suite)}`,
+  }
+  return [...cases, ended]
+}
+
+function blockCase(block: CaseResult, suite: SuiteResult): TestCase {
+  const { file, line, heading, status } = block
+  const isOk = status === 'passed' || status === 'skipped'
+  return {
+    name: heading,
+    file,
+    line,
+    seconds: block.ms / 1000,
+    status,
+    type: status,
+    message: isOk ? (block.why ?? '') : failureSummary(block),
+    body: isOk ? '' : failureLines(block, suite).join('\n'),
+  }
+}
+
+function checkCase(check: CheckResult, suite: SuiteResult): TestCase {
+  const status = statusOfCheck(check)
+  const witness = check.witness.map((event) => JSON.stringify(event))
+  return {
+    name: `check ${check.name}`,
+    file: suite.file,
+    line: 1,
+    seconds: 0,
+    status,
+    type: status,
+    message: check.why,
+    body: [check.why, ...witness, reproduceLine(suite)].join('\n'),
+  }
+}
+
+function incidentCase(incident: Incident, suite: SuiteResult): TestCase {
+  return {
+    name: incidentTitle(incident),
+    file: suite.file,
+    line: 1,
+    seconds: 0,
+    status: 'failed',
+    type: incident.kind,
+    message: incidentLine(incident),
+    body: `${incidentLine(incident)}\n${reproduceLine(suite)}`,
+  }
+}
+
+function reproduceLine({ reproduce }: SuiteResult): string {
+  return `again     ${reproduce}`
+}
+
+function caseLines(item: TestCase, classname: string): readonly string[] {
+  const open = `    <testcase name="${escapeXml(item.name)}" classname="${escapeXml(classname)}" file="${escapeXml(item.file)}" line="${item.line}" time="${item.seconds.toFixed(3)}"`
+  const inner = outcomeLine(item)
+  return inner === null ? [`${open}/>`] : [`${open}>`, `      ${inner}`, '    </testcase>']
+}
+
+function outcomeLine(item: TestCase): string | null {
+  switch (item.status) {
+    case 'passed':
+      return null
+    case 'skipped':
+      return `<skipped message="${escapeXml(item.message)}"/>`
+    case 'failed':
+    case 'unknown':
+      return `<failure type="${item.type}" message="${escapeXml(item.message)}">${escapeText(item.body)}</failure>`
+    case 'environment':
+      return `<error type="${item.type}" message="${escapeXml(item.message)}">${escapeText(item.body)}</error>`
+    default:
+      return unreachable(item.status)
+  }
+}
+
+/** Formats each block's commands and answers, followed by the health timeline. */
+function transcript(suite: SuiteResult): string {
+  const blocks = suite.cases.flatMap((item) => [`## ${item.heading}`, ...item.commands.flatMap((c) => [`> ${c.command}`, c.actual])])
+  return [...blocks, formatHealthTimeline(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join('\n')
+}
+
+function countAttributes(cases: readonly TestCase[]): string {
+  const countOf = (...statuses: readonly CaseStatus[]): number => cases.filter((item) => statuses.includes(item.status)).length
+  return `tests="${cases.length}" failures="${countOf('failed', 'unknown')}" errors="${countOf('environment')}" skipped="${countOf('skipped')}"`
+}
+
+function seconds(ms: number): string {
+  return (ms / 1000).toFixed(3)
+}
+
+const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
+
+/** Escapes for both text and attributes. XML 1.0 cannot represent most control characters, so they become visible escape sequences. */
+export function escapeXml(text: string): string {
+  return escapeControls(text)
+    .replace(/[&<>"]/g, (char) => entities[char] ?? char)
+    .replace(/[\t\n]/g, characterReference)
+}
+
+function characterReference(char: string): string {
+  return `&#${char.charCodeAt(0)};`
+}
+
+/** Keeps line feeds literal for readability. That is safe only in text: in an attribute they would become spaces. */
+function escapeText(text: string): string {
+  return escapeXml(text).replaceAll('&#10;', '\n')
+}

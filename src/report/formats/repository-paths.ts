@@ -1,0 +1,37 @@
+/** Rewrites result paths relative to the repository root, which CI systems need in order to link a failure to its line. */
+import { realpathSync } from 'node:fs'
+import { isAbsolute, relative, resolve } from 'node:path'
+import type { RunResult } from '../result.ts'
+
+export function repositoryRoot({ GITHUB_WORKSPACE, CI_PROJECT_DIR }: Readonly<Record<string, string | undefined>>): string | null {
+  return GITHUB_WORKSPACE || CI_PROJECT_DIR || null
+}
+
+/** A file outside the repository gets its absolute path, and standard input stays `-`. */
+export function withRepositoryPaths(run: RunResult, root: string | null, cwd = process.cwd()): RunResult {
+  if (root === null) return run
+  const from = realPathOrSelf(root)
+  const toRepositoryPath = (file: string): string => {
+    if (file === '-') return file
+    const path = resolve(cwd, file)
+    const inside = relative(from, realPathOrSelf(path))
+    return inside.startsWith('..') || isAbsolute(inside) ? path : inside
+  }
+  return {
+    ...run,
+    suites: run.suites.map((suite) => ({
+      ...suite,
+      file: toRepositoryPath(suite.file),
+      cases: suite.cases.map((one) => ({ ...one, file: toRepositoryPath(one.file) })),
+    })),
+  }
+}
+
+/** Resolves symlinks, since a CI runner's workspace may be one. */
+function realPathOrSelf(path: string): string {
+  try {
+    return realpathSync(path)
+  } catch {
+    return path
+  }
+}

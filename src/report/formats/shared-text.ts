@@ -1,0 +1,157 @@
+/** Text fragments shared by the reporters: durations, stalls, incidents and failure details. */
+import { formatHistoryTime, plural } from '../../checkers/explain/value-format.ts'
+import type { LabEvent } from '../../history/event-types.ts'
+import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
+
+/** A shorter host stall cannot explain a failure, because election and operation timeouts are longer. */
+const SIGNIFICANT_STALL_MS = 250
+
+/** Returns the stalls that are long enough to have caused a failure. */
+export function significantStalls(stalls: readonly Stall[]): readonly Stall[] {
+  return stalls.filter(({ ms }) => ms >= SIGNIFICANT_STALL_MS)
+}
+
+const LAST_EVENTS = 10
+
+/** Formats as `250ms`, `3.0s` or `2m 5s`. Rounds before splitting into minutes, so that `60s` never appears. */
+export function formatReportDuration(ms: number): string {
+  if (Math.round(ms) < 1000) return `${Math.round(ms)}ms`
+  const tenths = Math.round(ms / 100)
+  if (tenths < 600) return `${(tenths / 10).toFixed(1)}s`
+  const seconds = Math.round(ms / 1000)
+  return `${Math.floor(seconds / 60)}m ${seconds % 60}s`
+}
+
+/** Returns text such as `healthy 3.0s | degraded 6.1s | unhealthy 4.2s`. */
+export function formatHealthTimeline(ribbon: readonly HealthSpan[]): string {
+  return ribbon.map((one) => `${one.state} ${(one.ms / 1000).toFixed(1)}s`).join(' | ')
+}
+
+export function eventLine(event: LabEvent): string {
+  return `# +${formatHistoryTime(event.time)} ${event.text ?? event.type}`
+}
+
+/** Formats the last events that have a text. Stalls are listed separately, because they would crowd out the others. */
+export function eventLines(events: readonly LabEvent[], max: number): readonly string[] {
+  return events
+    .filter(({ type, text }) => text !== undefined && type !== 'stall')
+    .slice(-max)
+    .map(eventLine)
+}
+
+/** Marks an expected violation as such, since a tick next to a bare `invalid` would look contradictory. */
+export function formatCheckVerdict({ verdict, passed }: Pick<CheckResult, 'verdict' | 'passed'>): string {
+  return passed && verdict === 'invalid' ? 'invalid, as this lab expects' : verdict
+}
+
+export function describeStall({ ms, stopped }: Stall): string {
+  return stopped === true ? `the lab was stopped for ${formatReportDuration(ms)}` : `the machine stalled ${Math.round(ms)} ms`
+}
+
+export function stallLine(stall: Stall): string {
+  return `${describeStall(stall)} (${stall.where}, +${formatHistoryTime(stall.time)})`
+}
+
+/** A busy host can produce hundreds of stalls. */
+const MAX_STALLS = 3
+
+/** Lists the longest significant stalls in time order, and counts the rest. */
+export function stallLines(stalls: readonly Stall[]): readonly string[] {
+  const significant = significantStalls(stalls)
+  const longest = [...significant].sort((a, b) => b.ms - a.ms).slice(0, MAX_STALLS)
+  const others = significant.length - longest.length
+  const lines = significant.filter((stall) => longest.includes(stall)).map(stallLine)
+  return others === 0 ? lines : [...lines, `and ${plural(others, 'more stall')}, all shorter`]
+}
+
+/** Names the requirement that the incident violates. */
+export function incidentTitle({ kind }: Incident): string {
+  return kind === 'death' ? 'no node dies by itself' : 'no worse than the faults allow'
+}
+
+export function incidentLine({ time, kind, text }: Incident): string {
+  return `${text} (+${formatHistoryTime(time)})${kind === 'death' ? ', and no command of the lab explains it' : ''}`
+}
+
+/** Describes a suite that was interrupted or timed out: the requirement, the reason and the line. Returns null if it ran to the end. */
+export function describeEarlyEnd(suite: SuiteResult): { readonly title: string; readonly why: string; readonly line: number } | null {
+  const at = commandAtEarlyEnd(suite)
+  const line = at?.line ?? 1
+  const where = at === null ? '' : `: ${at.text}`
+  switch (suite.cut) {
+    case 'none':
+      return null
+    case 'interrupted':
+      return { title: 'not interrupted', why: `the run was interrupted${where}`, line }
+    case 'time-limit':
+      return { title: 'within the time limit', why: `the lab reached its time limit${where}`, line }
+  }
+}
+
+/** Returns the command that was running when the suite was interrupted or timed out, or null. */
+export function commandAtEarlyEnd({ cases }: Pick<SuiteResult, 'cases'>): { readonly line: number; readonly text: string } | null {
+  const running = cases.flatMap(({ file, status, commands }) => {
+    const command = status === 'passed' || status === 'skipped' ? abortedCommand(commands) : null
+    return command === null ? [] : [{ line: command.line, text: `${file}:${command.line}  ${command.command} was running` }]
+  })
+  return running.at(-1) ?? null
+}
+
+/**
+ * In a block that did not fail, any command that did not pass was aborted. Returns the last one, since earlier ones ran in the background.
+ */
+export function abortedCommand(commands: readonly CommandResult[]): CommandResult | null {
+  return commands.findLast(({ passed }) => !passed) ?? null
+}
+
+/** Returns null if the host dropped no datagrams. */
+export function hostLossLine(losses: readonly HostLoss[]): string | null {
+  if (losses.length === 0) return null
+  const sum = losses.reduce((all, { datagrams }) => all + datagrams, 0)
+  return `this machine dropped ${sum} datagrams that no rule explains (${losses.map((one) => `${one.where} ${one.datagrams}`).join(', ')})`
+}
+
+/**
+ * Returns the command that failed the block. That need not be the first failed one in the file, which may have run in the background and
+ * failed later.
+ */
+export function failedCommand({ commands, why }: CaseResult): CommandResult | null {
+  const failed = commands.filter(({ passed }) => !passed)
+  return failed.find(({ command }) => why?.startsWith(`${command}: `)) ?? failed[0] ?? null
+}
+
+/** Returns the location of the failed command, or else of the block. */
+export function failureLocation(result: CaseResult): { readonly file: string; readonly line: number } {
+  return { file: result.file, line: failedCommand(result)?.line ?? result.line }
+}
+
+export function failureSummary(result: CaseResult): string {
+  if (result.why !== null) return result.why
+  const command = failedCommand(result)
+  return command === null ? result.status : `${command.command}: ${command.actual}`
+}
+
+/** Formats the details of a failed block: command, expected and actual output, stalls, last events and the reproduction command. */
+export function failureLines(result: CaseResult, suite: Pick<SuiteResult, 'reproduce'>): readonly string[] {
+  const command = failedCommand(result)
+  const lines: string[] = []
+  if (command !== null) {
+    lines.push(
+      `command   ${command.command}`,
+      ...hangingIndent('expected  ', command.expected ?? 'ok'),
+      ...hangingIndent('actual    ', command.actual),
+    )
+  }
+  // Omit `why` when it only repeats the failed command's output.
+  if (result.why !== null && (command === null || !result.why.endsWith(command.actual)))
+    lines.push(...hangingIndent('why       ', result.why))
+  lines.push(...stallLines(result.stalls))
+  const events = eventLines(result.events, LAST_EVENTS)
+  if (events.length > 0) lines.push('last events', ...events.map((event) => `  ${event}`))
+  lines.push(`again     ${suite.reproduce}`)
+  return lines
+}
+
+function hangingIndent(label: string, text: string): readonly string[] {
+  return text.split('\n').map((line, at) => (at === 0 ? label : ' '.repeat(label.length)) + line)
+}

@@ -1,0 +1,62 @@
+/**
+ * Exports events for ShiViz (https://bestchai.bitbucket.io/shiviz/), two lines each: `host {"host":3,"other":1}` and a description. ShiViz
+ * requires each host's own counter to start at 1 and grow by one. A busy run records only some messages, so the events are renumbered.
+ */
+
+import type { StampedEvent } from '../../events/causality/stamped-events.ts'
+import { type EventName, parseEventName } from '../../protocol/event-stamps.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { escapeControls } from '../../util/control-characters.ts'
+
+/** The value for ShiViz's "log parsing regular expression" field. ShiViz's default would expect the description first. */
+export const SHIVIZ_REGEX = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'
+
+/**
+ * In an uploaded file, ShiViz reads line 1 as the regular expression and line 2 as the execution delimiter, which is empty here (see its
+ * js/shiviz.js).
+ */
+export function shivizLog(all: readonly StampedEvent[]): string {
+  const hosts = new Map<EndpointId, EventName[]>()
+  for (const { name } of all) {
+    const event = parseEventName(name)
+    if (event === null) continue
+    const hostEvents = hosts.get(event.id)
+    if (hostEvents === undefined) hosts.set(event.id, [event])
+    else hostEvents.push(event)
+  }
+  for (const events of hosts.values()) events.sort(compareEvents)
+  const inOrder = [...all].sort((a, b) => a.atNs - b.atNs)
+  const events = inOrder.map((event) => `${event.id} ${JSON.stringify(vectorClockOf(event, hosts))}\n${eventText(event)}\n`)
+  return `${SHIVIZ_REGEX}\n\n${events.join('')}`
+}
+
+/** For each host, counts its recorded events in the causal past of this event, including the event itself. */
+function vectorClockOf({ stamp }: StampedEvent, hosts: ReadonlyMap<EndpointId, readonly EventName[]>): Readonly<Record<string, number>> {
+  const clock: Record<string, number> = {}
+  for (const entry of stamp.split(' ').slice(1)) {
+    const event = parseEventName(entry)
+    const count = event === null ? 0 : countUpTo(hosts.get(event.id) ?? [], event)
+    if (event !== null && count > (clock[event.id] ?? 0)) clock[event.id] = count
+  }
+  return clock
+}
+
+function countUpTo(events: readonly EventName[], last: EventName): number {
+  let [low, high] = [0, events.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    const event = events[middle]
+    if (event !== undefined && compareEvents(event, last) <= 0) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+function compareEvents(a: EventName, b: EventName): number {
+  return a.incarnation - b.incarnation || a.count - b.count
+}
+
+function eventText({ what, to, arrivedNs, name }: StampedEvent): string {
+  const text = to === null ? what : `${what} to ${to}${arrivedNs === null ? ', dropped' : ''}`
+  return `${escapeControls(text.replace(/\s+/g, ' ')).trim() || 'event'} (${name})`
+}

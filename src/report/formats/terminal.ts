@@ -1,0 +1,111 @@
+/** The terminal reporter: live progress, failure details after each suite, and a final verdict table. */
+import { plural } from '../../checkers/explain/value-format.ts'
+import { unreachable } from '../../protocol/assert.ts'
+import { alignColumns } from '../../util/aligned-columns.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
+import { exit, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
+import { tableCells, verdictTableOf } from '../verdict-table.ts'
+import {
+  commandAtEarlyEnd,
+  failureLines,
+  failureLocation,
+  formatCheckVerdict,
+  formatHealthTimeline,
+  formatReportDuration,
+  hostLossLine,
+  incidentLine,
+  stallLine,
+} from './shared-text.ts'
+
+const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
+
+/** Returns the lines to print for a run event. With several jobs, each suite is printed whole when it ends, to avoid interleaving. */
+export function progressLines(event: RunEvent, jobs: number): readonly string[] {
+  switch (event.type) {
+    case 'suite-start':
+      return jobs > 1 ? [] : ['', suiteTitle(event)]
+    case 'case-end':
+      return jobs > 1 ? [] : [caseLine(event.result)]
+    case 'suite-end':
+      return jobs > 1
+        ? ['', suiteTitle(event.result), ...event.result.cases.map(caseLine), ...suiteEnd(event.result)]
+        : suiteEnd(event.result)
+    default:
+      return unreachable(event)
+  }
+}
+
+function suiteTitle({ file, title, mode, round }: Pick<SuiteResult, 'file' | 'title' | 'mode' | 'round'>): string {
+  return `${file}  ${title}  [${mode}]${round > 1 ? `  round ${round}` : ''}`
+}
+
+function caseLine(result: CaseResult): string {
+  const skipped = result.why === null ? 'skipped' : `skipped: ${result.why}`
+  return `  ${STATUS_GLYPHS[result.status]} ${result.heading}  ${result.status === 'skipped' ? skipped : formatReportDuration(result.ms)}`
+}
+
+function suiteEnd(suite: SuiteResult): readonly string[] {
+  const reproduce = commandHint(suite.reproduce)
+  const lines = suite.checks.map((check) => `  ${STATUS_GLYPHS[statusOfCheck(check)]} ${checkLine(check)}`)
+  if (suite.ribbon.length > 0) lines.push(`  ${formatHealthTimeline(suite.ribbon)}`)
+  const lost = hostLossLine(suite.hostLoss)
+  if (lost !== null) lines.push(`  ${lost}`)
+  for (const result of suite.cases) {
+    if (result.status === 'passed' || result.status === 'skipped') continue
+    const { file, line } = failureLocation(result)
+    lines.push(
+      '',
+      `  ${file}:${line}  ${result.heading}  ${result.status}`,
+      ...failureLines(result, { reproduce }).map((text) => `    ${text}`),
+    )
+  }
+  for (const check of suite.checks) {
+    if (statusOfCheck(check) === 'passed') continue
+    lines.push('', `  ${suite.file}  check ${check.name}: ${check.verdict}`, `    why       ${check.why}`)
+    lines.push(...check.witness.map((event) => `    ${JSON.stringify(event)}`), `    again     ${reproduce}`)
+  }
+  const incidents = unexplainedIncidents(suite).map(incidentLine)
+  if (incidents.length > 0) lines.push('', ...incidents.map((line) => `  ${STATUS_GLYPHS.failed} ${line}`), `    again     ${reproduce}`)
+  if (suite.cut === 'time-limit') {
+    const at = commandAtEarlyEnd(suite)
+    lines.push(
+      '',
+      `  stopped at its time limit after ${formatReportDuration(suite.ms)}`,
+      ...(at === null ? [] : [`    ${at.text}`]),
+      `    again     ${reproduce}`,
+    )
+  }
+  if (suite.cut === 'interrupted') lines.push('', '  interrupted')
+  if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
+  return lines
+}
+
+function checkLine(check: CheckResult): string {
+  const label = `${check.name}: ${formatCheckVerdict(check)}`
+  if (check.operations === 0) return label
+  const open = check.open > 0 ? `, ${check.open} of unknown outcome` : ''
+  return `${label} (${plural(check.operations, 'operation')}${open})`
+}
+
+function worstStall({ stalls }: SuiteResult): string {
+  const worst = stalls.reduce((longest, one) => (one.ms > longest.ms ? one : longest))
+  return `${stallLine(worst)}, the longest of ${stalls.length}`
+}
+
+/** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. */
+export function formatVerdictTable(run: RunResult): readonly string[] {
+  const lines = alignColumns(tableCells(verdictTableOf(run)))
+  const passed = run.suites.filter((suite) => exitOfSuite(suite) === exit.passed).length
+  const patience = run.patience === 1 ? '' : `, patience ${run.patience}`
+  const unwritten = (run.unwritten ?? []).map((why) => `${STATUS_GLYPHS.environment} ${why}`)
+  const missing = (run.missing ?? []).map((why) => `${STATUS_GLYPHS.unknown} ${why}`)
+  return [
+    '',
+    ...lines,
+    '',
+    ...unwritten,
+    ...missing,
+    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${patience}`,
+  ]
+}

@@ -1,0 +1,127 @@
+/** Renders a run as one self-contained HTML file that is readable without scripts. The output is deterministic for a given recording. */
+import { shellQuote } from '../../util/io/command-hint.ts'
+import { formatReportDuration } from '../formats/shared-text.ts'
+import type { ReportData } from '../recording/model.ts'
+import { PAGE_SCRIPT } from './browser-script.ts'
+import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
+import { labTranscriptSection } from './sections/lab-transcript.ts'
+import { partitionsSection } from './sections/partitions.ts'
+import { runDetailsSection } from './sections/run-details.ts'
+import { spaceTimeSection } from './sections/space-time-diagrams.ts'
+import { throughputLatencySection } from './sections/throughput-latency.ts'
+import { timelineSection } from './sections/timeline.ts'
+import { outcomeBadge, runOutcomeLabel, verdictsSection } from './sections/verdicts.ts'
+import { collectHighlights, violationsSection } from './sections/violations.ts'
+import { statusBadge } from './status-badge.ts'
+import { HATCH_PATTERNS, PAGE_STYLES } from './styles.ts'
+
+interface Section {
+  readonly id: string
+  readonly name: string
+  readonly content: Html
+}
+
+/** `tooLarge` is the page's size in bytes, given only if it could not be reduced below the limit. */
+export function renderRunPage(recording: ReportData, tooLarge: number | null = null): string {
+  const highlights = collectHighlights(recording)
+  const sections: readonly Section[] = [
+    { id: 'verdicts', name: 'Verdicts', content: verdictsSection(recording) },
+    { id: 'violations', name: 'Why this result is wrong', content: violationsSection(recording, highlights) },
+    { id: 'timeline', name: 'The run over time', content: timelineSection(recording, highlights) },
+    { id: 'apart', name: 'Who reached whom', content: partitionsSection(recording) },
+    { id: 'load', name: 'Throughput and latency', content: throughputLatencySection(recording) },
+    { id: 'moments', name: 'Messages', content: spaceTimeSection(recording, highlights) },
+    { id: 'lab', name: recording.lab === null ? 'What was typed' : 'The lab', content: labTranscriptSection(recording) },
+    { id: 'facts', name: 'Details', content: runDetailsSection(recording) },
+  ].filter(({ content }) => content !== EMPTY_HTML)
+  const title = titleOf(recording)
+  return html`<!doctype html>
+<html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
+<title>${`${title}: ${runOutcomeLabel(recording) ?? 'no result'}`}</title>
+<style>${PAGE_STYLES}</style></head>
+<body><a class="skip" href="#verdicts">To the verdicts</a>
+${HATCH_PATTERNS}
+${header(recording, title)}
+${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, more than a page should have: less of the run could not be shown.</p>`}
+<nav aria-label="On this page"><ul>${sections.map(({ id, name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>
+<main>${sections.map(({ content }) => content)}</main>
+<script type="application/json" id="run">${jsonInScript(machineReadableSummary(recording))}</script>
+<script>${PAGE_SCRIPT}</script>
+</body></html>
+`.source
+}
+
+function titleOf({ result, story, lab }: ReportData): string {
+  const lesson = /^#\s+(.+)$/m.exec(lab?.text ?? '')?.[1]
+  // A cluster that `reset` replaced has a session result, which lacks the lab's title.
+  if (result?.kind === 'session' && lesson !== undefined) return `${lesson} (before a reset)`
+  return result?.title ?? lesson ?? `A session of ${story.started.mode === '' ? 'an unknown mode' : story.started.mode}`
+}
+
+function header(recording: ReportData, title: string): Html {
+  const { result, story, endNs, name } = recording
+  const seed = result?.seed ?? (story.started.seed === null ? null : String(story.started.seed))
+  const started = startedAt(name)
+  const round = result !== null && result.round > 1 ? html`<li>round ${result.round}</li>` : EMPTY_HTML
+  const bug =
+    story.started.bug === 'none'
+      ? EMPTY_HTML
+      : html`<li>${statusBadge('open', `this run has a bug switched on: ${story.started.bug}`)}</li>`
+  const tolerates = story.tolerates === null ? '' : `, ${story.tolerates} may fail`
+  return html`<header><p class="outcome">${outcomeBadge(recording)}</p>
+<h1>${title}</h1>
+<ul class="about"><li>mode <strong>${result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul>
+${reproductionHelp(recording)}</header>`
+}
+
+/** The page may be read on any machine, so commands use the `node bin/…` form that works in every clone. */
+function reproductionHelp(recording: ReportData): Html {
+  const { result, lab, name } = recording
+  const command = reproductionCommand(recording)
+  const isResumed = command.startsWith('splitbrain --resume ')
+  const isLab = result?.kind === 'lab'
+  const about = isLab
+    ? 'Run this lab again:'
+    : isResumed
+      ? 'Let the cluster go on once more from the same data:'
+      : `Open a new lab with the same ${result === null && recording.story.started.seed === null ? 'settings' : 'seed'}. It is empty, without ${lab === null ? 'your' : 'these'} commands:`
+  const replayHint = isLab
+    ? EMPTY_HTML
+    : html`<p class="note">See this run again, step by step:</p>${commandBox(`splitbrain replay ${shellQuote(name)}`)}`
+  return html`${replayHint}<p class="note">${about}</p>${commandBox(command)}
+<p class="note">Type it in the folder of Splitbrain. If Splitbrain is installed, <code>splitbrain</code> is enough in place of <code>${PROGRAM}</code>.</p>`
+}
+
+const PROGRAM = 'node bin/splitbrain.js'
+
+function commandBox(command: string): Html {
+  return html`<div class="again"><code data-copy="">${command.replace(/^splitbrain(?= )/, PROGRAM)}</code></div>`
+}
+
+/** Without a result, builds a command that opens a lab with the same mode, size and seed. */
+function reproductionCommand({ result, story }: ReportData): string {
+  if (result !== null) return result.reproduce
+  const { mode, nodes, seed, bug } = story.started
+  return `splitbrain --mode ${mode} --nodes ${nodes}${seed === null ? '' : ` --seed ${seed}`}${bug === 'none' ? '' : ` --bug ${bug}`}`
+}
+
+/** Parses the start time from a folder name such as `20261120-152656.435-61-7356.1`. Rendering never reads the clock. */
+function startedAt(name: string): string | null {
+  const found = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)/.exec(name)
+  return found === null ? null : `${found[1]}-${found[2]}-${found[3]} ${found[4]}:${found[5]}:${found[6]} UTC`
+}
+
+function machineReadableSummary(recording: ReportData): unknown {
+  const { result, story, judgements, name } = recording
+  return {
+    format: 1,
+    run: name,
+    title: titleOf(recording),
+    outcome: runOutcomeLabel(recording),
+    mode: result?.mode ?? story.started.mode,
+    nodes: story.started.nodes,
+    seed: result?.seed ?? story.started.seed,
+    reproduce: reproductionCommand(recording),
+    checks: judgements.map(({ name: check, verdict, why }) => ({ check, verdict, why })),
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Report section with the lab text, each block's result and each command's answer. For an interactive session it shows the typed commands.
+ */
+import { plural } from '../../../checkers/explain/value-format.ts'
+import { formatReportDuration } from '../../formats/shared-text.ts'
+import { type BlockResults, collectBlockResults, type ShownCase } from '../../recording/block-results.ts'
+import type { LabText, RecordedCommand, ReportData } from '../../recording/model.ts'
+import type { CommandResult } from '../../result.ts'
+import { formatRunTime } from '../charts/time-axis.ts'
+import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
+import { type FenceText, renderInline, renderMarkdown } from '../markdown-renderer.ts'
+import { parseReportQuestion } from '../prediction-parser.ts'
+import { badgeToneOf, statusBadge } from '../status-badge.ts'
+
+/** An answer can have many lines, such as the output of `nodes`. */
+const MAX_ANSWER_CHARS = 4_000
+/** The largest bundled lab has 8 kB. */
+const MAX_LAB_CHARS = 150_000
+
+export function labTranscriptSection({ lab, result, story }: ReportData): Html {
+  if (lab !== null) return labSection(lab, collectBlockResults(result, story))
+  return sessionTranscript(story.commands, story.commandsLeft)
+}
+
+function labSection({ file, text }: LabText, { cases, typed }: BlockResults): Html {
+  return html`<section id="lab" aria-labelledby="lab-title"><h2 id="lab-title">The lab, and what came of it</h2>
+<p class="note"><code>${file}</code></p>
+<div class="lesson">${renderMarkdown(truncateText(text, MAX_LAB_CHARS), (fence) => drawFence(fence, cases))}</div>
+${text.length > MAX_LAB_CHARS ? html`<p class="note">Not shown: the rest of the text, ${text.length - MAX_LAB_CHARS} characters.</p>` : EMPTY_HTML}
+${typed.length === 0 ? EMPTY_HTML : html`<h3>What was typed besides</h3>${typedLines(typed)}`}
+</section>`
+}
+
+function drawFence(fence: FenceText, cases: readonly ShownCase[]): Html | null {
+  const [word, ...rest] = fence.info.split(/\s+/)
+  if (word === 'predict') return renderPrediction(fence)
+  if (word !== 'lab') return null
+  const result = cases.find(({ line }) => line === fence.line)
+  if (result === undefined)
+    return html`<div class="block"><p class="block-head">${statusBadge('quiet', rest[0] === undefined ? 'not run' : `for ${rest[0]}`)}</p>${renderNotRun(fence.body)}</div>`
+  const unreached = unreachedCommands(fence, result)
+  return html`<div class="block block-${result.status}"><p class="block-head">${statusBadge(badgeToneOf(result.status), result.status)} <span class="when">${result.status === 'skipped' ? '' : formatReportDuration(result.ms)}</span></p>
+${result.why === null ? EMPTY_HTML : html`<p class="why">${result.why}</p>`}
+${result.commands.map(renderCommand)}${unreached.length === 0 ? EMPTY_HTML : renderNotRun(unreached)}</div>`
+}
+
+function unreachedCommands({ body, line }: FenceText, { commands }: ShownCase): readonly string[] {
+  const steps = body.map((text, i) => ({ text, line: line + 1 + i })).filter(({ text }) => /^>(?:[ \t]|$)/.test(text))
+  const answered = new Set(commands.map((one) => one.line))
+  // A run without `result.json` has no line numbers for its commands, so match them by count.
+  if (answered.has(0)) return steps.slice(commands.length).map(({ text }) => text)
+  return steps.filter((step) => !answered.has(step.line)).map(({ text }) => text)
+}
+
+function renderCommand({ command: text, passed, expected, actual, ms, lateMs }: CommandResult): Html {
+  const wrong = passed ? EMPTY_HTML : html`<p class="expected">expected ${expected === null ? 'ok' : html`<code>${expected}</code>`}</p>`
+  const late = lateMs > 50 ? `, ${formatReportDuration(lateMs)} late` : ''
+  return html`<div class="command${passed ? '' : ' wrong'}"><p><code class="typed">${truncateText(text, MAX_LINE_CHARS)}</code> <span class="when">${formatReportDuration(ms)}${late}</span></p><pre class="answer">${truncateText(actual, MAX_ANSWER_CHARS)}</pre>${wrong}</div>
+`
+}
+
+function renderNotRun(lines: readonly string[]): Html {
+  return html`<pre class="unrun">${lines.join('\n')}</pre>`
+}
+
+/** The answer is collapsed, so that the report's reader can guess first. */
+function renderPrediction({ body }: FenceText): Html {
+  const { question, choices, because } = parseReportQuestion(body)
+  return html`<div class="predict"><p>${renderInline(question)}</p><ul>${choices.map(
+    ({ text }) => html`<li>${renderInline(text)}</li>
+`,
+  )}</ul><details><summary>Answer</summary>${choices.filter(({ right }) => right).map(({ text }) => html`<p><strong>${renderInline(text)}</strong></p>`)}${because === '' ? EMPTY_HTML : html`<p>${renderInline(because)}</p>`}${choices
+    .filter(({ why }) => why !== undefined)
+    .map(({ text, why }) => html`<p>Not “${renderInline(text)}”: ${renderInline(why ?? '')}</p>`)}</details></div>`
+}
+
+function sessionTranscript(commands: readonly RecordedCommand[], omitted: number): Html {
+  if (commands.length === 0) return EMPTY_HTML
+  return html`<section id="lab" aria-labelledby="lab-title"><h2 id="lab-title">What was typed</h2>
+${typedLines(commands)}
+${omitted > 0 ? html`<p class="note">Not shown: ${plural(omitted, 'older command')}.</p>` : EMPTY_HTML}</section>`
+}
+
+function typedLines(commands: readonly RecordedCommand[]): Html {
+  return html`<div class="lesson">${commands.map(
+    ({ atNs, text, author, answer }) =>
+      html`<div class="command"><p><span class="when">${formatRunTime(atNs)}</span> <code class="typed">${truncateText(text, MAX_LINE_CHARS)}</code>${author === 'person' ? '' : ` (${author})`}</p>${answer === null ? EMPTY_HTML : html`<pre class="answer">${truncateText(answer.text, MAX_ANSWER_CHARS)}</pre>`}</div>
+`,
+  )}</div>`
+}

@@ -1,0 +1,151 @@
+/** Report section with one chart of the whole run: health, faults, lab blocks, nodes and clients. */
+import { plural } from '../../../checkers/explain/value-format.ts'
+import type { BlockMark, ClientTrack, EventSummary, ReportData } from '../../recording/model.ts'
+import { clientRow, type Highlights } from '../charts/client-row.ts'
+import { healthRow } from '../charts/health-row.ts'
+import { barExtent, type ChartRow, type ChartRule, renderLaneChart } from '../charts/lane-chart.ts'
+import { timelineLegend } from '../charts/legend.ts'
+import { nodeRow } from '../charts/node-row.ts'
+import { formatRunTime, linearTimeAxis, roundPx, type TimeAxis } from '../charts/time-axis.ts'
+import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
+
+const MAX_CLIENTS = 24
+const MAX_NODES = 40
+/** With more faults than this, their vertical rules would hide the lanes. */
+const MAX_RULES = 60
+const NUMBER_WIDTH = 16
+
+export function timelineSection(recording: ReportData, highlights: Highlights): Html {
+  const { story, overview, clients, endNs } = recording
+  const axis = linearTimeAxis(0, Math.max(endNs, 1))
+  const shownClients = selectClients(clients, highlights)
+  const shownNodes = overview.lanes.slice(0, MAX_NODES)
+  const rows: ChartRow[] = [
+    healthRow('observed', overview.observed, axis, 20),
+    healthRow('predicted', overview.predicted, axis, 8),
+    ...(story.marks.length === 0 ? [] : [faultRow(story, axis)]),
+    ...(story.blocks.length === 0 ? [] : [blockRow(story.blocks, axis)]),
+    ...shownNodes.map((lane) => nodeRow(lane, story, axis)),
+    ...shownClients.map((track) => clientRow(track, highlights, axis, recording.lab !== null)),
+  ]
+  const rules = story.marks.length > MAX_RULES ? [] : story.marks.map(({ atNs, kind }): ChartRule => ({ atNs, kind }))
+  return html`<section id="timeline" aria-labelledby="timeline-title"><h2 id="timeline-title">The run over time</h2>
+<div class="scroll" tabindex="0" role="region" aria-label="The run over time, scrolls sideways" data-zoom="">
+${renderLaneChart({ title: 'The run over time', description: chartDescription(recording), axis, rows, rules })}
+</div>
+${timelineLegend(story.drawn, story.leaders.length > 0)}
+${clients.length === 0 ? EMPTY_HTML : html`<p class="note">The rows below the servers are clients. The checker reads every key before a verdict.</p>`}
+${omissionNotes([
+  [clients.length - shownClients.length, 'client', omittedClientsSuffix(clients, shownClients)],
+  [story.lanes.length - shownNodes.length, 'node', ''],
+  [story.blocksLeft, 'step', ' before these'],
+  [story.marksLeft, 'fault or end of a fault', ' before these', 'faults and ends of faults'],
+  [
+    overview.changesLeft,
+    'change of health or of a node',
+    '; where changes were fast, each state is drawn once, with its total time',
+    'changes of health and of nodes',
+  ],
+])}
+${clients.some(({ single }) => single === null) ? html`<p class="note">Many operations close together are drawn as one band. The diagrams of messages below show them one by one.</p>` : EMPTY_HTML}
+${resetsNote(recording)}
+${story.drawn ? EMPTY_HTML : html`<p class="note">This run did not record what its nodes were over time.</p>`}
+${faultList(story)}
+</section>`
+}
+
+/** Lists the `splitbrain report` commands for the clusters that `reset` replaced. */
+function resetsNote({ result }: ReportData): Html {
+  const names = (result?.earlier ?? []).map((folder) => folder.split('/').at(-1) ?? '')
+  if (names.length === 0) return EMPTY_HTML
+  return html`<p class="note">A reset brought a fresh cluster: pictures and verdicts are those of the last one. Those before: ${names.map((name, i) => html`${i === 0 ? '' : ', '}<code>splitbrain report ${name}</code>`)}.</p>`
+}
+
+/** Clients involved in a violation have priority, then user clients, then load clients. */
+function selectClients(clients: readonly ClientTrack[], highlights: Highlights): readonly ClientTrack[] {
+  const needed = new Set([...highlights.values()].map(({ operation }) => operation.client))
+  const others = clients.filter(({ client }) => !needed.has(client)).slice(0, Math.max(0, MAX_CLIENTS - needed.size))
+  return clients.filter((track) => needed.has(track.client) || others.includes(track))
+}
+
+function omittedClientsSuffix(clients: readonly ClientTrack[], shown: readonly ClientTrack[]): string {
+  const omitted = clients.filter((track) => !shown.includes(track))
+  const operations = omitted.reduce((sum, { counts }) => sum + counts.ok + counts.fail + counts.info, 0)
+  return ` with ${plural(operations, 'operation')}`
+}
+
+function omissionNotes(parts: readonly (readonly [count: number, one: string, more: string, many?: string])[]): readonly Html[] {
+  return parts
+    .filter(([count]) => count > 0)
+    .map(
+      ([count, one, more, many = `${one}s`]) =>
+        html`<p class="note">Not drawn: ${plural(count, `more ${one}`, `more ${many}`)}${more}.</p>`,
+    )
+}
+
+function chartDescription({ story, clients, endNs }: ReportData): string {
+  const counts: readonly (readonly [number, string])[] = [
+    [Math.round(endNs / 1e9), 'second'],
+    [story.lanes.length, 'node'],
+    [clients.length, 'client'],
+    [story.faults, 'fault'],
+  ]
+  const worst = story.observed.some(({ state }) => state === 'unhealthy')
+    ? 'unhealthy'
+    : story.observed.some(({ state }) => state === 'degraded')
+      ? 'degraded'
+      : 'healthy'
+  return `${counts.map(([count, one]) => plural(count, one)).join(', ')}; at worst ${worst}`
+}
+
+function faultRow({ marks, marksLeft }: EventSummary, axis: TimeAxis): ChartRow {
+  return {
+    label: 'faults',
+    height: 22,
+    draw: (y) => {
+      let numberedTo = Number.NEGATIVE_INFINITY
+      return html`${marks.map(({ atNs, kind, text }, i) => {
+        const x = axis.x(atNs)
+        const shape = kind === 'fault' ? `M${roundPx(x - 5)},${y + 3}h10l-5,9z` : `M${roundPx(x - 5)},${y + 12}h10l-5,-9z`
+        const hasSpace = x - numberedTo >= NUMBER_WIDTH
+        if (hasSpace) numberedTo = x
+        const number = hasSpace
+          ? html`<text class="mark-number" x="${x}" y="${y + 21}" text-anchor="middle">${marksLeft + i + 1}</text>`
+          : EMPTY_HTML
+        return html`<g><title>${`${marksLeft + i + 1}. ${formatRunTime(atNs)} ${truncateText(text, MAX_LINE_CHARS)}`}</title><path class="mark-${kind}" d="${shape}"/>${number}</g>
+`
+      })}`
+    },
+  }
+}
+
+function blockRow(blocks: readonly BlockMark[], axis: TimeAxis): ChartRow {
+  const begun = blocks.filter(({ status }) => status === 'begun')
+  return {
+    label: 'steps',
+    height: 22,
+    draw: (y) =>
+      html`${begun.map((block, i) => {
+        const end = blocks.find((one) => one.line === block.line && one.status !== 'begun' && one.atNs >= block.atNs)
+        const { x, width } = barExtent(axis, block.atNs, end?.atNs ?? axis.toNs, 1.5)
+        const status = end?.status ?? 'begun'
+        const label = `${i + 1} ${block.heading}`
+        return html`<g><title>${`${label}: ${status} (line ${block.line})`}</title><rect class="step step-${status}" x="${x}" y="${y + 3}" width="${roundPx(Math.max(1, width - 1))}" height="16"/>${width < 14 ? EMPTY_HTML : html`<text class="on-step" x="${roundPx(x + 4)}" y="${y + 15}">${truncateText(label, Math.max(1, Math.floor((width - 6) / 6)))}</text>`}</g>
+`
+      })}`,
+  }
+}
+
+function faultList({ marks, marksLeft, faults }: EventSummary): Html {
+  if (marks.length === 0) return html`<p class="note">Nothing was broken in this run.</p>`
+  const all = marks.length + marksLeft
+  return html`<details${marks.length <= 12 ? html` open=""` : EMPTY_HTML}><summary>${plural(faults, 'fault')}, ${all - faults} undone${marksLeft > 0 ? `; the newest ${marks.length} of ${all}` : ''}</summary>
+<ol class="faults"${marksLeft > 0 ? html` start="${marksLeft + 1}"` : EMPTY_HTML}>${marks.map(
+    ({
+      atNs,
+      kind,
+      text,
+    }) => html`<li><span class="when">${formatRunTime(atNs)}</span> <span aria-hidden="true">${kind === 'fault' ? '▼' : '▲'}</span> ${kind === 'fault' ? '' : 'undone: '}<code>${truncateText(text, MAX_LINE_CHARS)}</code></li>
+`,
+  )}</ol></details>`
+}

@@ -1,0 +1,108 @@
+/** Report section with the checkers' verdicts, incidents and host problems. */
+import { plural } from '../../../checkers/explain/value-format.ts'
+import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
+import { formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/shared-text.ts'
+import { isViolation } from '../../recording/check-verdicts.ts'
+import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
+import { EMPTY_HTML, type Html, html, slug } from '../html.ts'
+import { type BadgeTone, badgeToneOf, statusBadge } from '../status-badge.ts'
+
+/** Returns one word for the whole run, or null if it has no result because it was still running or was killed. */
+export function runOutcomeLabel({ result }: ReportData): string | null {
+  if (result === null) return null
+  return result.kind === 'session' ? 'session' : exitCodeLabel(exitOfSuite(result))
+}
+
+export function verdictsSection(recording: ReportData): Html {
+  const { judgements, result, story } = recording
+  return html`<section id="verdicts" aria-labelledby="verdicts-title"><h2 id="verdicts-title">Verdicts</h2>
+${judgements.length === 0 ? html`<p class="note">Nothing was checked in this run.</p>` : checkTable(judgements)}
+${story.checksLeft > 0 ? html`<p class="note">Not shown: ${plural(story.checksLeft, 'more verdict')}.</p>` : EMPTY_HTML}
+${result === null ? EMPTY_HTML : resultSummary(result)}
+</section>`
+}
+
+function checkTable(judgements: readonly ReportedCheck[]): Html {
+  return html`<table class="checks"><thead><tr><th scope="col">check</th><th scope="col">verdict</th><th scope="col">why</th><th scope="col" class="number">operations</th></tr></thead>
+<tbody>${judgements.map(checkRow)}</tbody></table>
+${judgements.filter(({ rows }) => (rows ?? []).length > 0).map(measurementTable)}`
+}
+
+function checkRow(check: ReportedCheck): Html {
+  const { name, verdict, why, operations, open, passed, final } = check
+  const qualifier =
+    !passed && verdict === 'invalid' && !final
+      ? ' when it was asked during the run'
+      : passed && verdict === 'invalid'
+        ? ', as the lab expects'
+        : ''
+  return html`<tr><th scope="row">${isViolation(check) ? html`<a href="#${slug(`violation-${name}`)}">${name}</a>` : name}</th><td>${statusBadge(toneOfCheck(check), verdict)}${qualifier}</td><td>${why}</td><td class="number">${operations}${open === 0 ? '' : `, ${open} of unknown outcome`}</td></tr>
+`
+}
+
+function toneOfCheck({ verdict, passed, final }: ReportedCheck): BadgeTone {
+  if (verdict === 'unknown') return 'open'
+  if (passed) return 'good'
+  return final ? 'bad' : 'quiet'
+}
+
+/** Renders the table of measurements that some checkers return. */
+function measurementTable({ name, rows }: ReportedCheck): Html {
+  const [head, ...body] = rows ?? []
+  return html`<details><summary>What ${name} measured</summary><table><thead><tr>${(head ?? []).map((cell) => html`<th scope="col">${cell}</th>`)}</tr></thead>
+<tbody>${body.map(
+    (row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>
+`,
+  )}</tbody></table></details>`
+}
+
+function resultSummary(result: SavedResult): Html {
+  const { cases, incidents, stalls, operations, ms } = result
+  const steps = cases.filter(({ status }) => status === 'passed').length
+  const lost = hostLossLine(result.hostLoss)
+  const stall = stalls.length === 0 ? null : stalls.reduce((longest, one) => (one.ms > longest.ms ? one : longest))
+  return html`<ul class="facts">
+${
+  cases.length === 0
+    ? EMPTY_HTML
+    : html`<li>${steps} of ${cases.length} steps passed in ${formatReportDuration(ms)}</li>
+`
+}<li>${plural(operations.ok, 'operation')} answered, ${operations.fail} refused, ${operations.info} of unknown outcome</li>
+${incidents.map(
+  (
+    incident,
+  ) => html`<li>${statusBadge(incident.explained === null ? 'bad' : 'quiet', incidentTitle(incident))}: ${incidentLine(incident)}${incident.explained === null ? '' : `; explained by ${incident.explained}`}</li>
+`,
+)}${
+  result.cut === 'none'
+    ? EMPTY_HTML
+    : html`<li>${statusBadge('open', result.cut === 'time-limit' ? 'stopped at its time limit' : 'interrupted')}</li>
+`
+}${
+  lost === null
+    ? EMPTY_HTML
+    : html`<li>${lost}</li>
+`
+}${
+  stall === null
+    ? EMPTY_HTML
+    : html`<li>${stallLine(stall)}${stalls.length > 1 ? `, the longest of ${stalls.length}` : ''}</li>
+`
+}</ul>`
+}
+
+export function outcomeBadge(recording: ReportData): Html {
+  const word = runOutcomeLabel(recording)
+  // A report written from the prompt has no result yet, but the checks made so far still count.
+  const isOpen = word === null && recording.lab === null && recording.judgements.length > 0
+  if (word === null && !isOpen) return statusBadge('open', 'no result: the run had not ended, or was killed')
+  if (word !== null && word !== 'session') return statusBadge(badgeToneOf(word), word)
+  const what = isOpen ? 'session that had not ended' : recording.lab === null ? 'session' : 'one cluster of a lab'
+  const violated = [...new Set(recording.judgements.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name))]
+  if (violated.length > 0) return statusBadge('bad', `${what}: ${violated.join(', ')} did not hold`)
+  const open = recording.judgements.filter(({ verdict }) => verdict === 'unknown').map(({ name }) => name)
+  if (open.length > 0) return statusBadge('open', `${what}: of ${open.join(', ')} nobody can say`)
+  return recording.judgements.length === 0
+    ? statusBadge('quiet', `${what}, nothing was checked`)
+    : statusBadge('good', `${what}, every check held`)
+}

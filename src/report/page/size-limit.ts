@@ -1,0 +1,22 @@
+/** Renders a run's page, and reduces the detail until it is small enough to send by mail. */
+import { scaleBudget } from '../recording/detail-budget.ts'
+import { readRecording } from '../recording/run-folder-reader.ts'
+import { renderRunPage } from './run-page.ts'
+
+/** Slightly under 1 MiB, to leave room for mail overhead. */
+export const MAX_PAGE_BYTES = 1_000_000
+const MAX_TRIES = 6
+
+/** If the page is still too large after the last try, it carries a note with its size. */
+export async function renderPageWithinLimit(folder: string, maxBytes = MAX_PAGE_BYTES): Promise<string> {
+  let scale = 1
+  for (let tries = 1; ; tries++) {
+    const recording = await readRecording(folder, scaleBudget(scale))
+    const text = renderRunPage(recording)
+    const bytes = Buffer.byteLength(text)
+    if (bytes <= maxBytes) return text
+    if (tries >= MAX_TRIES) return renderRunPage(recording, bytes)
+    // Scale down more than proportionally, because part of the page has a fixed size.
+    scale *= Math.min(0.6, (0.8 * maxBytes) / bytes)
+  }
+}

@@ -1,0 +1,45 @@
+/** Merges the verdicts from during the run with the final ones in `result.json`. */
+
+import type { EventSummary, ReportedCheck, SavedResult } from './model.ts'
+import { toShownOperations } from './operation-pairing.ts'
+
+/** Each violation shows at least this many operations, whatever the budget. */
+const MIN_WITNESS_OPERATIONS = 8
+
+/** Whether there is a witness to draw. This includes violations that the lab expected. */
+export function isViolation({ verdict, witness }: ReportedCheck): boolean {
+  return verdict === 'invalid' && witness.length > 0
+}
+
+/**
+ * Returns each checker's last verdict. An earlier violation is kept if that verdict is `unknown`, but not if it is `valid` (for example,
+ * replicas that have since converged). `maxOperations` limits all witnesses together.
+ */
+export function collectVerdicts({ checks }: EventSummary, result: SavedResult | null, maxOperations: number): readonly ReportedCheck[] {
+  const interim = checks.map(({ witness, ...check }): ReportedCheck => {
+    const lines = toShownOperations(witness)
+    return { ...check, passed: check.verdict === 'valid', final: false, witness: lines, witnessLeft: 0 }
+  })
+  const last = new Map<string, ReportedCheck>()
+  const violations = new Map<string, ReportedCheck>()
+  const record = (one: ReportedCheck): void => {
+    last.set(one.name, one)
+    if (isViolation(one)) violations.set(one.name, one)
+    else if (one.verdict === 'valid') violations.delete(one.name)
+  }
+  for (const one of interim) record(one)
+  for (const { witness, ...check } of result?.checks ?? [])
+    record({ ...check, final: true, atNs: last.get(check.name)?.atNs ?? null, witness: toShownOperations(witness), witnessLeft: 0 })
+  const all = [...last.values()].flatMap((one) => {
+    const violation = violations.get(one.name)
+    return violation === undefined || violation === one ? [one] : [violation, one]
+  })
+  return all.map((one) => truncateWitness(one, Math.max(MIN_WITNESS_OPERATIONS, Math.floor(maxOperations / Math.max(1, violations.size)))))
+}
+
+function truncateWitness(check: ReportedCheck, maxOperations: number): ReportedCheck {
+  const { witness } = check
+  return witness.length <= maxOperations
+    ? check
+    : { ...check, witness: witness.slice(0, maxOperations), witnessLeft: witness.length - maxOperations }
+}

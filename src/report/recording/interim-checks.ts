@@ -1,0 +1,39 @@
+/**
+ * Collects the checks made during a run. For each checker it keeps the latest verdict, and the latest violation unless a valid verdict
+ * followed it.
+ */
+import type { EventSummary } from './model.ts'
+
+type InterimCheck = EventSummary['checks'][number]
+
+/** Limit on the distinct names of checks and `always` lines, far above what a lab uses. */
+const MAX_NAMES = 200
+
+export class InterimChecks {
+  readonly #byName = new Map<string, { readonly last: InterimCheck; readonly violation: InterimCheck | null }>()
+  #dropped = 0
+
+  push(check: InterimCheck): void {
+    const before = this.#byName.get(check.name)
+    if (before === undefined && this.#byName.size >= MAX_NAMES) {
+      this.#dropped += 1
+      return
+    }
+    const hasWitness = check.verdict === 'invalid' && check.witness.length > 0
+    const violation = hasWitness ? check : check.verdict === 'valid' ? null : (before?.violation ?? null)
+    this.#byName.set(check.name, { last: check, violation })
+  }
+
+  /** The retained verdicts in time order. */
+  get all(): readonly InterimCheck[] {
+    const checks = [...this.#byName.values()].flatMap(({ last, violation }) =>
+      violation === null || violation === last ? [last] : [violation, last],
+    )
+    return checks.sort((a, b) => a.atNs - b.atNs)
+  }
+
+  /** Number of verdicts dropped because of the limit on names. */
+  get left(): number {
+    return this.#dropped
+  }
+}

@@ -1,0 +1,227 @@
+/** The data that a report page is rendered from. Times are nanoseconds since the start of the run. */
+
+import type { MessageRecord, SampledStatusRow } from '../../events/event-types.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { RoleClass } from '../../protocol/display-types.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+import type { CheckResult, SuiteResult } from '../result.ts'
+import type { PartitionPeriod } from './partition-periods.ts'
+
+export interface HealthInterval {
+  readonly fromNs: number
+  readonly state: HealthState
+  readonly why: string
+}
+
+/** A node's state from `fromNs` until its next interval. */
+export interface NodeInterval {
+  readonly fromNs: number
+  readonly state: SampledStatusRow['state']
+  readonly weight: RoleClass
+  readonly role: string | null
+}
+
+export interface NodeLane {
+  readonly id: EndpointId
+  readonly stretches: readonly NodeInterval[]
+}
+
+/** The leader from `fromNs` on, or null if there was none. */
+export interface LeaderInterval {
+  readonly fromNs: number
+  readonly leader: EndpointId | null
+  readonly term: number | null
+}
+
+export interface FaultMark {
+  readonly atNs: number
+  readonly kind: 'fault' | 'undone'
+  /** The fault command, such as `kill n3`. */
+  readonly text: string
+}
+
+/** An event with a human-readable text. */
+export interface LogEvent {
+  readonly atNs: number
+  readonly type: string
+  readonly text: string
+  readonly node: EndpointId | null
+}
+
+export interface RecordedCommand {
+  readonly atNs: number
+  readonly text: string
+  readonly author: string
+  /** Whether the command came from the lab file rather than the keyboard. */
+  readonly scripted: boolean
+  readonly answer: { readonly atNs: number; readonly status: string; readonly text: string } | null
+}
+
+export interface BlockMark {
+  readonly atNs: number
+  readonly line: number
+  readonly heading: string
+  readonly status: 'begun' | 'passed' | 'failed' | 'unknown' | 'skipped'
+}
+
+export type ShownOutcome = 'ok' | 'fail' | 'info'
+
+/** An operation from invocation to completion. `endNs` is null if it never completed. */
+export interface ShownOperation {
+  readonly client: string
+  readonly process: number
+  readonly beginNs: number
+  readonly endNs: number | null
+  readonly outcome: ShownOutcome
+  /** The request as text, such as `put x 1`. */
+  readonly asked: string
+  /** The result as text, such as `ok`, `1`, `none` or `unknown timeout`. */
+  readonly answered: string
+  readonly key: string | null
+  readonly node: string | null
+}
+
+/** One client's activity, at the resolution of the timeline chart. */
+export interface ClientTrack {
+  readonly client: string
+  readonly counts: Readonly<Record<ShownOutcome, number>>
+  /** The individual operations, or null if there were too many. */
+  readonly single: readonly ShownOperation[] | null
+  /** For each outcome and time slice, whether such an operation was in flight. */
+  readonly covered: Readonly<Record<ShownOutcome, Uint8Array>>
+}
+
+/** Counts the operations that ended in one time bucket. The latencies are null if none succeeded. */
+export interface ThroughputBucket {
+  readonly fromNs: number
+  readonly toNs: number
+  readonly ok: number
+  readonly fail: number
+  readonly info: number
+  readonly p50Ms: number | null
+  readonly p99Ms: number | null
+}
+
+/** A verdict whose witness has been paired into operations. */
+export interface ReportedCheck extends Omit<CheckResult, 'witness'> {
+  /** Whether this is an end-of-run check that decides the result. A check made during the run may be an expected violation. */
+  readonly final: boolean
+  readonly atNs: number | null
+  readonly witness: readonly ShownOperation[]
+  /** Number of witness operations omitted from the page. */
+  readonly witnessLeft: number
+}
+
+/** A suite result as saved in a run folder's `result.json`, with its status and program version. */
+export type SavedResult = SuiteResult & {
+  /** An interactive session has verdicts, but no overall pass or fail. */
+  readonly kind?: 'lab' | 'session'
+  readonly status: string
+  readonly version?: string
+  readonly node?: string
+  readonly platform?: string
+}
+
+/** A time range that gets a space-time diagram, with the reasons for selecting it. */
+export interface TimeWindow {
+  readonly fromNs: number
+  readonly toNs: number
+  readonly reasons: readonly string[]
+  /** Whether the window shows part of a violation, whose operations must survive sampling. */
+  readonly violation: boolean
+}
+
+/** The messages, operations and log events within one time window. */
+export interface WindowDetail {
+  readonly window: TimeWindow
+  /** The nodes that have a lane, in the run's node order. */
+  readonly nodes: readonly EndpointId[]
+  /** The sampled messages between lanes. */
+  readonly messages: readonly MessageRecord[]
+  /** Number of recorded messages by type, including those omitted from `messages`. */
+  readonly messageCounts: ReadonlyMap<string, number>
+  /** Number of messages that crossed the network in this window without being recorded. */
+  readonly unrecorded: number
+  readonly operations: readonly ShownOperation[]
+  readonly operationsLeft: number
+  readonly told: readonly LogEvent[]
+  readonly toldLeft: number
+}
+
+export interface LabText {
+  readonly file: string
+  readonly text: string
+}
+
+export interface EventSummary {
+  readonly started: {
+    readonly mode: string
+    readonly nodes: number
+    readonly seed: number | null
+    readonly bug: string
+    readonly settings: Readonly<Record<string, string>>
+  }
+  readonly tolerates: number | null
+  readonly lanes: readonly NodeLane[]
+  readonly leaders: readonly LeaderInterval[]
+  /** The mode's name for a leadership term. */
+  readonly termWord: string
+  readonly observed: readonly HealthInterval[]
+  readonly predicted: readonly HealthInterval[]
+  /** Number of health, leader and node changes removed by downsampling. */
+  readonly changesLeft: number
+  readonly marks: readonly FaultMark[]
+  /** Number of older fault marks that were dropped. */
+  readonly marksLeft: number
+  readonly faults: number
+  readonly told: readonly LogEvent[]
+  /** Number of older log events that were dropped. */
+  readonly toldLeft: number
+  readonly commands: readonly RecordedCommand[]
+  readonly commandsLeft: number
+  readonly blocks: readonly BlockMark[]
+  readonly blocksLeft: number
+  readonly checks: readonly {
+    readonly atNs: number
+    readonly name: string
+    readonly verdict: CheckResult['verdict']
+    readonly why: string
+    readonly witness: readonly HistoryEvent[]
+    readonly operations: number
+    readonly open: number
+    readonly rows: readonly (readonly string[])[]
+  }[]
+  readonly checksLeft: number
+  /** Whether the stream has node status rows. Without them the nodes' roles are unknown. */
+  readonly drawn: boolean
+  readonly lastNs: number
+}
+
+/** The health and node timelines, downsampled for the whole-run chart. */
+export interface TimelineOverview extends Pick<EventSummary, 'observed' | 'predicted' | 'lanes'> {
+  /** Number of changes removed by downsampling. */
+  readonly changesLeft: number
+}
+
+export interface ReportData {
+  /** The base name of the run folder. */
+  readonly name: string
+  readonly endNs: number
+  readonly result: SavedResult | null
+  readonly lab: LabText | null
+  readonly story: EventSummary
+  readonly overview: TimelineOverview
+  /** The network partition periods, oldest first, and the number of older ones that were dropped. */
+  readonly apart: { readonly stretches: readonly PartitionPeriod[]; readonly left: number }
+  readonly clients: readonly ClientTrack[]
+  readonly pace: readonly ThroughputBucket[]
+  readonly judgements: readonly ReportedCheck[]
+  readonly closeUps: readonly WindowDetail[]
+  /** Number of notable moments that got no diagram. */
+  readonly windowsLeft: number
+  /** Number of those omitted moments that belong to a violation. */
+  readonly violationWindowsLeft: number
+  /** Number of unparsable lines in the run's files. */
+  readonly unread: number
+}

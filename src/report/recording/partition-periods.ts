@@ -1,0 +1,124 @@
+/**
+ * Extracts the periods of network partition from the event stream: the members and leaders of each side, and what clients got there at the
+ * end.
+ */
+
+import { validateEvent } from '../../events/event-schema.ts'
+import { MIN_OUTAGE_NS } from '../../events/health-intervals.ts'
+import { type SideAvailability, sideAvailabilityOf } from '../../events/partition-availability.ts'
+import { type NetworkSide, networkSidesOf } from '../../events/partition-sides.ts'
+import { emptyScene, reduceScene, type Scene } from '../../events/scene/scene.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { JsonObject } from '../../util/io/json-lines.ts'
+import { TailBuffer } from '../../util/tail-buffer.ts'
+
+export interface PartitionSide extends SideAvailability, Pick<NetworkSide, 'groups' | 'shape' | 'helpers'> {
+  /** The side's processes that were not running. */
+  readonly down: readonly EndpointId[]
+}
+
+export interface PartitionPeriod {
+  readonly fromNs: number
+  readonly toNs: number
+  readonly sides: readonly PartitionSide[]
+}
+
+const SCENE_EVENT_TYPES: readonly unknown[] = ['started', 'faces', 'cluster', 'links', 'copies']
+
+/** A period during which the same sides were available to clients. */
+interface OpenPeriod {
+  readonly fromNs: number
+  /** Encodes which sides are available. Null until that is known. */
+  readonly answered: string | null
+  /** The latest scene of the period. */
+  readonly scene: Scene
+}
+
+export class PartitionTracker {
+  readonly #periods: TailBuffer<PartitionPeriod>
+  #scene: Scene = emptyScene('', [])
+  #current: OpenPeriod = { fromNs: 0, answered: null, scene: this.#scene }
+  /** The previous period of the same topology. It resumes if the current one turns out to be a brief gap. */
+  #previous: OpenPeriod | null = null
+
+  constructor(maxPeriods: number) {
+    this.#periods = new TailBuffer(maxPeriods)
+  }
+
+  onEvent(fields: JsonObject): void {
+    const event = SCENE_EVENT_TYPES.includes(fields.type) ? validateEvent(fields) : null
+    if (event === null) return
+    const before = this.#scene
+    this.#scene = reduceScene(before, event)
+    if (topologyKey(before) !== topologyKey(this.#scene)) {
+      this.#end(event.time)
+      this.#current = { fromNs: event.time, answered: null, scene: this.#scene }
+    } else this.#updateAvailability(event.time)
+  }
+
+  all(endNs: number): { readonly stretches: readonly PartitionPeriod[]; readonly left: number } {
+    this.#end(endNs)
+    this.#current = { ...this.#current, fromNs: endNs }
+    return { stretches: this.#periods.all, left: this.#periods.left }
+  }
+
+  /** The topology is unchanged: starts a new period if the set of available sides has changed. */
+  #updateAvailability(atNs: number): void {
+    const [scene, current, before] = [this.#scene, this.#current, this.#previous]
+    const answered = availabilityKey(scene)
+    if (answered === null) {
+      if (current.answered === null) this.#current = { ...current, scene }
+    } else if (current.answered === null || current.answered === answered) this.#current = { ...current, answered, scene }
+    else if (atNs - current.fromNs >= MIN_OUTAGE_NS) {
+      if (before !== null) this.#push(before, current.fromNs)
+      this.#previous = current
+      this.#current = { fromNs: atNs, answered, scene }
+    } else if (before?.answered === answered) {
+      this.#previous = null
+      this.#current = { ...before, scene }
+    } else this.#current = { ...current, answered, scene }
+  }
+
+  #end(toNs: number): void {
+    const [current, before] = [this.#current, this.#previous]
+    this.#previous = null
+    if (before === null) this.#push(current, toNs)
+    else if (toNs - current.fromNs < MIN_OUTAGE_NS) this.#push(before, toNs)
+    else {
+      this.#push(before, current.fromNs)
+      this.#push(current, toNs)
+    }
+  }
+
+  #push({ fromNs, scene }: OpenPeriod, toNs: number): void {
+    const sides = sidesIn(scene)
+    if (toNs <= fromNs || sides.every(({ shape }) => shape === 'whole' && sides.length === 1)) return
+    const downIn = ({ groups, helpers }: NetworkSide): readonly EndpointId[] =>
+      scene.nodes.flatMap(({ id, state }) => (state !== 'live' && [...groups.flat(), ...helpers].includes(id) ? [id] : []))
+    const described = sides.map((side): PartitionSide => {
+      const { groups, shape, helpers } = side
+      return { groups, shape, helpers, down: downIn(side), ...sideAvailabilityOf(side, scene) }
+    })
+    this.#periods.push({ fromNs, toNs, sides: described })
+  }
+}
+
+function sidesIn({ nodes, bent }: Scene): readonly NetworkSide[] {
+  return networkSidesOf(
+    nodes.map(({ id }) => id),
+    bent,
+  ).sides.filter(({ groups }) => groups.length > 0)
+}
+
+/** Returns a string that changes whenever the partition's sides change. */
+function topologyKey(scene: Scene): string {
+  return sidesIn(scene)
+    .map(({ groups }) => groups.map((group) => group.join()).join('-'))
+    .join('|')
+}
+
+/** Returns a string that changes whenever a side's availability changes, or null while any side's is unknown. */
+function availabilityKey(scene: Scene): string | null {
+  const answers = sidesIn(scene).map((side) => sideAvailabilityOf(side, scene).answers)
+  return answers.includes(null) ? null : answers.join()
+}

@@ -1,0 +1,103 @@
+/**
+ * Reads a run folder for its report. The files are streamed twice, because the interesting time windows are known only after the first
+ * pass.
+ */
+import { readFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
+import { asFiniteNumber, lastTimeNs, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
+import { collectVerdicts, isViolation } from './check-verdicts.ts'
+import { ClientTracks, ThroughputBuckets } from './client-activity.ts'
+import { type DetailBudget, FULL_BUDGET } from './detail-budget.ts'
+import { EventSummariser, logEventOf } from './event-summariser.ts'
+import type { EventSummary, LabText, ReportData, ReportedCheck, SavedResult, ShownOperation, WindowDetail } from './model.ts'
+import { OperationPairer, operationIdentity, parseHistoryEvent } from './operation-pairing.ts'
+import { PartitionTracker } from './partition-periods.ts'
+import { parseSavedResult } from './saved-result-schema.ts'
+import { overviewOf } from './timeline-overview.ts'
+import { WindowCollector } from './window-details.ts'
+import { chooseWindows, notableMoments } from './window-selection.ts'
+
+/** Tolerates an incomplete folder: a killed run has no result, and its last lines may be torn. */
+export async function readRecording(folder: string, budget: DetailBudget = FULL_BUDGET): Promise<ReportData> {
+  const files = { events: join(folder, 'events.jsonl'), history: join(folder, 'history.jsonl') }
+  const unread: SkippedLines = { lines: 0 }
+  const endNs = Math.max(await lastTimeNs(files.events), await lastTimeNs(files.history))
+  const tracks = new ClientTracks(endNs, budget.operationsPerClient)
+  const throughput = new ThroughputBuckets(endNs)
+  for await (const operation of operationsIn(files.history, unread)) {
+    if (!isEarlierWrite(operation)) tracks.add(operation)
+    throughput.add(operation)
+  }
+  const summariser = new EventSummariser(budget.lines)
+  const partitions = new PartitionTracker(budget.cuts)
+  for await (const event of readJsonLines(files.events, unread)) {
+    summariser.onEvent(event)
+    partitions.onEvent(event)
+  }
+  const story = summariser.summary()
+  const result = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const judgements = collectVerdicts(story, result, budget.witness)
+  const moments = notableMoments(story, judgements.filter(isViolation))
+  const { windows, left, violationsLeft } = chooseWindows(moments, endNs, budget.windows, budget.violationWindows)
+  return {
+    name: basename(folder),
+    endNs,
+    result,
+    lab: labOf(await readOrNull(join(folder, 'lab.md')), result),
+    story,
+    overview: overviewOf(story, budget.changes),
+    apart: partitions.all(endNs),
+    clients: tracks.all(),
+    pace: throughput.all(),
+    judgements,
+    closeUps: await readWindowDetails(files, windows, story, judgements, budget),
+    windowsLeft: left,
+    violationWindowsLeft: violationsLeft,
+    unread: unread.lines,
+  }
+}
+
+async function* operationsIn(path: string, unread: SkippedLines): AsyncGenerator<ShownOperation> {
+  const pairing = new OperationPairer()
+  for await (const fields of readJsonLines(path, unread)) {
+    const event = parseHistoryEvent(fields)
+    const ended = event === null ? null : pairing.add(event)
+    if (ended !== null) yield ended
+  }
+  yield* pairing.unanswered()
+}
+
+async function readWindowDetails(
+  files: { readonly events: string; readonly history: string },
+  windows: readonly WindowDetail['window'][],
+  { lanes }: EventSummary,
+  judgements: readonly ReportedCheck[],
+  budget: DetailBudget,
+): Promise<readonly WindowDetail[]> {
+  const collectors = windows.map(
+    (window) => new WindowCollector(window, { messages: budget.messagesPerWindow, operations: budget.operationsPerWindow }),
+  )
+  const secondPassSkipped: SkippedLines = { lines: 0 }
+  for await (const event of readJsonLines(files.events, secondPassSkipped)) {
+    const logEvent = logEventOf(event)
+    if (logEvent !== null) for (const collector of collectors) collector.addLogEvent(logEvent)
+    const atNs = asFiniteNumber(event.time)
+    if (event.type !== 'messages' || atNs === null) continue
+    for (const collector of collectors) collector.addMessages(event, atNs)
+  }
+  const witnessIds = new Set(judgements.filter(isViolation).flatMap(({ witness }) => witness.map(operationIdentity)))
+  for await (const operation of operationsIn(files.history, secondPassSkipped)) {
+    const isWitness = witnessIds.has(operationIdentity(operation))
+    for (const collector of collectors) collector.addOperation(operation, isWitness)
+  }
+  return collectors.map((collector) => collector.finish(lanes.map(({ id }) => id)))
+}
+
+function labOf(text: string | null, result: SavedResult | null): LabText | null {
+  return text === null ? null : { file: result?.file ?? 'lab.md', text }
+}
+
+async function readOrNull(path: string): Promise<string | null> {
+  return readFile(path, 'utf8').catch(() => null)
+}

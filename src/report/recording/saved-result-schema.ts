@@ -1,0 +1,78 @@
+/** Validates a run folder's `result.json`, down to every field and list item that a page reads. An invalid file is treated as missing. */
+
+import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
+import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/type-predicates.ts'
+import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, NamedVerdict, Stall } from '../result.ts'
+import type { SavedResult } from './model.ts'
+import { parseHistoryEvent } from './operation-pairing.ts'
+
+const verdict = oneOf('valid', 'invalid', 'unknown')
+const stall = fields<Stall>({ time: number, ms: number, where: text, stopped: optional(boolean) })
+const command = fields<CommandResult>({
+  line: number,
+  command: text,
+  passed: boolean,
+  expected: nullable(text),
+  actual: text,
+  lateMs: number,
+  ms: number,
+})
+const block = fields<CaseResult>({
+  file: text,
+  line: number,
+  heading: text,
+  status: oneOf('passed', 'failed', 'unknown', 'skipped', 'environment'),
+  why: nullable(text),
+  commands: list(command),
+  events: list(isObject),
+  stalls: list(stall),
+  ms: number,
+})
+const check = fields<CheckResult>({
+  name: text,
+  verdict,
+  why: text,
+  witness: list((value) => parseHistoryEvent(asJsonObject(value)) !== null),
+  operations: number,
+  open: number,
+  missed: optional(boolean),
+  key: optional(text),
+  notes: optional(list(text)),
+  rows: optional(list(list(text))),
+  passed: boolean,
+})
+
+/** Also matches each suite in the output of `--json` and `--report`. */
+export const isSavedResult = fields<SavedResult>({
+  file: text,
+  title: text,
+  mode: text,
+  nodes: number,
+  seed: text,
+  settings: recordOf(text),
+  round: number,
+  cases: list(block),
+  checks: list(check),
+  verdicts: list(fields<NamedVerdict>({ name: text, verdict })),
+  operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
+  ribbon: list(fields<HealthSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
+  stalls: list(stall),
+  incidents: list(fields<Incident>({ time: number, kind: oneOf('death', 'finding'), text, explained: nullable(text) })),
+  hostLoss: list(fields<HostLoss>({ where: text, datagrams: number })),
+  cut: oneOf('none', 'time-limit', 'interrupted'),
+  reproduce: text,
+  folder: nullable(text),
+  earlier: optional(list(text)),
+  page: optional(text),
+  ms: number,
+  kind: optional(oneOf('lab', 'session')),
+  status: text,
+  version: optional(text),
+  node: optional(text),
+  platform: optional(text),
+})
+
+export function parseSavedResult(source: string | null): SavedResult | null {
+  const result = source === null ? null : parseJsonObject(source)
+  return isSavedResult(result) ? (result as unknown as SavedResult) : null
+}

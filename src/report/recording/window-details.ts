@@ -1,0 +1,176 @@
+/** Collects the messages, operations and log events inside each selected time window, and samples them down to what a diagram can show. */
+
+import { messageKind } from '../../events/causality/message-kind.ts'
+import type { MessageRecord } from '../../events/event-types.ts'
+import { compareIds } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { asArray, asFiniteNumber, asString, type JsonObject } from '../../util/io/json-lines.ts'
+import type { LogEvent, ShownOperation, TimeWindow, WindowDetail } from './model.ts'
+
+/** Maximum number of messages or operations buffered per window before sampling. */
+const MAX_BUFFERED = 20_000
+const MAX_LOG_EVENTS = 200
+/** Maximum client lanes per window, not counting clients involved in a violation. */
+const MAX_CLIENTS = 8
+const MAX_NODES = 25
+
+export interface WindowBudget {
+  readonly messages: number
+  readonly operations: number
+}
+
+/** Accumulates one window during the second pass over the run's files. */
+export class WindowCollector {
+  readonly window: TimeWindow
+  readonly #budget: WindowBudget
+  readonly #byType = new Map<string, MessageRecord[]>()
+  readonly #counts = new Map<string, number>()
+  readonly #operations: ShownOperation[] = []
+  readonly #witnessOperations: ShownOperation[] = []
+  readonly #logEvents: LogEvent[] = []
+  #logEventsDropped = 0
+  #operationsDropped = 0
+  #unrecorded = 0
+  #buffered = 0
+
+  constructor(window: TimeWindow, budget: WindowBudget) {
+    this.window = window
+    this.#budget = budget
+  }
+
+  /** Adds a `messages` sample taken at `atNs`, ignoring messages sent outside the window. */
+  addMessages(event: JsonObject, atNs: number): void {
+    const { fromNs, toNs } = this.window
+    const records = asArray(event.records)
+      .map(parseMessageRecord)
+      .filter((one) => one !== null)
+    const firstNs = (records[0]?.[0] ?? atNs / 1e3) * 1e3
+    if (firstNs > toNs || atNs < fromNs) return
+    this.#unrecorded += asFiniteNumber(event.left) ?? 0
+    for (const record of records) if (record[0] * 1e3 >= fromNs && record[0] * 1e3 <= toNs) this.#addRecord(record)
+  }
+
+  addLogEvent(event: LogEvent): void {
+    if (event.atNs < this.window.fromNs || event.atNs > this.window.toNs) return
+    if (this.#logEvents.length < MAX_LOG_EVENTS) this.#logEvents.push(event)
+    else this.#logEventsDropped += 1
+  }
+
+  /** A witness operation is always kept, regardless of the limits. */
+  addOperation(operation: ShownOperation, isWitness: boolean): void {
+    const { fromNs, toNs } = this.window
+    if (operation.beginNs > toNs || (operation.endNs ?? Number.POSITIVE_INFINITY) < fromNs) return
+    if (isWitness) this.#witnessOperations.push(operation)
+    else if (this.#operations.length < MAX_BUFFERED) this.#operations.push(operation)
+    else this.#operationsDropped += 1
+  }
+
+  /** `ids` lists all nodes of the run. Lanes are chosen first, because only messages between lanes can be drawn. */
+  finish(ids: readonly EndpointId[]): WindowDetail {
+    const first = this.#witnessOperations.map(({ client }) => client)
+    const sampled = sampleByClient(this.#operations, first, this.#budget.operations)
+    const operations = [...this.#witnessOperations, ...sampled].sort((a, b) => a.beginNs - b.beginNs)
+    const nodes = this.#selectNodes(ids)
+    const lanes = new Set([...nodes, ...operations.map(({ client }) => client)])
+    const between = [...this.#byType].map(([type, all]) => [type, all.filter(([, from, to]) => lanes.has(from) && lanes.has(to))] as const)
+    return {
+      window: this.window,
+      nodes,
+      messages: sampleByType(new Map(between), this.#budget.messages).sort((a, b) => a[0] - b[0]),
+      messageCounts: new Map([...this.#counts].sort(([, a], [, b]) => a - b)),
+      unrecorded: this.#unrecorded,
+      operations,
+      operationsLeft: this.#operationsDropped + this.#operations.length - sampled.length,
+      told: this.#logEvents,
+      toldLeft: this.#logEventsDropped,
+    }
+  }
+
+  /** Prefers the nodes named in the window's reasons, then those with the most traffic. The result keeps the order of `ids`. */
+  #selectNodes(ids: readonly EndpointId[]): readonly EndpointId[] {
+    if (ids.length <= MAX_NODES) return ids
+    const named = new Set(this.window.reasons.join(' ').split(/\W+/))
+    const counts = new Map<EndpointId, number>()
+    for (const [, from, to] of [...this.#byType.values()].flat()) for (const id of [from, to]) counts.set(id, (counts.get(id) ?? 0) + 1)
+    const weight = (id: EndpointId): number => (named.has(id) ? MAX_BUFFERED : 0) + (counts.get(id) ?? 0)
+    const chosen = new Set([...ids].sort((a, b) => weight(b) - weight(a)).slice(0, MAX_NODES))
+    return ids.filter((id) => chosen.has(id))
+  }
+
+  #addRecord(record: MessageRecord): void {
+    const type = recordKind(record)
+    this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1)
+    if (this.#buffered >= MAX_BUFFERED) return
+    this.#buffered += 1
+    const ofType = this.#byType.get(type)
+    if (ofType === undefined) this.#byType.set(type, [record])
+    else ofType.push(record)
+  }
+}
+
+/** Returns the type of the datagram's first message: `append` for `append+2`. */
+export function recordKind([, , , type]: MessageRecord): string {
+  return messageKind(type) || '?'
+}
+
+export function isDropped([, , , , fate]: MessageRecord): boolean {
+  return fate !== 'passed'
+}
+
+/**
+ * Divides the limit equally among types, rarest first, because rare messages (votes among heartbeats) are the most informative. Within a
+ * type, dropped messages get up to half of the share, and sampling is even over time.
+ */
+export function sampleByType(byType: ReadonlyMap<string, readonly MessageRecord[]>, limit: number): MessageRecord[] {
+  const selected: MessageRecord[] = []
+  const types = [...byType.values()].sort((a, b) => a.length - b.length)
+  for (const [at, records] of types.entries()) {
+    const share = Math.max(1, Math.floor((limit - selected.length) / (types.length - at)))
+    selected.push(...sampleRecords(records, share))
+  }
+  return selected
+}
+
+/**
+ * Keeps whole clients while they fit, because a sampled lane would show pauses that never happened. Clients in `first` are always included.
+ */
+export function sampleByClient(operations: readonly ShownOperation[], first: readonly string[], limit: number): readonly ShownOperation[] {
+  const clients = [...new Set([...first, ...operations.map(({ client }) => client).sort(compareIds)])]
+  const selected: ShownOperation[] = []
+  let lanes = 0
+  for (const client of clients) {
+    const ofClient = operations.filter((operation) => operation.client === client)
+    const needed = first.includes(client)
+    if (!needed && (lanes >= MAX_CLIENTS || (selected.length > 0 && selected.length + ofClient.length > limit))) continue
+    if (!needed) lanes += 1
+    selected.push(...sampleEvenly(ofClient, limit))
+  }
+  return selected
+}
+
+function sampleRecords(records: readonly MessageRecord[], limit: number): readonly MessageRecord[] {
+  if (records.length <= limit) return records
+  const dropped = sampleEvenly(records.filter(isDropped), Math.ceil(limit / 2))
+  return [
+    ...dropped,
+    ...sampleEvenly(
+      records.filter((record) => !isDropped(record)),
+      limit - dropped.length,
+    ),
+  ]
+}
+
+function sampleEvenly<T>(all: readonly T[], limit: number): readonly T[] {
+  if (all.length <= limit) return all
+  return Array.from({ length: limit }, (_, i) => all[Math.floor((i * all.length) / limit)]).filter((one) => one !== undefined)
+}
+
+export function parseMessageRecord(value: unknown): MessageRecord | null {
+  const [atUs, from, to, type, fate, tookUs, stamp] = asArray(value)
+  const at = asFiniteNumber(atUs)
+  const [a, b, c, d] = [asString(from), asString(to), asString(type), asString(fate)]
+  if (at === null || a === null || b === null || c === null || d === null) return null
+  const stampText = asString(stamp)
+  const record = [at, a, b, c, d, asFiniteNumber(tookUs) ?? 0] as const
+  return stampText === null ? record : [...record, stampText]
+}

@@ -1,0 +1,138 @@
+/** Selects the time windows that get a space-time diagram: violations, incidents, elections and faults. */
+import type { EventSummary, NodeLane, ShownOperation, TimeWindow } from './model.ts'
+
+/** Time shown before a notable moment. `AFTER_NS` is the time shown after it. */
+const BEFORE_NS = 150e6
+const AFTER_NS = 650e6
+const MAX_WINDOW_NS = 2_500e6
+/** Node status is sampled a few times a second, so a role change began some time before it was seen. */
+const BEFORE_SAMPLED_NS = 450e6
+const WITNESS_PADDING_NS = 60e6
+/** A longer operation gets separate windows for its start and its end. */
+const LONG_OPERATION_NS = 1_500e6
+
+export interface NotableMoment {
+  readonly fromNs: number
+  readonly toNs: number
+  readonly reason: string
+  /** Priority: moments with a higher weight get a window first. */
+  readonly weight: number
+}
+
+export interface SelectedWindows {
+  readonly windows: readonly TimeWindow[]
+  /** Number of moments that got no window. `violationsLeft` counts those that belong to a violation. */
+  readonly left: number
+  readonly violationsLeft: number
+}
+
+const WEIGHT = { violation: 100, incident: 60, unhealthy: 40, leader: 30, fault: 20, candidate: 15, undone: 10 } as const
+
+/** Returns up to `maxWindows` windows in time order. Violations have priority, and may raise the limit to `maxViolationWindows`. */
+export function chooseWindows(
+  moments: readonly NotableMoment[],
+  endNs: number,
+  maxWindows: number,
+  maxViolationWindows: number,
+): SelectedWindows {
+  const groups: NotableMoment[][] = []
+  let rest = [...moments]
+  const byPriority = [...moments].sort((a, b) => b.weight - a.weight || a.fromNs - b.fromNs)
+  for (const moment of byPriority) {
+    if (!rest.includes(moment)) continue
+    if (groups.length >= (isOfViolation(moment) ? Math.max(maxWindows, maxViolationWindows) : maxWindows)) continue
+    const group = [moment]
+    rest = rest.filter((one) => one !== moment)
+    for (const near of [...rest].sort((a, b) => a.fromNs - b.fromNs)) {
+      const from = Math.min(...group.map(({ fromNs }) => fromNs), near.fromNs)
+      const to = Math.max(...group.map(({ toNs }) => toNs), near.toNs)
+      if (to - from > MAX_WINDOW_NS || !group.some((one) => near.fromNs <= one.toNs && near.toNs >= one.fromNs)) continue
+      group.push(near)
+      rest = rest.filter((one) => one !== near)
+    }
+    groups.push(group)
+  }
+  const windows = groups.map((group) => windowOf(group, endNs)).sort((a, b) => a.fromNs - b.fromNs)
+  return { windows, left: rest.length, violationsLeft: rest.filter(isOfViolation).length }
+}
+
+function isOfViolation({ weight }: NotableMoment): boolean {
+  return weight === WEIGHT.violation
+}
+
+function windowOf(group: readonly NotableMoment[], endNs: number): TimeWindow {
+  const inOrder = [...group].sort((a, b) => a.fromNs - b.fromNs)
+  return {
+    fromNs: Math.max(0, Math.min(...group.map(({ fromNs }) => fromNs))),
+    toNs: Math.min(Math.max(endNs, 1), Math.max(...group.map(({ toNs }) => toNs))),
+    reasons: [...new Set(inOrder.map(({ reason }) => reason))],
+    violation: group.some(isOfViolation),
+  }
+}
+
+export function notableMoments(
+  story: EventSummary,
+  violations: readonly { readonly name: string; readonly witness: readonly ShownOperation[] }[],
+): readonly NotableMoment[] {
+  const around = (atNs: number, reason: string, weight: number, before = BEFORE_NS): NotableMoment => ({
+    fromNs: atNs - before,
+    toNs: atNs - before + BEFORE_NS + AFTER_NS,
+    reason,
+    weight,
+  })
+  return [
+    ...violations.flatMap(({ name, witness }) => violationMoments(name, witness)),
+    ...story.told.filter(({ type }) => type === 'exit' || type === 'finding').map(({ atNs, text }) => around(atNs, text, WEIGHT.incident)),
+    // Skip the first interval, because a cluster is unhealthy while it starts.
+    ...story.observed
+      .filter(({ state }, i) => i > 0 && state === 'unhealthy')
+      .map(({ fromNs }) => around(fromNs, 'unhealthy', WEIGHT.unhealthy)),
+    ...story.lanes.flatMap((lane) =>
+      transitionsTo(lane, 'lead').map(({ fromNs, role }) =>
+        around(fromNs, `${lane.id} ${role ?? 'leads'}`, WEIGHT.leader, BEFORE_SAMPLED_NS),
+      ),
+    ),
+    ...story.lanes.flatMap((lane) =>
+      transitionsTo(lane, 'seek').map(({ fromNs, role }) =>
+        around(fromNs, `${lane.id} ${role ?? 'seeks'}`, WEIGHT.candidate, BEFORE_SAMPLED_NS),
+      ),
+    ),
+    ...story.marks.map(({ atNs, kind, text }) => around(atNs, text, WEIGHT[kind])),
+  ]
+}
+
+/** Returns one moment for the whole witness if it fits in a window, and otherwise moments for each operation. */
+function violationMoments(name: string, witness: readonly ShownOperation[]): readonly NotableMoment[] {
+  const fromNs = Math.min(...witness.map(({ beginNs }) => beginNs))
+  const toNs = Math.max(...witness.map(({ beginNs, endNs }) => endNs ?? beginNs + AFTER_NS))
+  if (toNs - fromNs <= MAX_WINDOW_NS - 2 * WITNESS_PADDING_NS)
+    return [
+      {
+        fromNs: fromNs - WITNESS_PADDING_NS,
+        toNs: toNs + WITNESS_PADDING_NS,
+        reason: `${name}: ${witness.map(operationLabel).join(', ')}`,
+        weight: WEIGHT.violation,
+      },
+    ]
+  return witness.flatMap((operation) => operationMoments(name, operation))
+}
+
+function operationMoments(name: string, operation: ShownOperation): readonly NotableMoment[] {
+  const { beginNs, endNs } = operation
+  const moment = (fromNs: number, toNs: number): NotableMoment => ({
+    fromNs: fromNs - WITNESS_PADDING_NS,
+    toNs: toNs + WITNESS_PADDING_NS,
+    reason: `${name}: ${operationLabel(operation)}`,
+    weight: WEIGHT.violation,
+  })
+  if (endNs !== null && endNs - beginNs <= LONG_OPERATION_NS) return [moment(beginNs, endNs)]
+  return [moment(beginNs, beginNs + AFTER_NS), ...(endNs === null ? [] : [moment(endNs - BEFORE_NS, endNs)])]
+}
+
+function operationLabel({ client, asked }: ShownOperation): string {
+  return `${client} ${asked}`
+}
+
+function transitionsTo({ stretches }: NodeLane, weight: 'lead' | 'seek'): NodeLane['stretches'] {
+  return stretches.filter((stretch, i) => stretch.weight === weight && stretches[i - 1]?.weight !== weight)
+}

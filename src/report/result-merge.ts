@@ -1,0 +1,45 @@
+/** Merges the run results of several machines, each of which ran one CI slice (`--shard`). */
+
+import { parseJsonObject } from '../util/io/json-lines.ts'
+import { fields, list, number, optional, text } from '../util/type-predicates.ts'
+import { isSavedResult } from './recording/saved-result-schema.ts'
+import type { RunResult } from './result.ts'
+
+const isRunResult = fields<RunResult>({
+  version: text,
+  node: text,
+  platform: text,
+  startedAt: text,
+  patience: number,
+  suites: list(isSavedResult),
+  unwritten: optional(list(text)),
+  shards: optional(list(text)),
+  missing: optional(list(text)),
+  ms: number,
+})
+
+/** Returns null if the text is not a run's `result.json`. */
+export function parseRunResult(source: string): RunResult | null {
+  const run = parseJsonObject(source)
+  return isRunResult(run) ? (run as unknown as RunResult) : null
+}
+
+/** Sorts the suites as a single machine would have run them. The duration is the maximum, because the slices ran in parallel. */
+export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {
+  const [first] = runs
+  const distinctValues = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')
+  const suites = runs.flatMap((run) => run.suites).sort((a, b) => a.round - b.round || (a.file < b.file ? -1 : a.file > b.file ? 1 : 0))
+  const unwritten = runs.flatMap((run) => run.unwritten ?? [])
+  return {
+    version: distinctValues(({ version }) => version),
+    node: distinctValues(({ node }) => node),
+    platform: distinctValues(({ platform }) => platform),
+    startedAt: runs.map(({ startedAt }) => startedAt).sort()[0] ?? first.startedAt,
+    patience: Math.max(...runs.map(({ patience }) => patience)),
+    suites,
+    ...(unwritten.length === 0 ? {} : { unwritten }),
+    // An incomplete result keeps its slice list, so that the next join also detects the gap.
+    ...(missing.length === 0 ? {} : { shards: [...new Set(runs.flatMap((run) => run.shards ?? []))], missing }),
+    ms: Math.max(...runs.map(({ ms }) => ms)),
+  }
+}

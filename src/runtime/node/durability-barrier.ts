@@ -1,0 +1,39 @@
+/** Holds back messages, such as acknowledgements and votes, until the records that they depend on are fsynced. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import { Fifo } from '../../util/fifo-queue.ts'
+
+/** Limit on the bytes held by one barrier. While the disk is this far behind, further messages are dropped. */
+const MAX_HELD_BYTES = 64 * 1024 * 1024
+
+export interface HeldMessage {
+  readonly to: EndpointId
+  readonly type: string
+  readonly bytes: Uint8Array
+  /** The record position that must be durable first. */
+  readonly upTo: number
+}
+
+/** The barrier of one stream. Messages leave in FIFO order, so one with a lower position can wait behind a higher one. */
+export class DurabilityBarrier {
+  readonly #waiting = new Fifo<HeldMessage>()
+  #bytes = 0
+
+  /** Returns false if the barrier is full. */
+  hold(message: HeldMessage): boolean {
+    if (this.#bytes + message.bytes.length > MAX_HELD_BYTES) return false
+    this.#waiting.push(message)
+    this.#bytes += message.bytes.length
+    return true
+  }
+
+  /** Removes and returns the leading messages whose records are durable. */
+  release(durable: number): HeldMessage[] {
+    const released: HeldMessage[] = []
+    for (let first = this.#waiting.peek(); first !== undefined && first.upTo <= durable; first = this.#waiting.peek()) {
+      released.push(first)
+      this.#bytes -= first.bytes.length
+      this.#waiting.shift()
+    }
+    return released
+  }
+}

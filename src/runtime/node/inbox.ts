@@ -1,0 +1,102 @@
+/** The bounded queue of received messages that wait for a turn. A node that cannot keep up drops messages, as its kernel would. */
+import { decodeZeroCopy } from '../../protocol/codec.ts'
+import type { EndpointId, Input } from '../../protocol/machine.ts'
+import { Fifo } from '../../util/fifo-queue.ts'
+import { messageRangesOf } from './outbox.ts'
+import type { EnvelopeHeader } from './wire/envelope.ts'
+import { type Fragment, Reassembler, readFragment } from './wire/fragments.ts'
+import { endOfValue } from './wire/msgpack-bounds.ts'
+
+const MAX_WAITING = 32_768
+const MAX_WAITING_BYTES = 32 * 1024 * 1024
+
+type InboxItem =
+  | { readonly kind: 'message'; readonly from: EndpointId; readonly message: unknown; readonly size: number }
+  | {
+      readonly kind: 'fragment'
+      readonly from: EndpointId
+      readonly incarnation: number
+      readonly fragment: Fragment
+      readonly size: number
+    }
+
+type InboxDrop = 'malformed' | 'inbox-full' | 'fragment'
+
+export class Inbox {
+  readonly #drop: (reason: InboxDrop) => void
+  readonly #waiting = new Fifo<InboxItem>()
+  readonly #reassembly = new Reassembler()
+  #bytes = 0
+  #reportedDiscards = 0
+
+  constructor(drop: (reason: InboxDrop) => void) {
+    this.#drop = drop
+  }
+
+  get length(): number {
+    return this.#waiting.length
+  }
+
+  /** Queues the contents of a validated envelope. */
+  add(header: EnvelopeHeader, payload: Uint8Array): void {
+    const { from, incarnation } = header
+    if (header.kind === 'fragment') {
+      const fragment = readFragment(payload)
+      if (fragment === null) this.#drop('malformed')
+      else this.#push({ kind: 'fragment', from, incarnation, fragment, size: payload.length })
+      return
+    }
+    const ranges = messageRangesOf(payload)
+    if (ranges === null) {
+      this.#drop('malformed')
+      return
+    }
+    for (const { start, end } of ranges) {
+      const read = tryDecode(payload, start, end)
+      if (read.ok) this.#push({ kind: 'message', from, message: read.value, size: end - start })
+      else this.#drop('malformed')
+    }
+  }
+
+  /** Moves queued messages into a step's inputs. Fragments start to age here, so those that arrived during a pause do not expire. */
+  drainInto(inputs: Input[], max: number, nowUs: number): void {
+    this.#reassembly.expire(nowUs)
+    while (inputs.length < max) {
+      const next = this.#waiting.shift()
+      if (next === undefined) break
+      this.#bytes -= next.size
+      if (next.kind === 'message') {
+        inputs.push({ kind: 'message', from: next.from, message: next.message })
+        continue
+      }
+      const whole = this.#reassembly.add(next.from, next.incarnation, next.fragment, nowUs)
+      if (whole === null) continue
+      const read = tryDecode(whole)
+      if (read.ok) inputs.push({ kind: 'message', from: next.from, message: read.value })
+      else this.#drop('malformed')
+    }
+    for (; this.#reportedDiscards < this.#reassembly.discarded; this.#reportedDiscards++) this.#drop('fragment')
+  }
+
+  #push(item: InboxItem): void {
+    if (this.#waiting.length >= MAX_WAITING || this.#bytes + item.size > MAX_WAITING_BYTES) {
+      this.#drop('inbox-full')
+      return
+    }
+    this.#waiting.push(item)
+    this.#bytes += item.size
+  }
+}
+
+function tryDecode(
+  bytes: Uint8Array,
+  start = 0,
+  end = bytes.length,
+): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
+  if (endOfValue(bytes, start) !== end) return { ok: false }
+  try {
+    return { ok: true, value: decodeZeroCopy(bytes, start, end) }
+  } catch {
+    return { ok: false }
+  }
+}

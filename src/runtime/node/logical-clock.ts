@@ -1,0 +1,265 @@
+/**
+ * The Lamport clock and vector clock of one endpoint. Every send, receive and machine event is an event, and every datagram carries both
+ * clocks of its sender.
+ *
+ * Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Fidge and Mattern (1988) for vector clocks.
+ */
+
+import { PROBE } from '../../protocol/endpoint-ids.ts'
+import { formatEventName, hasVectorEntry, TRACKED_INCARNATIONS } from '../../protocol/event-stamps.ts'
+import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Crc32 } from './wire/envelope.ts'
+import { VarintReader, writeVarint } from './wire/varint.ts'
+
+/** A vector clock entry: an endpoint's latest known event count, in its newest incarnation and in the one before. */
+interface VectorEntry {
+  readonly code: number
+  incarnation: number
+  count: number
+  previousCount: number
+}
+
+/** The sender's clocks as a datagram carries them. */
+export interface SendTimestamp {
+  readonly incarnation: number
+  readonly count: number
+  readonly lamport: number
+  /** The low 32 bits of the sender's wall clock, in milliseconds. */
+  readonly wallMs: number
+  /** The encoded vector clock, between `start` and `end` (default: the whole array). */
+  readonly vector: Uint8Array
+  readonly start?: number
+  readonly end?: number
+}
+
+const NUMBER_BITS = 11
+const NUMBERS = 2 ** NUMBER_BITS
+const LETTER_A = 'a'.charCodeAt(0)
+const MAX_ENTRY_BYTES = 24
+/** No lab has more endpoints, so further entries come from a malformed datagram and are ignored. */
+const MAX_VECTOR_ENTRIES = 300
+const SAVED_HEADER = 22
+
+/**
+ * Returns an endpoint's 16-bit code in the vector clock, or null if it has no entry. The probe has none, since it carries no information
+ * between nodes.
+ */
+export function vectorCodeOf(id: EndpointId): number | null {
+  const number = Number(id.slice(1))
+  if (number >= NUMBERS || !hasVectorEntry(id)) return null
+  return (id.charCodeAt(0) - LETTER_A) * NUMBERS + number
+}
+
+function idOf(code: number): EndpointId {
+  return `${String.fromCharCode(LETTER_A + Math.floor(code / NUMBERS))}${code % NUMBERS}`
+}
+
+export class LogicalClock {
+  readonly #id: EndpointId
+  readonly #ownCode: number | null
+  readonly #incarnation: number
+  readonly #bug: ClockBug
+  readonly #entries: VectorEntry[] = []
+  /** The entries indexed by id letter and number. Every received datagram looks up each of them. */
+  readonly #table: (VectorEntry | undefined)[][] = Array.from({ length: 26 }, () => [])
+  readonly #codes = new Map<EndpointId, number | null>()
+  #encodedVector: Uint8Array | null = null
+  #scratch = new Uint8Array(256)
+  #lamport = 0
+  #count = 0
+  /** The senders' wall-clock times of the datagrams received since the last turn. */
+  #sentMs: number[] = []
+  wallMs = 0
+  /**
+   * Number of datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time. The latter happens only in a
+   * known-bad variant.
+   */
+  readonly receivedBeforeSent = { wall: 0, lamport: 0 }
+
+  constructor(id: EndpointId, incarnation: number, bug: ClockBug = 'none') {
+    this.#id = id
+    this.#ownCode = vectorCodeOf(id)
+    this.#incarnation = incarnation
+    this.#bug = bug
+  }
+
+  get lamport(): number {
+    return this.#lamport
+  }
+
+  /** Number of events in this incarnation. */
+  get count(): number {
+    return this.#count
+  }
+
+  /** Counts a local event. */
+  tick(): void {
+    this.#count++
+    this.#lamport++
+  }
+
+  /** Counts a send and returns its timestamp. The probe sends no clocks, so that it creates no causality between nodes. */
+  onSend(): SendTimestamp {
+    this.tick()
+    const isProbe = this.#id === PROBE
+    return {
+      incarnation: this.#incarnation,
+      count: this.#count,
+      lamport: isProbe ? 0 : this.#lamport,
+      wallMs: this.wallMs,
+      vector: isProbe ? EMPTY_VECTOR : this.vector,
+    }
+  }
+
+  onReceive(from: EndpointId, { incarnation, count, lamport, wallMs, vector, start = 0, end = vector.length }: SendTimestamp): void {
+    if (this.#bug !== 'tick-without-merge') this.#lamport = Math.max(this.#lamport, lamport)
+    if (this.#bug !== 'merge-without-tick') this.tick()
+    if (this.#lamport <= lamport) this.receivedBeforeSent.lamport++
+    if (from === PROBE) return
+    this.#sentMs.push(wallMs)
+    let code = this.#codes.get(from)
+    if (code === undefined) {
+      code = vectorCodeOf(from)
+      this.#codes.set(from, code)
+    }
+    if (code !== null) this.#mergeEntry(code, incarnation, count, 0)
+    this.#mergeVector(vector, start, end)
+  }
+
+  /** Sets the wall clock, and compares it with the send times of the datagrams received since the last turn. */
+  beginTurn(wallMs: number): void {
+    this.wallMs = wallMs
+    if (this.#sentMs.length === 0) return
+    for (const sentMs of this.#sentMs) if (isLater(sentMs, wallMs)) this.receivedBeforeSent.wall++
+    this.#sentMs = []
+  }
+
+  /**
+   * The encoded vector clock. Per endpoint: its code; its incarnation, with a flag for a previous one; its event count; and, if flagged,
+   * the previous incarnation's count.
+   */
+  get vector(): Uint8Array {
+    if (this.#encodedVector !== null) return this.#encodedVector
+    if (this.#scratch.length < this.#entries.length * MAX_ENTRY_BYTES)
+      this.#scratch = new Uint8Array(2 * this.#entries.length * MAX_ENTRY_BYTES)
+    const bytes = this.#scratch
+    let at = 0
+    for (const { code, incarnation, count, previousCount } of this.#entries) {
+      bytes[at] = code
+      bytes[at + 1] = code >>> 8
+      at = writeVarint(bytes, at + 2, incarnation * 2 + (previousCount > 0 ? 1 : 0))
+      at = writeVarint(bytes, at, count)
+      if (previousCount > 0) at = writeVarint(bytes, at, previousCount)
+    }
+    this.#encodedVector = bytes.slice(0, at)
+    return this.#encodedVector
+  }
+
+  /** Counts a machine event and returns its stamp. */
+  stamp(): string {
+    this.tick()
+    return formatStamp(this.#id, { incarnation: this.#incarnation, count: this.#count, lamport: this.#lamport, vector: this.vector })
+  }
+
+  /** Serializes the clocks for the next incarnation, whose recovered state causally depends on this one. */
+  save(runId: number, crc32: Crc32): Uint8Array {
+    const { vector } = this
+    const bytes = new Uint8Array(SAVED_HEADER + vector.length)
+    const view = new DataView(bytes.buffer)
+    view.setUint32(4, runId, true)
+    view.setUint32(8, this.#lamport, true)
+    view.setUint32(12, this.#incarnation, true)
+    view.setUint32(16, this.#count, true)
+    view.setUint16(20, vector.length, true)
+    bytes.set(vector, SAVED_HEADER)
+    view.setUint32(0, crc32(bytes.subarray(4)), true)
+    return bytes
+  }
+
+  /** Merges the clocks that an earlier incarnation saved. Ignores bytes that are corrupt or from another run. */
+  restore(saved: Uint8Array, runId: number, crc32: Crc32): void {
+    if (saved.length < SAVED_HEADER) return
+    const view = new DataView(saved.buffer, saved.byteOffset, saved.byteLength)
+    // The file may end with leftover bytes of a longer, older record.
+    const end = SAVED_HEADER + view.getUint16(20, true)
+    if (view.getUint32(0, true) !== crc32(saved.subarray(4, end)) || view.getUint32(4, true) !== runId) return
+    this.#lamport = Math.max(this.#lamport, view.getUint32(8, true))
+    if (this.#ownCode !== null) this.#mergeEntry(this.#ownCode, view.getUint32(12, true), view.getUint32(16, true), 0)
+    this.#mergeVector(saved, SAVED_HEADER, end)
+  }
+
+  #mergeVector(bytes: Uint8Array, start: number, end: number): void {
+    const reader = new VarintReader(bytes, start)
+    while (reader.at < end) {
+      const code = (bytes[reader.at] ?? 0) | ((bytes[reader.at + 1] ?? 0) << 8)
+      reader.at += 2
+      const packed = reader.next()
+      const count = reader.next()
+      const previousCount = packed % 2 === 1 ? reader.next() : 0
+      const entry = this.#table[code >>> NUMBER_BITS]?.[code % NUMBERS]
+      // Fast path: the entry is nothing new.
+      if (entry !== undefined && entry.incarnation === packed >>> 1 && count <= entry.count && previousCount <= entry.previousCount)
+        continue
+      this.#mergeEntry(code, packed >>> 1, count, previousCount)
+    }
+  }
+
+  #mergeEntry(code: number, incarnation: number, count: number, previousCount: number): void {
+    // The local counter is authoritative for this endpoint's current incarnation.
+    if (code === this.#ownCode && incarnation >= this.#incarnation) {
+      if (previousCount > 0) this.#mergeEntry(code, incarnation - 1, previousCount, 0)
+      return
+    }
+    const row = this.#table[code >>> NUMBER_BITS]
+    // The code is invalid, so the datagram is malformed.
+    if (row === undefined) return
+    const entry = row[code % NUMBERS]
+    if (entry === undefined) {
+      if (this.#entries.length >= MAX_VECTOR_ENTRIES) return
+      const first = { code, incarnation, count, previousCount }
+      row[code % NUMBERS] = first
+      this.#entries.push(first)
+      this.#encodedVector = null
+      return
+    }
+    if (incarnation === entry.incarnation) {
+      if (count <= entry.count && previousCount <= entry.previousCount) return
+      entry.count = Math.max(entry.count, count)
+      entry.previousCount = Math.max(entry.previousCount, previousCount)
+    } else if (incarnation > entry.incarnation) {
+      entry.previousCount = incarnation === entry.incarnation + 1 ? Math.max(previousCount, entry.count) : previousCount
+      entry.incarnation = incarnation
+      entry.count = count
+    } else {
+      if (incarnation < entry.incarnation - 1 || count <= entry.previousCount) return
+      entry.previousCount = count
+    }
+    this.#encodedVector = null
+  }
+}
+
+const EMPTY_VECTOR = new Uint8Array(0)
+
+/** Compares 32-bit times, which wrap around every 49 days. */
+function isLater(sentMs: number, nowMs: number): boolean {
+  return ((sentMs - nowMs) | 0) > 0
+}
+
+/** Formats a timestamp as the text that `protocol/event-stamps.ts` defines. */
+export function formatStamp(
+  id: EndpointId,
+  { incarnation, count, lamport, vector, start = 0, end = vector.length }: Omit<SendTimestamp, 'wallMs'>,
+): string {
+  const words = [`${lamport}`, formatEventName(id, incarnation, count)]
+  const reader = new VarintReader(vector, start)
+  while (reader.at < end) {
+    const other = idOf((vector[reader.at] ?? 0) | ((vector[reader.at + 1] ?? 0) << 8))
+    reader.at += 2
+    const packed = reader.next()
+    const entry = Math.floor(packed / 2)
+    words.push(formatEventName(other, entry, reader.next()))
+    if (packed % 2 === 1) words.push(formatEventName(other, entry - TRACKED_INCARNATIONS + 1, reader.next()))
+  }
+  return words.join(' ')
+}

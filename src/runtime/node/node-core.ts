@@ -1,0 +1,304 @@
+/**
+ * The I/O-free runtime around a machine. Takes datagrams and completed writes, and returns the datagrams and writes of each turn. The host
+ * (a process or the simulator) owns sockets, files and time.
+ */
+import { assert } from '../../protocol/assert.ts'
+import { encodeTransient } from '../../protocol/codec.ts'
+import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
+import type {
+  Control,
+  EndpointId,
+  HostTask,
+  Input,
+  Machine,
+  MachineEvent,
+  Message,
+  OperationResult,
+  Output,
+  ProcessQuery,
+  Stream,
+} from '../../protocol/machine.ts'
+import { Fifo } from '../../util/fifo-queue.ts'
+import { ClockOffsetProbe, type TimeFrame } from './clock-offset-probe.ts'
+import { type CoreCounters, NamedCounters } from './counters.ts'
+import { isLate } from './drain-policy.ts'
+import { DurabilityBarrier } from './durability-barrier.ts'
+import type { DiskWrite, SegmentDrop, StoredStream, Turn } from './host-interface.ts'
+import { Inbox } from './inbox.ts'
+import { LogicalClock } from './logical-clock.ts'
+import { Outbox } from './outbox.ts'
+import { encodeSyncMark, SYNC_MARK_BYTES } from './wal/format.ts'
+import { recoverStream } from './wal/recovery.ts'
+import { WalWriter } from './wal/writer.ts'
+import { type Crc32, decodeDatagram, readSendTimestamp } from './wire/envelope.ts'
+
+/** Limit on the inputs of a normal step. A node that wakes late takes all queued inputs in one step. */
+const MAX_INPUTS = 256
+/** Controls and completed writes come from the local host, which never queues this many. */
+const MAX_PRIORITY_INPUTS = 65_536
+const STREAMS: readonly Stream[] = ['log', 'bulk']
+
+export interface NodeCoreOptions {
+  readonly id: EndpointId
+  readonly runId: number
+  /** The protocol group, for a process that hosts several. Default 0. */
+  readonly group?: number
+  readonly incarnation: number
+  readonly machine: Machine
+  readonly crc32: Crc32
+  /** Whether the host has a disk. Without one, the machine must not store records. */
+  readonly durable: boolean
+  /** Target size of a write-ahead log segment. Default: SEGMENT_BYTES. */
+  readonly segmentBytes?: number
+  /** A known-bad variant of the logical clock. Default: none. */
+  readonly clockBug?: ClockBug
+  /** Whether to add a logical timestamp (`stamp`) to each machine event. */
+  readonly stampEvents?: true
+}
+
+/** Instructions for the host before the first turn: truncate each stream to `keep`, fsync it, and write its sync mark. */
+export interface RecoveryResult {
+  readonly keep: Readonly<Record<Stream, number>>
+  /** Bytes of torn tail, both streams together. */
+  readonly tornBytes: number
+  readonly marks: Readonly<Record<Stream, Uint8Array>>
+}
+
+export class NodeCore {
+  readonly id: EndpointId
+  readonly #options: NodeCoreOptions
+  readonly #machine: Machine
+  /** The logical clock that stamps messages. Independent of the `nowUs` that the machine receives. */
+  readonly clock: LogicalClock
+  readonly #outbox: Outbox
+  readonly #inbox: Inbox
+  readonly #priorityInputs = new Fifo<Input>()
+  readonly #barriers: Readonly<Record<Stream, DurabilityBarrier>> = { log: new DurabilityBarrier(), bulk: new DurabilityBarrier() }
+  readonly #dropped = new NamedCounters()
+  readonly #offsetProbes = new ClockOffsetProbe()
+  #timeFrames: readonly TimeFrame[] = []
+  readonly #messagesOut = new NamedCounters()
+  #streams: Readonly<Record<Stream, WalWriter>> | null = null
+  #events: MachineEvent[] = []
+  #results: OperationResult[] = []
+  #hostTasks: HostTask[] = []
+  #nowUs = Number.NEGATIVE_INFINITY
+  #deadlineUs = Number.POSITIVE_INFINITY
+  #datagramsIn = 0
+  #datagramsOut = 0
+  #bytesIn = 0
+  #bytesOut = 0
+
+  constructor(options: NodeCoreOptions) {
+    const { id, runId, group = 0, incarnation, machine, crc32 } = options
+    this.id = id
+    this.#options = options
+    this.#machine = machine
+    this.clock = new LogicalClock(id, incarnation, options.clockBug)
+    this.#outbox = new Outbox({ id, runId, group, incarnation, crc32, clock: this.clock })
+    this.#inbox = new Inbox((reason) => this.#dropped.add(reason))
+  }
+
+  /**
+   * Recovers the write-ahead log and queues its records as the machine's first input. Call once before the first turn, with empty streams
+   * for an endpoint without a disk. Throws DamagedStream.
+   *
+   * Recovered records above the sync mark may be in the page cache only, yet the machine treats them as durable. So the host must fsync and
+   * mark them before the first turn.
+   */
+  recover(stored: Readonly<Record<Stream, StoredStream>>, lostDisk: boolean): RecoveryResult {
+    assert(this.#streams === null, 'a core recovers once')
+    const { runId, crc32, incarnation, segmentBytes } = this.#options
+    for (const { mark } of [stored.log, stored.bulk]) if (mark !== null) this.clock.restore(mark.subarray(SYNC_MARK_BYTES), runId, crc32)
+    const log = recoverStream('log', stored.log, crc32)
+    const bulk = recoverStream('bulk', stored.bulk, crc32)
+    this.#streams = {
+      log: new WalWriter('log', log, crc32, segmentBytes),
+      bulk: new WalWriter('bulk', bulk, crc32, segmentBytes),
+    }
+    for (const [stream, { tornBytes }] of [['log', log] as const, ['bulk', bulk] as const]) {
+      if (tornBytes > 0) this.#events.push({ type: 'torn-tail', stream, bytes: tornBytes })
+    }
+    this.#priorityInputs.push({ kind: 'start', log: log.records, bulk: bulk.records, lostDisk, incarnation })
+    return {
+      keep: { log: log.length, bulk: bulk.length },
+      tornBytes: log.tornBytes + bulk.tornBytes,
+      marks: {
+        log: this.#withSavedClock(encodeSyncMark(log.length, crc32)),
+        bulk: this.#withSavedClock(encodeSyncMark(bulk.length, crc32)),
+      },
+    }
+  }
+
+  /** Queues a datagram; `from` is derived from its source address. Returns false for an invalid datagram, which is counted and dropped. */
+  receive(from: EndpointId, bytes: Uint8Array): boolean {
+    this.#datagramsIn++
+    this.#bytesIn += bytes.length
+    const { runId, group = 0, crc32 } = this.#options
+    const opened = decodeDatagram(bytes, { runId, group, to: this.id, from }, crc32)
+    if (opened.ok) {
+      this.clock.onReceive(from, readSendTimestamp(bytes))
+      if (opened.header.kind === 'time') this.#offsetProbes.receive(from, opened.payload)
+      else this.#inbox.add(opened.header, opened.payload)
+    } else this.#dropped.add(opened.reason)
+    return opened.ok
+  }
+
+  control(control: Control): void {
+    this.#pushPriorityInput({ kind: 'control', control })
+  }
+
+  /** Reports that the write ending at this position is synced, and its sync mark written. */
+  stored(stream: Stream, upTo: number): void {
+    const disk = this.#recoveredStreams()[stream]
+    const before = disk.durable
+    disk.stored(upTo)
+    // A drop notice is a write without records, so the machine is not notified.
+    if (upTo > before) this.#pushPriorityInput({ kind: 'stored', stream, upTo })
+  }
+
+  /** Number of inputs waiting for a turn. */
+  get pending(): number {
+    return this.#priorityInputs.length + this.#inbox.length
+  }
+
+  /** The absolute time of the next turn that the machine or paced datagrams need, on the `nowUs` clock. */
+  get deadlineUs(): number {
+    return Math.min(this.#deadlineUs, this.#outbox.nextUs)
+  }
+
+  /** Steps the machine with the queued inputs, and returns what to send and write. If this throws AssertionFailed, the node must halt. */
+  turn(nowUs: number, wallMs: number): Turn {
+    assert(nowUs >= this.#nowUs, 'monotonic time never goes back')
+    this.#nowUs = nowUs
+    this.clock.beginTurn(wallMs)
+    this.#timeFrames = this.#offsetProbes.turn(wallMs)
+    const due = nowUs >= this.#deadlineUs
+    if (isLate(nowUs, this.#deadlineUs)) {
+      this.#step(nowUs, wallMs, this.#takeInputs(Number.POSITIVE_INFINITY, nowUs))
+      if (nowUs >= this.#deadlineUs) this.#step(nowUs, wallMs, [{ kind: 'tick' }])
+    } else {
+      const inputs = this.#takeInputs(due ? MAX_INPUTS - 1 : MAX_INPUTS, nowUs)
+      if (due) inputs.push({ kind: 'tick' })
+      this.#step(nowUs, wallMs, inputs)
+    }
+    return this.#finishTurn()
+  }
+
+  inspect(query: ProcessQuery): unknown {
+    return query.what === 'offset' ? this.#offsetProbes.sample(query.of, query.fresh) : this.#machine.inspect(query)
+  }
+
+  get counters(): CoreCounters {
+    return {
+      datagramsIn: this.#datagramsIn,
+      datagramsOut: this.#datagramsOut,
+      bytesIn: this.#bytesIn,
+      bytesOut: this.#bytesOut,
+      dropped: this.#dropped.record,
+      messagesOut: this.#messagesOut.record,
+      receivedBeforeSent: this.clock.receivedBeforeSent.wall,
+      receivedBeforeSentLamport: this.clock.receivedBeforeSent.lamport,
+    }
+  }
+
+  #recoveredStreams(): Readonly<Record<Stream, WalWriter>> {
+    assert(this.#streams !== null, 'a core recovers before it takes a turn')
+    return this.#streams
+  }
+
+  #pushPriorityInput(input: Input): void {
+    assert(this.#priorityInputs.length < MAX_PRIORITY_INPUTS, 'controls and finished writes stay within their bound')
+    this.#priorityInputs.push(input)
+  }
+
+  /** Takes the start input, completed writes and controls before messages: they are few, and much depends on them. */
+  #takeInputs(max: number, nowUs: number): Input[] {
+    const inputs: Input[] = []
+    while (inputs.length < max) {
+      const input = this.#priorityInputs.shift()
+      if (input === undefined) break
+      inputs.push(input)
+    }
+    this.#inbox.drainInto(inputs, max, nowUs)
+    return inputs
+  }
+
+  #step(nowUs: number, wallMs: number, inputs: readonly Input[]): void {
+    const streams = this.#recoveredStreams()
+    if (inputs.length === 0) return
+    const output = this.#machine.step({ nowUs, wallMs, inputs })
+    for (const record of output.store) {
+      assert(this.#options.durable, 'a machine without a disk stores nothing')
+      streams[record.stream].append(record.bytes)
+    }
+    for (const { stream, upTo } of output.compact) streams[stream].compact(upTo)
+    this.#queueMessages(output, streams)
+    this.#deadlineUs = output.deadlineUs
+    const { stampEvents } = this.#options
+    for (const event of output.events) this.#events.push(stampEvents === undefined ? event : { ...event, stamp: this.clock.stamp() })
+    for (const result of output.results) this.#results.push(result)
+    for (const task of output.hostTasks) this.#hostTasks.push(task)
+  }
+
+  #queueMessages(output: Output, streams: Readonly<Record<Stream, WalWriter>>): void {
+    if (output.send.length === 0 && output.sendAfter.length === 0) return
+    // Encode a broadcast only once. Encode immediately, so that later mutation of the object cannot change a message that waits for an
+    // fsync.
+    const encoded = new Map<Message, Uint8Array>()
+    const bytesOf = (message: Message): Uint8Array => {
+      const bytes = encoded.get(message) ?? encodeTransient(message)
+      encoded.set(message, bytes)
+      return bytes
+    }
+    for (const { to, message } of output.send) this.#send(to, message.type, bytesOf(message))
+    for (const { to, message, stream, upTo } of output.sendAfter) {
+      assert(upTo <= streams[stream].appended, 'a gated message waits for a record that exists')
+      if (!this.#barriers[stream].hold({ to, type: message.type, bytes: bytesOf(message), upTo })) this.#dropped.add('gate-full')
+    }
+  }
+
+  #send(to: EndpointId, type: string, bytes: Uint8Array): void {
+    assert(to !== this.id, 'a node does not write to itself')
+    const fate = this.#outbox.add(to, bytes)
+    if (fate === 'taken') this.#messagesOut.add(type)
+    else this.#dropped.add(fate)
+  }
+
+  #finishTurn(): Turn {
+    const streams = this.#recoveredStreams()
+    const writes: DiskWrite[] = []
+    const drops: SegmentDrop[] = []
+    for (const stream of STREAMS) {
+      for (const { to, type, bytes } of this.#barriers[stream].release(streams[stream].durable)) this.#send(to, type, bytes)
+      const before = streams[stream].takeDropOffset()
+      if (before !== null) drops.push({ stream, before })
+      const write = streams[stream].nextWrite()
+      if (write !== null) writes.push({ ...write, mark: this.#withSavedClock(write.mark) })
+    }
+    const datagrams = this.#outbox.flush(this.#nowUs)
+    for (const { to, payload } of this.#timeFrames) datagrams.push(this.#outbox.packUnpaced('time', to, payload))
+    for (const { bytes } of datagrams) this.#countSent(bytes)
+    const { deadlineUs } = this
+    const turn: Turn = { datagrams, writes, drops, deadlineUs, events: this.#events, results: this.#results, hostTasks: this.#hostTasks }
+    this.#events = []
+    this.#results = []
+    if (this.#hostTasks.length > 0) this.#hostTasks = []
+    return turn
+  }
+
+  /** Appends the logical clock to a sync mark, so that the next incarnation can restore it. */
+  #withSavedClock(mark: Uint8Array): Uint8Array {
+    const { runId, crc32 } = this.#options
+    const saved = this.clock.save(runId, crc32)
+    const bytes = new Uint8Array(mark.length + saved.length)
+    bytes.set(mark)
+    bytes.set(saved, mark.length)
+    return bytes
+  }
+
+  #countSent(bytes: Uint8Array): void {
+    this.#datagramsOut++
+    this.#bytesOut += bytes.length
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Recovers a write-ahead log stream after a crash. Only one batch is ever in flight, so only the last can be torn, and only above the sync
+ * mark, which the host writes before any dependent message is sent. Any other unreadable data is corruption, and truncating there could
+ * lose acknowledged records (Alagappan et al., "Protocol-Aware Recovery", FAST '18). A missing segment is corruption too, unless a drop
+ * notice covers it.
+ */
+import type { Stream } from '../../../protocol/machine.ts'
+import type { RecoveredStream, SegmentStart, StoredStream, WalSegment } from '../host-interface.ts'
+import type { Crc32 } from '../wire/envelope.ts'
+import { decodeSyncMark, findBatch, readBatch } from './format.ts'
+
+/** The log is corrupt. The node must not serve, since an acknowledged record may be unreadable. */
+export class DamagedStream extends Error {
+  static override readonly name = 'DamagedStream'
+  readonly code = 'damaged'
+  readonly stream: Stream
+  /** The stream offset of the unreadable batch. */
+  readonly offset: number
+  readonly reason: string
+
+  constructor(stream: Stream, offset: number, reason: string) {
+    super(`${stream} is damaged at byte ${offset}: ${reason}`)
+    this.stream = stream
+    this.offset = offset
+    this.reason = reason
+  }
+}
+
+/** Whether a process's halt reason is the message of a DamagedStream. */
+export function isDamagedStreamMessage(haltReason: string): boolean {
+  return /^\w+ is damaged at byte /.test(haltReason)
+}
+
+/** Throws DamagedStream. An unreadable sync mark counts as absent; a bad last batch is then taken for a torn write. */
+export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32): RecoveredStream {
+  const { segments } = stored
+  const mark = stored.mark === null ? null : decodeSyncMark(stored.mark, crc32)
+  const { length, unreadable, begin, dropped, ...read } = readSegments(stream, segments, crc32)
+  if (mark !== null && length < mark) {
+    throw new DamagedStream(
+      stream,
+      length,
+      `${unreadable ?? 'the stream ends'}${unreadable === null ? '' : ','} below the synced length ${mark}`,
+    )
+  }
+  const next = unreadable === null ? null : findLaterBatch(segments, length, crc32)
+  if (next !== null) throw new DamagedStream(stream, length, `${unreadable}, but an intact batch follows at byte ${next}`)
+  if (dropped < begin) throw new DamagedStream(stream, 0, `it begins at byte ${begin}, and nothing before was ever dropped`)
+  const found = segments.reduce((sum, { bytes }) => sum + bytes.length, 0)
+  return { ...read, dropped, length, tornBytes: found - (length - begin) }
+}
+
+interface ScanResult extends Omit<RecoveredStream, 'tornBytes'> {
+  /** The offset of the oldest segment. */
+  readonly begin: number
+  /** The reason why reading stopped at `length`; null if it reached the end. */
+  readonly unreadable: string | null
+}
+
+/** Reads batches across all segments, up to the first unreadable one. */
+function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Crc32): ScanResult {
+  const begin = segments[0]?.offset ?? 0
+  const records: Uint8Array[] = []
+  const starts: SegmentStart[] = [{ offset: begin, records: 0 }]
+  let [length, lastCrc, dropped] = [begin, 0, 0]
+  const read = (unreadable: string | null): ScanResult => ({ begin, records, segments: starts, length, lastCrc, dropped, unreadable })
+  for (const segment of segments) {
+    if (segment.offset < length) throw new DamagedStream(stream, segment.offset, 'two segments have this place')
+    if (segment.offset > length) return read('the segment that begins here is missing')
+    const end = segment.offset + segment.bytes.length
+    if (segment !== segments[0]) starts.push({ offset: length, records: records.length })
+    while (length < end) {
+      const batch = readBatch(segment, length, crc32)
+      if (!batch.ok) return read(batch.reason)
+      // Both batches are intact, so a torn write cannot explain a broken CRC chain. The oldest batch is exempt if its predecessor was
+      // deleted.
+      if (batch.previousCrc !== lastCrc && (length > begin || begin === 0)) {
+        throw new DamagedStream(stream, length, 'the batch does not follow the one before it')
+      }
+      for (const record of batch.records) records.push(record)
+      dropped = Math.max(dropped, batch.dropped)
+      length = batch.end
+      lastCrc = batch.crc
+    }
+  }
+  return read(null)
+}
+
+/** Returns the offset of the first intact batch after this offset, or null. */
+function findLaterBatch(segments: readonly WalSegment[], offset: number, crc32: Crc32): number | null {
+  for (const segment of segments) {
+    const next = findBatch(segment, offset + 1, crc32)
+    if (next !== null) return next
+  }
+  return null
+}

@@ -1,0 +1,48 @@
+/** Tracks the segments of a write-ahead log stream: which one takes a write, and which ones compaction has made obsolete. */
+import { assert } from '../../../protocol/assert.ts'
+import type { SegmentStart } from '../host-interface.ts'
+
+/**
+ * A new segment starts after this size: small enough to retain little obsolete data, and large enough that a busy disk starts at most one a
+ * second.
+ */
+export const SEGMENT_BYTES = 4 * 1024 * 1024
+
+export class SegmentIndex {
+  readonly #segmentBytes: number
+  /** The segment starts, oldest first. Never empty. */
+  #starts: SegmentStart[]
+
+  constructor(starts: readonly SegmentStart[], bytes: number) {
+    assert(starts.length > 0, 'a stream has a segment')
+    this.#starts = [...starts]
+    this.#segmentBytes = bytes
+  }
+
+  /** The offset of the oldest segment. */
+  get startOffset(): number {
+    return this.#starts[0]?.offset ?? 0
+  }
+
+  /**
+   * Returns the start of the segment for a batch at this offset, and starts a new segment if the last is full. `records` is the number of
+   * records before the batch.
+   */
+  segmentForWrite(offset: number, records: number): number {
+    const last = this.#starts.at(-1)?.offset ?? 0
+    if (offset - last < this.#segmentBytes) return last
+    this.#starts.push({ offset, records })
+    return offset
+  }
+
+  /** Returns the start of the oldest segment that may hold a record after this position. */
+  oldestNeeded(upTo: number): number {
+    return this.#starts.findLast(({ records }) => records <= upTo)?.offset ?? this.startOffset
+  }
+
+  /** Removes the segments that start before this offset. */
+  drop(before: number): void {
+    this.#starts = this.#starts.filter(({ offset }) => offset >= before)
+    assert(this.#starts.length > 0, 'the newest segment stays')
+  }
+}

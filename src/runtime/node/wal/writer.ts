@@ -1,0 +1,123 @@
+/**
+ * Batches the records of one write-ahead log stream. One write is in flight at a time, and records that arrive meanwhile join the next
+ * (group commit).
+ */
+import { assert } from '../../../protocol/assert.ts'
+import type { Stream } from '../../../protocol/machine.ts'
+import { Fifo } from '../../../util/fifo-queue.ts'
+import type { DiskWrite, RecoveredStream } from '../host-interface.ts'
+import { SlabAllocator } from '../slab-allocator.ts'
+import type { Crc32 } from '../wire/envelope.ts'
+import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from './format.ts'
+import { SEGMENT_BYTES, SegmentIndex } from './segment-index.ts'
+
+/** Limit on a batch, so that one write never stalls the event loop. */
+const MAX_BATCH_BYTES = 1024 * 1024
+/** Limit on unwritten records. A machine that exceeds it lacks backpressure. */
+const MAX_QUEUED_BYTES = 256 * 1024 * 1024
+
+export class WalWriter {
+  readonly #stream: Stream
+  readonly #crc32: Crc32
+  readonly #segments: SegmentIndex
+  readonly #queued = new Fifo<Uint8Array>()
+  readonly #slab = new SlabAllocator()
+  #queuedBytes = 0
+  #length: number
+  #lastCrc: number
+  #appended: number
+  #durable: number
+  #inFlight: DiskWrite | null = null
+  /** Data before this offset has been compacted and may be deleted. */
+  #obsoleteBefore: number
+  /** The offset in the latest drop notice, and whether that notice is durable. */
+  #noticeOffset: number
+  #noticeDurable = true
+
+  constructor(stream: Stream, recovered: RecoveredStream, crc32: Crc32, segmentBytes = SEGMENT_BYTES) {
+    this.#stream = stream
+    this.#crc32 = crc32
+    this.#segments = new SegmentIndex(recovered.segments, segmentBytes)
+    this.#length = recovered.length
+    this.#lastCrc = recovered.lastCrc
+    this.#appended = recovered.records.length
+    this.#durable = recovered.records.length
+    this.#obsoleteBefore = recovered.dropped
+    this.#noticeOffset = recovered.dropped
+  }
+
+  /** The position of the last record the machine stored, durable or not. */
+  get appended(): number {
+    return this.#appended
+  }
+
+  /** The position of the last durable record. */
+  get durable(): number {
+    return this.#durable
+  }
+
+  append(record: Uint8Array): void {
+    this.#queued.push(record)
+    this.#queuedBytes += record.length
+    this.#appended++
+    assert(this.#queuedBytes <= MAX_QUEUED_BYTES, () => `records wait for the ${this.#stream} disk within their bound`)
+  }
+
+  /** Marks all records up to and including this position as obsolete. */
+  compact(upTo: number): void {
+    assert(upTo <= this.#appended, 'only what was stored is needed no more')
+    this.#obsoleteBefore = Math.max(this.#obsoleteBefore, this.#segments.oldestNeeded(upTo))
+  }
+
+  /** Returns the next batch, or null if a write is in flight or nothing is queued. */
+  nextWrite(): DiskWrite | null {
+    if (this.#inFlight !== null) return null
+    // A drop notice goes first: it is short, and occurs at most once per segment.
+    if (this.#obsoleteBefore > this.#noticeOffset) return this.#writeDropNotice()
+    if (this.#queued.length === 0) return null
+    const records: Uint8Array[] = []
+    let size = 0
+    for (let first = this.#queued.peek(); first !== undefined; first = this.#queued.peek()) {
+      if (records.length > 0 && size + first.length > MAX_BATCH_BYTES) break
+      records.push(first)
+      size += first.length
+      this.#queued.shift()
+    }
+    this.#queuedBytes -= size
+    return this.#write(encodeBatch(records, this.#length, this.#lastCrc, this.#crc32, this.#slab), records.length)
+  }
+
+  /** Reports that the write in flight is durable. */
+  stored(upTo: number): void {
+    assert(this.#inFlight?.upTo === upTo, () => `the host reports the ${this.#stream} write that is in flight`)
+    this.#inFlight = null
+    this.#durable = upTo
+    this.#noticeDurable = true
+  }
+
+  /**
+   * Returns the offset before which segments may now be deleted, or null if there is nothing new. Waits for the drop notice to be durable;
+   * otherwise recovery would take the missing segments for data loss.
+   */
+  takeDropOffset(): number | null {
+    if (!this.#noticeDurable || this.#segments.startOffset >= this.#noticeOffset) return null
+    this.#segments.drop(this.#noticeOffset)
+    return this.#noticeOffset
+  }
+
+  #writeDropNotice(): DiskWrite {
+    this.#noticeOffset = this.#obsoleteBefore
+    this.#noticeDurable = false
+    return this.#write(encodeDropNotice(this.#noticeOffset, this.#length, this.#lastCrc, this.#crc32, this.#slab), 0)
+  }
+
+  #write({ bytes, crc }: WalBatch, records: number): DiskWrite {
+    const offset = this.#length
+    const upTo = this.#appended - this.#queued.length
+    const segment = this.#segments.segmentForWrite(offset, upTo - records)
+    this.#length += bytes.length
+    this.#lastCrc = crc
+    this.#inFlight = { stream: this.#stream, segment, offset, bytes, upTo, mark: encodeSyncMark(this.#length, this.#crc32, this.#slab) }
+    return this.#inFlight
+  }
+}

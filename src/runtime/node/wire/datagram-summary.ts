@@ -1,0 +1,78 @@
+/** Summarizes a datagram from its first bytes (head), for views and traces. Treats the bytes as untrusted and never throws. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { formatStamp } from '../logical-clock.ts'
+import { payloadStart, readEnvelopeKind, readSendTimestamp } from './envelope.ts'
+import { endOfValue } from './msgpack-bounds.ts'
+
+const MAX_TYPE_LENGTH = 24
+/** Number of keys to search for a message's `type`, which machines write first or nearly first. */
+const MAX_KEYS = 16
+
+/**
+ * Returns the type of the first message, followed by `+2` if two more share the datagram, or `+` if the head is too short to count them.
+ * Other results: `fragment`, `time` (a clock offset probe), and `?` for unreadable bytes. `bytes` is the length of the whole datagram.
+ */
+export function describeDatagram(head: Uint8Array, bytes: number): string {
+  const envelope = readEnvelopeKind(head)
+  if (envelope === null) return '?'
+  const { kind, payloadAt } = envelope
+  return kind !== 'messages' ? kind : `${typeOfMessage(head, payloadAt + 2)}${formatExtraCount(head, payloadAt, bytes)}`
+}
+
+/** Returns the logical timestamp of the datagram's send event, or null if the head is foreign or too short. */
+export function stampOfDatagram(from: EndpointId, head: Uint8Array): string | null {
+  return readEnvelopeKind(head) === null || payloadStart(head) > head.length ? null : formatStamp(from, readSendTimestamp(head))
+}
+
+function formatExtraCount(head: Uint8Array, payloadAt: number, bytes: number): string {
+  let at = payloadAt
+  let messages = 0
+  while (at < bytes) {
+    if (at + 2 > head.length) return messages === 0 ? '' : '+'
+    at += 2 + ((head[at] ?? 0) | ((head[at + 1] ?? 0) << 8))
+    messages++
+  }
+  return messages > 1 ? `+${messages - 1}` : ''
+}
+
+/** Returns the `type` field of the MessagePack map at `start`. */
+function typeOfMessage(head: Uint8Array, start: number): string {
+  const map = mapAt(head, start)
+  if (map === null) return '?'
+  let at = map.from
+  for (let i = 0; i < Math.min(map.keys, MAX_KEYS); i++) {
+    const key = textAt(head, at)
+    if (key === null) return '?'
+    if (key.text === 'type') return textAt(head, key.end)?.text ?? '?'
+    const end = endOfValue(head, key.end)
+    if (end === null) return '?'
+    at = end
+  }
+  return '?'
+}
+
+/** Reads a map header (MessagePack specification, "Map format family"). */
+function mapAt(head: Uint8Array, at: number): { readonly keys: number; readonly from: number } | null {
+  const tag = head[at] ?? 0
+  if (tag >= 0x80 && tag < 0x90) return { keys: tag & 0x0f, from: at + 1 }
+  if (tag === 0xde) return { keys: ((head[at + 1] ?? 0) << 8) | (head[at + 2] ?? 0), from: at + 3 }
+  return null
+}
+
+/** Reads a short ASCII string that lies entirely within the head (MessagePack specification, "str format family"). */
+function textAt(head: Uint8Array, at: number): { readonly text: string; readonly end: number } | null {
+  const tag = head[at] ?? 0
+  const fixed = tag >= 0xa0 && tag < 0xc0
+  if (!fixed && tag !== 0xd9) return null
+  const from = fixed ? at + 1 : at + 2
+  const length = fixed ? tag & 0x1f : (head[at + 1] ?? 0)
+  const end = from + length
+  if (length === 0 || length > MAX_TYPE_LENGTH || end > head.length) return null
+  let text = ''
+  for (let i = from; i < end; i++) {
+    const code = head[i] ?? 0
+    if (code <= 32 || code >= 127) return null
+    text += String.fromCharCode(code)
+  }
+  return { text, end }
+}

@@ -1,0 +1,53 @@
+/** A lock file that gives one process exclusive use of a data folder. Two processes appending to one log would corrupt it. */
+import { readFileSync, renameSync, unlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { processState } from '../../../util/io/process-identity.ts'
+
+export class DataFolderInUse extends Error {
+  static override readonly name = 'DataFolderInUse'
+  readonly code = 'in-use'
+}
+
+/** Locks the folder for this process, or throws DataFolderInUse. A dead process's lock is taken over. */
+export function lockDataFolder(dataDir: string): void {
+  const path = join(dataDir, 'lock')
+  const own = `${process.pid} ${startTimeOf(process.pid)}\n`
+  if (createExclusive(path, own)) return
+  const found = readFileSync(path, 'utf8')
+  if (isHolderAlive(found)) throw inUseError(dataDir, found)
+  // Rename the stale lock instead of deleting it: if another process took it over meanwhile, its live lock can be restored.
+  const aside = `${path}.${process.pid}`
+  renameSync(path, aside)
+  const moved = readFileSync(aside, 'utf8')
+  // Restore by writing a new file, since exFAT and some network shares have no hard links.
+  if (moved !== found) createExclusive(path, moved)
+  unlinkSync(aside)
+  if (moved !== found || !createExclusive(path, own)) throw inUseError(dataDir, moved)
+}
+
+function createExclusive(path: string, text: string): boolean {
+  try {
+    writeFileSync(path, text, { flag: 'wx' })
+    return true
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return false
+    throw error
+  }
+}
+
+function isHolderAlive(lock: string): boolean {
+  const [pid = '', start = ''] = lock.trim().split(' ')
+  const id = Number(pid)
+  if (!Number.isSafeInteger(id) || id <= 0 || id === process.pid) return false
+  const state = processState(id)
+  return state.alive && (state.start === null || start === 'unknown' || state.start === start)
+}
+
+function startTimeOf(pid: number): string {
+  const state = processState(pid)
+  return (state.alive ? state.start : null) ?? 'unknown'
+}
+
+function inUseError(dataDir: string, lock: string): DataFolderInUse {
+  return new DataFolderInUse(`${dataDir} belongs to process ${lock.trim().split(' ')[0]}, which is running`)
+}

@@ -1,0 +1,248 @@
+/** A node's real disk: writes and fsyncs both write-ahead log streams according to the sync mode, and injects disk faults. */
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Stream } from '../../../protocol/machine.ts'
+import { syncFolder } from '../../../util/io/fsync-folder.ts'
+import type { DiskWrite, SegmentDrop, StoredStream } from '../../node/host-interface.ts'
+import type { DiskFault, SyncMode } from '../ipc-messages.ts'
+import { lockDataFolder } from './data-folder-lock.ts'
+import { StreamFile } from './stream-file.ts'
+
+/** A disk error, after which the node must halt. A failed fsync is never retried, since the kernel may have dropped the dirty pages. */
+export class DiskFailure extends Error {
+  static override readonly name = 'DiskFailure'
+  readonly code = 'disk'
+}
+
+export interface NodeDiskOptions {
+  readonly dataDir: string
+  readonly sync: SyncMode
+  readonly fault: DiskFault
+  /** Called when all records up to this position are durable, as far as the sync mode guarantees. */
+  onStored(stream: Stream, upTo: number): void
+  /** Called at most once; nothing is stored afterwards. */
+  onFailure(failure: DiskFailure): void
+}
+
+/** In `batch` mode, the minimum interval between fsyncs of one stream. Writes that arrive meanwhile share the next fsync. */
+const BATCH_MS = 10
+/** Interval of the background fsync in `never` mode. */
+const LAZY_SYNC_MS = 5_000
+const LATENCY_SAMPLES = 256
+const STREAMS: readonly Stream[] = ['log', 'bulk']
+
+interface StreamState {
+  readonly file: StreamFile
+  /** The sync mark that the next background fsync will write; null if the mark is up to date. */
+  pendingMark: Uint8Array | null
+  /** Whether a background fsync is running. On a slow disk one can outlast the interval. */
+  isLazySyncRunning: boolean
+  syncStartedMs: number
+  /** The stream length that the last fsync covered. */
+  syncedLength: number
+}
+
+/**
+ * A requested segment deletion, with the lengths of both streams at that time. The replacement data may be in either stream, and in `never`
+ * mode is not yet synced.
+ */
+interface PendingDrop extends SegmentDrop {
+  readonly lengths: Readonly<Record<Stream, number>>
+}
+
+export class NodeDisk {
+  readonly #options: NodeDiskOptions
+  readonly #streams: Readonly<Record<Stream, StreamState>>
+  readonly #samplesUs: number[] = []
+  readonly #lazySyncTimer: NodeJS.Timeout | null
+  #fault: DiskFault
+  /** Callbacks that make delayed fsyncs recompute their delay when the fault changes. */
+  readonly #delayedSyncs = new Set<() => void>()
+  #syncs = 0
+  #failed = false
+  /** The running fsync of the data folder, without which the names of new files are not durable. */
+  #folderSync: Promise<void> | null = null
+  #drops: PendingDrop[] = []
+  #dropping = false
+
+  /** Opens or creates the files. Throws DataFolderInUse if another live process holds the folder. */
+  constructor(options: NodeDiskOptions) {
+    this.#options = options
+    this.#fault = options.fault
+    lockDataFolder(options.dataDir)
+    this.#streams = { log: openStreamState(options.dataDir, 'log'), bulk: openStreamState(options.dataDir, 'bulk') }
+    if (this.#streams.log.file.created || this.#streams.bulk.file.created) this.#syncFolder('log')
+    this.#lazySyncTimer = options.sync === 'never' ? setInterval(() => this.#syncLazily(), LAZY_SYNC_MS) : null
+  }
+
+  read(): Readonly<Record<Stream, StoredStream>> {
+    return { log: this.#streams.log.file.read(), bulk: this.#streams.bulk.file.read() }
+  }
+
+  /** Truncates, fsyncs and marks both streams. Call after recovery and before the first turn. */
+  finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
+    for (const stream of STREAMS) {
+      this.#streams[stream].file.finishRecovery(keep[stream], marks[stream])
+      this.#streams[stream].syncedLength = keep[stream]
+    }
+  }
+
+  /** Replaces the injected fault. Fsyncs that are already delayed use the new delay. */
+  setFault(fault: DiskFault): void {
+    this.#fault = fault
+    for (const recheck of this.#delayedSyncs) recheck()
+  }
+
+  /** Starts a write; the core never has two of one stream in flight. */
+  startWrite(write: DiskWrite): void {
+    if (this.#failed) return
+    this.#store(write).catch((error: unknown) => this.#fail(write.stream, error))
+  }
+
+  /** Schedules the deletion of segments. */
+  drop(drop: SegmentDrop): void {
+    this.#drops.push({ ...drop, lengths: { log: this.#streams.log.file.length, bulk: this.#streams.bulk.file.length } })
+    this.#dropNext()
+  }
+
+  get syncs(): number {
+    return this.#syncs
+  }
+
+  get bytes(): number {
+    return this.#streams.log.file.bytes + this.#streams.bulk.file.bytes
+  }
+
+  /** The 99th percentile of recent fsync latencies, including injected delay; 0 before the first fsync. */
+  syncP99Us(): number {
+    const sorted = [...this.#samplesUs].sort((a, b) => a - b)
+    return sorted[Math.max(0, Math.ceil(sorted.length * 0.99) - 1)] ?? 0
+  }
+
+  /** Stops background fsyncs. Writes in flight finish but are not reported. */
+  stop(): void {
+    this.#failed = true
+    if (this.#lazySyncTimer !== null) clearInterval(this.#lazySyncTimer)
+  }
+
+  async #store(write: DiskWrite): Promise<void> {
+    const { stream, upTo, mark } = write
+    const lane = this.#streams[stream]
+    if (this.#fault.full) throw injectedError('ENOSPC', 'no space left on device, write')
+    if (lane.file.append(write)) this.#syncFolder(stream)
+    if (this.#options.sync === 'never') {
+      lane.pendingMark = mark
+      this.#options.onStored(stream, upTo)
+      return
+    }
+    const remainingMs = this.#options.sync === 'batch' ? lane.syncStartedMs + BATCH_MS - performance.now() : 0
+    if (remainingMs > 0) await pause(remainingMs)
+    await this.#sync(lane, mark)
+    if (!this.#failed) this.#options.onStored(stream, upTo)
+  }
+
+  /** Writes the sync mark after the fsync and before reporting it, so acknowledged data never lies above the mark. */
+  async #sync(lane: StreamState, mark: Uint8Array): Promise<void> {
+    const startMs = performance.now()
+    const { length } = lane.file
+    lane.syncStartedMs = startMs
+    await this.#injectDelay(startMs)
+    if (this.#fault.fail) throw injectedError('EIO', 'i/o error, fdatasync')
+    await lane.file.sync()
+    if (this.#folderSync !== null) await this.#folderSync
+    if (this.#failed) return
+    lane.file.writeMark(mark)
+    lane.syncedLength = length
+    this.#samplesUs[this.#syncs % LATENCY_SAMPLES] = Math.round((performance.now() - startMs) * 1000)
+    this.#syncs++
+    this.#dropNext()
+  }
+
+  #syncFolder(stream: Stream): void {
+    const folder = syncFolder(this.#options.dataDir)
+    this.#folderSync = folder
+    folder.then(
+      () => {
+        if (this.#folderSync === folder) this.#folderSync = null
+      },
+      (error: unknown) => this.#fail(stream, error),
+    )
+  }
+
+  /** Runs the pending deletions in order, each once its replacement data is synced. */
+  #dropNext(): void {
+    const [next] = this.#drops
+    if (next === undefined || this.#dropping || this.#failed) return
+    if (STREAMS.some((stream) => this.#streams[stream].syncedLength < next.lengths[stream])) return
+    this.#dropping = true
+    this.#delete(next)
+      .then(() => {
+        this.#drops = this.#drops.slice(1)
+        this.#dropping = false
+        this.#dropNext()
+      })
+      .catch((error: unknown) => this.#fail(next.stream, error))
+  }
+
+  /** Makes each deletion durable before the next; otherwise a power cut could undo some of them and leave a gap. */
+  async #delete({ stream, before }: SegmentDrop): Promise<void> {
+    const { file } = this.#streams[stream]
+    while (!this.#failed && file.startOffset < before) {
+      if (this.#fault.fail) throw injectedError('EIO', 'i/o error, fsync')
+      await syncFolder(this.#options.dataDir)
+      await file.dropOldest()
+    }
+  }
+
+  /** Waits until the injected fsync delay has passed. The delay may change during the wait. */
+  async #injectDelay(startMs: number): Promise<void> {
+    for (;;) {
+      const remainingMs = startMs + this.#fault.slowMs - performance.now()
+      if (remainingMs <= 0) return
+      await new Promise<void>((resolve) => {
+        const recheck = (): void => {
+          clearTimeout(timer)
+          this.#delayedSyncs.delete(recheck)
+          resolve()
+        }
+        const timer = setTimeout(recheck, remainingMs)
+        this.#delayedSyncs.add(recheck)
+      })
+    }
+  }
+
+  #syncLazily(): void {
+    for (const stream of STREAMS) {
+      const lane = this.#streams[stream]
+      const mark = lane.pendingMark
+      if (mark === null || lane.isLazySyncRunning) continue
+      lane.pendingMark = null
+      lane.isLazySyncRunning = true
+      this.#sync(lane, mark)
+        .catch((error: unknown) => this.#fail(stream, error))
+        .finally(() => {
+          lane.isLazySyncRunning = false
+        })
+    }
+  }
+
+  #fail(stream: Stream, error: unknown): void {
+    if (this.#failed) return
+    this.stop()
+    const why = error instanceof Error ? error.message : String(error)
+    this.#options.onFailure(new DiskFailure(`the disk failed (${stream}): ${why}`, { cause: error }))
+  }
+}
+
+function openStreamState(dataDir: string, stream: Stream): StreamState {
+  return {
+    file: new StreamFile(dataDir, stream),
+    pendingMark: null,
+    isLazySyncRunning: false,
+    syncStartedMs: Number.NEGATIVE_INFINITY,
+    syncedLength: 0,
+  }
+}
+
+function injectedError(code: string, what: string): Error {
+  return new Error(`${code}: ${what} (injected)`)
+}

@@ -1,0 +1,163 @@
+/** One write-ahead log stream on a real disk: its segment files, and the sync mark file that holds the synced length. */
+import { closeSync, fdatasync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs'
+import { unlink } from 'node:fs/promises'
+import type { Stream } from '../../../protocol/machine.ts'
+import { syncFolderBlocking } from '../../../util/io/fsync-folder.ts'
+import { crc32 } from '../../../util/io/native-crc32.ts'
+import type { DiskWrite, StoredStream } from '../../node/host-interface.ts'
+import { decodeSyncMark } from '../../node/wal/format.ts'
+import { listSegmentFiles, markPath, type SegmentFile, segmentPath, truncateSegments } from './segment-files.ts'
+
+/** Node reads at most 2 GiB at once, and the unsegmented log of an earlier version can be larger. */
+const MAX_READ_BYTES = 1024 ** 3
+
+interface OpenSegment {
+  readonly offset: number
+  readonly fd: number
+}
+
+export class StreamFile {
+  readonly stream: Stream
+  /** Whether the constructor had to create a file. */
+  readonly created: boolean
+  readonly #dataDir: string
+  readonly #markFd: number
+  /** The segments, oldest first and without gaps. */
+  #segments: readonly SegmentFile[]
+  #length = 0
+  /** The open segments. The last one receives appends; the others still need an fsync. */
+  #open: readonly OpenSegment[] = []
+  /** The length that the previous incarnation had synced. */
+  #markedLength = 0
+
+  constructor(dataDir: string, stream: Stream) {
+    this.stream = stream
+    this.#dataDir = dataDir
+    const mark = openOrCreate(markPath(dataDir, stream))
+    this.#markFd = mark.fd
+    this.#segments = listSegmentFiles(dataDir, stream)
+    this.created = mark.created || this.#segments.length === 0
+    if (this.#segments.length === 0) this.#openSegment(0)
+  }
+
+  /** Total size of the segment files. */
+  get bytes(): number {
+    return this.#length - this.startOffset
+  }
+
+  /** Offset of the oldest segment. Earlier data has been deleted. */
+  get startOffset(): number {
+    return this.#segments[0]?.offset ?? 0
+  }
+
+  /** Offset of the end of the stream. */
+  get length(): number {
+    return this.#length
+  }
+
+  read(): StoredStream {
+    const mark = readAll(this.#markFd)
+    this.#markedLength = decodeSyncMark(mark, crc32) ?? 0
+    const segments = this.#segments.map(({ path, offset }) => ({ offset, bytes: readFile(path) }))
+    return { segments, mark: mark.length === 0 ? null : mark }
+  }
+
+  /** Truncates the torn tail and fsyncs the rest before the node acts on it. Recovered records may have been in the page cache only. */
+  finishRecovery(keep: number, mark: Uint8Array): void {
+    this.#segments = truncateSegments(this.#segments, keep)
+    this.#length = keep
+    const unsynced = this.#segments.filter(({ offset, size }) => size > 0 && offset + size > this.#markedLength)
+    for (const { path } of unsynced) fsyncFile(path)
+    // Without an fsync of the folder, a power cut could lose new files or bring back deleted ones.
+    if (unsynced.length > 0 || this.startOffset > 0) syncFolderBlocking(this.#dataDir)
+    this.writeMark(mark)
+  }
+
+  /**
+   * Writes a batch to the page cache synchronously, which is safe because batches are bounded. Returns true if that created a file, so that
+   * the folder needs an fsync.
+   */
+  append({ segment, offset, bytes }: Pick<DiskWrite, 'segment' | 'offset' | 'bytes'>): boolean {
+    const isNewFile = this.#open.at(-1)?.offset !== segment && this.#openSegment(segment)
+    const fd = this.#open.at(-1)?.fd ?? -1
+    writeAll(fd, bytes, offset - segment)
+    this.#length = offset + bytes.length
+    return isNewFile
+  }
+
+  /** Runs fdatasync in the thread pool, so that a slow disk delays no heartbeat. */
+  async sync(): Promise<void> {
+    const open = this.#open
+    for (const { fd } of open) await fsyncAsync(fd)
+    // Segments that had a successor before this fsync are complete, and can be closed.
+    const complete = open.slice(0, -1)
+    this.#open = this.#open.filter((segment) => !complete.includes(segment))
+    for (const { fd } of complete) closeSync(fd)
+  }
+
+  writeMark(mark: Uint8Array): void {
+    writeAll(this.#markFd, mark, 0)
+  }
+
+  async dropOldest(): Promise<void> {
+    const [oldest] = this.#segments
+    if (oldest !== undefined) await unlink(oldest.path)
+    this.#segments = this.#segments.slice(1)
+  }
+
+  /** Opens the segment for the next appends. Returns true if the file is new. */
+  #openSegment(offset: number): boolean {
+    const path = segmentPath(this.#dataDir, this.stream, offset)
+    const { fd, created } = openOrCreate(path)
+    this.#open = [...this.#open, { offset, fd }]
+    if (created) this.#segments = [...this.#segments, { path, offset, size: 0 }]
+    return created
+  }
+}
+
+function openOrCreate(path: string): { readonly fd: number; readonly created: boolean } {
+  try {
+    return { fd: openSync(path, 'r+'), created: false }
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error
+    return { fd: openSync(path, 'wx+'), created: true }
+  }
+}
+
+function readFile(path: string): Uint8Array {
+  const fd = openSync(path, 'r')
+  try {
+    return readAll(fd)
+  } finally {
+    closeSync(fd)
+  }
+}
+
+function readAll(fd: number): Uint8Array {
+  const bytes = new Uint8Array(fstatSync(fd).size)
+  let at = 0
+  while (at < bytes.length) {
+    const count = readSync(fd, bytes, at, Math.min(MAX_READ_BYTES, bytes.length - at), at)
+    if (count === 0) break
+    at += count
+  }
+  return bytes.subarray(0, at)
+}
+
+function fsyncFile(path: string): void {
+  const fd = openSync(path, 'r+')
+  try {
+    fdatasyncSync(fd)
+  } finally {
+    closeSync(fd)
+  }
+}
+
+function fsyncAsync(fd: number): Promise<void> {
+  return new Promise((resolve, reject) => fdatasync(fd, (error) => (error === null ? resolve() : reject(error))))
+}
+
+function writeAll(fd: number, bytes: Uint8Array, offset: number): void {
+  let at = 0
+  while (at < bytes.length) at += writeSync(fd, bytes, at, bytes.length - at, offset + at)
+}

@@ -1,0 +1,97 @@
+/** Messages between the lab and a node process over the child's IPC channel. Protocol traffic never uses this channel. */
+import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../../protocol/machine.ts'
+import type { Settings } from '../../protocol/mode.ts'
+import type { CoreCounters } from '../node/counters.ts'
+
+/**
+ * `always`: fsync before each reply that depends on the write. `batch`: the same, but groups writes for 10 ms. `never`: reply after the
+ * write, and fsync every 5 s.
+ */
+export type SyncMode = 'always' | 'batch' | 'never'
+
+/** The one command-line argument of a node process, as JSON. */
+export interface NodeConfig {
+  readonly mode: string
+  readonly id: EndpointId
+  /** A `helper` is a process beside the nodes (`Mode.createHelper`). */
+  readonly role: 'node' | 'helper'
+  /** The initial members. A node is among them unless it joins a running cluster. */
+  readonly members: readonly EndpointId[]
+  readonly settings: Settings
+  readonly bug: string
+  readonly runId: number
+  readonly incarnation: number
+  readonly lostDisk: boolean
+  readonly seed: string
+  /** The existing folder for this node's write-ahead log; null for a helper without a disk. */
+  readonly dataDir: string | null
+  readonly sync: SyncMode
+  /** Interval between status reports. Grows with the cluster size, so that the reports do not saturate the lab. */
+  readonly statusEveryMs: number
+  /** The injected clock and disk faults, which survive a restart. */
+  readonly clock: ClockFault
+  readonly disk: DiskFault
+}
+
+export interface ClockFault {
+  /** Added to the wall clock, milliseconds. */
+  readonly skewMs: number
+  /** Rate error of the monotonic clock: 0.01 runs 1 % fast, a negative value runs slow. */
+  readonly drift: number
+}
+
+export interface DiskFault {
+  /** Delay added to each fsync, in milliseconds. */
+  readonly slowMs: number
+  readonly full: boolean
+  readonly fail: boolean
+}
+
+export const NO_CLOCK_FAULT: ClockFault = { skewMs: 0, drift: 0 }
+export const NO_DISK_FAULT: DiskFault = { slowMs: 0, full: false, fail: false }
+
+export type ToChild =
+  /** Addresses are virtual ports on 127.0.0.1. After the first `go` the node may send. */
+  | { readonly type: 'go'; readonly addresses: Readonly<Record<EndpointId, number>> }
+  | { readonly type: 'addresses'; readonly addresses: Readonly<Record<EndpointId, number>> }
+  /** The processes to kill if the lab dies. */
+  | { readonly type: 'siblings'; readonly pids: readonly number[] }
+  | { readonly type: 'inspect'; readonly id: number; readonly query: ProcessQuery }
+  | { readonly type: 'control'; readonly control: Control }
+  | { readonly type: 'clock'; readonly clock: ClockFault }
+  | { readonly type: 'disk'; readonly disk: DiskFault }
+  /** Makes every later status report include the node's copy of this key. */
+  | { readonly type: 'watch-key'; readonly key: string }
+
+/** Counters of a node's process, all since the start of this incarnation. */
+export interface HostStatus extends CoreCounters {
+  readonly rssBytes: number
+  readonly cpuUs: number
+  readonly syncs: number
+  readonly syncP99Us: number
+  readonly logBytes: number
+  /** Bytes of torn tail that recovery truncated: written by the previous incarnation, but never synced. */
+  readonly tornBytes: number
+  /** The longest event-loop stall since the last status, milliseconds. */
+  readonly stallMs: number
+  readonly kernelDrops: number
+}
+
+/** A node's local copy of the watched key. Long values are truncated. */
+export interface WatchedKey {
+  readonly key: string
+  /** The local value, or null if the node has none. */
+  readonly value: string | null
+  /** The value that the node holds as a hint for another node. */
+  readonly hinted: string | null
+  /** Whether the key belongs to another replica group. */
+  readonly elsewhere: boolean
+}
+
+export type FromChild =
+  | { readonly type: 'bound'; readonly port: number }
+  | { readonly type: 'status'; readonly status: unknown; readonly host: HostStatus; readonly copy?: WatchedKey }
+  | { readonly type: 'events'; readonly events: readonly MachineEvent[] }
+  | { readonly type: 'inspected'; readonly id: number; readonly answer: unknown }
+  /** The last message of a node that violated an invariant or whose disk failed. The process then exits with code 70. */
+  | { readonly type: 'halt'; readonly reason: string }

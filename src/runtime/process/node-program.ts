@@ -1,0 +1,269 @@
+/** A node as an OS process: wires a machine to its UDP endpoint, its disk and the IPC channel to the lab. */
+import { writeSync } from 'node:fs'
+import type { HostTaskHandler } from '../../modes/jobs/task-runner/host-task-handler.ts'
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
+import type { EndpointId, HostTask, Machine } from '../../protocol/machine.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { incarnationSeed, seededRandom } from '../../protocol/random.ts'
+import { crc32 } from '../../util/io/native-crc32.ts'
+import { residentBytes } from '../../util/io/procfs.ts'
+import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
+import { EMPTY_STREAM, type Turn } from '../node/host-interface.ts'
+import { NodeCore } from '../node/node-core.ts'
+import { NodeDisk } from './disk/node-disk.ts'
+import type { HostStatus, NodeConfig, ToChild, WatchedKey } from './ipc-messages.ts'
+import { OrphanGuard } from './orphan-guard.ts'
+import { ParentChannel } from './parent-channel.ts'
+import { SkewedClock } from './skewed-clock.ts'
+import { StallProbe } from './stall-probe.ts'
+import { type Addresses, UdpEndpoint } from './udp-endpoint.ts'
+import { toWatchedKey } from './watched-key.ts'
+
+const HALT_CODE = 70
+/** Replaying a shorter log leaves too little garbage to justify a forced collection. */
+const LONG_LOG_BYTES = 1_048_576
+const STALL_CHECKS_PER_STATUS = 5
+const KERNEL_DROPS_EVERY = 10
+/** Timeout for sending the halt reason, so that an unresponsive lab cannot keep a halted node alive. */
+const HALT_TIMEOUT_MS = 500
+
+type InspectRequest = Extract<ToChild, { type: 'inspect' }>
+
+export class NodeProgram {
+  readonly #config: NodeConfig
+  readonly #parent = new ParentChannel()
+  readonly #orphanGuard = new OrphanGuard()
+  readonly #clock: SkewedClock
+  #core: NodeCore | null = null
+  #disk: NodeDisk | null = null
+  #endpoint: UdpEndpoint | null = null
+  #hostTasks: Promise<HostTaskHandler> | null = null
+  #stalls: StallProbe | null = null
+  #statusTimer: NodeJS.Timeout | null = null
+  #statusCount = 0
+  #kernelDrops = 0
+  #watchedKey: string | null = null
+  #tornBytes = 0
+  #replayedBytes = 0
+  #halted = false
+  /**
+   * Inspect requests that arrived before the first turn; null afterwards. Until then the machine has not replayed its log and would report
+   * an empty state.
+   */
+  #earlyRequests: InspectRequest[] | null = []
+
+  constructor(config: NodeConfig) {
+    this.#config = config
+    this.#clock = new SkewedClock(config.clock)
+  }
+
+  /** Opens the disk and the socket, reports `bound`, and waits for `go`. Any later failure halts the process. */
+  async start(mode: Mode): Promise<void> {
+    // Ctrl-C and a closing terminal are handled by the lab, not by its nodes.
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
+    process.on('uncaughtException', (error) => this.#halt(error))
+    process.on('unhandledRejection', (error) => this.#halt(error))
+    this.#orphanGuard.install()
+    try {
+      const core = this.#openCore(mode)
+      const options = {
+        core,
+        clock: this.#clock,
+        onTurn: (turn: Turn) => this.#onTurn(turn, leaderLabelsOf(mode).event),
+        onFailure: (error: unknown) => this.#halt(error),
+      }
+      const endpoint = await UdpEndpoint.open(options)
+      this.#endpoint = endpoint
+      process.on('message', (message) => this.#onParentMessage(message as ToChild, core, endpoint))
+      this.#parent.send({ type: 'bound', port: endpoint.port })
+    } catch (error) {
+      this.#halt(error)
+    }
+  }
+
+  #openCore(mode: Mode): NodeCore {
+    const { id, runId, incarnation, lostDisk, dataDir } = this.#config
+    const clockRule = clockBugOf(this.#config.bug)
+    const core = new NodeCore({
+      id,
+      runId,
+      incarnation,
+      machine: this.#createMachine(mode),
+      crc32,
+      durable: dataDir !== null,
+      clockBug: clockRule,
+      stampEvents: true,
+    })
+    this.#core = core
+    if (dataDir === null) {
+      core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
+      return core
+    }
+    const disk = this.#openDisk(dataDir, core)
+    const { keep, marks, tornBytes } = core.recover(disk.read(), lostDisk)
+    this.#tornBytes = tornBytes
+    this.#replayedBytes = keep.log + keep.bulk
+    disk.finishRecovery(keep, marks)
+    return core
+  }
+
+  #createMachine(mode: Mode): Machine {
+    const { role, id, members, settings, bug, incarnation, seed } = this.#config
+    const random = seededRandom(incarnationSeed(seed, id, incarnation))
+    if (role === 'node') return mode.createNode({ id, members, settings, bug, random })
+    if (mode.createHelper === undefined) throw new Error(`${mode.name} has no helpers`)
+    return mode.createHelper({ id, nodes: members, helpers: mode.helpers?.(settings) ?? [], settings, bug, random })
+  }
+
+  #openDisk(dataDir: string, core: NodeCore): NodeDisk {
+    const disk = new NodeDisk({
+      dataDir,
+      sync: this.#config.sync,
+      fault: this.#config.disk,
+      onStored: (stream, upTo) => {
+        core.stored(stream, upTo)
+        this.#endpoint?.wake()
+      },
+      onFailure: (failure) => this.#halt(failure),
+    })
+    this.#disk = disk
+    return disk
+  }
+
+  #onParentMessage(message: ToChild, core: NodeCore, endpoint: UdpEndpoint): void {
+    switch (message.type) {
+      case 'go':
+        this.#go(message.addresses, endpoint)
+        break
+      case 'addresses':
+        endpoint.setAddresses(message.addresses)
+        break
+      case 'siblings':
+        this.#orphanGuard.setSiblings(message.pids)
+        break
+      case 'inspect':
+        if (this.#earlyRequests === null) this.#answerInspect(message)
+        else this.#earlyRequests.push(message)
+        break
+      case 'control':
+        core.control(message.control)
+        endpoint.wake()
+        break
+      case 'clock':
+        this.#clock.setFault(message.clock)
+        endpoint.wake()
+        break
+      case 'disk':
+        this.#disk?.setFault(message.disk)
+        break
+      case 'watch-key':
+        this.#watchedKey = message.key
+    }
+  }
+
+  /** A halted node must not respond, since the lab takes a response as proof that the node is alive. */
+  #answerInspect({ id, query }: InspectRequest): void {
+    if (this.#core === null || this.#halted) return
+    this.#parent.send({ type: 'inspected', id, answer: this.#core.inspect(query) })
+    // An offset query needs a turn to send its time request.
+    if (query.what === 'offset') this.#endpoint?.wake()
+  }
+
+  #go(addresses: Addresses, endpoint: UdpEndpoint): void {
+    endpoint.setAddresses(addresses)
+    endpoint.start()
+    if (this.#statusTimer !== null) return
+    const { statusEveryMs } = this.#config
+    this.#stalls = new StallProbe(statusEveryMs / STALL_CHECKS_PER_STATUS, (ms) => this.#parent.sendEvents([{ type: 'stall', ms }]))
+    this.#statusTimer = setInterval(() => this.#sendStatus(), statusEveryMs)
+  }
+
+  /** `leaderEvent` is the type of the event by which a node announces that it has become leader. */
+  #onTurn({ writes, drops, events, hostTasks }: Turn, leaderEvent: string): void {
+    for (const task of hostTasks) this.#runHostTask(task)
+    for (const drop of drops) this.#disk?.drop(drop)
+    for (const write of writes) this.#disk?.startWrite(write)
+    if (events.length > 0) this.#parent.sendEvents(events)
+    // The first turn has replayed the log.
+    if (this.#replayedBytes > LONG_LOG_BYTES) void import('./garbage-collection.ts').then(({ collectGarbage }) => collectGarbage())
+    this.#replayedBytes = 0
+    // Report a new leader immediately, so that the lab does not see its first reply while it still shows a follower.
+    if (this.#statusCount === 0 || events.some(({ type }) => type === leaderEvent)) this.#sendStatus()
+    if (this.#earlyRequests === null) return
+    for (const request of this.#earlyRequests) this.#answerInspect(request)
+    this.#earlyRequests = null
+  }
+
+  /** Runs a host task asynchronously. The machine receives the result as a control in a later turn. */
+  #runHostTask(task: HostTask): void {
+    const { dataDir, id } = this.#config
+    if (dataDir === null) throw new Error('only a node with a disk has a place for files')
+    this.#hostTasks ??= this.#openHostTasks(dataDir, id)
+    void this.#hostTasks.then((hostTasks) => hostTasks.begin(task))
+  }
+
+  /** Loads the task runner lazily: few nodes need it, and its worker threads are slow to load. */
+  async #openHostTasks(dataDir: string, id: EndpointId): Promise<HostTaskHandler> {
+    const { HostTaskHandler: Chores } = await import('../../modes/jobs/task-runner/host-task-handler.ts')
+    return new Chores(dataDir, id, (done, answer) => {
+      this.#core?.control({ type: 'chore-done', id: done, answer })
+      this.#endpoint?.wake()
+    })
+  }
+
+  #sendStatus(): void {
+    if (this.#core === null || this.#halted) return
+    if (this.#statusCount++ % KERNEL_DROPS_EVERY === 0) void this.#countKernelDrops()
+    const copy = this.#watchedCopy(this.#core)
+    const report = { status: this.#core.inspect({ what: 'status' }), host: this.#hostStatus(this.#core) }
+    this.#parent.sendStatus({ type: 'status', ...report, ...(copy !== null && { copy }) })
+  }
+
+  #watchedCopy(core: NodeCore): WatchedKey | null {
+    const key = this.#watchedKey
+    return key === null ? null : toWatchedKey(key, core.inspect({ what: 'peek', key }))
+  }
+
+  async #countKernelDrops(): Promise<void> {
+    if (this.#endpoint !== null) this.#kernelDrops = (await readKernelDrops(new Set([this.#endpoint.port]))) ?? 0
+  }
+
+  #hostStatus(core: NodeCore): HostStatus {
+    const { dropped, ...counters } = core.counters
+    const cpu = process.cpuUsage()
+    return {
+      ...counters,
+      dropped: { ...dropped, ...this.#endpoint?.dropped },
+      rssBytes: residentBytes(),
+      cpuUs: cpu.user + cpu.system,
+      syncs: this.#disk?.syncs ?? 0,
+      syncP99Us: this.#disk?.syncP99Us() ?? 0,
+      logBytes: this.#disk?.bytes ?? 0,
+      tornBytes: this.#tornBytes,
+      stallMs: this.#stalls?.take() ?? 0,
+      kernelDrops: this.#kernelDrops,
+    }
+  }
+
+  /** Reports the reason and exits. A node that violated an invariant or whose disk failed must not spread its state. */
+  #halt(error: unknown): void {
+    if (this.#halted) return
+    this.#halted = true
+    this.#disk?.stop()
+    this.#endpoint?.close()
+    if (this.#statusTimer !== null) clearInterval(this.#statusTimer)
+    const reason = error instanceof Error ? error.message : String(error)
+    writeStderr(`${this.#config.id} halts: ${error instanceof Error ? (error.stack ?? reason) : reason}\n`)
+    this.#parent.sendHalt(reason, () => process.exit(HALT_CODE))
+    setTimeout(() => process.exit(HALT_CODE), HALT_TIMEOUT_MS)
+  }
+}
+
+function writeStderr(text: string): void {
+  try {
+    writeSync(2, text)
+  } catch {
+    // Stderr is closed; the halt reason is still sent over IPC.
+  }
+}

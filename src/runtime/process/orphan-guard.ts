@@ -1,0 +1,46 @@
+/**
+ * Ends a node process when its IPC channel to the lab closes. A paused process cannot notice that, so each running node first kills its
+ * siblings.
+ */
+import { processState } from '../../util/io/process-identity.ts'
+
+interface Sibling {
+  readonly pid: number
+  /** The process's start time when the lab reported its pid; null if the system does not provide it. */
+  readonly start: string | null
+}
+
+export class OrphanGuard {
+  #siblings: Sibling[] = []
+
+  /** Makes this process exit when the lab does. */
+  install(): void {
+    process.on('disconnect', () => this.#killSiblingsAndExit())
+    if (process.connected !== true) this.#killSiblingsAndExit()
+  }
+
+  /** Caches each pid's start time, because the whole list is resent whenever a node starts. */
+  setSiblings(pids: readonly number[]): void {
+    const byPid = new Map(this.#siblings.map((sibling) => [sibling.pid, sibling]))
+    this.#siblings = pids.flatMap((pid) => {
+      const cached = byPid.get(pid)
+      if (cached !== undefined) return [cached]
+      const state = pid === process.pid ? { alive: false as const } : processState(pid)
+      return state.alive ? [{ pid, start: state.start }] : []
+    })
+  }
+
+  #killSiblingsAndExit(): void {
+    for (const { pid, start } of this.#siblings) {
+      const state = processState(pid)
+      // The pid may have been reused by another process.
+      if (!state.alive || state.start !== start) continue
+      try {
+        process.kill(pid, 'SIGKILL')
+      } catch {
+        // The process exited after the check.
+      }
+    }
+    process.exit(0)
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * A node's IPC channel to the lab, with bounded buffering. If the lab is paused or overloaded, messages are dropped and lost events are
+ * counted.
+ */
+import type { MachineEvent } from '../../protocol/machine.ts'
+import type { FromChild } from './ipc-messages.ts'
+
+/** Limit on messages that the channel has not yet accepted. */
+const MAX_OUTSTANDING = 256
+
+export class ParentChannel {
+  #outstanding = 0
+  #statusOutstanding = false
+  #eventsLost = 0
+
+  /** Drops the message when the channel is full. */
+  send(message: FromChild): void {
+    if (this.#outstanding < MAX_OUTSTANDING) this.#post(message, () => {})
+  }
+
+  sendEvents(events: readonly MachineEvent[]): void {
+    if (this.#outstanding >= MAX_OUTSTANDING) {
+      this.#eventsLost += events.length
+      return
+    }
+    const lost = this.#eventsLost
+    this.#eventsLost = 0
+    this.#post({ type: 'events', events: lost === 0 ? events : [{ type: 'events-lost', count: lost }, ...events] }, () => {})
+  }
+
+  /** Sends a status report, unless the previous one is still outstanding. */
+  sendStatus(message: FromChild & { readonly type: 'status' }): void {
+    if (this.#statusOutstanding) return
+    this.#statusOutstanding = true
+    this.#post(message, () => {
+      this.#statusOutstanding = false
+    })
+  }
+
+  /** Calls `onSent` when the channel has accepted the message, or is closed. */
+  sendHalt(reason: string, onSent: () => void): void {
+    this.#post({ type: 'halt', reason }, onSent)
+  }
+
+  #post(message: FromChild, onSent: () => void): void {
+    if (process.send === undefined || !process.connected) {
+      onSent()
+      return
+    }
+    this.#outstanding++
+    // Errors are ignored: the process exits anyway when the channel closes.
+    process.send(message, undefined, undefined, () => {
+      this.#outstanding--
+      onSent()
+    })
+  }
+}

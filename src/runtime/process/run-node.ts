@@ -1,0 +1,24 @@
+/** Entry point of a node process. Each mode has its own `process-main.ts` that calls it, so that a node loads no other mode. */
+import { withClockBugs } from '../../modes/shared/logical-clock-variants.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import type { NodeConfig } from './ipc-messages.ts'
+import { NodeProgram } from './node-program.ts'
+
+/** Reads a NodeConfig as JSON from the process's only argument, and exits with code 2 if it is invalid. */
+export function runNode(mode: Mode): void {
+  const config = readConfig(process.argv[2])
+  if (config?.mode !== mode.name) {
+    console.error('a node process is started by the lab, with its configuration as its one argument')
+    process.exit(2)
+  }
+  void new NodeProgram(config).start(withClockBugs(mode))
+}
+
+function readConfig(argument: string | undefined): NodeConfig | null {
+  try {
+    const value: unknown = JSON.parse(argument ?? '')
+    return typeof value === 'object' && value !== null && 'mode' in value ? (value as NodeConfig) : null
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,90 @@
+/** The report that `sim --json` writes for a range of seeds, and the table that joins the reports of several CI slices. */
+import { alignColumns } from '../../util/aligned-columns.ts'
+import { findSliceGaps, type SliceGaps } from '../../util/ci-slice-gaps.ts'
+import { fields, list, number, oneOf, optional, text } from '../../util/type-predicates.ts'
+import type { SeedRangeSummary } from '../runner/seed-pool.ts'
+import type { SituationCount } from './situation-coverage.ts'
+
+export interface SimReport {
+  readonly kind: 'sim'
+  readonly mode: string
+  /** `none` or a known-bad variant. */
+  readonly bug: string
+  /** The inclusive range `A..B`; `none` for an empty CI slice. */
+  readonly seeds: string
+  /** The CI slice, such as `2/5`, and the full seed range. Omitted without `--shard`. */
+  readonly shard?: string
+  readonly allSeeds?: string
+  readonly done: number
+  readonly valid: number
+  /** The failed, vacuous (`thin`) and undecided seeds. */
+  readonly invalid: readonly number[]
+  readonly thin: readonly number[]
+  readonly unknown: readonly number[]
+  readonly seconds: number
+  /** With `--coverage`: each situation that the mode declares, and the number of seeds in which it occurred. */
+  readonly coverage?: readonly SituationCount[]
+}
+
+type ReportHeader = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds' | 'coverage'>
+
+/** The report of a CI slice without seeds. `join` needs it, or counts the slice as missing. */
+export function emptySimReport(header: Omit<ReportHeader, 'seeds'>): SimReport {
+  return { kind: 'sim', ...header, seeds: 'none', done: 0, valid: 0, invalid: [], thin: [], unknown: [], seconds: 0 }
+}
+
+export function simReportOf(header: ReportHeader, summary: SeedRangeSummary): SimReport {
+  const { done, valid, invalid, thin, unknown, seconds } = summary
+  return { kind: 'sim', ...header, done, valid, invalid: invalid.map(({ seed }) => seed), thin, unknown, seconds }
+}
+
+export const isSimReport = fields<SimReport>({
+  kind: oneOf('sim'),
+  mode: text,
+  bug: text,
+  seeds: text,
+  shard: optional(text),
+  allSeeds: optional(text),
+  done: number,
+  valid: number,
+  invalid: list(number),
+  thin: list(number),
+  unknown: list(number),
+  seconds: number,
+  coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
+})
+
+/** Checks each combination of mode, variant and seed range separately, since a slice of one cannot replace a slice of another. */
+export function findSimSliceGaps(given: readonly { readonly file: string; readonly report: SimReport }[]): readonly SliceGaps[] {
+  const parts = given.flatMap(({ file, report: { mode, bug, shard, allSeeds } }) =>
+    shard === undefined ? [] : [{ file, shards: [shard], work: `the seeds ${allSeeds} (${bug === 'none' ? mode : `${mode}, ${bug}`})` }],
+  )
+  return [...new Set(parts.map(({ work }) => work))].map((work) =>
+    findSliceGaps(
+      work,
+      parts.filter((entry) => entry.work === work),
+    ),
+  )
+}
+
+/** Formats one row per report, and a total. */
+export function simTable(reports: readonly SimReport[]): readonly string[] {
+  const sum = (pick: (report: SimReport) => number): number => reports.reduce((all, report) => all + pick(report), 0)
+  const formatSeeds = (seeds: readonly number[]): string => (seeds.length === 0 ? '0' : `${seeds.length} (${seeds.join(' ')})`)
+  const rows = reports.map((entry) => [
+    entry.bug === 'none' ? entry.mode : `${entry.mode}, ${entry.bug}`,
+    entry.seeds,
+    String(entry.done),
+    String(entry.valid),
+    formatSeeds(entry.invalid),
+    formatSeeds(entry.unknown),
+    String(entry.thin.length),
+  ])
+  const counts = [sum(({ done }) => done), sum(({ valid }) => valid), ...sums(reports)].map(String)
+  return alignColumns([['mode', 'seeds', 'run', 'valid', 'invalid', 'undecided', 'thin'], ...rows, ['all', '', ...counts]])
+}
+
+function sums(reports: readonly SimReport[]): readonly number[] {
+  const lists = [(entry: SimReport) => entry.invalid, (entry: SimReport) => entry.unknown, (entry: SimReport) => entry.thin]
+  return lists.map((pick) => reports.reduce((all, entry) => all + pick(entry).length, 0))
+}

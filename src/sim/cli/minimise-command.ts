@@ -1,0 +1,37 @@
+/** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
+import type { Mode } from '../../protocol/mode.ts'
+import { type ShrinkResult, shrinkSeed } from '../shrinking/shrinker.ts'
+import { simulate } from '../simulate.ts'
+
+interface MinimiseArgs {
+  readonly mode: Mode
+  readonly seed: number
+  readonly bug?: string
+}
+
+const HOW_TO_READ = [
+  '',
+  'Each row begins with the time in milliseconds. docs/simulator.md explains the rows.',
+  'Rows after "peace" are a last test that the cluster works. Its cuts and operations are not counted below.',
+]
+
+/** Returns the exit code: 0 if the seed passes, 1 if it fails and was shrunk. */
+export function runMinimiseCommand({ mode, seed, bug }: MinimiseArgs, print: (line: string) => void): number {
+  const failing = { mode, seed, ...(bug !== undefined && { bug }) }
+  const shrunk = shrinkSeed(failing)
+  if (shrunk === null) {
+    print(`seed ${seed} breaks no rule: there is nothing to make smaller`)
+    return 0
+  }
+  const { recorded, changes, result } = shrunk
+  simulate({ ...failing, recorded, changes, onRow: print })
+  for (const line of HOW_TO_READ) print(line)
+  print(`${result.violation?.invariant}: ${result.violation?.why}`)
+  print(`seed ${seed}: ${result.scenario}; ${formatShrinkSummary(shrunk)}`)
+  return 1
+}
+
+function formatShrinkSummary({ before, after, simplifications: calmed, runs }: ShrinkResult): string {
+  const counts = `${after.faults} of ${before.faults} faults and ${after.asks} of ${before.asks} operations are left`
+  return `${counts}${calmed.length === 0 ? '' : `, with ${calmed.join(', ')}`} (${runs} runs)`
+}

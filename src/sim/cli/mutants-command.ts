@@ -1,0 +1,39 @@
+/** `splitbrain sim --mutants`: prints each known-bad variant with the invariant that caught it. */
+
+import type { Mode } from '../../protocol/mode.ts'
+import type { CiSlice } from '../../util/ci-slice.ts'
+import { runKnownBadVariants, type VariantResult } from '../runner/known-bad-variants.ts'
+
+interface MutantsArgs {
+  readonly mode: Mode
+  readonly from: number
+  readonly to: number
+  readonly jobs?: number
+  readonly workerFile?: string
+  readonly shard?: CiSlice
+}
+
+/** Resolves to the exit code: 0 if all variants were caught, otherwise 1. */
+export async function runMutantsCommand(
+  { mode, from, to, jobs, workerFile, shard }: MutantsArgs,
+  print: (line: string) => void,
+): Promise<number> {
+  const width = Math.max(...mode.bugs.map(({ name }) => name.length))
+  const results = await runKnownBadVariants({
+    ...{ mode, from, to },
+    ...(jobs !== undefined && { jobs }),
+    ...(workerFile !== undefined && { workerFile }),
+    ...(shard !== undefined && { shard }),
+    onVariant: (result) => print(`${result.name.padEnd(width)}  ${formatOutcome(result)}`),
+  })
+  const escaped = results.filter(({ caughtBy }) => caughtBy === null).map(({ name }) => name)
+  const caught = `sim: ${results.length - escaped.length} of ${results.length} known-bad variants of ${mode.name} were caught`
+  print(escaped.length === 0 ? caught : `${caught}; not caught: ${escaped.join(' ')}`)
+  return escaped.length === 0 ? 0 : 1
+}
+
+function formatOutcome({ caughtBy, seed, seeds }: VariantResult): string {
+  if (caughtBy === null) return `NOT caught by ${seeds} seeds`
+  const after = seeds === 1 ? '1 seed' : `${seeds} seeds`
+  return seed === null ? `${caughtBy}, in a scenario of its own, after ${after}` : `${caughtBy}, after ${after} (seed ${seed})`
+}

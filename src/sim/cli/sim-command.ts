@@ -1,0 +1,176 @@
+/** The `splitbrain sim` command: runs seeds, and prints the violations with commands that reproduce them. */
+
+import type { Mode } from '../../protocol/mode.ts'
+import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
+import { runSeeds, type SeedRangeSummary } from '../runner/seed-pool.ts'
+import { type SimResult, simulate } from '../simulate.ts'
+import { emptySimReport, type SimReport, simReportOf } from './json-report.ts'
+import { runMinimiseCommand } from './minimise-command.ts'
+import { runMutantsCommand } from './mutants-command.ts'
+import { countSituations, coverageTable, isCovered } from './situation-coverage.ts'
+
+export interface SimCommandArgs {
+  readonly mode: Mode
+  /** An inclusive range `A..B`, or one seed. */
+  readonly seeds: string
+  readonly bug?: string
+  readonly jobs?: number
+  /** Whether to print the full trace of a single seed. */
+  readonly trace?: boolean
+  /** Whether to shrink a single failing seed and print the result. */
+  readonly minimise?: boolean
+  /** Whether to run every known-bad variant of the mode until it is caught. */
+  readonly mutants?: boolean
+  /** Whether to count the mode's rare situations, and fail if one never occurred. */
+  readonly coverage?: boolean
+  /** The CI slice of the seeds or variants to run. */
+  readonly shard?: CiSlice
+  /** Receives the report for a range of seeds. */
+  onReport?(report: SimReport): void
+  /** Overrides the bundled worker script. */
+  readonly workerFile?: string
+  /** Prints one line. Default: standard output. */
+  print?(line: string): void
+}
+
+const PASSED = 0
+const VIOLATION_FOUND = 1
+const USAGE = 2
+const UNKNOWN = 4
+const MAX_SEEDS = 10_000_000
+/** If more than this fraction of the seeds is vacuous, the result is undecided. */
+const MAX_VACUOUS_SHARE = 0.05
+
+/**
+ * Resolves to the exit code: 0 passed, 1 violation found, 2 usage error, 4 undecided (a checker gave up, or too many seeds were vacuous).
+ */
+export async function runSimCommand(args: SimCommandArgs): Promise<number> {
+  const print = args.print ?? ((line: string) => console.log(line))
+  const allSeeds = parseSeeds(args.seeds)
+  if (allSeeds === null) {
+    print(`sim: seeds are written A..B or A, not ${args.seeds}`)
+    return USAGE
+  }
+  if (args.bug !== undefined && !args.mode.bugs.some((bug) => bug.name === args.bug)) {
+    print(`sim: ${args.mode.name} has no bug ${args.bug}; it has ${args.mode.bugs.map((bug) => bug.name).join(' ')}`)
+    return USAGE
+  }
+  if (args.mutants) return runMutantsCommand({ ...args, from: allSeeds[0], to: allSeeds[1] }, print)
+  const range = args.shard === undefined ? allSeeds : ciSliceOfRange(allSeeds, args.shard)
+  const about = {
+    mode: args.mode.name,
+    bug: args.bug ?? 'none',
+    ...(args.shard !== undefined && { shard: formatCiSlice(args.shard), allSeeds: allSeeds.join('..') }),
+  }
+  const counted = (seeds: Readonly<Record<string, number>>): Pick<SimReport, 'coverage'> =>
+    args.coverage ? { coverage: countSituations(args.mode.situations ?? [], seeds) } : {}
+  if (range === null) {
+    args.onReport?.(emptySimReport({ ...about, ...counted({}) }))
+    // Having fewer seeds than CI slices is not an error.
+    print('sim: no seed is left for this part')
+    return PASSED
+  }
+  const [from, to] = range
+  if (args.trace || args.minimise) {
+    if (from !== to) {
+      print(`sim: ${args.minimise ? '--minimise takes' : '--trace shows'} one seed`)
+      return USAGE
+    }
+    return args.minimise ? runMinimiseCommand({ ...args, seed: from }, print) : traceSeed(args, from, print)
+  }
+  const summary = await runSeeds({
+    mode: args.mode,
+    from,
+    to,
+    ...(args.bug !== undefined && { bug: args.bug, maxInvalid: 1 }),
+    ...(args.jobs !== undefined && { jobs: args.jobs }),
+    ...(args.workerFile !== undefined && { workerFile: args.workerFile }),
+    onProgress: createProgressPrinter(print, to - from + 1),
+  })
+  const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
+  args.onReport?.(simReport)
+  for (const result of summary.invalid) printViolation(args, result, print)
+  const { coverage } = simReport
+  if (coverage !== undefined) for (const line of coverageTable(args.mode.name, coverage, summary.done)) print(line)
+  for (const line of formatSummary(summary)) print(line)
+  if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
+  if (args.shard === undefined) return VIOLATION_FOUND
+  print('sim: these are only some of the seeds; splitbrain join adds up the parts, and judges their coverage')
+  return simExitCode(summary)
+}
+
+/** Parses `A..B` or `A` to an inclusive range. Returns null for invalid text. */
+export function parseSeeds(text: string): readonly [number, number] | null {
+  const found = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text)
+  if (found?.[1] === undefined) return null
+  const from = Number(found[1])
+  const to = Number(found[2] ?? found[1])
+  return from <= to && to - from < MAX_SEEDS ? [from, to] : null
+}
+
+function traceSeed(args: SimCommandArgs, seed: number, print: (line: string) => void): number {
+  const result = simulate({ mode: args.mode, seed, ...(args.bug !== undefined && { bug: args.bug }), onRow: print })
+  const { violation, verdict, scenario, traceHash, stats } = result
+  if (violation !== undefined) print(`${violation.invariant}: ${violation.why}`)
+  print(
+    `seed ${seed} ${verdict}: ${scenario}; ${stats.opsOk} ok, ${stats.opsInfo} unknown, ${formatCounters(stats.marks)}; trace ${traceHash}`,
+  )
+  return verdict === 'invalid' ? VIOLATION_FOUND : verdict === 'valid' ? PASSED : UNKNOWN
+}
+
+/** Prints a line after each tenth of the seeds, and whenever a seed fails. */
+function createProgressPrinter(print: (line: string) => void, total: number): (done: number, invalid: readonly number[]) => void {
+  let [reportedTenth, reportedInvalid] = [0, 0]
+  return (done, invalid) => {
+    const tenth = Math.floor((done * 10) / total)
+    if ((tenth === reportedTenth && invalid.length === reportedInvalid) || done === total) return
+    reportedTenth = tenth
+    reportedInvalid = invalid.length
+    print(`sim: ${done} of ${total} seeds, ${reportedInvalid} invalid${formatSeedList(invalid)}`)
+  }
+}
+
+function printViolation(args: SimCommandArgs, result: SimResult, print: (line: string) => void): void {
+  const { violation, seed, scenario } = result
+  if (violation === undefined) return
+  for (const row of violation.tail) print(row)
+  print(`seed ${seed} (${scenario}) at ${(violation.atUs / 1000).toFixed(3)} ms broke "${violation.invariant}": ${violation.why}`)
+  const bug = args.bug === undefined ? '' : ` --bug ${args.bug}`
+  const replayCommand = `splitbrain sim --mode ${args.mode.name} --seeds ${seed}${bug}`
+  print(`again: ${commandHint(`${replayCommand} --trace`)}`)
+  print(`smaller: ${commandHint(`${replayCommand} --minimise`)}`)
+}
+
+function formatSummary({ done, valid, invalid, thin, unknown, seconds, totals }: SeedRangeSummary): string[] {
+  const rate = seconds > 0 ? (done / seconds).toFixed(1) : '-'
+  return [
+    `sim: ${done} seeds in ${seconds.toFixed(1)} s, ${rate} seeds/s: ${valid} valid, ` +
+      `${invalid.length} invalid${formatSeedList(invalid.map(({ seed }) => seed))}, ` +
+      `${unknown.length} undecided${formatSeedList(unknown)}, ${thin.length} thin${formatSeedList(thin)}`,
+    `sim: ${Math.round(totals.virtualMs / 1000)} virtual s, ${totals.messages} datagrams, ${totals.faults} faults, ${totals.crashes} crashes ` +
+      `(${totals.powerCuts} power cuts), ${formatCounters(totals.marks)}, ${totals.opsOk} operations ok, ${totals.opsInfo} unknown`,
+  ]
+}
+
+/** Formats counters as `12 joins, 3 leaves`. */
+function formatCounters(marks: Readonly<Record<string, number>>): string {
+  return Object.entries(marks)
+    .map(([name, count]) => `${count} ${name}`)
+    .join(', ')
+}
+
+function formatSeedList(seeds: readonly number[]): string {
+  return seeds.length === 0 ? '' : ` (${seeds.slice(0, 10).join(' ')}${seeds.length > 10 ? ' …' : ''})`
+}
+
+/** An undecided history never passes. A few vacuous seeds are expected, since some fault mixes prevent all progress. */
+export function simExitCode({
+  done,
+  invalid,
+  thin,
+  unknown,
+}: Pick<SimReport, 'done'> & Readonly<Record<'invalid' | 'thin' | 'unknown', readonly unknown[]>>): number {
+  if (invalid.length > 0) return VIOLATION_FOUND
+  return unknown.length > 0 || thin.length > done * MAX_VACUOUS_SHARE ? UNKNOWN : PASSED
+}

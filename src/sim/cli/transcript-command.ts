@@ -1,0 +1,32 @@
+/** `splitbrain sim --transcript FILE`: prints the transcript with its actual output. */
+import { readFileSync } from 'node:fs'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
+import { TranscriptError } from '../transcript/interpreter.ts'
+import { playTranscript } from '../transcript/player.ts'
+
+const USAGE = 2
+
+/** Returns the exit code: 0 if the output matches, 1 if it differs, 2 if the file is not a valid transcript. */
+export function runTranscriptCommand(file: string, print: (line: string) => void): number {
+  let text: string
+  try {
+    text = readFileSync(file, 'utf8')
+  } catch (cause) {
+    throw new EnvironmentFailure(`cannot read ${file}: ${systemReasonOf(cause)}`, cause)
+  }
+  try {
+    const played = playTranscript(text)
+    print(played.text.trimEnd())
+    const { difference } = played
+    if (difference === null) return 0
+    const first = difference.actual.findIndex((row, at) => row !== difference.expected[at])
+    const at = first === -1 ? difference.actual.length : first
+    const [expected, actual] = [difference.expected[at] ?? 'nothing more', difference.actual[at] ?? 'nothing more']
+    print(`\n${file}:${difference.line} says something else than what happens: "${expected}" there, "${actual}" here`)
+    return 1
+  } catch (error) {
+    if (!(error instanceof TranscriptError)) throw error
+    print(`${file}: ${error.message}`)
+    return USAGE
+  }
+}

@@ -1,0 +1,28 @@
+/** Runs the regular history checkers on a simulated run. They must agree with the simulator's own oracles. */
+
+import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
+import { storeOfOperation } from '../../checkers/history-filter.ts'
+import { checkers } from '../../checkers/registry.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+
+/** Bounded by work rather than by time, so that a seed gives the same verdict on a slow machine. */
+const LIMITS: CheckLimits = { timeMs: 3_600_000, configurations: 200_000 }
+
+export interface HistoryCheckResult {
+  readonly check: string
+  readonly verdict: Verdict
+}
+
+/** Returns the first invalid result, else the first undecided one, else null. Check names without a registered checker are skipped. */
+export function checkSimHistory(history: readonly HistoryEvent[], checks: readonly string[]): HistoryCheckResult | null {
+  let undecided: HistoryCheckResult | null = null
+  for (const check of checks) {
+    const checker = checkers.get(check)
+    if (checker?.of !== undefined && !history.some(({ f }) => storeOfOperation(f) === checker.of)) continue
+    const verdict = checker?.check(history, LIMITS)
+    if (verdict === undefined || verdict.verdict === 'valid') continue
+    if (verdict.verdict === 'invalid') return { check, verdict }
+    undecided ??= { check, verdict }
+  }
+  return undecided
+}

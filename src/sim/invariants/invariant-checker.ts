@@ -1,0 +1,83 @@
+/** The interface of a mode's invariant checker, which observes every step, sent message, fsync and crash of a simulated run. */
+import type { EndpointId, InspectQuery, Output, StepInput, Stream } from '../../protocol/machine.ts'
+
+/** A violated invariant. Ends the run, which its seed reproduces. */
+export class Violation extends Error {
+  static override readonly name = 'Violation'
+  readonly code = 'violation'
+  readonly invariant: string
+  constructor(invariant: string, why: string) {
+    super(why)
+    this.invariant = invariant
+  }
+}
+
+export interface NodeStep {
+  readonly node: EndpointId
+  readonly input: StepInput
+  readonly output: Output
+  /** The machine's status after the step; null unless the checker sets `needsStatus`. */
+  readonly status: unknown
+}
+
+/** The simulator's omniscient view of a node. */
+export interface SimNodeView {
+  readonly id: EndpointId
+  readonly state: 'up' | 'asleep' | 'down'
+  /** The machine's status, null while down. */
+  readonly status: unknown
+  /** Returns the node's local copy of a key. */
+  peek(key: string): unknown
+  /** Queries the machine. Returns null while the node is down. */
+  inspect(query: InspectQuery): unknown
+}
+
+/** Every method throws Violation if an invariant is broken. */
+export interface InvariantChecker {
+  /** Whether the checker needs each node's status after each step, which is expensive. Also enables status rows in the trace. */
+  readonly needsStatus: boolean
+  /** Called before the run, with a function that queries any node at any time. */
+  attach?(inspect: (node: EndpointId, query: InspectQuery) => unknown): void
+  /** Disables the checks that stop a run before a wrong vote or reply leaves its node, so that a transcript can show the consequences. */
+  skipEarlyChecks?(): void
+  onStep(step: NodeStep): void
+  /** Called after a step of a helper, such as a controller. `status` is null; use the function from `attach` to query it. */
+  onHelperStep?(step: NodeStep): void
+  /** Called when a message between nodes enters the network, after any durability barrier. */
+  onSend(from: EndpointId, to: EndpointId, message: unknown): void
+  /** Called when all records up to and including this position are durable. */
+  onDurable(node: EndpointId, stream: Stream, upTo: number): void
+  /** Called when a process ends and loses its memory. */
+  onCrash(node: EndpointId): void
+  /** Called when the disk of a stopped node is erased. */
+  onWipe?(node: EndpointId): void
+  /** Whether the cluster could still make progress if this node lost its disk too. If omitted, that is unknown. */
+  canLoseDisk?(node: EndpointId): boolean
+  /** Whether a node that lost its disk counts towards quorums again. */
+  hasRecoveredFromDiskLoss?(node: EndpointId): boolean
+  /** Whether nothing depends on this wiped node's earlier promises, so that it may restart as a new node. */
+  canRejoinAsNew?(node: EndpointId): boolean
+  /** Whether this node holds all data once the cluster has settled. Default: true. */
+  isFullReplica?(node: EndpointId): boolean
+  /** Formats a node's status as one trace row. */
+  formatStatus(node: EndpointId, status: unknown): string
+  /** Returns why the cluster has not yet settled after the faults, or null if it has. */
+  unsettledReason(nodes: readonly SimNodeView[]): string | null
+  /** Mode-specific event counts, for the run's statistics. */
+  readonly counters: Readonly<Record<string, number>>
+}
+
+/** The checker for a mode without invariants of its own. */
+export function createNoopChecker(): InvariantChecker {
+  const noop = (): void => undefined
+  return {
+    needsStatus: true,
+    onStep: noop,
+    onSend: noop,
+    onDurable: noop,
+    onCrash: noop,
+    formatStatus: (node, status) => `${node} ${JSON.stringify(status)}`,
+    unsettledReason: (nodes) => nodes.find((node) => node.state !== 'up')?.id ?? null,
+    counters: {},
+  }
+}

@@ -1,0 +1,18 @@
+/** Checks the clock condition in every mode: a receive is exactly one event, with a higher Lamport time than its send. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { NodeCore } from '../../runtime/node/node-core.ts'
+import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
+import { Violation } from './invariant-checker.ts'
+
+/** Passes a datagram to the core, and throws Violation if the clock condition is broken. */
+export function receiveAndCheckClock(core: NodeCore, from: EndpointId, bytes: Uint8Array): void {
+  const { clock } = core
+  const before = clock.count
+  if (!core.receive(from, bytes)) return
+  const sent = readSendTimestamp(bytes)
+  const fail = (why: string): never => {
+    throw new Violation('clocks', `${core.id} got a message that ${from} sent at Lamport time ${sent.lamport}, and ${why}`)
+  }
+  if (clock.lamport <= sent.lamport) fail(`its own clock stands at ${clock.lamport}: the receiver must be later`)
+  if (clock.count !== before + 1) fail(`counts ${clock.count - before} events for it, not one`)
+}

@@ -1,0 +1,75 @@
+/**
+ * Checks a mode's health prediction against its machines under lasting partitions. If the mode is certain that the store is available, a
+ * new client's write must succeed; if it is certain of the opposite, no write may be acknowledged.
+ */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import type { Random } from '../../protocol/random.ts'
+import { SECOND } from '../../protocol/time.ts'
+import type { ClientRequest, RecoveryPhase } from '../sim-test.ts'
+import { Violation } from './invariant-checker.ts'
+
+export type DirectedLink = readonly [from: EndpointId, to: EndpointId]
+
+/** How long to wait for a write that must not succeed. */
+const UNAVAILABLE_WAIT_US = 3 * SECOND
+/** How long to wait for a write that must succeed: enough for several elections. */
+const AVAILABLE_WAIT_US = 10 * SECOND
+const MAX_TRIES = 4
+const ROUNDS = 2
+
+export interface PredictionCheckOptions {
+  readonly mode: Mode
+  readonly random: Random
+  /** Time limit for the cluster to settle after each partition heals. */
+  readonly settleUs: number
+  /** Returns the next write of the new client. */
+  write(): ClientRequest
+}
+
+/** Throws Violation if the prediction is wrong. Heals all links before it returns. */
+export function checkPredictionUnderPartitions(phase: RecoveryPhase, options: PredictionCheckOptions): void {
+  const { mode, random } = options
+  const ids = phase.nodeViews().map(({ id }) => id)
+  if (ids.length < 2) return
+  for (let round = 0; round < ROUNDS; round++) {
+    const links = drawCuts(ids, mode.summarize(phase.faultView().nodes).leader, random)
+    const drawn = links.map(([from, to]) => `${from}>${to}`).join(' ')
+    phase.cut(links)
+    const { state, uncertain, why } = mode.predictHealth(phase.faultView())
+    // An uncertain prediction can depend on the outcome of an election, so it is not checked.
+    if (!uncertain) {
+      if (state !== 'unhealthy') mustServe(phase, options, `with ${drawn} cut and ${state} predicted (${why})`)
+      else if (phase.tryRequest(options.write(), UNAVAILABLE_WAIT_US).outcome === 'ok')
+        throw new Violation('prediction', `with ${drawn} cut a write succeeded, though nobody could serve (${why})`)
+    }
+    phase.heal()
+    phase.settle(options.settleUs, 'after links were cut')
+  }
+}
+
+/** Retries on `expired`: a small session table may evict this client's session, and the next attempt opens a new one. */
+function mustServe(phase: RecoveryPhase, options: PredictionCheckOptions, when: string): void {
+  for (let tries = 1; tries < MAX_TRIES; tries++) {
+    const { outcome, code } = phase.tryRequest(options.write(), AVAILABLE_WAIT_US)
+    if (outcome === 'ok') return
+    if (code !== 'expired') throw new Violation('liveness', `${when}, a write did not succeed`)
+  }
+  phase.mustSucceed(options.write(), when)
+}
+
+/** Often targets the leader, since a leader that is cut off in one direction is the hard case. */
+function drawCuts(ids: readonly EndpointId[], leader: EndpointId | null, random: Random): readonly DirectedLink[] {
+  if (random.chance(0.3)) {
+    const side = new Map(random.shuffle(ids).map((id, i) => [id, i < 2 ? i : random.between(0, 1)]))
+    return allLinks(ids).filter(([a, b]) => side.get(a) !== side.get(b))
+  }
+  if (random.chance(0.3)) return random.shuffle(allLinks(ids)).slice(0, random.between(1, ids.length))
+  const victim = leader !== null && random.chance(0.6) ? leader : random.pick(ids)
+  const direction = random.pick(['in', 'out', 'both'] as const)
+  return allLinks(ids).filter(([from, to]) => (from === victim && direction !== 'in') || (to === victim && direction !== 'out'))
+}
+
+function allLinks(ids: readonly EndpointId[]): readonly DirectedLink[] {
+  return ids.flatMap((a) => ids.filter((b) => a !== b).map((b) => [a, b] as const))
+}

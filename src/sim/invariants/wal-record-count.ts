@@ -1,0 +1,45 @@
+/**
+ * Tracks the record positions of one write-ahead log stream, to check that recovery loses no synced record. Positions restart with each
+ * incarnation.
+ */
+import type { EndpointId, Stream } from '../../protocol/machine.ts'
+import { Violation } from './invariant-checker.ts'
+
+export class WalRecordCount {
+  readonly #node: EndpointId
+  readonly #stream: Stream
+  #stored = 0
+  #synced = 0
+  /** Number of records that the node has declared obsolete. */
+  #compacted = 0
+
+  constructor(node: EndpointId, stream: Stream) {
+    this.#node = node
+    this.#stream = stream
+  }
+
+  /** Starts an incarnation that recovered `count` records. Throws Violation if a synced, uncompacted record is missing. */
+  checkRecovered(count: number, lostDisk: boolean): void {
+    const required = this.#synced - this.#compacted
+    if (!lostDisk && count < required) {
+      throw new Violation('recovery', `${this.#node} found ${count} ${this.#stream} records, but ${required} were synced`)
+    }
+    this.#stored = count
+    this.#synced = count
+    // A crash may have interrupted the deletion, so some obsolete records can remain.
+    this.#compacted = Math.min(this.#compacted, Math.max(0, count - required))
+  }
+
+  /** Counts a stored record and returns its position. */
+  store(): number {
+    return ++this.#stored
+  }
+
+  sync(upTo: number): void {
+    this.#synced = upTo
+  }
+
+  compact(upTo: number): void {
+    this.#compacted = Math.max(this.#compacted, upTo)
+  }
+}

@@ -1,0 +1,179 @@
+/**
+ * Checks client results online against the simulator's global order. Written values are unique, so no rule raises a false alarm; the full
+ * linearizability check runs afterwards.
+ *
+ * A key's first letter gives its type: `r` register (put, cas, del, get), `s` list of tokens (append, get), `n` counter (add 1, get).
+ */
+import type { OperationResult } from '../../protocol/machine.ts'
+import { Violation } from '../invariants/invariant-checker.ts'
+
+export interface KvInvocation {
+  readonly f: string
+  readonly key: string
+  readonly value: string | readonly [string | null, string | null] | null
+  /** The invocation's unique sequence number, in time order. */
+  readonly order: number
+}
+
+interface Write {
+  readonly value: string | null
+  readonly invoked: number
+  /** Sequence number of the acknowledgement; Infinity while the write may still take effect. */
+  acked: number
+  failed: boolean
+}
+
+/** The value that a successful read or update returned, and the sequence number of its response. */
+interface Observation {
+  readonly observed: string
+  readonly returned: number
+}
+
+const TOKEN_END = ';'
+
+export class KvOracle {
+  readonly #writes = new Map<string, Write[]>()
+  readonly #observations = new Map<string, Observation[]>()
+  /** The results that adds have returned, as `key=number`. */
+  readonly #addResults = new Set<string>()
+  readonly #inFlight = new Map<KvInvocation, Write>()
+  #clock = 0
+
+  nextSequence(): number {
+    return ++this.#clock
+  }
+
+  /** Every key that was ever written, in order of first use. */
+  keys(): string[] {
+    return [...this.#writes.keys()]
+  }
+
+  invoked(invocation: KvInvocation): void {
+    if (invocation.f === 'get') return
+    const write: Write = { value: writtenValue(invocation), invoked: invocation.order, acked: Number.POSITIVE_INFINITY, failed: false }
+    this.#writesOf(invocation.key).push(write)
+    this.#inFlight.set(invocation, write)
+  }
+
+  ended(invocation: KvInvocation, result: OperationResult): void {
+    const now = this.nextSequence()
+    const write = this.#inFlight.get(invocation)
+    if (write !== undefined) {
+      this.#inFlight.delete(invocation)
+      if (result.outcome === 'ok') write.acked = now
+      if (result.outcome === 'fail') write.failed = true
+    }
+    const observed = observedValue(invocation, result)
+    if (observed === undefined) return
+    if (invocation.key.startsWith('r')) this.#checkRegister(invocation, observed)
+    else if (invocation.key.startsWith('s')) this.#checkList(invocation, observed ?? '', now)
+    else this.#checkCounter(invocation, Number(observed ?? '0'), now)
+  }
+
+  /** Checks a node's local copy of a key after the cluster has settled: it must contain every acknowledged write exactly once. */
+  checkFinalCopy(node: string, key: string, value: string | null): void {
+    const invocation: KvInvocation = { f: 'get', key, value: null, order: this.nextSequence() }
+    try {
+      this.ended(invocation, { id: 0, outcome: 'ok', value, attempts: 1 })
+    } catch (error) {
+      if (error instanceof Violation) throw new Violation(error.invariant, `the copy of ${node}: ${error.message}`)
+      throw error
+    }
+  }
+
+  #writesOf(key: string): Write[] {
+    const existing = this.#writes.get(key)
+    if (existing !== undefined) return existing
+    const fresh: Write[] = []
+    this.#writes.set(key, fresh)
+    return fresh
+  }
+
+  /**
+   * Detects a stale read or lost write: the result is v, although a write that certainly followed v's was acknowledged before the read
+   * began.
+   */
+  #checkRegister(invocation: KvInvocation, observed: string | null): void {
+    const writes = this.#writesOf(invocation.key)
+    const sources = writes.filter((write) => write.value === observed && !write.failed)
+    const latestStart = observed === null ? 0 : -1
+    if (observed !== null && sources.length === 0)
+      throw new Violation('phantom', `${invocation.f} ${invocation.key} showed ${observed}, which nobody wrote`)
+    if (sources.some((write) => write.acked === Number.POSITIVE_INFINITY)) return
+    const lastPossible = Math.max(latestStart, ...sources.map((write) => write.acked))
+    const overwrite = writes.find((write) => write.value !== observed && write.invoked > lastPossible && write.acked < invocation.order)
+    if (overwrite === undefined) return
+    const what = overwrite.value === null ? 'the del' : `the write of ${overwrite.value}`
+    throw new Violation(
+      'read safety',
+      `${invocation.f} ${invocation.key} showed ${observed ?? 'none'}, but ${what} was acknowledged before it began and came after`,
+    )
+  }
+
+  #checkList(invocation: KvInvocation, observed: string, now: number): void {
+    const tokens = observed.split(TOKEN_END).filter((token) => token !== '')
+    const seen = new Set<string>()
+    const writes = this.#writesOf(invocation.key)
+    const byToken = new Map(writes.map((write) => [(write.value ?? '').slice(0, -1), write]))
+    for (const token of tokens) {
+      if (seen.has(token)) throw new Violation('exactly once', `${invocation.key} holds ${token} twice: one append took effect two times`)
+      seen.add(token)
+      const write = byToken.get(token)
+      if (write === undefined || write.failed) throw new Violation('phantom', `${invocation.key} holds ${token}, which nobody appended`)
+    }
+    if (invocation.f === 'append' && typeof invocation.value === 'string' && !seen.has(invocation.value.slice(0, -1))) {
+      throw new Violation('nothing lost', `append of ${invocation.value} to ${invocation.key} was answered with a list that lacks it`)
+    }
+    for (const [token, write] of byToken) {
+      if (write.acked < invocation.order && !seen.has(token)) {
+        throw new Violation(
+          'nothing lost',
+          `append of ${token} to ${invocation.key} was acknowledged, and a later ${invocation.f} does not show it`,
+        )
+      }
+    }
+    this.#checkMonotonic(invocation, observed, now, (before) => observed.startsWith(before))
+  }
+
+  #checkCounter(invocation: KvInvocation, observed: number, now: number): void {
+    const writes = this.#writesOf(invocation.key).filter((write) => !write.failed)
+    const acked = writes.filter((write) => write.acked < invocation.order).length
+    if (invocation.f === 'add') {
+      const answer = `${invocation.key}=${observed}`
+      if (this.#addResults.has(answer))
+        throw new Violation('exactly once', `two adds of 1 to ${invocation.key} were given the same number, ${observed}`)
+      this.#addResults.add(answer)
+    }
+    if (observed > writes.length)
+      throw new Violation('exactly once', `${invocation.key} shows ${observed}, but only ${writes.length} adds of 1 were ever asked`)
+    if (observed < acked) throw new Violation('nothing lost', `${invocation.key} shows ${observed} after ${acked} acknowledged adds of 1`)
+    this.#checkMonotonic(invocation, String(observed), now, (before) => Number(before) <= observed)
+  }
+
+  /** Lists and counters only grow, so a result must include everything returned before this operation began. */
+  #checkMonotonic(invocation: KvInvocation, observed: string, now: number, holds: (before: string) => boolean): void {
+    const observations = this.#observations.get(invocation.key) ?? []
+    this.#observations.set(invocation.key, observations)
+    const bad = observations.find((observation) => observation.returned < invocation.order && !holds(observation.observed))
+    if (bad !== undefined)
+      throw new Violation(
+        'read safety',
+        `${invocation.f} ${invocation.key} showed ${observed} after an earlier answer had shown ${bad.observed}`,
+      )
+    observations.push({ observed, returned: now })
+  }
+}
+
+/** Returns the value that a write stores, or null for a delete. */
+function writtenValue(invocation: KvInvocation): string | null {
+  if (invocation.f === 'cas' && Array.isArray(invocation.value)) return (invocation.value as readonly [string | null, string | null])[1]
+  return typeof invocation.value === 'string' ? invocation.value : null
+}
+
+/** Returns the key's value as the result reveals it, or undefined if it reveals none. */
+function observedValue(invocation: KvInvocation, result: OperationResult): string | null | undefined {
+  if (result.outcome === 'ok' && (invocation.f === 'get' || invocation.f === 'append' || invocation.f === 'add'))
+    return result.value ?? null
+  if (result.outcome === 'fail' && invocation.f === 'cas' && result.was !== undefined) return result.was
+  return undefined
+}

@@ -1,0 +1,80 @@
+/** Generates key-value requests: put, get, cas, del, append and add on a few keys. Every written value is unique. */
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { Random } from '../../protocol/random.ts'
+import type { ClientRequest } from '../sim-test.ts'
+import type { KvInvocation } from './oracle.ts'
+
+export interface KvClientState {
+  readonly id: EndpointId
+  /** The last value this client saw or wrote in each register, for a cas that may succeed. */
+  readonly lastSeen: Map<string, string | null>
+  serial: number
+}
+
+export function createKvClientState(id: EndpointId): KvClientState {
+  return { id, lastSeen: new Map(), serial: 0 }
+}
+
+const REGISTER_MIX = ['put', 'put', 'put', 'get', 'get', 'get', 'get', 'cas', 'cas', 'del'] as const
+
+const APPENDS_PER_LIST = 25
+
+/** The workload parameters that a seed draws. */
+export interface KvWorkloadConfig {
+  readonly keys: readonly string[]
+  readonly operations: readonly string[]
+  readonly nodes: readonly EndpointId[]
+  /** The probability that an operation is pinned to one node, which tests reads and writes at non-leaders. */
+  readonly pinned: number
+  /** The probability that a put's value exceeds one datagram. */
+  readonly long: number
+}
+
+/** Length range of a long value, which spans up to three datagrams. */
+const LONG_VALUE_CHARS = [9_000, 20_000] as const
+
+/** Draws the client's next request from the operations that the mode supports. */
+export function nextKvRequest(client: KvClientState, config: KvWorkloadConfig, random: Random): ClientRequest {
+  const request = drawRequest(client, config, random)
+  const value =
+    request.f === 'put' && random.chance(config.long) ? `${request.value}${'~'.repeat(random.between(...LONG_VALUE_CHARS))}` : request.value
+  return { ...request, value, ...(random.chance(config.pinned) && { via: random.pick(config.nodes) }) }
+}
+
+function drawRequest(client: KvClientState, { keys, operations }: KvWorkloadConfig, random: Random): ClientRequest {
+  const key = random.pick(keys)
+  if (!key.startsWith('r')) {
+    const write = uniqueWriteTo(key, client, operations)
+    return random.chance(0.6) ? write : { f: 'get', key: write.key, value: null }
+  }
+  const f = random.pick(REGISTER_MIX.filter((name) => operations.includes(name)))
+  if (f === 'put') return uniqueWriteTo(key, client, operations)
+  if (f === 'cas') return { f, key, value: [client.lastSeen.get(key) ?? null, uniqueValue(client)] }
+  return { f, key, value: null }
+}
+
+/** Returns an unconditional write that fits the key's type. Falls back to put if the mode lacks append or add. */
+export function uniqueWriteTo(key: string, client: KvClientState, operations: readonly string[]): ClientRequest {
+  // Start a new list periodically, to bound its length. All clients switch at about the same time.
+  const list = `${key}.${Math.floor(client.serial / APPENDS_PER_LIST)}`
+  if (key.startsWith('s') && operations.includes('append')) return { f: 'append', key: list, value: `${uniqueValue(client)};` }
+  if (key.startsWith('n') && operations.includes('add')) return { f: 'add', key, value: '1' }
+  return { f: 'put', key, value: uniqueValue(client) }
+}
+
+function uniqueValue(client: KvClientState): string {
+  return `${client.id}.${++client.serial}`
+}
+
+/** Remembers the register value that a result reveals, for the next cas. */
+export function recordKvResult(client: KvClientState, invocation: KvInvocation, result: OperationResult): void {
+  if (!invocation.key.startsWith('r')) return
+  if (result.outcome === 'ok') {
+    if (invocation.f === 'get') client.lastSeen.set(invocation.key, result.value ?? null)
+    else if (invocation.f === 'del') client.lastSeen.set(invocation.key, null)
+    else if (invocation.f === 'put' && typeof invocation.value === 'string') client.lastSeen.set(invocation.key, invocation.value)
+    else if (invocation.f === 'cas' && Array.isArray(invocation.value)) client.lastSeen.set(invocation.key, invocation.value[1] ?? null)
+  } else if (result.was !== undefined) {
+    client.lastSeen.set(invocation.key, result.was)
+  }
+}

@@ -1,0 +1,176 @@
+/** Draws the scenario for a linearizable key-value store: many elections' worth of faults in a few seconds, on few keys. */
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
+import { defaultSettings, drawFaults, drawFaultTiming, drawNetwork, drawSettings, type Scenario } from '../runner/scenario.ts'
+import { FAULT_FREE_NETWORK } from '../world/network.ts'
+
+export interface KvScenario extends Scenario {
+  readonly keys: readonly string[]
+  /** The probability that an operation is pinned to one node, which tests reads and writes at non-leaders. */
+  readonly pinned: number
+  /** The probability that a put's value exceeds one datagram. */
+  readonly long: number
+  /** Operations of the mode that this seed's clients never use. */
+  readonly omitted?: readonly string[]
+}
+
+/** The fraction of seeds whose clients use short timeouts. */
+const SHORT_TIMEOUT_SHARE = 0.15
+
+/** Clients time out early, leaders crash often, and duplicates arrive late. Tests that a rejected write never takes effect later. */
+function withShortTimeouts(scenario: KvScenario, mode: Mode, random: Random): KvScenario {
+  const preset = random.pick(['default', ...Object.keys(mode.presets)])
+  return {
+    ...scenario,
+    settings: { ...defaultSettings(mode), ...mode.presets[preset] },
+    preset: `${preset}, hasty`,
+    keys: ['s1', 'n1', 'r1'],
+    nodes: nodeIds(random.pick([1, 1, 2, 3, 3])),
+    clients: Array.from({ length: 8 }, (_, i) => `c${i + 1}`),
+    network: {
+      loss: random.pick([0, 0.02]),
+      duplicate: 0.9,
+      corrupt: 0,
+      minDelayUs: 100,
+      jitterUs: random.pick([200, 1 * MS]),
+      late: 0.01,
+      lateCopies: 0.9,
+      lateUs: random.pick([600 * MS, 1200 * MS]),
+    },
+    syncUs: [50, 500],
+    faults: { kill: 2, 'kill-leader': 4, isolate: 1, sleep: 1 },
+    faultEveryUs: 250 * MS,
+    faultHoldUs: random.pick([60, 400]) * MS,
+    keepMajority: random.chance(0.5),
+    thinkUs: random.pick([150, 400]) * MS,
+    pinned: random.pick([0, 0.4, 0.8]),
+    long: 0,
+    timeoutUs: random.pick([60, 150]) * MS,
+  }
+}
+
+/** The fraction of seeds in which a deposed leader keeps running for seconds. */
+const STALE_LEADER_SHARE = 0.12
+
+/**
+ * Deposed leaders still get requests, and nodes switch to their side of the partition. Tests a leader's stale knowledge of its followers.
+ */
+function withStaleLeader(scenario: KvScenario, mode: Mode, random: Random): KvScenario {
+  const { paper = {}, fast = {} } = mode.presets
+  return {
+    ...scenario,
+    settings: { ...defaultSettings(mode), ...paper, ...fast },
+    preset: 'left behind',
+    keys: ['r1', 's1'],
+    nodes: nodeIds(random.pick([3, 5, 5])),
+    clients: Array.from({ length: 6 }, (_, i) => `c${i + 1}`),
+    network: { ...FAULT_FREE_NETWORK, jitterUs: random.pick([200, 2 * MS]) },
+    syncUs: [50, 500],
+    faults: { 'change-sides': 2, 'late-answers': 2 },
+    faultEveryUs: 400 * MS,
+    keepMajority: true,
+    ...faultPhaseOf(random.between(8, 12) * SECOND),
+    thinkUs: 30 * MS,
+    pinned: 0.7,
+    long: 0,
+    timeoutUs: random.pick([300 * MS, 1 * SECOND]),
+  }
+}
+
+export function drawKvScenario(mode: Mode, seed: number): KvScenario {
+  const random = seededRandom(`${seed}/scenario`)
+  const base = drawBaseScenario(mode, seed, random)
+  if (random.chance(SHORT_TIMEOUT_SHARE)) return withModeFeatures(withShortTimeouts(base, mode, random), mode)
+  return withModeFeatures(random.chance(STALE_LEADER_SHARE) ? withStaleLeader(base, mode, random) : base, mode)
+}
+
+/** Adds snapshots, leases and membership changes, if the mode supports them. */
+function withModeFeatures(scenario: KvScenario, mode: Mode): KvScenario {
+  return withMembershipChanges(withLeases(withSnapshots(scenario, mode), mode), mode)
+}
+
+/** The fraction of seeds with membership changes and leadership transfers. */
+const MEMBERSHIP_CHANGE_SHARE = 0.35
+
+function withMembershipChanges(scenario: KvScenario, mode: Mode): KvScenario {
+  const random = seededRandom(`${scenario.seed}/moving members`)
+  if (mode.membershipInLog !== true || !random.chance(MEMBERSHIP_CHANGE_SHARE)) return scenario
+  const size = scenario.nodes.length
+  const moves = { join: random.between(1, 4), leave: random.between(1, 3), promote: random.between(0, 1), transfer: random.between(0, 2) }
+  return {
+    ...scenario,
+    spares: nodeIds(size + random.pick([0, 1, 1, 2])).slice(size),
+    faults: { ...scenario.faults, ...moves },
+    minMembers: 1,
+    stopLeaverChance: random.pick([0, 0.5, 1]),
+  }
+}
+
+/** The fraction of seeds whose leaders serve reads under a lease. */
+const LEASE_SHARE = 0.35
+
+function withLeases(scenario: KvScenario, mode: Mode): KvScenario {
+  const random = seededRandom(`${scenario.seed}/leases`)
+  if (!mode.settings.some(({ name }) => name === 'lease-percent') || !random.chance(LEASE_SHARE)) return scenario
+  return enableLeaseReads(scenario)
+}
+
+/** Enables lease reads and the two settings that they require. */
+export function enableLeaseReads(scenario: KvScenario): KvScenario {
+  const needed = { 'check-quorum': 'on', 'lease-refusal': 'on' }
+  return { ...scenario, settings: { ...scenario.settings, ...needed, reads: 'lease' }, preset: `${scenario.preset}, leases` }
+}
+
+/** The fraction of seeds that take a snapshot every few entries. The others hardly ever take one. */
+const SNAPSHOT_SHARE = 0.6
+
+/** Makes snapshots frequent, keeps few or no log entries after them, and often splits them into several chunks. */
+function withSnapshots(scenario: KvScenario, mode: Mode): KvScenario {
+  const random = seededRandom(`${scenario.seed}/snapshots`)
+  if (!mode.settings.some(({ name }) => name === 'snapshot-after') || !random.chance(SNAPSHOT_SHARE)) return scenario
+  const settings = {
+    ...scenario.settings,
+    'snapshot-after': random.pick(['1', '3', '10', '30']),
+    'keep-tail': random.pick(['0', '0', '2', '10']),
+    ...(random.chance(0.5) && { 'batch-size': random.pick(['40', '100']) }),
+  }
+  return { ...scenario, settings }
+}
+
+function faultPhaseOf(chaosUs: number): Pick<Scenario, 'faultPhaseUs' | 'maxFaultPhaseUs'> {
+  return { faultPhaseUs: chaosUs, maxFaultPhaseUs: chaosUs }
+}
+
+function drawBaseScenario(mode: Mode, seed: number, random: Random): KvScenario {
+  const size = random.pick([1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7])
+  return {
+    seed,
+    nodes: nodeIds(size),
+    spares: [],
+    clients: Array.from({ length: random.between(2, 5) }, (_, i) => `c${i + 1}`),
+    ...drawSettings(mode, random),
+    network: drawNetwork(random),
+    syncUs: random.pick([
+      [50, 200],
+      [200, 2 * MS],
+      [1 * MS, 10 * MS],
+      [5 * MS, 40 * MS],
+    ] as const),
+    faults: drawFaults(random),
+    minMembers: size,
+    stopLeaverChance: 0,
+    wipes: 'majority-remembers',
+    ...drawFaultTiming(random),
+    keepMajority: random.chance(0.6),
+    liveSettingValues: null,
+    ...faultPhaseOf(random.between(3, 7) * SECOND),
+    timerLateUs: random.pick([0, 200, 2 * MS]),
+    keys: ['r1', 'r2', 's1', 'n1'].slice(0, random.between(2, 4)),
+    thinkUs: random.pick([8 * MS, 25 * MS, 80 * MS]),
+    pinned: random.pick([0, 0.1, 0.3]),
+    long: random.pick([0, 0, 0, 0.05]),
+    timeoutUs: random.pick([300 * MS, 1 * SECOND, 3 * SECOND]),
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * The simulator test of a linearizable key-value store. After the faults, the store must serve a new client, and all full replicas must be
+ * equal.
+ */
+import { storeOfOperation } from '../../checkers/history-filter.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { storeOf } from '../../models/operations.ts'
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { SECOND } from '../../protocol/time.ts'
+import { checkSimHistory, type HistoryCheckResult } from '../invariants/history-checks.ts'
+import { type InvariantChecker, Violation } from '../invariants/invariant-checker.ts'
+import { checkPredictionUnderPartitions } from '../invariants/predicted-health.ts'
+import { MAX_DELAY_US } from '../runner/scenario.ts'
+import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type SimTest, type SimTestFactory, type Workload } from '../sim-test.ts'
+import { LockQueueWorkload } from './lock-queue-workload.ts'
+import { type KvInvocation, KvOracle } from './oracle.ts'
+import {
+  createKvClientState,
+  type KvClientState,
+  type KvWorkloadConfig,
+  nextKvRequest,
+  recordKvResult,
+  uniqueWriteTo,
+} from './request-generator.ts'
+import { drawKvScenario, type KvScenario } from './scenario.ts'
+
+/** Time limit of the recovery phase: many election timeouts of the slowest preset. */
+const SETTLE_US = 60 * SECOND
+/** Number of operations that must succeed under faults, or the run is vacuous. */
+const MIN_OK_OPS = 5
+/** Sessions needed beyond the scenario's clients: one for the final reads and writes, and one for membership changes. */
+const FRESH_SESSIONS = 2
+
+export type InvariantCheckerFactory = (scenario: KvScenario) => InvariantChecker
+
+/** Optional guarantees of a mode, which the test then verifies. */
+export interface KvGuarantees {
+  /** Whether every node has every key once the cluster has settled. */
+  readonly fullyReplicated: boolean
+  /** Whether the mode's health prediction is accurate while links are blocked. */
+  readonly servesAsPredicted: boolean
+}
+
+export function drawKvSimTest(createChecker: InvariantCheckerFactory, guarantees: KvGuarantees): SimTestFactory {
+  return (mode, seed, changes) => new KvSimTest(mode, { ...drawKvScenario(mode, seed), ...changes }, createChecker, guarantees)
+}
+
+class KvSimTest implements SimTest, Workload {
+  readonly scenario: KvScenario
+  readonly checker: InvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = MIN_OK_OPS
+  readonly #mode: Mode
+  readonly #oracle = new KvOracle()
+  readonly #config: KvWorkloadConfig
+  readonly #locksAndQueues: LockQueueWorkload | null
+  readonly #guarantees: KvGuarantees
+  readonly #clients = new Map<EndpointId, KvClientState>()
+  readonly #pending = new Map<EndpointId, KvInvocation>()
+
+  constructor(mode: Mode, scenario: KvScenario, createChecker: InvariantCheckerFactory, guarantees: KvGuarantees) {
+    const { keys, nodes, pinned, long, omitted = [] } = scenario
+    this.#mode = mode
+    this.scenario = scenario
+    this.checker = createChecker(scenario)
+    this.#config = { keys, nodes, pinned, long, operations: mode.operations.filter((f) => !omitted.includes(f)) }
+    this.#locksAndQueues = LockQueueWorkload.draw(scenario.seed, mode.operations)
+    this.#guarantees = guarantees
+  }
+
+  get description(): string {
+    const { nodes, spares, clients, preset } = this.scenario
+    return `${nodes.length}${spares.length > 0 ? `+${spares.length}` : ''} nodes, ${clients.length} clients, ${preset}`
+  }
+
+  next(client: EndpointId, random: Random): ClientRequest {
+    const request = nextKvRequest(this.#client(client), this.#config, random)
+    return this.#locksAndQueues?.next(client, request) ?? request
+  }
+
+  onRequest(client: EndpointId, request: ClientRequest): void {
+    const { f, key, value } = request
+    // Administrative requests do not concern the data.
+    if (f !== 'get' && storeOf(f) === null) return
+    if (storeOfOperation(f) !== 'keys') {
+      this.#locksAndQueues?.onRequest(client, request)
+      return
+    }
+    const invocation: KvInvocation = { f, key, value, order: this.#oracle.nextSequence() }
+    this.#pending.set(client, invocation)
+    this.#oracle.invoked(invocation)
+  }
+
+  onResult(client: EndpointId, result: OperationResult): void {
+    const invocation = this.#pending.get(client)
+    this.#pending.delete(client)
+    if (invocation === undefined) {
+      this.#locksAndQueues?.onResult(client, result)
+      return
+    }
+    this.#oracle.ended(invocation, result)
+    recordKvResult(this.#client(client), invocation, result)
+  }
+
+  checkRecovery(phase: RecoveryPhase): void {
+    phase.settle(SETTLE_US, 'after the last fault')
+    // With a small session table, a late duplicate of an old request could legitimately evict the new client's session. Wait until none is
+    // in flight.
+    if (Number(this.scenario.settings.sessions) <= this.scenario.clients.length + FRESH_SESSIONS) phase.advance(MAX_DELAY_US)
+    if (this.#guarantees.servesAsPredicted) this.#checkPredictedHealth(phase)
+    // Read every key last, since a history whose final writes are never read proves little.
+    this.#checkFinalReads(phase)
+    phase.settle(SETTLE_US, 'after the last operation')
+    if (this.#guarantees.fullyReplicated) this.#compareReplicas(phase)
+  }
+
+  checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
+    return checkSimHistory(history, this.#mode.finalChecks)
+  }
+
+  /** A new client writes, and then reads every key that was ever written. */
+  #checkFinalReads(phase: RecoveryPhase): void {
+    const client = this.#client(FRESH_CLIENT)
+    for (const key of this.scenario.keys) phase.mustSucceed(uniqueWriteTo(key, client, this.#mode.operations))
+    for (const key of this.#oracle.keys()) phase.mustSucceed({ f: 'get', key, value: null })
+    for (const request of this.#locksAndQueues?.finalRequests() ?? []) phase.mustSucceed(request)
+  }
+
+  #checkPredictedHealth(phase: RecoveryPhase): void {
+    const { seed, keys } = this.scenario
+    const random = seededRandom(`${seed}/standing cuts`)
+    const client = this.#client(FRESH_CLIENT)
+    const write = (): ClientRequest => uniqueWriteTo(random.pick(keys), client, this.#mode.operations)
+    checkPredictionUnderPartitions(phase, { mode: this.#mode, random, write, settleUs: SETTLE_US })
+  }
+
+  #compareReplicas(phase: RecoveryPhase): void {
+    const replicas = phase.nodeViews().filter(({ id }) => this.checker.isFullReplica?.(id) ?? true)
+    const stores = replicas.map((node) => [node.id, JSON.stringify(node.inspect({ what: 'mode', about: 'store', args: {} }))] as const)
+    const other = stores.find(([, digest]) => digest !== stores[0]?.[1])
+    if (other !== undefined) throw new Violation('equal stores', `the stores of ${stores[0]?.[0]} and ${other[0]} differ in the end`)
+    for (const key of this.#oracle.keys()) {
+      for (const node of replicas) {
+        const { value } = node.peek(key) as { readonly value: string | null }
+        this.#oracle.checkFinalCopy(node.id, key, value)
+      }
+    }
+  }
+
+  #client(id: EndpointId): KvClientState {
+    const existing = this.#clients.get(id)
+    if (existing !== undefined) return existing
+    const fresh = createKvClientState(id)
+    this.#clients.set(id, fresh)
+    return fresh
+  }
+}

@@ -1,0 +1,116 @@
+/** Fault actions as plain data, so that a run's faults can be recorded, replayed without the nemesis, and removed during shrinking. */
+import { unreachable } from '../../protocol/assert.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { MS } from '../../protocol/time.ts'
+import type { SimEndpoint } from '../world/endpoint.ts'
+import type { NetworkProfile } from '../world/network.ts'
+import type { FaultInjector } from './fault-injector.ts'
+
+export type FaultAction =
+  | { readonly does: 'kill' | 'power-cut' | 'wipe' | 'restart' | 'sleep' | 'wake'; readonly node: EndpointId }
+  | { readonly does: 'cut' | 'mend' | 'hold'; readonly from: EndpointId; readonly to: EndpointId }
+  | { readonly does: 'release' }
+  | { readonly does: 'network'; readonly profile: NetworkProfile }
+  | { readonly does: 'slow-disk'; readonly node: EndpointId; readonly extraUs: number }
+  | { readonly does: 'clock'; readonly node: EndpointId; readonly rate: number; readonly jumpMs: number }
+  | { readonly does: 'set'; readonly node: EndpointId; readonly name: string; readonly value: string }
+
+/** Applies an action if it still fits the state. After shrinking, a node that was to be killed may already be down. */
+export function applyFaultAction(injector: FaultInjector, action: FaultAction): void {
+  switch (action.does) {
+    case 'cut':
+      injector.network.cut(action.from, action.to)
+      return
+    case 'mend':
+      injector.network.join(action.from, action.to)
+      return
+    case 'hold':
+      injector.network.hold(action.from, action.to)
+      return
+    case 'release':
+      injector.releaseHeld()
+      return
+    case 'network':
+      injector.network.setProfile(action.profile)
+      return
+    default:
+      break
+  }
+  const node = [...injector.nodes, ...injector.helpers].find(({ id }) => id === action.node)
+  if (node !== undefined) applyToNode(injector, node, action)
+}
+
+type NodeFaultAction = Extract<FaultAction, { node: EndpointId }>
+
+function applyToNode(injector: FaultInjector, node: SimEndpoint, action: NodeFaultAction): void {
+  switch (action.does) {
+    case 'kill':
+    case 'power-cut':
+      if (node.state !== 'down') injector.crash(node, action.does === 'power-cut')
+      return
+    case 'wipe':
+      // After shrinking, this wipe might exceed what the protocol tolerates, and the resulting stall would be no bug.
+      if (node.state === 'down' && injector.canLoseDisk(node) !== false) injector.wipe(node)
+      return
+    case 'restart':
+      if (node.state === 'down') injector.restart(node)
+      return
+    case 'sleep':
+      if (node.state === 'up') injector.pause(node)
+      return
+    case 'wake':
+      if (node.state === 'asleep') injector.resume(node)
+      return
+    case 'slow-disk':
+      injector.slowDisk(node.id, action.extraUs)
+      return
+    case 'clock':
+      injector.skewClock(node, action.rate, action.jumpMs)
+      return
+    case 'set':
+      if (node.state === 'up') injector.set(node, action.name, action.value)
+      return
+    default:
+      unreachable(action)
+  }
+}
+
+/** Formats actions as trace rows, one per kind of link action. Omits those that the world logs itself. */
+export function describeFaultActions(actions: readonly FaultAction[]): readonly string[] {
+  const links = (does: FaultAction['does']): readonly string[] =>
+    actions.flatMap((action) => (action.does === does && 'from' in action ? [`${action.from}>${action.to}`] : []))
+  const linkRows = (['cut', 'mend', 'hold'] as const)
+    .filter((does) => links(does).length > 0)
+    .map((does) => `${does} ${links(does).join(' ')}`)
+  return [...linkRows, ...actions.map(describeAction).filter((line) => line !== null)]
+}
+
+function describeAction(action: FaultAction): string | null {
+  switch (action.does) {
+    case 'kill':
+    case 'sleep':
+    case 'wipe':
+      return `${action.does} ${action.node}`
+    case 'release':
+      return 'release what was held'
+    case 'network':
+      return `network: loss ${action.profile.loss}, doubled ${action.profile.duplicate}, up to ${action.profile.jitterUs / MS} ms late`
+    case 'slow-disk':
+      return action.extraUs === 0
+        ? `the disk of ${action.node} is quick again`
+        : `each sync of ${action.node} takes ${action.extraUs / MS} ms more`
+    case 'clock':
+      return `the clock of ${action.node} runs at x${action.rate}${action.jumpMs === 0 ? '' : ` and jumps by ${action.jumpMs} ms`}`
+    case 'set':
+      return `set ${action.name}=${action.value} on ${action.node}`
+    case 'cut':
+    case 'mend':
+    case 'hold':
+    case 'power-cut':
+    case 'restart':
+    case 'wake':
+      return null
+    default:
+      return unreachable(action)
+  }
+}

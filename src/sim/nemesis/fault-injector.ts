@@ -1,0 +1,48 @@
+/** The interface through which the nemesis injects faults into the simulated world. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { SettingSpec } from '../../protocol/mode.ts'
+import type { MemberChange } from '../runner/scenario.ts'
+import type { SimEndpoint } from '../world/endpoint.ts'
+import type { SimNetwork } from '../world/network.ts'
+
+export type LinkControl = Pick<SimNetwork, 'cut' | 'join' | 'hold' | 'setProfile'>
+
+export interface FaultInjector {
+  readonly nodes: readonly SimEndpoint[]
+  /** The helpers that faults may hit: those with a disk, and redundant ones. */
+  readonly helpers: readonly SimEndpoint[]
+  readonly network: LinkControl
+  now(): number
+  at(atUs: number, run: () => void): void
+  leader(): SimEndpoint | null
+  crash(node: SimEndpoint, powerCut: boolean): void
+  /** Erases the disk of a node that is down. */
+  wipe(node: SimEndpoint): void
+  /** Whether the cluster could still make progress if this node lost its disk too; null if unknown. */
+  canLoseDisk(node: SimEndpoint): boolean | null
+  /** Whether the node lost its disk and does not yet count towards quorums again. */
+  isAmnesiac(node: SimEndpoint): boolean
+  restart(node: SimEndpoint): void
+  pause(node: SimEndpoint): void
+  resume(node: SimEndpoint): void
+  slowDisk(id: EndpointId, extraUs: number): void
+  /** Sets the rate of the node's clocks, and makes its wall clock jump by `jumpMs`. */
+  skewClock(node: SimEndpoint, rate: number, jumpMs: number): void
+  /** Starts a new fault. All actions performed or scheduled from now on are attributed to it. */
+  beginFault(): void
+  /** The settings that `set NAME=VALUE` may change. */
+  readonly liveSettings: readonly SettingSpec[]
+  set(node: SimEndpoint, name: string, value: string): void
+  releaseHeld(): void
+  /**
+   * Requests a membership or leadership change, and first starts a node that is to join. `done` receives whether the change certainly
+   * happened. Returns false if the admin client is busy.
+   */
+  changeMembership(what: MemberChange, node: SimEndpoint, done: (certain: boolean) => void): boolean
+  /**
+   * Sends a mode-specific administrative request and returns its description. Returns null if the admin client is busy or no request
+   * applies.
+   */
+  sendAdminRequest(): string | null
+  log(text: string): void
+}

@@ -1,0 +1,37 @@
+/** Decides which occurrences of a mode's rare situations trigger a targeted fault. */
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import type { Situation } from '../../protocol/situations.ts'
+import { MS } from '../../protocol/time.ts'
+import type { Scenario } from '../runner/scenario.ts'
+
+/** Swarm testing: the fraction of the situations that a seed targets. Some seeds target none, so that procedures also run undisturbed. */
+const TARGETED_SHARES = [0, 0, 0.1, 0.25, 0.5] as const
+/** Without a limit, a frequent situation would attract all targeted faults and stop all progress. */
+const MAX_FAULTS_PER_SITUATION = 2
+/** Bounds on the delay from a situation to its fault: before its messages arrive, or some round trips into the procedure that it starts. */
+const MAX_DELAYS_US = [0, 0, 2 * MS, 30 * MS] as const
+
+export class FaultTargeting {
+  readonly #random: Random
+  readonly #gapUs: number
+  readonly #faultsLeft = new Map<Situation, number>()
+  #notBeforeUs = 0
+
+  constructor({ seed, aimedShare, faultEveryUs }: Scenario, situations: readonly Situation[]) {
+    this.#random = seededRandom(`${seed}/aim`)
+    this.#gapUs = faultEveryUs
+    const share = aimedShare ?? this.#random.pick(TARGETED_SHARES)
+    // Each situation has its own random stream, so that declaring a new one leaves the choice of the others as it is.
+    for (const situation of situations)
+      if (seededRandom(`${seed}/aim/${situation.name}`).chance(share)) this.#faultsLeft.set(situation, MAX_FAULTS_PER_SITUATION)
+  }
+
+  /** Returns the delay until the fault for this occurrence, or null if it triggers none. */
+  delayUs(situation: Situation, nowUs: number): number | null {
+    const left = this.#faultsLeft.get(situation) ?? 0
+    if (left === 0 || nowUs < this.#notBeforeUs || !this.#random.chance(0.5)) return null
+    this.#faultsLeft.set(situation, left - 1)
+    this.#notBeforeUs = nowUs + this.#gapUs
+    return this.#random.between(0, this.#random.pick(MAX_DELAYS_US))
+  }
+}

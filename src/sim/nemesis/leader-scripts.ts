@@ -1,0 +1,94 @@
+/** Multi-step faults that steer a leader into a rare state. Each takes a few seconds of virtual time. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Random } from '../../protocol/random.ts'
+import { MS } from '../../protocol/time.ts'
+import type { SimEndpoint } from '../world/endpoint.ts'
+import type { FaultInjector } from './fault-injector.ts'
+
+export interface FaultScriptContext {
+  readonly injector: FaultInjector
+  readonly random: Random
+  /** Schedules a step, which is skipped if the fault phase has ended. */
+  after(us: number, step: () => void): void
+  /** Whether this node's disk may be wiped too. */
+  mayWipe(node: SimEndpoint): boolean
+}
+
+/** Long enough for an election and a few writes. */
+const LONG_MS = [700, 2_000] as const
+const SHORT_MS = [100, 900] as const
+/** Long enough for one round of heartbeats and their replies. */
+const HEARTBEATS_MS = [50, 200] as const
+
+/**
+ * Leaves the leader in a minority, where it keeps accepting writes. A node of the majority switches to its side, usually with a wiped disk,
+ * and later returns to a new leader that remembers its old progress. Returns a trace row, or null if there is no suitable leader.
+ */
+export function switchPartitionSides({ injector, random, after, mayWipe }: FaultScriptContext): string | null {
+  const leader = injector.leader()
+  const others = random.shuffle(injector.nodes.filter((node) => node.state === 'up' && node !== leader))
+  if (leader === null || leader.state !== 'up' || others.length < 2) return null
+  const leaderPeers = others.splice(0, Math.floor((injector.nodes.length - 1) / 2) - 1)
+  const minority = [leader, ...leaderPeers].map(({ id }) => id)
+  const majority = others.map(({ id }) => id)
+  cutBoth(injector, minority, majority)
+  after(random.between(...LONG_MS) * MS, () => {
+    const newLeader = injector.leader()
+    const mover = others.find((node) => node !== newLeader && node.state === 'up')
+    const moverPeers = mover === undefined ? [] : majority.filter((id) => id !== mover.id)
+    if (mover !== undefined) {
+      injector.crash(mover, false)
+      if (mayWipe(mover)) injector.wipe(mover)
+      cutBoth(injector, [mover.id], moverPeers)
+      joinBoth(injector, [mover.id], minority)
+      injector.restart(mover)
+      injector.log(`${mover.id} changes sides${mover.amnesiac ? ' with an empty disk' : ''}`)
+    }
+    after(random.between(...SHORT_MS) * MS, () => {
+      if (mover !== undefined) {
+        cutBoth(injector, [mover.id], minority)
+        joinBoth(injector, [mover.id], moverPeers)
+        injector.log(`${mover.id} returns`)
+      }
+      after(random.between(...SHORT_MS) * MS, () => joinBoth(injector, minority, majority))
+    })
+  })
+  return `${minority.join(' ')} apart from ${majority.join(' ')}`
+}
+
+/**
+ * Holds all messages to the leader and pauses it while the others elect a new one. The old leader resumes, handles the queued client
+ * requests, and only then receives the stale replies.
+ */
+export function delayRepliesToLeader({ injector, random, after }: FaultScriptContext): string | null {
+  const leader = injector.leader()
+  if (leader === null || leader.state !== 'up' || injector.nodes.length < 3) return null
+  for (const { id } of injector.nodes) if (id !== leader.id) injector.network.hold(id, leader.id)
+  const incarnation = leader.incarnation
+  after(random.between(...HEARTBEATS_MS) * MS, () => {
+    if (leader.state === 'up') injector.pause(leader)
+    after(random.between(...LONG_MS) * MS, () => {
+      if (leader.state === 'asleep' && leader.incarnation === incarnation) injector.resume(leader)
+      after(random.between(0, 20) * MS, () => {
+        injector.releaseHeld()
+        injector.log(`${leader.id} gets its late answers`)
+      })
+    })
+  })
+  return `answers to ${leader.id} come late`
+}
+
+function cutBoth(injector: FaultInjector, group: readonly EndpointId[], others: readonly EndpointId[]): void {
+  for (const a of group) for (const b of others) for (const [from, to] of bothDirections(a, b)) injector.network.cut(from, to)
+}
+
+function joinBoth(injector: FaultInjector, group: readonly EndpointId[], others: readonly EndpointId[]): void {
+  for (const a of group) for (const b of others) for (const [from, to] of bothDirections(a, b)) injector.network.join(from, to)
+}
+
+function bothDirections(a: EndpointId, b: EndpointId): readonly (readonly [EndpointId, EndpointId])[] {
+  return [
+    [a, b],
+    [b, a],
+  ]
+}

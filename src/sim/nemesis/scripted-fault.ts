@@ -1,0 +1,34 @@
+/** The interface of a mode's own multi-step faults, for states that independent random faults hardly ever reach. */
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { Situation } from '../../protocol/situations.ts'
+import type { ClientRequest } from '../sim-test.ts'
+import type { FaultScriptContext } from './leader-scripts.ts'
+
+/** The client that sends administrative requests. Its operations are left out of the history. */
+export const ADMIN_CLIENT: EndpointId = 'c80'
+
+/** Makes a client send a request now; the client is created if it is new. Returns false if the client is still waiting for an answer. */
+export type SendRequest = (
+  client: EndpointId,
+  request: ClientRequest,
+  timeoutUs: number,
+  done?: (result: OperationResult) => void,
+) => boolean
+
+export interface FaultScript extends FaultScriptContext {
+  /** The process that reached the situation `on`; null if the fault was drawn at a random time, or no process was running. */
+  readonly trigger: EndpointId | null
+  readonly ask: SendRequest
+}
+
+/** One scripted fault runs at a time. When the fault phase ends, its remaining steps are dropped and everything is healed and restarted. */
+export interface ScriptedFault {
+  /** The fault's weight in the random mix, on the scale of `Scenario.faults`. */
+  readonly weight?: number
+  /** The situation that triggers the fault, right after the step in which it occurs. */
+  readonly on?: Situation
+  /** The probability that `on` triggers the fault. Default 0.5. */
+  readonly chance?: number
+  /** Returns a line for the trace, or null if the cluster is in no state for this fault. */
+  play(script: FaultScript): string | null
+}

@@ -1,0 +1,61 @@
+/** Runs every known-bad variant of a mode until it is caught, by its directed scenario if it has one, or by random seeds. */
+
+import type { Mode } from '../../protocol/mode.ts'
+import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
+import { hasDirectedScenario, runDirectedScenario } from '../directed/registry.ts'
+import { runSeeds, type SeedRange } from './seed-pool.ts'
+
+export interface VariantRunOptions extends Pick<SeedRange, 'from' | 'to' | 'jobs' | 'workerFile'> {
+  readonly mode: Mode
+  /** The CI slice of the variants to run. */
+  readonly shard?: CiSlice
+  onVariant?(result: VariantResult): void
+}
+
+export interface VariantResult {
+  readonly name: string
+  /** The invariant that was violated; null if the variant was not caught. */
+  readonly caughtBy: string | null
+  /** The first random seed that caught the variant; null if a directed scenario did, or nothing. */
+  readonly seed: number | null
+  /** Number of seeds that ran, up to and including the one that caught the variant. */
+  readonly seeds: number
+}
+
+/** Number of seeds to try with a directed scenario. */
+const SCENARIO_SEEDS = 8
+
+/** Returns the results in the order of `Mode.bugs`. */
+export async function runKnownBadVariants(options: VariantRunOptions): Promise<readonly VariantResult[]> {
+  const results: VariantResult[] = []
+  for (const { name } of ciSliceOf(options.mode.bugs, options.shard)) {
+    const result = await runVariant(options, name)
+    results.push(result)
+    options.onVariant?.(result)
+  }
+  return results
+}
+
+async function runVariant({ mode, from, to, jobs, workerFile }: VariantRunOptions, name: string): Promise<VariantResult> {
+  const directed = hasDirectedScenario(mode.name, name) ? tryDirectedScenario(mode, name) : null
+  if (directed !== null) return directed
+  const range = { mode, from, to, bug: name, maxInvalid: 1 }
+  const { invalid, done } = await runSeeds({
+    ...range,
+    ...(jobs !== undefined && { jobs }),
+    ...(workerFile !== undefined && { workerFile }),
+  })
+  // Seeds are dispatched in order and always finished, so no seed before the first invalid one is skipped.
+  const [first] = invalid
+  if (first?.violation === undefined) return { name, caughtBy: null, seed: null, seeds: done }
+  return { name, caughtBy: first.violation.invariant, seed: first.seed, seeds: first.seed - from + 1 }
+}
+
+/** Runs before the random seeds, which would rarely catch such a variant. */
+function tryDirectedScenario(mode: Mode, name: string): VariantResult | null {
+  for (let seed = 1; seed <= SCENARIO_SEEDS; seed++) {
+    const violation = runDirectedScenario(mode.name, name, seed)
+    if (violation !== null) return { name, caughtBy: violation.invariant, seed: null, seeds: seed }
+  }
+  return null
+}

@@ -1,0 +1,161 @@
+/** The scenario that a seed draws before the run: cluster, settings, network, disks, fault mix and clients. */
+import { unreachable } from '../../protocol/assert.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Mode, SettingSpec, Settings } from '../../protocol/mode.ts'
+import type { Random } from '../../protocol/random.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
+import type { NetworkProfile } from '../world/network.ts'
+
+export const COMMON_FAULTS = [
+  'kill',
+  'kill-leader',
+  'power-cut',
+  'power-cut-all',
+  'wipe',
+  'sleep',
+  'partition',
+  'isolate',
+  'one-way',
+  'cut-pair',
+  'hold',
+  'storm',
+  'slow-disk',
+  'clock',
+  'settings',
+] as const
+/** Membership and leadership changes, drawn only by modes that support them. */
+export const MEMBER_FAULTS = ['join', 'leave', 'promote', 'transfer'] as const
+export type MemberChange = (typeof MEMBER_FAULTS)[number]
+/** Faults of helper processes, drawn only by modes that have such helpers. */
+export const HELPER_FAULTS = ['helper-down', 'helper-sleep', 'helper-apart'] as const
+/** Disk loss of a helper. With several helpers it happens at most once per run. */
+export const HELPER_WIPE_FAULTS = ['helper-wipe'] as const
+/** Mode-specific administrative requests, which `SimTest.drawAdminRequest` supplies. */
+export const ADMIN_FAULTS = ['order'] as const
+/** Multi-step faults around a leader (leader-scripts.ts), drawn only by seeds with a long enough fault phase. */
+export const LEADER_SCRIPT_FAULTS = ['change-sides', 'late-answers'] as const
+export type FaultName =
+  | (typeof COMMON_FAULTS)[number]
+  | (typeof MEMBER_FAULTS)[number]
+  | (typeof HELPER_FAULTS)[number]
+  | (typeof HELPER_WIPE_FAULTS)[number]
+  | (typeof ADMIN_FAULTS)[number]
+  | (typeof LEADER_SCRIPT_FAULTS)[number]
+
+export interface Scenario {
+  readonly seed: number
+  /** The initial members. */
+  readonly nodes: readonly EndpointId[]
+  /** Nodes that are not started at first, and may join later. */
+  readonly spares: readonly EndpointId[]
+  readonly clients: readonly EndpointId[]
+  readonly settings: Settings
+  readonly preset: string
+  readonly network: NetworkProfile
+  /** The range of fsync durations. */
+  readonly syncUs: readonly [number, number]
+  /** Weights of the faults this seed has. */
+  readonly faults: Readonly<Partial<Record<FaultName, number>>>
+  /** The fraction of the mode's situations that this seed targets with faults. Default: drawn from the seed. */
+  readonly aimedShare?: number
+  /** No node leaves if the cluster would fall below this size. */
+  readonly minMembers: number
+  /** The probability that a node's process is stopped after it has left. Otherwise it keeps running. */
+  readonly stopLeaverChance: number
+  /** The limit on disk losses: any number that leaves a majority intact, or a total for the run. */
+  readonly wipes: 'majority-remembers' | number
+  /** Mean time between faults, and the maximum duration of one. */
+  readonly faultEveryUs: number
+  readonly faultHoldUs: number
+  /** Whether kills and pauses must leave a majority running. */
+  readonly keepMajority: boolean
+  /** The values that each live setting may take during the run. Null allows every live setting, with any value of its kind. */
+  readonly liveSettingValues: Readonly<Record<string, readonly string[]>> | null
+  readonly faultPhaseUs: number
+  /** The fault phase is extended up to this time while too few operations have succeeded. */
+  readonly maxFaultPhaseUs: number
+  /** Maximum lateness of a timer. */
+  readonly timerLateUs: number
+  /** A client's mean think time between operations. */
+  readonly thinkUs: number
+  readonly timeoutUs: number
+}
+
+/** Overrides of the scenario that a seed draws. */
+export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
+
+export function defaultSettings(mode: Mode): Record<string, string> {
+  return Object.fromEntries(mode.settings.map((spec) => [spec.name, spec.defaultValue]))
+}
+
+/** Draws an unusual but valid value, since the protocol must be safe under every allowed setting. */
+export function drawUnusualValue(spec: SettingSpec, random: Random): string {
+  switch (spec.kind) {
+    case 'on-off':
+      return random.pick(['on', 'off'])
+    case 'count':
+      return random.pick(['1', '2', '5', spec.defaultValue])
+    case 'size':
+      return random.pick(['200', '1kb', spec.defaultValue])
+    case 'choice':
+      return random.pick(spec.choices ?? [spec.defaultValue])
+    case 'duration':
+    case 'duration-range':
+    case 'nodes':
+    case 'groups':
+    case 'counts':
+    case 'durations':
+    case 'text':
+      return spec.defaultValue
+    default:
+      return unreachable(spec.kind)
+  }
+}
+
+/** Draws the defaults or a preset, sometimes with a few unusual values. */
+export function drawSettings(mode: Mode, random: Random): { settings: Settings; preset: string } {
+  const names = Object.keys(mode.presets)
+  const preset = names.length > 0 && random.chance(0.6) ? random.pick(names) : 'default'
+  const settings = { ...defaultSettings(mode), ...mode.presets[preset] }
+  // Client-only settings keep their defaults, since the oracles check the default guarantees.
+  const unusual = random.chance(0.4) ? mode.settings.filter(({ clientOnly: ofClients }) => ofClients !== true && random.chance(0.35)) : []
+  for (const spec of unusual) settings[spec.name] = drawUnusualValue(spec, random)
+  return { settings, preset: unusual.length > 0 ? `${preset} with odd settings` : preset }
+}
+
+/** Upper bound on the extra delay of a late datagram. */
+export const MAX_DELAY_US = 2 * SECOND
+
+export function drawNetwork(random: Random): NetworkProfile {
+  return {
+    loss: random.pick([0, 0, 0.01, 0.05, 0.15]),
+    duplicate: random.pick([0, 0.02, 0.2]),
+    corrupt: random.pick([0, 0, 0.01]),
+    minDelayUs: random.pick([50, 200, 1 * MS, 5 * MS]),
+    jitterUs: random.pick([50, 1 * MS, 10 * MS, 30 * MS]),
+    late: random.pick([0, 0.005, 0.03]),
+    lateCopies: random.pick([0, 0.3]),
+    lateUs: random.pick([50 * MS, 400 * MS, MAX_DELAY_US]),
+  }
+}
+
+/** Swarm testing: each seed enables a random subset of the faults, so that rare combinations get seeds of their own. */
+export function drawFaults(random: Random): Partial<Record<FaultName, number>> {
+  const weights: Partial<Record<FaultName, number>> = {}
+  for (const name of COMMON_FAULTS) weights[name] = random.chance(0.55) ? random.between(1, 4) : 0
+  if (COMMON_FAULTS.every((name) => weights[name] === 0)) weights.kill = 1
+  return weights
+}
+
+/** Frequent faults are kept short, so that the cluster can make progress between them. */
+export function drawFaultTiming(random: Random): { faultEveryUs: number; faultHoldUs: number } {
+  const [every, hold] = random.pick([
+    [100, 150],
+    [200, 300],
+    [300, 600],
+    [500, 600],
+    [500, 1500],
+    [1000, 1500],
+  ] as const)
+  return { faultEveryUs: every * MS, faultHoldUs: hold * MS }
+}

@@ -1,0 +1,142 @@
+/** Runs a range of seeds on a pool of worker threads. Workers take small batches, so that slow seeds do not leave others idle. */
+import { availableParallelism } from 'node:os'
+import { Worker } from 'node:worker_threads'
+import type { Mode } from '../../protocol/mode.ts'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import type { SimResult } from '../simulate.ts'
+
+export interface SeedRange {
+  readonly mode: Mode
+  /** First and last seed, both included. */
+  readonly from: number
+  readonly to: number
+  readonly bug?: string
+  /** Number of worker threads. Default: one per core. */
+  readonly jobs?: number
+  /** Stop after this many invalid seeds; a known-bad variant needs only one. */
+  readonly maxInvalid?: number
+  /** Overrides the bundled worker script. */
+  readonly workerFile?: string
+  /** `invalid` lists the seeds that have failed so far. */
+  onProgress?(done: number, invalid: readonly number[]): void
+}
+
+export interface SimTotals {
+  virtualMs: number
+  steps: number
+  messages: number
+  crashes: number
+  powerCuts: number
+  opsOk: number
+  opsFail: number
+  opsInfo: number
+  faults: number
+  /** Mode-specific event counts, by name. */
+  readonly marks: Record<string, number>
+  /** The number of seeds in which each situation occurred, by name. */
+  readonly situations: Record<string, number>
+}
+
+export interface SeedRangeSummary {
+  readonly done: number
+  readonly valid: number
+  /** The failed seeds' results, in seed order. */
+  readonly invalid: readonly SimResult[]
+  /** The vacuous seeds, in which too few operations succeeded. */
+  readonly thin: readonly number[]
+  /** Seeds whose history a checker could not decide. */
+  readonly unknown: readonly number[]
+  readonly seconds: number
+  readonly totals: SimTotals
+}
+
+/** A batch of seeds for one worker. */
+export interface SeedJob {
+  readonly mode: string
+  readonly bug: string
+  readonly seeds: readonly number[]
+}
+
+const COUNTS = ['virtualMs', 'steps', 'messages', 'crashes', 'powerCuts', 'opsOk', 'opsFail', 'opsInfo', 'faults'] as const
+const SEEDS_PER_JOB = 4
+const DEFAULT_MAX_INVALID = 10
+
+/** Rejects if a worker dies, which no seed should be able to cause. */
+export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
+  const { mode, from, to, bug = 'none', maxInvalid = DEFAULT_MAX_INVALID } = range
+  const jobs = Math.max(1, Math.min(range.jobs ?? availableParallelism(), to - from + 1))
+  const started = performance.now()
+  const results: SimResult[] = []
+  const invalid: number[] = []
+  let next = from
+  const nextJob = (): SeedJob | null => {
+    if (next > to || invalid.length >= maxInvalid) return null
+    const seeds: number[] = []
+    while (seeds.length < SEEDS_PER_JOB && next <= to) seeds.push(next++)
+    return { mode: mode.name, bug, seeds }
+  }
+  const onResults = (batch: readonly SimResult[]): void => {
+    for (const result of batch) {
+      results.push(result)
+      if (result.verdict === 'invalid') invalid.push(result.seed)
+    }
+    range.onProgress?.(results.length, invalid)
+  }
+  await Promise.all(Array.from({ length: jobs }, () => runWorker(range.workerFile ?? bundlePath('sim.js'), nextJob, onResults)))
+  return summarize(results, (performance.now() - started) / 1000)
+}
+
+/** Starts a worker and feeds it jobs until none is left. */
+function runWorker(file: string, nextJob: () => SeedJob | null, onResults: (batch: readonly SimResult[]) => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const worker = new Worker(file)
+    const finish = (error: Error | null): void => {
+      worker.removeAllListeners()
+      worker.terminate().then(() => (error === null ? resolve() : reject(error)), reject)
+    }
+    const feed = (): void => {
+      const job = nextJob()
+      if (job === null) finish(null)
+      else worker.postMessage(job)
+    }
+    worker.on('message', (batch: readonly SimResult[]) => {
+      onResults(batch)
+      feed()
+    })
+    worker.on('error', finish)
+    worker.on('exit', (code) => finish(new Error(`a simulator worker ended with code ${code}`)))
+    feed()
+  })
+}
+
+function summarize(results: readonly SimResult[], seconds: number): SeedRangeSummary {
+  const ordered = [...results].sort((a, b) => a.seed - b.seed)
+  const totals: SimTotals = {
+    virtualMs: 0,
+    steps: 0,
+    messages: 0,
+    crashes: 0,
+    powerCuts: 0,
+    opsOk: 0,
+    opsFail: 0,
+    opsInfo: 0,
+    faults: 0,
+    marks: {},
+    situations: {},
+  }
+  for (const { stats } of ordered) {
+    for (const name of COUNTS) totals[name] += stats[name]
+    for (const [name, count] of Object.entries(stats.marks)) totals.marks[name] = (totals.marks[name] ?? 0) + count
+    for (const name of stats.situations) totals.situations[name] = (totals.situations[name] ?? 0) + 1
+  }
+  const withVerdict = (verdict: SimResult['verdict']): SimResult[] => ordered.filter((result) => result.verdict === verdict)
+  return {
+    done: ordered.length,
+    valid: withVerdict('valid').length,
+    invalid: withVerdict('invalid'),
+    thin: withVerdict('thin').map(({ seed }) => seed),
+    unknown: withVerdict('unknown').map(({ seed }) => seed),
+    seconds,
+    totals,
+  }
+}

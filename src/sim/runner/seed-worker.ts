@@ -1,0 +1,14 @@
+/** A worker thread of the simulator: runs batches of seeds and posts their results. */
+import { parentPort } from 'node:worker_threads'
+import { findMode } from '../../modes/registry.ts'
+import { assert } from '../../protocol/assert.ts'
+import { simulate } from '../simulate.ts'
+import type { SeedJob } from './seed-pool.ts'
+
+const port = parentPort
+assert(port !== null, 'the simulator worker runs in a worker thread')
+port.on('message', ({ mode: name, bug, seeds }: SeedJob) => {
+  const mode = findMode(name)
+  assert(mode !== null, `${name} is a mode`)
+  port.postMessage(seeds.map((seed) => simulate({ mode, seed, bug })))
+})

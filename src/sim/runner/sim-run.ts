@@ -1,0 +1,293 @@
+/**
+ * One simulated run: a fault phase in which clients work under the nemesis, then a recovery phase in which the test checks liveness and the
+ * final state.
+ */
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
+import type { FaultView, Mode } from '../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { observeSituations, type Situation } from '../../protocol/situations.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
+import { SimHistoryRecorder } from '../invariants/history-recorder.ts'
+import { type SimNodeView, Violation } from '../invariants/invariant-checker.ts'
+import { Nemesis } from '../nemesis/nemesis.ts'
+import { ADMIN_CLIENT } from '../nemesis/scripted-fault.ts'
+import { type RecordedRequest, RecordingInjector, type SimRecording } from '../shrinking/recording.ts'
+import { Replayer } from '../shrinking/replayer.ts'
+import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type SimTest } from '../sim-test.ts'
+import type { SimStats } from '../simulate.ts'
+import type { SimTrace } from '../world/trace.ts'
+import { World } from '../world/world.ts'
+import type { MemberChange } from './scenario.ts'
+
+const POLL_US = 20 * MS
+/** How long clients keep sending requests after the last fault. */
+const TRAILING_LOAD_US = 300 * MS
+const FRESH_TIMEOUT_US = 10 * SECOND
+
+interface SimClientState {
+  readonly id: EndpointId
+  /** The operation in flight. */
+  pending: { readonly request: ClientRequest; readonly operation: Operation; readonly done?: (result: OperationResult) => void } | null
+}
+
+export interface SimRunOptions {
+  readonly mode: Mode
+  readonly bug: string
+  readonly test: SimTest
+  readonly trace: SimTrace
+  readonly recorded: SimRecording | null
+}
+
+export class SimRun implements RecoveryPhase {
+  readonly #mode: Mode
+  readonly #test: SimTest
+  readonly #world: World
+  readonly #recorder = new SimHistoryRecorder()
+  readonly #injector: RecordingInjector
+  readonly #nemesis: Nemesis
+  /** The recording to replay; null if faults and requests are drawn from the seed. */
+  readonly #recorded: SimRecording | null
+  #replayer: Replayer | null = null
+  readonly #requests: RecordedRequest[] = []
+  readonly #random: Random
+  /** The random stream for administrative requests. */
+  readonly #adminRandom: Random
+  readonly #clients = new Map<EndpointId, SimClientState>()
+  readonly #outcomes = { ok: 0, fail: 0, info: 0 }
+  #isLoadRunning = true
+  #recoveryAtUs: number
+  readonly #situations = new Set<string>()
+  #operations = 0
+  #lastResult: OperationResult | null = null
+  /** Number of operations that succeeded in the fault phase. */
+  okUnderFaults = 0
+
+  constructor({ mode, bug, test, trace, recorded }: SimRunOptions) {
+    this.#mode = mode
+    this.#recorded = recorded
+    const { scenario, checker } = test
+    this.#test = test
+    this.#recoveryAtUs = recorded?.recoveryAtUs ?? scenario.faultPhaseUs
+    this.#random = seededRandom(`${scenario.seed}/clients`)
+    this.#adminRandom = seededRandom(`${scenario.seed}/members`)
+    this.#world = new World({
+      ...{ mode, bug, scenario, checker, trace },
+      onResult: (id, result) => this.#onResult(id, result),
+      onAdminRequest: () => this.#sendAdminRequest(),
+      onMembershipChange: (what, node, done) => this.#changeMembership(what, node, done),
+    })
+    this.#injector = new RecordingInjector(this.#world)
+    this.#nemesis = new Nemesis(this.#injector, scenario, seededRandom(`${scenario.seed}/nemesis`), {
+      situations: mode.situations ?? [],
+      scripts: test.scriptedFaults ?? [],
+      ask: (id, request, timeoutUs, done) => {
+        const client = this.#clients.get(id) ?? this.#addClient(id)
+        if (client.pending !== null) return false
+        this.#send(client, request, timeoutUs, done)
+        return true
+      },
+    })
+  }
+
+  get nowUs(): number {
+    return this.#world.now()
+  }
+
+  /** The fault actions and requests of this run, for replay. */
+  get recording(): SimRecording {
+    return { actions: this.#injector.actions, requests: this.#requests, recoveryAtUs: this.#recoveryAtUs }
+  }
+
+  get history(): readonly HistoryEvent[] {
+    return this.#recorder.history
+  }
+
+  stats(): SimStats {
+    const { ok, fail, info } = this.#outcomes
+    const faults = Object.values(this.#nemesis.counts).reduce((sum, count) => sum + count, 0)
+    const counts = { ...this.#world.stats, opsOk: ok, opsFail: fail, opsInfo: info, faults }
+    return { virtualMs: Math.round(this.nowUs / MS), ...counts, marks: this.#test.checker.counters, situations: [...this.#situations] }
+  }
+
+  /** Runs both phases. Throws Violation, or any error that a machine throws. */
+  execute(): void {
+    const onReached = (situation: Situation): void => {
+      this.#situations.add(situation.name)
+      if (this.#recorded === null) this.#nemesis.onReached(situation, this.#world.running)
+    }
+    observeSituations(onReached, () => {
+      this.#runFaultPhase()
+      this.#endFaults()
+      this.#test.checkRecovery(this)
+    })
+  }
+
+  nodeViews(): readonly SimNodeView[] {
+    return this.#world.nodeViews()
+  }
+
+  advance(us: number): void {
+    this.#world.runUntil(this.nowUs + us)
+  }
+
+  settle(withinUs: number, when: string): void {
+    const deadline = this.nowUs + withinUs
+    for (;;) {
+      const waiting = [...this.#clients.values()].find((client) => client.pending !== null)
+      const why =
+        waiting === undefined ? this.#test.checker.unsettledReason(this.#world.nodeViews()) : `${waiting.id} still waits for its answer`
+      if (why === null) return
+      if (this.nowUs >= deadline) throw new Violation('liveness', `${withinUs / SECOND} s ${when}: ${why}`)
+      this.#world.runUntil(this.nowUs + POLL_US)
+    }
+  }
+
+  mustSucceed(request: ClientRequest, when = 'with every fault over'): OperationResult {
+    const result = this.tryRequest(request, FRESH_TIMEOUT_US)
+    if (result.outcome !== 'ok') throw new Violation('liveness', `${when}, ${request.f} ${request.key} did not succeed`)
+    return result
+  }
+
+  tryRequest(request: ClientRequest, timeoutUs: number): OperationResult {
+    const client = this.#clients.get(FRESH_CLIENT) ?? this.#addClient(FRESH_CLIENT)
+    this.#send(client, request, timeoutUs)
+    this.#world.runUntil(this.nowUs + timeoutUs + SECOND, () => client.pending === null)
+    const result = this.#lastResult
+    if (client.pending !== null || result === null) throw new Violation('client', `${FRESH_CLIENT} was not told how its ${request.f} ended`)
+    return result
+  }
+
+  cut(links: readonly (readonly [EndpointId, EndpointId])[]): void {
+    this.#world.log(`cut ${links.map(([from, to]) => `${from}>${to}`).join(' ')}`)
+    for (const [from, to] of links) this.#world.network.cut(from, to)
+  }
+
+  heal(): void {
+    this.#world.log('heal')
+    this.#world.healNetwork()
+  }
+
+  faultView(): FaultView {
+    const { network } = this.#world
+    const up = new Set(this.#world.nodes.flatMap((node) => (node.state === 'up' && !this.#world.isAmnesiac(node) ? [node.id] : [])))
+    const open = (from: EndpointId, to: EndpointId): boolean => !network.isCut(from, to)
+    return {
+      members: this.#world.nodes.flatMap(({ id, incarnation }) => (incarnation > 0 ? [id] : [])),
+      settings: this.#test.scenario.settings,
+      nodes: this.#world.views(),
+      helpersDown: [],
+      isUp: (id) => up.has(id),
+      isOpen: open,
+      isLinked: (a, b) => open(a, b) && open(b, a),
+      isImpaired: false,
+    }
+  }
+
+  #runFaultPhase(): void {
+    this.#world.boot()
+    const { scenario, minOkOps } = this.#test
+    if (this.#recorded !== null) {
+      this.#replayer = new Replayer(this.#world, this.#recorded, (recordedRequest) => this.#tryReplayRequest(recordedRequest))
+      this.#world.runUntil(this.#recoveryAtUs)
+      this.okUnderFaults = this.#outcomes.ok
+      return
+    }
+    for (const id of scenario.clients) this.#scheduleRequest(this.#addClient(id))
+    this.#nemesis.start()
+    this.#world.runUntil(this.#recoveryAtUs)
+    while (this.#outcomes.ok < minOkOps && this.nowUs < scenario.maxFaultPhaseUs) {
+      this.#recoveryAtUs = this.nowUs + SECOND
+      this.#world.runUntil(this.#recoveryAtUs)
+    }
+    this.okUnderFaults = this.#outcomes.ok
+  }
+
+  #endFaults(): void {
+    this.#world.log('peace: every fault is over')
+    this.#injector.stop()
+    this.#nemesis.stop()
+    this.#world.healNetwork()
+    this.#world.runUntil(this.nowUs + TRAILING_LOAD_US)
+    this.#isLoadRunning = false
+  }
+
+  /**
+   * Sends a membership change through the admin client, one at a time. In a mode without membership in its log, a leave request goes to the
+   * leaving node or to any other.
+   */
+  #changeMembership(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
+    const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
+    if (admin.pending !== null) return false
+    const ended = ({ outcome }: OperationResult): void => done(outcome === 'ok')
+    const { nodes, timeoutUs } = this.#test.scenario
+    if (this.#mode.membershipInLog === true) {
+      const options = f === 'join' && this.#adminRandom.chance(0.3) ? { options: { as: 'learner' } } : {}
+      this.#send(admin, { f, key: node, value: null, ...options }, timeoutUs, ended)
+      return true
+    }
+    const others = f === 'leave' && this.#adminRandom.chance(0.5) ? nodes.filter((id) => id !== node) : []
+    const via = others.length === 0 ? {} : { via: this.#adminRandom.pick(others) }
+    this.#send(admin, { f, key: node, value: null, ...via }, timeoutUs, ended)
+    return true
+  }
+
+  #sendAdminRequest(): string | null {
+    const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
+    const request = admin.pending === null ? this.#test.drawAdminRequest?.(this.#adminRandom, this.#world) : null
+    if (request === undefined || request === null) return null
+    this.#send(admin, request, this.#test.scenario.timeoutUs)
+    return `${request.f} ${request.key}${typeof request.value === 'string' ? ` ${request.value}` : ''}`
+  }
+
+  #addClient(id: EndpointId): SimClientState {
+    this.#world.addClient(id)
+    const client: SimClientState = { id, pending: null }
+    this.#clients.set(id, client)
+    return client
+  }
+
+  #scheduleRequest(client: SimClientState): void {
+    const { thinkUs, timeoutUs } = this.#test.scenario
+    this.#world.at(this.nowUs + this.#random.between(1, thinkUs * 2), () => {
+      // A scripted fault may have given the client a request meanwhile; its completion schedules the next one.
+      if (this.#isLoadRunning && client.pending === null) this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs)
+    })
+  }
+
+  /** Returns false if the client is busy. */
+  #tryReplayRequest({ client: id, request, timeoutUs }: RecordedRequest): boolean {
+    const client = this.#clients.get(id) ?? this.#addClient(id)
+    if (client.pending !== null) return false
+    // A joining node must be running, even if shrinking removed the fault that started it.
+    const joins = request.f === 'join' ? this.#world.nodes.find((node) => node.id === request.key) : undefined
+    if (joins !== undefined) this.#world.restart(joins)
+    if (this.#isLoadRunning) this.#send(client, request, timeoutUs)
+    return true
+  }
+
+  #send(client: SimClientState, request: ClientRequest, timeoutUs: number, done?: (result: OperationResult) => void): void {
+    if (this.#isLoadRunning) this.#requests.push({ atUs: this.nowUs, client: client.id, request, timeoutUs })
+    const operation = { id: ++this.#operations, ...request, timeoutUs }
+    client.pending = { request, operation, ...(done !== undefined && { done }) }
+    this.#test.workload.onRequest(client.id, request, this.nowUs)
+    if (client.id !== ADMIN_CLIENT) this.#recorder.invoked(client.id, request, this.nowUs)
+    this.#world.invoke(client.id, operation)
+  }
+
+  #onResult(id: EndpointId, result: OperationResult): void {
+    const client = this.#clients.get(id)
+    const pending = client?.pending
+    if (client === undefined || pending === null || pending === undefined || pending.operation.id !== result.id) {
+      throw new Violation('client', `${id} answered operation ${result.id}, which it was not doing`)
+    }
+    client.pending = null
+    this.#lastResult = result
+    this.#outcomes[result.outcome]++
+    if (id !== ADMIN_CLIENT) this.#recorder.ended(id, pending.request, result, this.nowUs)
+    this.#test.workload.onResult(id, result)
+    pending.done?.(result)
+    if (this.#replayer !== null) this.#replayer.sendNext(id)
+    else if (this.#test.scenario.clients.includes(id)) this.#scheduleRequest(client)
+  }
+}

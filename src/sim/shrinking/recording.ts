@@ -1,0 +1,158 @@
+/** Records the fault actions and client requests of a run with their times, so that it can be replayed in whole or in part. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { SettingSpec } from '../../protocol/mode.ts'
+import type { FaultAction } from '../nemesis/fault-actions.ts'
+import type { FaultInjector, LinkControl } from '../nemesis/fault-injector.ts'
+import type { ClientRequest } from '../sim-test.ts'
+import type { SimEndpoint } from '../world/endpoint.ts'
+import type { NetworkProfile } from '../world/network.ts'
+
+/** An action with the number of its fault. A fault's actions, including its undo, are kept or removed together. */
+export interface RecordedAction {
+  readonly atUs: number
+  readonly fault: number
+  readonly action: FaultAction
+}
+
+export interface RecordedRequest {
+  readonly atUs: number
+  readonly client: EndpointId
+  readonly request: ClientRequest
+  readonly timeoutUs: number
+}
+
+export interface SimRecording {
+  readonly actions: readonly RecordedAction[]
+  readonly requests: readonly RecordedRequest[]
+  /** The time at which the fault phase ends. */
+  readonly recoveryAtUs: number
+}
+
+/** A FaultInjector that records every action and forwards it to the world. */
+export class RecordingInjector implements FaultInjector {
+  readonly actions: RecordedAction[] = []
+  readonly network: LinkControl
+  readonly #injector: FaultInjector
+  #currentFault = 0
+  #faultCount = 0
+  #isOver = false
+
+  constructor(injector: FaultInjector) {
+    this.#injector = injector
+    this.network = {
+      cut: (from, to) => this.#recordAndApply({ does: 'cut', from, to }, () => injector.network.cut(from, to)),
+      join: (from, to) => this.#recordAndApply({ does: 'mend', from, to }, () => injector.network.join(from, to)),
+      hold: (from, to) => this.#recordAndApply({ does: 'hold', from, to }, () => injector.network.hold(from, to)),
+      setProfile: (profile: NetworkProfile) =>
+        this.#recordAndApply({ does: 'network', profile }, () => injector.network.setProfile(profile)),
+    }
+  }
+
+  /** Stops recording, since the final cleanup belongs to no fault. */
+  stop(): void {
+    this.#isOver = true
+  }
+
+  beginFault(): void {
+    this.#currentFault = ++this.#faultCount
+    this.#injector.beginFault()
+  }
+
+  get nodes(): readonly SimEndpoint[] {
+    return this.#injector.nodes
+  }
+
+  get helpers(): readonly SimEndpoint[] {
+    return this.#injector.helpers
+  }
+
+  get liveSettings(): readonly SettingSpec[] {
+    return this.#injector.liveSettings
+  }
+
+  now(): number {
+    return this.#injector.now()
+  }
+
+  /** Attributes the scheduled actions to the fault that scheduled them. */
+  at(atUs: number, run: () => void): void {
+    const fault = this.#currentFault
+    this.#injector.at(atUs, () => {
+      this.#currentFault = fault
+      run()
+    })
+  }
+
+  leader(): SimEndpoint | null {
+    return this.#injector.leader()
+  }
+
+  canLoseDisk(node: SimEndpoint): boolean | null {
+    return this.#injector.canLoseDisk(node)
+  }
+
+  isAmnesiac(node: SimEndpoint): boolean {
+    return this.#injector.isAmnesiac(node)
+  }
+
+  crash(node: SimEndpoint, powerCut: boolean): void {
+    this.#recordAndApply({ does: powerCut ? 'power-cut' : 'kill', node: node.id }, () => this.#injector.crash(node, powerCut))
+  }
+
+  wipe(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'wipe', node: node.id }, () => this.#injector.wipe(node))
+  }
+
+  restart(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'restart', node: node.id }, () => this.#injector.restart(node))
+  }
+
+  pause(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'sleep', node: node.id }, () => this.#injector.pause(node))
+  }
+
+  resume(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'wake', node: node.id }, () => this.#injector.resume(node))
+  }
+
+  slowDisk(id: EndpointId, extraUs: number): void {
+    this.#recordAndApply({ does: 'slow-disk', node: id, extraUs }, () => this.#injector.slowDisk(id, extraUs))
+  }
+
+  skewClock(node: SimEndpoint, rate: number, jumpMs: number): void {
+    this.#recordAndApply({ does: 'clock', node: node.id, rate, jumpMs }, () => this.#injector.skewClock(node, rate, jumpMs))
+  }
+
+  set(node: SimEndpoint, name: string, value: string): void {
+    this.#recordAndApply({ does: 'set', node: node.id, name, value }, () => this.#injector.set(node, name, value))
+  }
+
+  releaseHeld(): void {
+    this.#recordAndApply({ does: 'release' }, () => this.#injector.releaseHeld())
+  }
+
+  /** Records only the start of a joining node. The request itself is recorded with the client requests. */
+  changeMembership(...[what, node, done]: Parameters<FaultInjector['changeMembership']>): boolean {
+    const { incarnation } = node
+    const wasSent = this.#injector.changeMembership(what, node, done)
+    if (node.incarnation > incarnation) this.#record({ does: 'restart', node: node.id })
+    return wasSent
+  }
+
+  sendAdminRequest(): string | null {
+    return this.#injector.sendAdminRequest()
+  }
+
+  log(text: string): void {
+    this.#injector.log(text)
+  }
+
+  #recordAndApply(action: FaultAction, apply: () => void): void {
+    this.#record(action)
+    apply()
+  }
+
+  #record(action: FaultAction): void {
+    if (!this.#isOver) this.actions.push({ atUs: this.now(), fault: this.#currentFault, action })
+  }
+}

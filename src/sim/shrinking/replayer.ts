@@ -1,0 +1,49 @@
+/**
+ * Replays the faults and requests of a recording. After shrinking, a client may still be busy when its next request is due; the request is
+ * then sent as soon as the client is free.
+ */
+import type { EndpointId } from '../../protocol/machine.ts'
+import { applyFaultAction, describeFaultActions } from '../nemesis/fault-actions.ts'
+import type { FaultInjector } from '../nemesis/fault-injector.ts'
+import type { RecordedAction, RecordedRequest, SimRecording } from './recording.ts'
+
+/** Returns false if the client is busy. */
+export type TrySendRequest = (request: RecordedRequest) => boolean
+
+export class Replayer {
+  readonly #trySend: TrySendRequest
+  readonly #waiting = new Map<EndpointId, RecordedRequest[]>()
+
+  constructor(injector: FaultInjector, { actions, requests }: SimRecording, trySend: TrySendRequest) {
+    this.#trySend = trySend
+    for (const group of groupByTime(actions)) {
+      injector.at(group[0]?.atUs ?? 0, () => {
+        for (const line of describeFaultActions(group.map(({ action }) => action))) injector.log(line)
+        for (const { action } of group) applyFaultAction(injector, action)
+      })
+    }
+    for (const request of requests) {
+      injector.at(request.atUs, () => {
+        this.#waiting.set(request.client, [...(this.#waiting.get(request.client) ?? []), request])
+        this.sendNext(request.client)
+      })
+    }
+  }
+
+  /** Sends the client's next overdue request. Call when the client becomes free. */
+  sendNext(client: EndpointId): void {
+    const [first, ...rest] = this.#waiting.get(client) ?? []
+    if (first !== undefined && this.#trySend(first)) this.#waiting.set(client, rest)
+  }
+}
+
+/** Groups simultaneous actions, so that a partition of many links is shown as one trace row. */
+function groupByTime(actions: readonly RecordedAction[]): readonly (readonly RecordedAction[])[] {
+  const groups: RecordedAction[][] = []
+  for (const recorded of actions) {
+    const last = groups.at(-1)
+    if (last?.[0]?.atUs === recorded.atUs) last.push(recorded)
+    else groups.push([recorded])
+  }
+  return groups
+}

@@ -1,0 +1,68 @@
+/**
+ * The interface between a mode and the simulator: a seed's scenario, invariant checker and workload, and the checks of the recovery phase.
+ * The run loop, faults and clock are shared by all modes.
+ */
+import type { HistoryEvent } from '../history/event-types.ts'
+import type { EndpointId, Operation, OperationResult } from '../protocol/machine.ts'
+import type { FaultView, Mode } from '../protocol/mode.ts'
+import type { Random } from '../protocol/random.ts'
+import type { HistoryCheckResult } from './invariants/history-checks.ts'
+import type { InvariantChecker, SimNodeView } from './invariants/invariant-checker.ts'
+import type { FaultInjector } from './nemesis/fault-injector.ts'
+import type { ScriptedFault } from './nemesis/scripted-fault.ts'
+import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
+
+export type ClientRequest = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
+
+/** Generates client requests and checks their results. Each client has one operation in flight at a time. */
+export interface Workload {
+  /** Returns the client's next request. */
+  next(client: EndpointId, random: Random): ClientRequest
+  onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void
+  /** Throws Violation if no correct store could have returned this result. */
+  onResult(client: EndpointId, result: OperationResult): void
+}
+
+/** The operations that a test can perform on its cluster after all faults have ended. */
+export interface RecoveryPhase {
+  readonly nowUs: number
+  nodeViews(): readonly SimNodeView[]
+  /** Advances virtual time. */
+  advance(us: number): void
+  /** Runs until no client is waiting and the invariant checker reports a settled cluster. Throws Violation on timeout. */
+  settle(withinUs: number, when: string): void
+  /** Runs one request from a new client. Throws Violation, quoting `when`, unless it succeeds. */
+  mustSucceed(request: ClientRequest, when?: string): OperationResult
+  /** Like `mustSucceed`, but returns a failed result instead of throwing. */
+  tryRequest(request: ClientRequest, timeoutUs: number): OperationResult
+  /** Blocks these directed links until `heal`. */
+  cut(links: readonly (readonly [from: EndpointId, to: EndpointId])[]): void
+  heal(): void
+  /** Returns the current faults as input for `Mode.predictHealth`. */
+  faultView(): FaultView
+}
+
+/** The simulator test for one seed. It is stateful, so it can run only once. */
+export interface SimTest {
+  readonly scenario: Scenario
+  /** A short description of the cluster. */
+  readonly description: string
+  readonly checker: InvariantChecker
+  readonly workload: Workload
+  /** Number of operations that must succeed under faults, or the run is vacuous. */
+  readonly minOkOps: number
+  /** Draws an administrative request from the cluster's current state (`SimEndpoint.inspect`). Returns null if none applies now. */
+  drawAdminRequest?(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'helpers' | 'leader'>): ClientRequest | null
+  /** The mode's own scripted faults that this seed enables. */
+  readonly scriptedFaults?: readonly ScriptedFault[]
+  /** Runs the final checks, and throws Violation if one fails. */
+  checkRecovery(phase: RecoveryPhase): void
+  /** Runs the history checkers. Returns null if all verdicts are valid. */
+  checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null
+}
+
+/** Draws a seed's test. It does not receive the known-bad variant, so all variants meet the same faults. */
+export type SimTestFactory = (mode: Mode, seed: number, changes: ScenarioChanges) => SimTest
+
+/** The client that sends the requests of the recovery phase. */
+export const FRESH_CLIENT: EndpointId = 'c90'

@@ -1,0 +1,66 @@
+/** Runs a transcript in the simulator, and compares the actual output with the expected. */
+
+import { findMode } from '../../modes/registry.ts'
+import { AssertionFailed } from '../../protocol/assert.ts'
+import { withPureGlobals } from '../invariants/determinism-guard.ts'
+import { Violation } from '../invariants/invariant-checker.ts'
+import { readTranscript, type Stanza, writeTranscript } from './file-format.ts'
+import { TranscriptError, TranscriptInterpreter } from './interpreter.ts'
+import { rowsMatch } from './legacy-rows.ts'
+
+export interface TranscriptResult {
+  /** The transcript with the actual output in place of the expected. */
+  readonly text: string
+  /** The first stanza whose output differs, or null if all match. */
+  readonly difference: { readonly line: number; readonly expected: readonly string[]; readonly actual: readonly string[] } | null
+}
+
+/**
+ * Throws TranscriptError, with the line number, for an invalid transcript. A violated invariant becomes an output row, since a lesson may
+ * demonstrate one.
+ */
+export function playTranscript(text: string): TranscriptResult {
+  let cluster: TranscriptInterpreter | null = null
+  let difference: TranscriptResult['difference'] = null
+  const played = readTranscript(text).map((stanza): Stanza => {
+    const rows: string[] = []
+    for (const command of stanza.commands) {
+      try {
+        const { text: line } = command
+        // A later `cluster` command starts a new cluster, for example to compare settings.
+        if (cluster === null || line.startsWith('cluster ')) cluster = withPureGlobals(() => createCluster(line))
+        else {
+          const open = cluster
+          withPureGlobals(() => open.execute(line))
+        }
+      } catch (error) {
+        rows.push(...(cluster?.takeRows() ?? []), formatViolation(error, command.line))
+      }
+      rows.push(...(cluster?.takeRows() ?? []))
+    }
+    if (difference === null && stanza.commands.length > 0 && !rowsMatch(stanza.expected, rows))
+      difference = { line: stanza.commands[0]?.line ?? 0, expected: stanza.expected, actual: rows }
+    return { ...stanza, expected: rows }
+  })
+  return { text: writeTranscript(played), difference }
+}
+
+/** Creates the cluster for a command such as `cluster mode=raft nodes=3 …`. */
+function createCluster(line: string): TranscriptInterpreter {
+  const [name, ...options] = line.split(/\s+/)
+  if (name !== 'cluster') throw new TranscriptError(`a transcript begins with "cluster", not with "${name}"`)
+  const { mode: modeName = 'raft', ...settings } = Object.fromEntries(options.map((option) => option.split('=', 2))) as Readonly<
+    Record<string, string>
+  >
+  const mode = findMode(modeName)
+  if (mode === null) throw new TranscriptError(`there is no mode ${modeName}`)
+  return new TranscriptInterpreter(mode, settings)
+}
+
+function formatViolation(error: unknown, line: number): string {
+  if (error instanceof Violation) return `broken: ${error.invariant}: ${error.message}`
+  if (error instanceof AssertionFailed) return `broken: ${error.message}`
+  // A RangeError comes from an invalid setting value.
+  if (error instanceof TranscriptError || error instanceof RangeError) throw new TranscriptError(`line ${line}: ${error.message}`)
+  throw error
+}

@@ -1,0 +1,45 @@
+/**
+ * A node's simulated clocks. The monotonic clock has its own origin and rate; the wall clock can also jump. A pause does not stop them,
+ * just as CLOCK_MONOTONIC runs on during SIGSTOP.
+ */
+import { MS } from '../../protocol/time.ts'
+
+export class SimClock {
+  #baseTrueUs = 0
+  #baseLocalUs: number
+  #rate: number
+  #wallOffsetMs = 1_700_000_000_000
+
+  constructor(originUs: number, rate: number) {
+    this.#baseLocalUs = originUs
+    this.#rate = rate
+  }
+
+  /** Integer microseconds on the node's clock. */
+  localUs(trueUs: number): number {
+    return Math.floor(this.#baseLocalUs + (trueUs - this.#baseTrueUs) * this.#rate)
+  }
+
+  /** The first true microsecond at which the node's clock shows `localUs` or more. */
+  trueUs(localUs: number): number {
+    let at = Math.max(0, Math.floor(this.#baseTrueUs + (localUs - this.#baseLocalUs) / this.#rate))
+    while (this.localUs(at) < localUs) at++
+    return at
+  }
+
+  wallMs(trueUs: number): number {
+    return this.#wallOffsetMs + Math.floor(this.localUs(trueUs) / MS)
+  }
+
+  /** Changes the clock's rate without a jump. */
+  drift(trueUs: number, rate: number): void {
+    const local = this.localUs(trueUs)
+    this.#baseTrueUs = trueUs
+    this.#baseLocalUs = local
+    this.#rate = rate
+  }
+
+  jumpWall(ms: number): void {
+    this.#wallOffsetMs += ms
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * A simulated disk with a node's two segmented streams and their sync marks. A kill preserves the page cache; a power cut preserves the
+ * synced data and a random prefix of the rest.
+ */
+import { assert } from '../../protocol/assert.ts'
+import type { Stream } from '../../protocol/machine.ts'
+import type { Random } from '../../protocol/random.ts'
+import type { DiskWrite, SegmentDrop, StoredStream } from '../../runtime/node/host-interface.ts'
+
+export const STREAMS: readonly Stream[] = ['log', 'bulk']
+
+interface FileState {
+  /** All bytes ever written. `starts` tells which segments still exist. */
+  bytes: Uint8Array
+  length: number
+  synced: number
+  /** Start offsets of the existing segments, oldest first. */
+  starts: number[]
+  /** The most recently deleted segment, until the folder is synced. A power cut can bring it back. */
+  deleted: number | null
+  /** Segments that start before this offset are due for deletion. */
+  dropBefore: number
+  /** The previous sync mark, which a power cut may restore, since the mark file is never fsynced. */
+  olderMark: Uint8Array | null
+  mark: Uint8Array | null
+  inFlight: DiskWrite | null
+}
+
+function emptyFile(): FileState {
+  const fresh = { length: 0, synced: 0, starts: [0], deleted: null, dropBefore: 0, olderMark: null, mark: null, inFlight: null }
+  return { ...fresh, bytes: new Uint8Array(4096) }
+}
+
+function writeBytes(file: FileState, write: DiskWrite, bytes: Uint8Array): void {
+  const end = write.offset + bytes.length
+  if (end > file.bytes.length) {
+    const grown = new Uint8Array(Math.max(end, file.bytes.length * 2))
+    grown.set(file.bytes.subarray(0, file.length))
+    file.bytes = grown
+  }
+  file.bytes.set(bytes, write.offset)
+  file.length = Math.max(file.length, end)
+  if (!file.starts.includes(write.segment)) file.starts.push(write.segment)
+}
+
+/** Discards the data after this offset, and the segments that start there. */
+function truncate(file: FileState, length: number): void {
+  file.length = length
+  file.bytes.fill(0, length)
+  file.starts = file.starts.filter((start, i) => i === 0 || start < length)
+}
+
+export class SimDisk {
+  readonly #random: Random
+  /** Decides whether a power cut undoes an unsynced deletion. */
+  readonly #dropRandom: Random
+  readonly #files: Record<Stream, FileState> = { log: emptyFile(), bulk: emptyFile() }
+
+  constructor(random: Random, dropRandom: Random) {
+    this.#random = random
+    this.#dropRandom = dropRandom
+  }
+
+  length(stream: Stream): number {
+    return this.#files[stream].length
+  }
+
+  synced(stream: Stream): number {
+    return this.#files[stream].synced
+  }
+
+  /** Starts a write. None of it is durable yet. */
+  begin(write: DiskWrite): void {
+    const file = this.#files[write.stream]
+    assert(file.inFlight === null, 'one write of a stream in flight')
+    assert(write.offset === file.length, 'a write appends at the end of what is written')
+    assert(write.segment === file.starts.at(-1) || write.segment === write.offset, 'a write goes to the last segment or begins one')
+    file.inFlight = write
+  }
+
+  /** Completes the write in flight: writes it, syncs it and updates the sync mark. */
+  complete(stream: Stream): DiskWrite {
+    const file = this.#files[stream]
+    const write = file.inFlight
+    assert(write !== null, 'a completion has its write')
+    writeBytes(file, write, write.bytes)
+    file.synced = file.length
+    file.olderMark = file.mark
+    file.mark = write.mark
+    file.inFlight = null
+    return write
+  }
+
+  /** Marks segments for deletion by `dropStep`. */
+  drop({ stream, before }: SegmentDrop): void {
+    const file = this.#files[stream]
+    assert(file.starts.includes(before) && before <= file.synced, 'what is kept begins a segment')
+    file.dropBefore = before
+  }
+
+  /** Syncs the folder after the previous deletion, or deletes the oldest segment. Returns false if no segment is left to delete. */
+  dropStep(stream: Stream): boolean {
+    const file = this.#files[stream]
+    if (file.deleted !== null) file.deleted = null
+    else if ((file.starts[0] ?? 0) < file.dropBefore) file.deleted = file.starts.shift() ?? null
+    return (file.starts[0] ?? 0) < file.dropBefore
+  }
+
+  /** Simulates SIGKILL: written bytes survive, and the write in flight reaches the page cache fully, partly or not at all. */
+  kill(): void {
+    for (const stream of STREAMS) {
+      const file = this.#files[stream]
+      const write = file.inFlight
+      file.inFlight = null
+      file.dropBefore = 0
+      if (write === null) continue
+      const roll = this.#random.next()
+      const keptLength = roll < 0.5 ? write.bytes.length : roll < 0.75 ? 0 : this.#random.between(0, write.bytes.length)
+      writeBytes(file, write, write.bytes.subarray(0, keptLength))
+    }
+  }
+
+  /** Keeps only a random prefix of the unsynced data, which may end inside a record or be corrupt. Returns the number of bytes lost. */
+  powerCut(): number {
+    this.kill()
+    let lost = 0
+    for (const stream of STREAMS) {
+      const file = this.#files[stream]
+      const roll = this.#random.next()
+      const keptLength = roll < 0.4 ? file.synced : roll < 0.6 ? file.length : this.#random.between(file.synced, file.length)
+      lost += file.length - keptLength
+      truncate(file, keptLength)
+      if (keptLength > file.synced && this.#random.chance(0.3)) {
+        const at = this.#random.between(file.synced, keptLength - 1)
+        file.bytes[at] = (file.bytes[at] ?? 0) ^ this.#random.between(1, 255)
+      }
+      if (this.#random.chance(0.1)) file.mark = file.olderMark
+      if (file.deleted !== null && this.#dropRandom.chance(0.5)) file.starts.unshift(file.deleted)
+      file.deleted = null
+    }
+    return lost
+  }
+
+  /** Replaces the disk with an empty one. */
+  wipe(): void {
+    for (const stream of STREAMS) this.#files[stream] = emptyFile()
+  }
+
+  /** Returns the streams as a starting node would read them. */
+  read(): Record<Stream, StoredStream> {
+    const view = (stream: Stream): StoredStream => {
+      const { starts, bytes, length, mark } = this.#files[stream]
+      const segments = starts.map((offset, i) => ({ offset, bytes: bytes.slice(offset, starts[i + 1] ?? length) }))
+      return { segments, mark }
+    }
+    return { log: view('log'), bulk: view('bulk') }
+  }
+
+  /** Truncates the torn tail, then syncs and marks the rest, so that the node may rely on recovered records at once. */
+  finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
+    for (const stream of STREAMS) {
+      const file = this.#files[stream]
+      assert(keep[stream] <= file.length, 'recovery keeps no more than there is')
+      assert(keep[stream] >= file.synced, 'recovery keeps everything that was synced')
+      truncate(file, keep[stream])
+      file.synced = file.length
+      file.deleted = null
+      file.olderMark = file.mark
+      file.mark = marks[stream]
+    }
+  }
+}

@@ -1,0 +1,217 @@
+/** A simulated endpoint: the production node core around a machine, with a simulated socket buffer, clock and (for nodes) disk. */
+
+import { assert } from '../../protocol/assert.ts'
+import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
+import type { Control, EndpointId, InspectQuery, Machine, OperationResult, Stream } from '../../protocol/machine.ts'
+import type { Random } from '../../protocol/random.ts'
+import { NodeCore } from '../../runtime/node/node-core.ts'
+import { socketBufferCost } from '../../runtime/node/wire/pacer.ts'
+import { crc32 } from '../../util/io/native-crc32.ts'
+import { receiveAndCheckClock } from '../invariants/lamport-clock.ts'
+import type { SimClock } from './clock.ts'
+import { SimDisk } from './disk.ts'
+
+/** The default size of a Linux socket buffer: 256 small datagrams, or 25 of the largest. */
+const INBOX_BYTES = 212_992
+/** Maximum latency from an input to the turn that handles it. */
+const MAX_WAKE_US = 60
+
+/** Segment sizes to draw from, small enough that a run of half a minute has many segments. */
+const SEGMENT_BYTES = [500, 4_000, 30_000] as const
+/** Maximum duration of one segment deletion or folder fsync. */
+const MAX_DROP_STEP_US = 20_000
+
+/** The services that the simulated world provides to an endpoint. */
+export interface SimEnvironment {
+  now(): number
+  at(atUs: number, run: () => void): void
+  transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void
+  /** Returns the duration of an fsync of this many bytes on the endpoint's disk. */
+  syncUs(id: EndpointId, bytes: number): number
+  timerLateUs(): number
+  /** Called before and after each turn of the endpoint's machine. */
+  beforeTurn?(endpoint: SimEndpoint): void
+  afterTurn(endpoint: SimEndpoint): void
+  onWrite(id: EndpointId, stream: Stream, bytes: Uint8Array): void
+  onSynced(id: EndpointId, stream: Stream, upTo: number): void
+  onResult(id: EndpointId, result: OperationResult): void
+}
+
+interface ReceivedDatagram {
+  readonly from: EndpointId
+  readonly bytes: Uint8Array
+}
+
+export interface SimEndpointOptions {
+  readonly id: EndpointId
+  readonly runId: number
+  /** Whether the endpoint has a disk. */
+  readonly durable: boolean
+  readonly clock: SimClock
+  readonly random: Random
+  /** The random stream for segment sizes and segment deletion. */
+  readonly fileRandom: Random
+  readonly world: SimEnvironment
+  /** A known-bad variant of the mode or of the logical clock. */
+  readonly bug?: string
+  createMachine(incarnation: number): Machine
+}
+
+export class SimEndpoint {
+  readonly id: EndpointId
+  readonly clock: SimClock
+  readonly disk: SimDisk
+  state: 'up' | 'asleep' | 'down' = 'down'
+  amnesiac = false
+  incarnation = 0
+  readonly #options: SimEndpointOptions
+  readonly #world: SimEnvironment
+  readonly #segmentBytes: number
+  #core: NodeCore | null = null
+  #inbox: ReceivedDatagram[] = []
+  #inboxBytes = 0
+  #storedWhilePaused: (() => void)[] = []
+  #turnAtUs = Number.POSITIVE_INFINITY
+  #turnTicket = 0
+
+  constructor(options: SimEndpointOptions) {
+    this.id = options.id
+    this.clock = options.clock
+    this.disk = new SimDisk(options.random, options.fileRandom)
+    this.#segmentBytes = options.fileRandom.pick(SEGMENT_BYTES)
+    this.#options = options
+    this.#world = options.world
+  }
+
+  boot(): void {
+    assert(this.state === 'down', 'only what is down boots')
+    this.incarnation++
+    const { id, runId, durable, bug = 'none' } = this.#options
+    const machine = this.#options.createMachine(this.incarnation)
+    const { incarnation } = this
+    const clockRule = clockBugOf(bug)
+    const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable, segmentBytes: this.#segmentBytes, clockBug: clockRule })
+    const { keep, marks } = core.recover(this.disk.read(), this.amnesiac)
+    if (durable) this.disk.finishRecovery(keep, marks)
+    this.#core = core
+    this.state = 'up'
+    this.scheduleTurn()
+  }
+
+  /** Simulates SIGKILL: memory and the socket buffer are lost. */
+  kill(): void {
+    assert(this.state !== 'down', 'only what runs can be killed')
+    this.#core = null
+    this.#takeInbox()
+    this.#storedWhilePaused = []
+    this.#turnAtUs = Number.POSITIVE_INFINITY
+    this.#turnTicket++
+    this.state = 'down'
+    this.disk.kill()
+  }
+
+  pause(): void {
+    assert(this.state === 'up', 'only what is awake can sleep')
+    this.state = 'asleep'
+  }
+
+  resume(): void {
+    assert(this.state === 'asleep', 'only what sleeps wakes')
+    this.state = 'up'
+    for (const notify of this.#storedWhilePaused.splice(0)) notify()
+    // A timer that expired during the pause was skipped, so run a turn now.
+    this.#turnAtUs = Number.POSITIVE_INFINITY
+    this.scheduleTurn()
+  }
+
+  /** Puts a datagram into the socket buffer. Returns false if the endpoint is down or the buffer is full. */
+  deliver(from: EndpointId, bytes: Uint8Array): boolean {
+    const size = socketBufferCost(bytes.length)
+    if (this.state === 'down' || this.#inboxBytes + size > INBOX_BYTES) return false
+    this.#inbox.push({ from, bytes })
+    this.#inboxBytes += size
+    if (this.state === 'up') this.scheduleTurn()
+    return true
+  }
+
+  control(control: Control): void {
+    assert(this.#core !== null, 'a control goes to a running endpoint')
+    this.#core.control(control)
+    this.scheduleTurn()
+  }
+
+  inspect(query: InspectQuery): unknown {
+    return this.#core === null ? null : this.#core.inspect(query)
+  }
+
+  scheduleTurn(): void {
+    this.#requestTurnAt(this.#world.now() + this.#options.random.between(1, MAX_WAKE_US))
+  }
+
+  #requestTurnAt(atUs: number): void {
+    if (atUs >= this.#turnAtUs) return
+    this.#turnAtUs = atUs
+    const ticket = ++this.#turnTicket
+    this.#world.at(atUs, () => {
+      if (ticket === this.#turnTicket && this.state === 'up') this.#turn()
+    })
+  }
+
+  /** Like the real host, reads all waiting datagrams and then runs one turn. */
+  #turn(): void {
+    const core = this.#core
+    assert(core !== null, 'a turn needs a life')
+    this.#turnAtUs = Number.POSITIVE_INFINITY
+    for (const { from, bytes } of this.#takeInbox()) receiveAndCheckClock(core, from, bytes)
+    const now = this.#world.now()
+    this.#world.beforeTurn?.(this)
+    const turn = core.turn(this.clock.localUs(now), this.clock.wallMs(now))
+    this.#world.afterTurn(this)
+    for (const write of turn.writes) {
+      this.disk.begin(write)
+      this.#world.onWrite(this.id, write.stream, write.bytes)
+      this.#syncLater(write.stream, write.bytes.length)
+    }
+    for (const drop of turn.drops) {
+      this.disk.drop(drop)
+      this.#dropLater(drop.stream)
+    }
+    for (const datagram of turn.datagrams) this.#world.transmit(this.id, datagram.to, datagram.bytes)
+    for (const result of turn.results) this.#world.onResult(this.id, result)
+    if (core.pending > 0) this.scheduleTurn()
+    if (turn.deadlineUs !== Number.POSITIVE_INFINITY) {
+      this.#requestTurnAt(Math.max(now + 1, this.clock.trueUs(turn.deadlineUs)) + this.#world.timerLateUs())
+    }
+  }
+
+  #takeInbox(): ReceivedDatagram[] {
+    const inbox = this.#inbox
+    this.#inbox = []
+    this.#inboxBytes = 0
+    return inbox
+  }
+
+  /** Deletes segments step by step, so that a kill or power cut can fall between any two steps. */
+  #dropLater(stream: Stream): void {
+    const { incarnation } = this
+    this.#world.at(this.#world.now() + this.#options.fileRandom.between(1, MAX_DROP_STEP_US), () => {
+      if (this.incarnation !== incarnation || this.state === 'down') return
+      if (this.disk.dropStep(stream)) this.#dropLater(stream)
+    })
+  }
+
+  #syncLater(stream: Stream, bytes: number): void {
+    const { incarnation } = this
+    this.#world.at(this.#world.now() + this.#world.syncUs(this.id, bytes), () => {
+      if (this.incarnation !== incarnation || this.state === 'down') return
+      const write = this.disk.complete(stream)
+      this.#world.onSynced(this.id, stream, write.upTo)
+      const notify = (): void => this.#core?.stored(stream, write.upTo)
+      if (this.state === 'asleep') this.#storedWhilePaused.push(notify)
+      else {
+        notify()
+        this.scheduleTurn()
+      }
+    })
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * The simulated network. Each directed link randomly loses, duplicates, corrupts and delays datagrams, and can be blocked or held.
+ * Independent delays cause reordering, and a few datagrams are very late, since stale messages expose bugs.
+ */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Random } from '../../protocol/random.ts'
+
+export interface NetworkProfile {
+  readonly loss: number
+  readonly duplicate: number
+  readonly corrupt: number
+  readonly minDelayUs: number
+  readonly jitterUs: number
+  /** The probability that a datagram gets an extra delay of up to `lateUs`. */
+  readonly late: number
+  readonly lateUs: number
+  /** The probability that the second copy of a duplicated datagram gets that extra delay. */
+  readonly lateCopies: number
+}
+
+export const FAULT_FREE_NETWORK: NetworkProfile = {
+  loss: 0,
+  duplicate: 0,
+  corrupt: 0,
+  minDelayUs: 100,
+  jitterUs: 200,
+  late: 0,
+  lateUs: 0,
+  lateCopies: 0,
+}
+
+export interface Delivery {
+  readonly atUs: number
+  readonly bytes: Uint8Array
+}
+
+export interface HeldDatagram {
+  readonly from: EndpointId
+  readonly to: EndpointId
+  readonly bytes: Uint8Array
+}
+
+/** Datagrams beyond this limit on a held link are lost. */
+const MAX_HELD_PER_LINK = 64
+
+export class SimNetwork {
+  readonly #random: Random
+  #profile: NetworkProfile
+  readonly #cut = new Map<string, number>()
+  readonly #heldLinks = new Set<string>()
+  readonly #held: HeldDatagram[] = []
+  readonly #heldCount = new Map<string, number>()
+  /** A hook with which directed scenarios and transcripts drop individual datagrams. */
+  shouldDrop: (from: EndpointId, to: EndpointId, bytes: Uint8Array) => boolean = () => false
+
+  constructor(random: Random, profile: NetworkProfile) {
+    this.#random = random
+    this.#profile = profile
+  }
+
+  /** Returns the copies that will arrive, with their times; none if the datagram is lost, blocked or held. */
+  send(nowUs: number, from: EndpointId, to: EndpointId, bytes: Uint8Array): Delivery[] {
+    if (this.shouldDrop(from, to, bytes) || this.isCut(from, to)) return []
+    const profile = this.#profile
+    if (profile.loss > 0 && this.#random.chance(profile.loss)) return []
+    const link = `${from}>${to}`
+    if (this.#heldLinks.has(link)) {
+      const count = this.#heldCount.get(link) ?? 0
+      if (count < MAX_HELD_PER_LINK) {
+        this.#heldCount.set(link, count + 1)
+        this.#held.push({ from, to, bytes })
+      }
+      return []
+    }
+    const copies = profile.duplicate > 0 && this.#random.chance(profile.duplicate) ? 2 : 1
+    const out: Delivery[] = []
+    for (let i = 0; i < copies; i++)
+      out.push({
+        atUs: nowUs + this.#delayUs(i === 0 ? profile.late : Math.max(profile.late, profile.lateCopies)),
+        bytes: this.#maybeCorrupt(bytes),
+      })
+    return out
+  }
+
+  isCut(from: EndpointId, to: EndpointId): boolean {
+    return (this.#cut.get(`${from}>${to}`) ?? 0) > 0
+  }
+
+  /** Blocks a link. Blocks are counted, so the link reopens only when every fault that blocked it has ended. */
+  cut(from: EndpointId, to: EndpointId): void {
+    const link = `${from}>${to}`
+    this.#cut.set(link, (this.#cut.get(link) ?? 0) + 1)
+  }
+
+  join(from: EndpointId, to: EndpointId): void {
+    const link = `${from}>${to}`
+    this.#cut.set(link, Math.max(0, (this.#cut.get(link) ?? 0) - 1))
+  }
+
+  hold(from: EndpointId, to: EndpointId): void {
+    this.#heldLinks.add(`${from}>${to}`)
+  }
+
+  /** Lifts all holds, and returns the held datagrams in order. */
+  release(): readonly HeldDatagram[] {
+    this.#heldLinks.clear()
+    this.#heldCount.clear()
+    return this.#held.splice(0)
+  }
+
+  setProfile(profile: NetworkProfile): void {
+    this.#profile = profile
+  }
+
+  /** Removes all blocks, holds and impairments. Returns the held datagrams. */
+  heal(): readonly HeldDatagram[] {
+    this.#cut.clear()
+    this.#profile = FAULT_FREE_NETWORK
+    return this.release()
+  }
+
+  #delayUs(lateChance: number): number {
+    const profile = this.#profile
+    const late = lateChance > 0 && this.#random.chance(lateChance) ? this.#random.between(0, profile.lateUs) : 0
+    return profile.minDelayUs + this.#random.between(0, profile.jitterUs) + late
+  }
+
+  #maybeCorrupt(bytes: Uint8Array): Uint8Array {
+    if (this.#profile.corrupt === 0 || bytes.length === 0 || !this.#random.chance(this.#profile.corrupt)) return bytes
+    const corrupted = Uint8Array.from(bytes)
+    const at = this.#random.between(0, corrupted.length - 1)
+    corrupted[at] = (corrupted[at] ?? 0) ^ (1 << this.#random.between(0, 7))
+    return corrupted
+  }
+}

@@ -1,0 +1,32 @@
+/**
+ * Decodes the messages in outgoing datagrams, for invariant checkers. The datagrams come straight from their sender, so they are not
+ * validated.
+ */
+import { decode } from '../../protocol/codec.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { splitMessages } from '../../runtime/node/outbox.ts'
+import { payloadStart, readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
+import { Reassembler, readFragment } from '../../runtime/node/wire/fragments.ts'
+
+const KIND_AT = 3
+const KIND_MESSAGES = 0
+const KIND_FRAGMENT = 1
+
+/** Returns the datagram's messages; none if it is a fragment. */
+export function messagesIn(bytes: Uint8Array): unknown[] {
+  if (bytes[KIND_AT] !== KIND_MESSAGES) return []
+  return (splitMessages(bytes.subarray(payloadStart(bytes))) ?? []).map((message) => decode(message))
+}
+
+/** Decodes messages of any size. A fragmented message counts as sent with its last fragment. */
+export class SentMessages {
+  readonly #reassembly = new Reassembler()
+
+  /** Returns the messages that this datagram completes. Call once per datagram. */
+  completedBy(from: EndpointId, bytes: Uint8Array): unknown[] {
+    if (bytes[KIND_AT] !== KIND_FRAGMENT) return messagesIn(bytes)
+    const fragment = readFragment(bytes.subarray(payloadStart(bytes)))
+    const whole = fragment === null ? null : this.#reassembly.add(from, readSendTimestamp(bytes).incarnation, fragment, 0)
+    return whole === null ? [] : [decode(whole)]
+  }
+}

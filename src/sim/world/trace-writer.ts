@@ -1,0 +1,82 @@
+/** Writes a run's events to its trace: all of them into the hash, and the notable ones as readable rows. */
+import type { EndpointId, MachineEvent, Operation, OperationResult } from '../../protocol/machine.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import type { InvariantChecker } from '../invariants/invariant-checker.ts'
+import type { SimTrace } from './trace.ts'
+
+export interface TraceWriterOptions {
+  readonly mode: Mode
+  readonly checker: InvariantChecker
+  readonly trace: SimTrace
+  now(): number
+}
+
+/** Number of characters of a value that a row shows. Results show their end, where lists grow. */
+const MAX_VALUE_CHARS = 32
+
+export class TraceWriter {
+  readonly #options: TraceWriterOptions
+  readonly #numbers = new Map<EndpointId, number>()
+  /** The last row of each node. */
+  readonly #lastRows = new Map<EndpointId, string>()
+
+  constructor(options: TraceWriterOptions) {
+    this.#options = options
+  }
+
+  /** Numbers the endpoints in order of creation, for the hash. */
+  addEndpoint(id: EndpointId): void {
+    this.#numbers.set(id, this.#numbers.size + 1)
+  }
+
+  hashEvent(kind: Parameters<SimTrace['hashEvent']>[1], id: EndpointId, content: Uint8Array | string | null): void {
+    const { trace, now } = this.#options
+    trace.hashEvent(now(), kind, this.#numbers.get(id) ?? 0, content)
+  }
+
+  log(text: string): void {
+    this.#hashAndLog(text, text)
+  }
+
+  logRequest(client: EndpointId, operation: Operation): void {
+    const value = JSON.stringify(operation.value)
+    this.hashEvent('invoke', client, `${operation.f} ${operation.key} ${value}`)
+    const shown = operation.value === null ? '' : ` ${value.slice(0, MAX_VALUE_CHARS)}`
+    const via = operation.via === undefined ? '' : ` via ${operation.via}`
+    const text = `${client} asks ${operation.f} ${operation.key}${shown}${via}`
+    const fence = operation.options?.fence
+    this.#hashAndLog(text, fence === undefined ? text : `${text} fence=${fence}`)
+  }
+
+  logResult(client: EndpointId, result: OperationResult): void {
+    this.hashEvent('result', client, JSON.stringify(result))
+    const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-MAX_VALUE_CHARS) : (result.code ?? '')
+    const text = `${client} hears ${result.outcome} ${answer}`.trimEnd()
+    this.#hashAndLog(text, text.replaceAll('\n', '; '))
+  }
+
+  /** Writes a row if the node's status row changed, and one for each event that the mode describes. */
+  logStep(id: EndpointId, status: unknown, events: readonly MachineEvent[]): void {
+    const { checker, mode } = this.#options
+    const row = checker.needsStatus ? checker.formatStatus(id, status) : null
+    if (row !== null && row !== this.#lastRows.get(id)) {
+      this.#lastRows.set(id, row)
+      this.#row(row)
+    }
+    for (const event of events) {
+      const text = mode.describeEvent(id, event)
+      if (text !== null) this.#row(text)
+    }
+  }
+
+  /** `hashed` goes into the trace hash, so changing its wording changes the hash of every run. */
+  #hashAndLog(hashed: string, shown: string): void {
+    this.hashEvent('fault', '', hashed)
+    this.#row(shown)
+  }
+
+  #row(text: string): void {
+    const { trace, now } = this.#options
+    trace.addRow(now(), text)
+  }
+}

@@ -1,0 +1,371 @@
+/** The simulated world: one cluster with its clients and network under virtual time, and the event loop that drives them. */
+import { assert } from '../../protocol/assert.ts'
+import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import type { EndpointId, Machine, Operation, OperationResult, Stream } from '../../protocol/machine.ts'
+import type { Mode, NodeView, SettingSpec } from '../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { MS } from '../../protocol/time.ts'
+import { EventHeap } from '../../util/event-heap.ts'
+import type { InvariantChecker, SimNodeView } from '../invariants/invariant-checker.ts'
+import type { FaultInjector } from '../nemesis/fault-injector.ts'
+import type { MemberChange, Scenario } from '../runner/scenario.ts'
+import { SimClock } from './clock.ts'
+import { SimEndpoint, type SimEnvironment } from './endpoint.ts'
+import { type HeldDatagram, SimNetwork } from './network.ts'
+import { ObservedMachine } from './observed-machine.ts'
+import { SentMessages } from './sent-messages.ts'
+import type { SimTrace } from './trace.ts'
+import { TraceWriter } from './trace-writer.ts'
+
+export interface WorldOptions {
+  readonly mode: Mode
+  readonly bug: string
+  readonly scenario: Scenario
+  readonly checker: InvariantChecker
+  readonly trace: SimTrace
+  onResult(client: EndpointId, result: OperationResult): void
+  /**
+   * Callbacks that send an administrative request or a membership change through a client. They return null or false if none can be sent
+   * now.
+   */
+  onAdminRequest?(): string | null
+  onMembershipChange?(what: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean
+}
+
+export interface WorldStats {
+  steps: number
+  messages: number
+  crashes: number
+  powerCuts: number
+}
+
+function hasDisk({ helperKinds = [] }: Mode, id: EndpointId): boolean {
+  return helperKinds.some(({ letter, hasDisk: disk }) => disk === true && id.startsWith(letter))
+}
+
+/** No correct run comes near this limit, which stops a spinning machine from hanging the simulator. */
+const MAX_EVENTS = 3_000_000
+
+export class World implements SimEnvironment, FaultInjector {
+  readonly nodes: readonly SimEndpoint[]
+  readonly #helpers: readonly SimEndpoint[]
+  readonly #clients: SimEndpoint[] = []
+  /** Nodes that left the cluster and restarted with an empty disk. */
+  readonly #rejoinedAsNew = new Set<EndpointId>()
+  readonly network: SimNetwork
+  readonly stats: WorldStats = { steps: 0, messages: 0, crashes: 0, powerCuts: 0 }
+  /** The endpoint whose machine is executing a step right now. */
+  running: SimEndpoint | null = null
+  readonly #options: WorldOptions
+  readonly #traceWriter: TraceWriter
+  readonly #heap = new EventHeap()
+  readonly #sent = new SentMessages()
+  readonly #random: Random
+  readonly #endpoints = new Map<EndpointId, SimEndpoint>()
+  readonly #statuses = new Map<EndpointId, unknown>()
+  readonly #extraSyncUs = new Map<EndpointId, number>()
+  readonly #runId: number
+  readonly #nodeIds: ReadonlySet<EndpointId>
+  #nowUs = 0
+  #events = 0
+
+  constructor(options: WorldOptions) {
+    this.#options = options
+    const { scenario } = options
+    this.#traceWriter = new TraceWriter({ ...options, now: () => this.#nowUs })
+    this.#random = seededRandom(`${scenario.seed}/world`)
+    this.network = new SimNetwork(seededRandom(`${scenario.seed}/network`), scenario.network)
+    this.#runId = scenario.seed + 1
+    this.#nodeIds = new Set([...scenario.nodes, ...scenario.spares])
+    options.checker.attach?.((node, query) => this.#endpoint(node).inspect(query))
+    this.nodes = [...scenario.nodes, ...scenario.spares].map((id) => this.#addEndpoint(id, 'node'))
+    this.#helpers = (options.mode.helpers?.(scenario.settings) ?? []).map((id) => this.#addEndpoint(id, 'helper'))
+  }
+
+  // Virtual time and the event loop.
+
+  now(): number {
+    return this.#nowUs
+  }
+
+  at(atUs: number, run: () => void): void {
+    this.#heap.push(Math.max(atUs, this.#nowUs), run)
+  }
+
+  /** Runs all events up to this time, and advances the clock to it. Returns true early as soon as `done` holds. */
+  runUntil(untilUs: number, done: () => boolean = () => false): boolean {
+    while (this.#heap.nextAtUs <= untilUs) {
+      if (done()) return true
+      const event = this.#heap.pop()
+      assert(event !== null, 'an event is there')
+      assert(++this.#events < MAX_EVENTS, `a run has fewer than ${MAX_EVENTS} events`)
+      this.#nowUs = event.atUs
+      event.run()
+    }
+    this.#nowUs = untilUs
+    return done()
+  }
+
+  /** The helpers that faults may hit. A single diskless helper is exempt, since it is the only path from clients to nodes. */
+  get helpers(): readonly SimEndpoint[] {
+    const { mode } = this.#options
+    return this.#helpers.filter(({ id }) => hasDisk(mode, id) || helperKindOf(mode, id)?.redundant === true)
+  }
+
+  // Endpoint lifecycle and fault injection.
+
+  /** Starts the initial members and the helpers. */
+  boot(): void {
+    for (const node of this.nodes) if (this.#options.scenario.nodes.includes(node.id)) node.boot()
+    for (const helper of this.#helpers) helper.boot()
+  }
+
+  addClient(id: EndpointId): SimEndpoint {
+    const client = this.#addEndpoint(id, 'client')
+    this.#clients.push(client)
+    client.boot()
+    return client
+  }
+
+  invoke(client: EndpointId, operation: Operation): void {
+    this.#traceWriter.logRequest(client, operation)
+    this.#endpoint(client).control({ type: 'invoke', operation })
+  }
+
+  crash(node: SimEndpoint, powerCut: boolean): void {
+    node.kill()
+    this.stats.crashes++
+    if (powerCut) {
+      this.stats.powerCuts++
+      const lost = node.disk.powerCut()
+      this.log(`${node.id} power cut, ${lost} bytes lost`)
+    }
+    this.#statuses.delete(node.id)
+    this.#options.checker.onCrash(node.id)
+  }
+
+  wipe(node: SimEndpoint): void {
+    node.disk.wipe()
+    node.amnesiac = true
+    this.#options.checker.onWipe?.(node.id)
+  }
+
+  canLoseDisk(node: SimEndpoint): boolean | null {
+    return this.#options.checker.canLoseDisk?.(node.id) ?? null
+  }
+
+  isAmnesiac(node: SimEndpoint): boolean {
+    return node.amnesiac && this.#options.checker.hasRecoveredFromDiskLoss?.(node.id) !== true
+  }
+
+  get liveSettings(): readonly SettingSpec[] {
+    return this.#options.mode.settings.filter((spec) => spec.live && spec.clientOnly !== true)
+  }
+
+  set(node: SimEndpoint, name: string, value: string): void {
+    node.control({ type: 'set', name, value })
+  }
+
+  restart(node: SimEndpoint): void {
+    if (node.state !== 'down') return
+    this.log(`${node.id} restarts`)
+    this.#boot(node)
+  }
+
+  pause(node: SimEndpoint): void {
+    node.pause()
+  }
+
+  resume(node: SimEndpoint): void {
+    this.log(`${node.id} wakes`)
+    node.resume()
+  }
+
+  changeMembership(what: MemberChange, node: SimEndpoint, done: (certain: boolean) => void): boolean {
+    if (what === 'join' && node.state === 'down') this.#boot(node)
+    return this.#options.onMembershipChange?.(what, node.id, done) ?? false
+  }
+
+  sendAdminRequest(): string | null {
+    return this.#options.onAdminRequest?.() ?? null
+  }
+
+  slowDisk(id: EndpointId, extraUs: number): void {
+    this.#extraSyncUs.set(id, extraUs)
+  }
+
+  skewClock(node: SimEndpoint, rate: number, jumpMs: number): void {
+    node.clock.drift(this.#nowUs, rate)
+    if (jumpMs !== 0) node.clock.jumpWall(jumpMs)
+  }
+
+  beginFault(): void {}
+
+  releaseHeld(): void {
+    this.#deliverHeld(this.network.release())
+  }
+
+  /** Ends all network faults and delivers the held datagrams. */
+  healNetwork(): void {
+    this.#deliverHeld(this.network.heal())
+  }
+
+  leader(): SimEndpoint | null {
+    const { leader } = this.#options.mode.summarize(this.views())
+    return leader === null ? null : (this.#endpoints.get(leader) ?? null)
+  }
+
+  views(): NodeView[] {
+    return this.nodes.map((node) => ({
+      id: node.id,
+      state: node.state === 'up' ? 'live' : node.state === 'asleep' ? 'asleep' : 'dead',
+      status: this.#status(node),
+      statusAgeMs: 0,
+    }))
+  }
+
+  nodeViews(): SimNodeView[] {
+    const started = this.nodes.filter((node) => node.incarnation > 0)
+    return started.map((node) => ({
+      id: node.id,
+      state: node.state,
+      status: this.#status(node),
+      peek: (key) => node.inspect({ what: 'peek', key }),
+      inspect: (query) => node.inspect(query),
+    }))
+  }
+
+  log(text: string): void {
+    this.#traceWriter.log(text)
+  }
+
+  // The SimEnvironment interface.
+
+  transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
+    this.stats.messages++
+    this.#traceWriter.hashEvent('send', from, bytes)
+    if (this.#isNode(from) && this.#isNode(to))
+      for (const message of this.#sent.completedBy(from, bytes)) this.#options.checker.onSend(from, to, message)
+    this.#sendOverNetwork(from, to, bytes)
+  }
+
+  syncUs(id: EndpointId): number {
+    const [low, high] = this.#options.scenario.syncUs
+    return this.#random.between(low, high) + (this.#extraSyncUs.get(id) ?? 0)
+  }
+
+  timerLateUs(): number {
+    return this.#random.between(0, this.#options.scenario.timerLateUs)
+  }
+
+  beforeTurn(endpoint: SimEndpoint): void {
+    this.running = endpoint
+  }
+
+  afterTurn(endpoint: SimEndpoint): void {
+    this.running = null
+    this.#traceWriter.hashEvent('turn', endpoint.id, null)
+  }
+
+  onWrite(id: EndpointId, _stream: Stream, bytes: Uint8Array): void {
+    this.#traceWriter.hashEvent('write', id, bytes)
+  }
+
+  onSynced(id: EndpointId, stream: Stream, upTo: number): void {
+    this.#traceWriter.hashEvent('synced', id, null)
+    if (this.#isNode(id)) this.#options.checker.onDurable(id, stream, upTo)
+  }
+
+  onResult(id: EndpointId, result: OperationResult): void {
+    this.#traceWriter.logResult(id, result)
+    this.#options.onResult(id, result)
+  }
+
+  #boot(node: SimEndpoint): void {
+    if (node.amnesiac && this.#options.checker.canRejoinAsNew?.(node.id) === true) {
+      node.amnesiac = false
+      this.#rejoinedAsNew.add(node.id)
+    }
+    const isNew = node.incarnation === 0
+    node.boot()
+    if (!isNew) return
+    for (const client of this.#clients) client.control({ type: 'nodes', nodes: this.#knownNodes() })
+  }
+
+  #addEndpoint(id: EndpointId, role: 'node' | 'client' | 'helper'): SimEndpoint {
+    const { scenario, mode, bug, checker } = this.#options
+    const { seed, nodes, settings } = scenario
+    const createMachine = (incarnation: number) => {
+      const random = seededRandom(`${seed}/${id}/${incarnation}`)
+      if (role === 'client') return mode.createClient({ id, nodes: this.#knownNodes(), settings, random, bug })
+      if (role === 'helper') return this.#createHelper(id, random)
+      // A node that rejoins as new must not bootstrap a cluster of its own, so it is left out of its initial member list.
+      const members = this.#rejoinedAsNew.has(id) ? nodes.filter((node) => node !== id) : nodes
+      return new ObservedMachine(mode.createNode({ id, members, settings, bug, random }), (input, output, machine) => {
+        const status = checker.needsStatus ? machine.inspect({ what: 'status' }) : null
+        this.stats.steps++
+        if (checker.needsStatus) this.#statuses.set(id, status)
+        this.#traceWriter.logStep(id, status, output.events)
+        checker.onStep({ node: id, input, output, status })
+      })
+    }
+    const random = seededRandom(`${seed}/${id}/host`)
+    const files = seededRandom(`${seed}/${id}/files`)
+    const clock = new SimClock(random.between(0, 1000) * MS, 1)
+    const durable = role === 'node' || (role === 'helper' && hasDisk(mode, id))
+    const endpoint = new SimEndpoint({ id, runId: this.#runId, durable, clock, random, fileRandom: files, world: this, bug, createMachine })
+    this.#traceWriter.addEndpoint(id)
+    this.#endpoints.set(id, endpoint)
+    return endpoint
+  }
+
+  /** The nodes that clients know: all that have ever started, members or not. */
+  #knownNodes(): readonly EndpointId[] {
+    return this.nodes.flatMap(({ id, incarnation }) => (incarnation > 0 ? [id] : []))
+  }
+
+  #createHelper(id: EndpointId, random: Random): Machine {
+    const { scenario, mode, bug, checker } = this.#options
+    const { nodes, settings } = scenario
+    assert(mode.createHelper !== undefined, 'a mode that wants helpers makes them')
+    const machine = mode.createHelper({ id, nodes, helpers: mode.helpers?.(settings) ?? [], settings, bug, random })
+    if (checker.onHelperStep === undefined) return machine
+    return new ObservedMachine(machine, (input, output) => checker.onHelperStep?.({ node: id, input, output, status: null }))
+  }
+
+  /** Delivers held datagrams back to back in their original order, as the real relay does. */
+  #deliverHeld(held: readonly HeldDatagram[]): void {
+    for (const [index, { from, to, bytes }] of held.entries()) {
+      const [first, ...more] = this.network.send(this.#nowUs, from, to, bytes)
+      if (first !== undefined) this.at(this.#nowUs + index, () => this.#arrive(from, to, first.bytes))
+      for (const { atUs, bytes: copy } of more) this.at(atUs, () => this.#arrive(from, to, copy))
+    }
+  }
+
+  #sendOverNetwork(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
+    for (const { atUs, bytes: copy } of this.network.send(this.#nowUs, from, to, bytes)) {
+      this.at(atUs, () => this.#arrive(from, to, copy))
+    }
+  }
+
+  #arrive(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
+    // Like the real relay, drop a datagram whose link was blocked while it was in flight.
+    const delivered = !this.network.isCut(from, to) && (this.#endpoints.get(to)?.deliver(from, bytes) ?? false)
+    this.#traceWriter.hashEvent(delivered ? 'deliver' : 'drop', to, null)
+  }
+
+  #endpoint(id: EndpointId): SimEndpoint {
+    const endpoint = this.#endpoints.get(id)
+    assert(endpoint !== undefined, `${id} is an endpoint`)
+    return endpoint
+  }
+
+  /** Returns the status cached after the node's last step, or queries the node if statuses are not cached. */
+  #status(node: SimEndpoint): unknown {
+    return this.#options.checker.needsStatus ? (this.#statuses.get(node.id) ?? null) : node.inspect({ what: 'status' })
+  }
+
+  #isNode(id: EndpointId): boolean {
+    return this.#nodeIds.has(id)
+  }
+}

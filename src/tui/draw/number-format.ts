@@ -1,0 +1,24 @@
+/** Formats numbers with few significant digits, so that a row changes only when the value really does. */
+import type { ThroughputPoint } from '../../events/scene/scene.ts'
+
+/** Completed operations per second, rounded to two significant digits. */
+export function opsPerSecond({ ms, ok, fail, info }: Pick<ThroughputPoint, 'ms' | 'ok' | 'fail' | 'info'>): number {
+  return ms <= 0 ? 0 : roundToTwoDigits(((ok + fail + info) * 1000) / ms)
+}
+
+function roundToTwoDigits(value: number): number {
+  if (value <= 0) return 0
+  const scale = 10 ** Math.max(0, Math.floor(Math.log10(value)) - 1)
+  return Math.round(value / scale) * scale
+}
+
+/** Formats milliseconds, with one decimal below 10. */
+export function formatLatencyMs(ms: number): string {
+  return ms < 9.95 ? ms.toFixed(1) : String(Math.round(ms))
+}
+
+/** Formats `12 s`, `3 min` or `2 h`. */
+export function formatRoughDuration(seconds: number): string {
+  if (seconds < 60) return `${Math.floor(seconds)} s`
+  return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`
+}

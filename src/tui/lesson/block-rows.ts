@@ -1,0 +1,170 @@
+/**
+ * Renders a lesson's command block with a status mark per step. Consecutive checks collapse into one row, and a student task shows its
+ * description instead of its command.
+ */
+
+import { initialSteps } from '../../course/lessons/player/reducer.ts'
+import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
+import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'
+import { isBookkeeping } from '../../lab/language/command-classification.ts'
+import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import { ellipsize, printable } from '../../util/text-width.ts'
+import { fitRow, rowWidth, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
+import { blockMark, lessonGlyph, STEP_MARKS } from './lesson-glyphs.ts'
+import { hangingIndent, inlineRows, wrapSpans } from './markdown-rows.ts'
+
+export interface BlockRows {
+  readonly rows: readonly StyledRow[]
+  /** Row of the running or most recent command; null if none has run. */
+  readonly focus: number | null
+}
+
+export interface BlockRowOptions {
+  readonly columns: number
+  readonly style: Style
+  /** Whether checks are expanded to one row each. */
+  readonly open: boolean
+  /** Source line of the student task whose command has been revealed, or null. */
+  readonly shown: number | null
+}
+
+const MARGIN = '  '
+/** Maximum number of result rows below a command. */
+const MAX_ANSWER_ROWS = 6
+
+export function blockRows(block: LabBlock, progress: BlockProgress | undefined, options: BlockRowOptions): BlockRows {
+  const { columns, style } = options
+  if (block.role.kind === 'todo') return { rows: todoRows(progress, columns, style), focus: null }
+  const steps = progress === undefined || progress.steps.length === 0 ? initialSteps(block) : progress.steps
+  const passed = progress?.result?.status === 'passed'
+  const markedSteps = steps.map((step) => (passed && step.status === 'waiting' ? { ...step, status: 'passed' as const } : step))
+  const rows: StyledRow[] = []
+  let focus: number | null = null
+  const executed = untilFailed(markedSteps, progress)
+  const groups = groupSteps(untilStudentTask(executed), options.open)
+  for (const [at, group] of groups.entries()) {
+    if (group.some(({ status }) => status !== 'waiting')) focus = rows.length
+    // Hide a task until the earlier commands have passed, or the student would type it too soon.
+    const isEarly = group[0]?.yours === true && groups.slice(0, at).some((before) => before.some(({ status }) => status !== 'passed'))
+    if (isEarly) rows.push([span(`${MARGIN}${lessonGlyph('dot', style)} after that you get a task`, 'dim')])
+    else rows.push(...groupRows(group, options, progress === undefined))
+  }
+  const omitted = markedSteps.length - executed.length
+  if (omitted > 0)
+    rows.push([span(`${MARGIN}${lessonGlyph('dot', style)} ${omitted} more ${omitted === 1 ? 'command' : 'commands'} did not run`, 'dim')])
+  return { rows, focus }
+}
+
+/** Drops the steps after a failure. They did not run, and would push the failure off a small screen. */
+function untilFailed(steps: readonly StepProgress[], progress: BlockProgress | undefined): readonly StepProgress[] {
+  const failed = steps.findIndex(({ status }) => status === 'failed')
+  return failed < 0 || progress?.result == null ? steps : steps.slice(0, failed + 1)
+}
+
+/** Drops the steps after the first open student task. */
+function untilStudentTask(steps: readonly StepProgress[]): readonly StepProgress[] {
+  const taskIndex = steps.findIndex(({ yours, status }) => yours === true && status === 'waiting')
+  return taskIndex < 0 ? steps : steps.slice(0, taskIndex + 1)
+}
+
+const isCheckStep = ({ command, yours }: StepProgress): boolean => yours !== true && isBookkeeping(command)
+
+/** Groups consecutive checks; a check with its own description starts a new group. Every other step is a group by itself. */
+export function groupSteps(steps: readonly StepProgress[], open: boolean): readonly (readonly StepProgress[])[] {
+  const groups: StepProgress[][] = []
+  for (const step of steps) {
+    const last = groups.at(-1)
+    const joins = !open && last?.[0] !== undefined && isCheckStep(last[0]) && isCheckStep(step) && step.says === undefined
+    if (joins) last.push(step)
+    else groups.push([step])
+  }
+  return groups
+}
+
+function groupRows(group: readonly StepProgress[], options: BlockRowOptions, isUpcoming: boolean): readonly StyledRow[] {
+  const [first] = group
+  if (first === undefined) return []
+  if (first.yours === true && first.status === 'waiting') return studentTaskRows(first, options)
+  if (!options.open && isCheckStep(first)) return checkRows(group, options, isUpcoming)
+  const says =
+    first.yours === true || first.says === undefined
+      ? []
+      : hangingIndent(MARGIN, inlineRows(first.says, options.columns - 2, options.style))
+  return [...says, ...stepRows(first, options)]
+}
+
+function studentTaskRows({ says = '', command, line }: StepProgress, { columns, style, shown }: BlockRowOptions): readonly StyledRow[] {
+  const task = inlineRows(`**Your turn:** ${says}`, columns - 4, { ...style, colour: true }, 'accent')
+  const revealed: readonly StyledRow[] = shown === line ? [fitRow([span(`${MARGIN}    `), span(printable(command), 'bold')], columns)] : []
+  return [...hangingIndent(`${MARGIN}${lessonGlyph('here', style)} `, task, 'accent'), ...revealed]
+}
+
+/** Renders a group of checks as one row, followed by the failed check, if any. */
+function checkRows(group: readonly StepProgress[], options: BlockRowOptions, isUpcoming: boolean): readonly StyledRow[] {
+  const { columns, style } = options
+  const failedStep = group.find(({ status }) => status === 'failed')
+  const status =
+    failedStep?.status ?? (group.every((step) => step.status === group[0]?.status) ? (group[0]?.status ?? 'waiting') : 'running')
+  const { sign, tone, words } = STEP_MARKS[status]
+  const names = group.flatMap(({ command, answer }) => (command.startsWith('let ') ? describeBinding(command, answer, status) : []))
+  const checks = group.filter(({ command }) => /^(?:expect|always)\b/.test(command)).length
+  const says = group[0]?.says ?? (checks === 0 ? '' : checks === 1 ? '1 check' : `${checks} checks`)
+  const text = [says, ...(says === '' || status === 'passed' ? names : [])].filter((part) => part !== '').join(' · ')
+  // A group with only `mark` commands has nothing to show.
+  if (text === '') return []
+  const row = [span(`${MARGIN}${lessonGlyph(sign, style)} `, tone), span(printable(text), words)]
+  const hint: StyledRow =
+    isUpcoming && checks > 0 && says !== group[0]?.says ? [span(` (ctrl-o shows ${checks === 1 ? 'it' : 'them'})`, 'dim')] : []
+  const withHint = rowWidth([...row, ...hint]) <= columns ? [...row, ...hint] : row
+  return [fitRow(withHint, columns), ...(failedStep === undefined ? [] : stepRows(failedStep, options))]
+}
+
+/** Describes a `let` step: `$old is n2` once it has run, `saves leader as $old` before. */
+function describeBinding(command: string, answer: readonly string[], status: StepProgress['status']): readonly string[] {
+  const value = answer[0]?.replace(/^ok\b ?/, '') ?? ''
+  if (value !== '') return [value]
+  const [, name = '', expression = ''] = /^let\s+([^\s=]+)\s*=?\s*(.*)/.exec(command) ?? []
+  return status === 'passed' ? [] : [`saves ${expression} as $${name}`]
+}
+
+function todoRows(progress: BlockProgress | undefined, columns: number, style: Style): readonly StyledRow[] {
+  if (progress?.status === 'skipped')
+    return hangingIndent(`${MARGIN}${lessonGlyph('dot', style)} `, [[span('You typed nothing here.', 'dim')]], 'dim')
+  const look = blockMark(progress?.status)
+  const text = look === null ? 'Your turn: type the commands at the prompt. An empty Enter says that you are done.' : 'This part is done.'
+  return hangingIndent(
+    `${MARGIN}${lessonGlyph(look?.sign ?? 'here', style)} `,
+    inlineRows(text, columns - 4, style, 'accent'),
+    look?.tone ?? 'accent',
+  )
+}
+
+function stepRows({ command, status, answer }: StepProgress, { columns, style }: BlockRowOptions): readonly StyledRow[] {
+  const look = STEP_MARKS[status]
+  // Strip `ok` and undo hints, and omit the result of `set`, which only echoes the command.
+  const answerLines = answer
+    .map((line) => (status === 'failed' ? rephraseForDisplay(line) : line))
+    .map((line) => printable(line.replace(/^ok\b,? ?/, '').replace(/; undo: .*$/, '')))
+    .filter((line) => line !== '' && command !== `set ${line}`)
+  const tone = status === 'failed' ? 'bad' : 'dim'
+  const words = hangingIndent(
+    `${MARGIN}${lessonGlyph(look.sign, style)} `,
+    wrapSpans([span(printable(command), look.words)], columns - 4),
+    look.tone,
+  )
+  const [head, ...more] = words
+  const beside: StyledRow = [...(head ?? []), span(` ${lessonGlyph('answer', style)} `, 'dim'), span(answerLines[0] ?? '', tone)]
+  if (answerLines.length === 1 && more.length === 0 && rowWidth(beside) <= columns) return [beside]
+  return [...words, ...stepAnswerRows(answerLines, columns, tone)]
+}
+
+/** Wraps a single-line result. A multi-line result is treated as a table, and each line is truncated. */
+function stepAnswerRows(answerLines: readonly string[], columns: number, tone: Tone): readonly StyledRow[] {
+  const lines =
+    answerLines.length === 1
+      ? wrapSpans([span(answerLines[0] ?? '', tone)], columns - 6)
+      : answerLines.map((line): StyledRow => [span(ellipsize(line, columns - 6), tone)])
+  const rows = lines.slice(0, MAX_ANSWER_ROWS).map((row): StyledRow => [span(`${MARGIN}    `), ...row])
+  const omitted = lines.length - rows.length
+  return omitted === 0 ? rows : [...rows, [span(`${MARGIN}    and ${omitted} more lines`, 'dim')]]
+}

@@ -1,0 +1,280 @@
+/** The lesson pane: a viewport that scrolls with the lesson's progress, and the lesson's key bindings on an empty prompt. */
+
+import { playLine } from '../../course/lessons/catalogue.ts'
+import { progressCounts, resumeCommand } from '../../course/lessons/lesson.ts'
+import type { LessonPlayer } from '../../course/lessons/player/player.ts'
+import { choiceOrder } from '../../course/lessons/player/questions.ts'
+import { requestedView } from '../../course/lessons/player/requested-view.ts'
+import type { PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
+import { VIEW_KEYS } from '../../lab/language/lab-file/view-directive.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
+import type { Area, Guide } from '../screen/types.ts'
+import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.ts'
+import type { Key } from '../terminal/key-parser.ts'
+import { lessonGlyph } from './lesson-glyphs.ts'
+import { currentPartIndex, type LessonRows, lessonRows } from './lesson-rows.ts'
+import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines } from './status-panel.ts'
+
+/** The part of `Player` that the guide uses. Tests supply a fake. */
+export type PlayerPort = Pick<LessonPlayer, 'state' | 'subscribe' | 'advance' | 'handleInput' | 'interceptLine'>
+
+/** Rows of the previous page that stay visible after paging down. */
+const PAGE_OVERLAP_ROWS = 1
+/** Fraction of the viewport that keeps showing the result of the previous block when the next part appears. */
+const PREVIOUS_BLOCK_FRACTION = 1 / 3
+/** Rows shown above the running command if its block is taller than the viewport. */
+const CONTEXT_ROWS = 3
+/** Minimum viewport height for decorative rows. */
+const ROOMY_ROWS = 16
+
+interface RenderedLesson {
+  readonly state: PlayState
+  readonly columns: number
+  readonly roomy: boolean
+  readonly style: Style
+  readonly open: boolean
+  readonly lesson: LessonRows
+  readonly rows: readonly StyledRow[]
+}
+
+export class LessonGuide implements Guide {
+  readonly #player: PlayerPort
+  readonly #flags: string
+  #rendered: RenderedLesson | null = null
+  #checksExpanded = false
+  #lastViewport: { readonly area: Area; readonly style: Style } | null = null
+  /** Index of the first visible row. */
+  #top = 0
+  #height = 1
+  /** Size of the content at the last render. */
+  #rowCount = 0
+  #columns = 0
+  /** Identifies the lesson state for which the viewport was last positioned. */
+  #scrollKey = ''
+  readonly #listeners = new Set<() => void>()
+
+  /** `flags` is appended to suggested command lines, so that they store their runs in the same folder. */
+  constructor(player: PlayerPort, flags = '') {
+    this.#player = player
+    this.#flags = flags
+  }
+
+  listen(changed: () => void): () => void {
+    this.#listeners.add(changed)
+    const unlisten = this.#player.subscribe(changed)
+    return () => {
+      this.#listeners.delete(changed)
+      unlisten()
+    }
+  }
+
+  rows(area: Area, style: Style): readonly StyledRow[] {
+    this.#lastViewport = { area, style }
+    const { rows, lesson } = this.#render(area, style)
+    this.#resize(area, rows.length)
+    this.#autoScroll(rows.length, lesson)
+    this.#rowCount = rows.length
+    const shown = rows.slice(this.#top, this.#top + this.#height)
+    const below = rows.length - this.#top - this.#height
+    if (below <= 0 || shown.length < 2) return shown
+    // Enter does not scroll while a step runs: the viewport follows the running command.
+    const keyHint = this.#player.state.phase.kind === 'running' ? '' : ': Enter'
+    const more = fitRow([span(`${lessonGlyph('more', style)} ${below + 1} more rows${keyHint}`, 'accent')], area.columns)
+    return [...shown.slice(0, -1), more]
+  }
+
+  /** The prompt's suggestion: the revealed command of a student task, or the next lesson once this one is done. */
+  get ghost(): string | null {
+    const { phase, blocks } = this.#player.state
+    if (phase.kind === 'turn' && phase.shown) return blocks.get(phase.at)?.steps.find(({ line }) => line === phase.line)?.command ?? null
+    return phase.kind === 'done' && phase.outcome.next !== null ? playLine(phase.outcome.next, 'prompt') : null
+  }
+
+  get view(): string | null {
+    const name = requestedView(this.#player.state)
+    return name === null ? null : VIEW_KEYS[name]
+  }
+
+  get takesDigits(): boolean {
+    return this.#player.state.phase.kind === 'asking'
+  }
+
+  get keys(): string {
+    this.#renderIfStale()
+    const { phase, notice } = this.#player.state
+    const back = this.#top > 0 ? ' · alt-up back' : ''
+    if (!this.#atEnd && phase.kind !== 'running') return `Enter reads on${back}`
+    switch (phase.kind) {
+      case 'asking':
+        if (phase.again !== undefined) return `${formatChoiceKeys(this.#player.state, phase.at)}: your answer · Enter leaves it open${back}`
+        return `${formatChoiceKeys(this.#player.state, phase.at)}: ${notice === null ? 'your guess' : 'a guess is enough'}${back}`
+      case 'ready':
+        if (beginsWithTask(this.#player.state, phase.at)) return `type the command · Enter shows it${back}`
+        return `Enter ${phase.at < this.#player.state.lesson.parts.length ? 'runs the step' : 'checks the run'}${back}`
+      case 'running':
+        return 'ctrl-c stops the step'
+      case 'turn':
+        return phase.shown ? 'type it, or Enter does it' : `type the command · Enter shows it${back}`
+      case 'changed':
+        return 'Enter undoes it and goes on · g Enter goes on as it is'
+      case 'doing':
+        return phase.told ? 'nothing typed yet: Enter again judges it as it is' : `Enter when you are done${back}`
+      case 'failed':
+        return `Enter goes on · r Enter tries again · e Enter ${phase.explained ? 'hides' : 'explains'}`
+      case 'done':
+        return 'lesson finished: type any command you like'
+      default:
+        return ''
+    }
+  }
+
+  key(key: Key): boolean {
+    this.#renderIfStale()
+    if (key.type === 'key') return this.#handleNamedKey(key.name)
+    const { phase } = this.#player.state
+    return key.type === 'text' && phase.kind === 'asking' && this.#choose(key.text, phase.at)
+  }
+
+  line(text: string): boolean {
+    const { phase } = this.#player.state
+    if (phase.kind === 'turn' || phase.kind === 'ready') return this.#player.interceptLine(text)
+    if (phase.kind === 'changed' && text === 'g') this.#player.handleInput({ type: 'as-it-is' })
+    else if (phase.kind === 'failed' && text === 'r') this.#player.handleInput({ type: 'retry' })
+    else if (phase.kind === 'failed' && text === 'e') this.#player.handleInput({ type: 'explain' })
+    else return false
+    return true
+  }
+
+  interrupt(): boolean {
+    const { kind } = this.#player.state.phase
+    if (kind !== 'running' && kind !== 'turn') return false
+    this.#player.handleInput({ type: 'stop' })
+    return true
+  }
+
+  summary(): readonly string[] {
+    const { state } = this.#player
+    if (state.phase.kind === 'done') return lessonSummaryLines(state, state.phase.outcome.next, 'shell', this.#flags)
+    const { lesson, blocks, phase } = state
+    const { steps, of } = progressCounts(state)
+    // If the lab failed, resume from the last block that started.
+    const place = phase.kind === 'broken' ? ([...blocks.keys()].at(-1) ?? 0) : currentPartIndex(state)
+    const on = steps === 0 ? null : resumeCommand(lesson, place)
+    return [
+      `${steps} of ${of} steps of "${lesson.title}"; ${on === null ? 'again from the beginning' : 'on from here'}:`,
+      `${commandHint(on ?? lesson.command)}${this.#flags}`,
+    ]
+  }
+
+  #handleNamedKey(name: string): boolean {
+    switch (name) {
+      case 'enter':
+        if (this.#atEnd) this.#player.advance()
+        else this.#scrollBy(this.#height - 1 - PAGE_OVERLAP_ROWS)
+        return true
+      case 'ctrl-o':
+        this.#checksExpanded = !this.#checksExpanded
+        for (const listener of this.#listeners) listener()
+        return true
+      case 'alt-down':
+      case 'ctrl-down':
+        this.#scrollBy(Math.ceil(this.#height / 2))
+        return true
+      case 'alt-up':
+      case 'ctrl-up':
+        this.#scrollBy(-Math.ceil(this.#height / 2))
+        return true
+      default:
+        return false
+    }
+  }
+
+  /** Handles a digit as an answer. If the question is not visible, scrolls to it instead. */
+  #choose(text: string, at: number): boolean {
+    const part = this.#player.state.lesson.parts[at]
+    // Only digits answer a question, because commands start with letters and may be typed at any time.
+    const { phase } = this.#player.state
+    const again = phase.kind === 'asking' && phase.again !== undefined
+    const choice = /^[1-9]$/.test(text) ? choiceOrder(this.#player.state, at, again)[Number(text) - 1] : undefined
+    if (part?.kind !== 'predict' || choice === undefined) return false
+    if (this.#atEnd) this.#player.handleInput({ type: 'choose', choice })
+    else this.#scrollBy(Number.MAX_SAFE_INTEGER)
+    return true
+  }
+
+  #render({ columns, rows: height }: Area, style: Style): RenderedLesson {
+    const { state } = this.#player
+    const [cached, open] = [this.#rendered, this.#checksExpanded]
+    const roomy = height >= ROOMY_ROWS
+    const same =
+      cached?.state === state && cached.columns === columns && cached.roomy === roomy && cached.open === open && cached.style === style
+    if (cached !== null && same) return cached
+    const lesson = lessonRows(state, columns, style, { roomy, open })
+    // On a small screen, omit the panel if the key hints below the prompt say the same.
+    const isRedundant = isPanelRedundant(state.phase) && (state.notice === null || state.phase.kind === 'asking')
+    const panel = !roomy && isRedundant ? [] : lessonPanelRows(state, columns, style)
+    const rows = panel.length === 0 ? lesson.rows : [...lesson.rows, [], ...panel]
+    this.#rendered = { state, columns, roomy, style, open, lesson, rows }
+    return this.#rendered
+  }
+
+  /** Re-renders if the state has changed, so that keys act on the newest state even before it is drawn. */
+  #renderIfStale(): void {
+    if (this.#lastViewport !== null && this.#rendered?.state !== this.#player.state)
+      this.rows(this.#lastViewport.area, this.#lastViewport.style)
+  }
+
+  /**
+   * Keeps roughly the same text visible after a resize. A viewport at the end stays there; if the whole lesson was visible, it is
+   * positioned afresh.
+   */
+  #resize({ columns, rows }: Area, length: number): void {
+    const height = Math.max(1, rows)
+    const same = columns === this.#columns && height === this.#height
+    if (!same && this.#rowCount > 0) {
+      const atEnd = this.#top + this.#height >= this.#rowCount
+      if (atEnd && this.#top === 0) this.#scrollKey = ''
+      else this.#top = atEnd ? length : Math.round((this.#top * length) / this.#rowCount)
+    }
+    this.#height = height
+    this.#columns = columns
+  }
+
+  /** Positions the viewport: on the running command, at the start of new text, or at the end if the panel has a message. */
+  #autoScroll(length: number, { firstNewRow: fresh, followsBlock: ran, focus }: LessonRows): void {
+    const { phase, notice } = this.#player.state
+    const isWrongAttempt =
+      notice?.tone === 'warn' && (phase.kind === 'turn' || (phase.kind === 'ready' && beginsWithTask(this.#player.state, phase.at)))
+    const reading = isReading(phase) && !isWrongAttempt
+    const kind = reading ? 'reading' : phase.kind
+    const more = phase.kind === 'turn' ? `${phase.line} ${phase.shown}` : 'explained' in phase && phase.explained
+    const place = `${kind} ${currentPartIndex(this.#player.state)} ${more} ${isWrongAttempt && notice.lines}`
+    const last = Math.max(0, length - this.#height)
+    if (phase.kind === 'running') this.#top = Math.min(last, Math.max(0, (focus ?? 0) - CONTEXT_ROWS))
+    else if (place !== this.#scrollKey)
+      this.#top = reading ? Math.min(last, fresh - (ran ? Math.floor(this.#height * PREVIOUS_BLOCK_FRACTION) : 0)) : last
+    this.#top = Math.max(0, Math.min(last, this.#top))
+    this.#scrollKey = place
+  }
+
+  get #atEnd(): boolean {
+    return this.#rendered === null || this.#top + this.#height >= this.#rendered.rows.length
+  }
+
+  #scrollBy(by: number): void {
+    const last = Math.max(0, (this.#rendered?.rows.length ?? 0) - this.#height)
+    this.#top = Math.max(0, Math.min(last, this.#top + by))
+    for (const listener of this.#listeners) listener()
+  }
+}
+
+/** Whether the lesson text and the key hints already say what to do next. */
+function isPanelRedundant(phase: PlayPhase): boolean {
+  return isReading(phase) || phase.kind === 'turn'
+}
+
+/** Whether the lesson is idle, with nothing running and no failure to show. */
+function isReading(phase: PlayPhase): boolean {
+  const { kind } = phase
+  return kind === 'opening' || (kind === 'asking' && phase.again === undefined) || kind === 'ready' || kind === 'doing'
+}

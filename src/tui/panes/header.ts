@@ -1,0 +1,159 @@
+/** The two header rows: health with its reason, then leader, throughput and active faults. */
+
+import { isStarting } from '../../events/health-intervals.ts'
+import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
+import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
+import { type SparkValue, sparkline } from '../draw/sparkline.ts'
+import { glyphFor, HEALTH_WORST_FIRST } from '../style/glyphs.ts'
+import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
+import { healthBadge } from './health-badge.ts'
+
+export interface HeaderInput {
+  readonly scene: Scene
+  /** Seconds by which the frozen screen lags behind the cluster; null if it is not frozen. */
+  readonly heldSeconds: number | null
+}
+
+/** The health reason is omitted if fewer cells than this are left for it. */
+const MIN_REASON_CELLS = 14
+const SPARKLINE_CELLS = 10
+/** Widths reserved for four-digit figures, so that changing values do not shift the layout. */
+const RATE_CELLS = '9999 ops/s'.length
+const LATENCY_CELLS = 'p50 9999  p99 9999 ms'.length
+const GAP_CELLS = '  │  '.length
+
+export function headerRows({ scene, heldSeconds }: HeaderInput, columns: number, style: Style): readonly StyledRow[] {
+  return [healthRow(scene, heldSeconds, columns, style), activityRow(scene, columns, style)]
+}
+
+/** If space is short, drops the node count first, then the prediction, to keep the reason for the observed health. */
+function healthRow(scene: Scene, heldSeconds: number | null, columns: number, style: Style): StyledRow {
+  const whole = clusterLabel(scene, heldSeconds, style)
+  const ends = heldSeconds === null ? [whole, modeLabel(scene, style)] : [whole]
+  const attempts = [true, false].flatMap((withPrediction) =>
+    ends.map((end) => ({ end, ...healthSpans(scene, withPrediction, columns - rowWidth(end), style) })),
+  )
+  const fitting = attempts.find((attempt) => attempt.whole) ?? attempts.at(-1)
+  return fitting === undefined ? [] : justifyRow(fitting.row, fitting.end, columns)
+}
+
+/**
+ * Renders the observed health in `cells`, leaving the last one blank. `withPrediction` appends the predicted change. `whole` is false if
+ * the reason was truncated.
+ */
+function healthSpans(
+  scene: Scene,
+  withPrediction: boolean,
+  cells: number,
+  style: Style,
+): { readonly row: StyledRow; readonly whole: boolean } {
+  const { observed, predicted } = scene
+  if (observed === null || isStarting(scene)) return { row: [span(` ${glyphFor('starting', style)} starting `, 'reverse')], whole: true }
+  const { row, why } = healthBadge({ observed, predicted, sinceChangeNs: scene.nowNs - (scene.changedNs ?? 0) }, style)
+  if (predicted === null || predicted.state === observed.state || observed.state === 'healthy') return withReason(row, why, [], cells)
+  const isWorse = HEALTH_WORST_FIRST.indexOf(predicted.state) < HEALTH_WORST_FIRST.indexOf(observed.state)
+  const expected = isWorse ? `; ${printable(predicted.why)}` : `; it ${predicted.uncertain ? 'may' : 'should'} get better`
+  return withReason(row, why, withPrediction ? [span(expected)] : [], cells)
+}
+
+/** Puts the reason between two fixed parts, truncated at a word boundary to fit. */
+function withReason(
+  before: StyledRow,
+  reason: string,
+  after: StyledRow,
+  cells: number,
+): { readonly row: StyledRow; readonly whole: boolean } {
+  const why = printable(reason)
+  const room = cells - rowWidth([...before, ...after]) - 2
+  if (textWidth(why) <= room) return { row: [...before, span(` ${why}`), ...after], whole: true }
+  if (room < MIN_REASON_CELLS) return { row: [...before, ...after], whole: false }
+  return { row: [...before, span(` ${ellipsize(`${wrapWords(why, room - 1)[0]}…`, room)}`), ...after], whole: false }
+}
+
+function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): StyledRow {
+  if (heldSeconds !== null) return [span(` frozen, ${heldSeconds} s behind; Space goes on `, 'reverse')]
+  const { nodes, tolerates } = scene
+  const servers = nodes.filter(({ id }) => isNode(id)).length
+  const dot = ` ${glyphFor('dot', style)} `
+  return [
+    ...modeLabel(scene, style),
+    span(`${dot}${servers} node${servers === 1 ? '' : 's'}`, 'dim'),
+    ...(tolerates === null ? [] : [span(`${dot}f=${tolerates}`, 'dim')]),
+  ]
+}
+
+/** The part of the cluster label that is always shown: the mode and any known-bad variant. */
+function modeLabel({ mode, bug }: Scene, style: Style): StyledRow {
+  return [...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]), span(mode, 'bold')]
+}
+
+/** Active faults are always shown, in full or as a count. Throughput and latency are dropped to make room, sparklines first. */
+function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
+  const leaderPart = leaderSpans(scene)
+  const gap = span(`  ${style.ascii ? '|' : '│'}  `, 'dim')
+  const joinParts = (parts: readonly StyledRow[]): StyledRow =>
+    parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [gap, ...part]))
+  const faultVariants = faultParts(scene, style)
+  const shortestFaults = faultVariants.at(-1) ?? []
+  const throughputOptions = throughputVariants(scene, style)
+  const rows = faultVariants.flatMap((faults) =>
+    throughputOptions.map(({ parts, spare }) => ({ row: joinParts([leaderPart, ...parts, faults]), spare })),
+  )
+  const fitting = [...rows, { row: joinParts([leaderPart, shortestFaults]), spare: 0 }].find(
+    ({ row, spare }) => rowWidth(row) + spare <= columns,
+  )
+  return fitting?.row ?? fitRow(joinParts([shortestFaults, leaderPart]), columns)
+}
+
+/** Returns the active faults in full and as a count. */
+function faultParts({ faults }: Scene, style: Style): readonly StyledRow[] {
+  if (faults.length === 0) return [[]]
+  const labels = [faults.map(printable).join(` ${glyphFor('dot', style)} `), `${faults.length} fault${faults.length === 1 ? '' : 's'}`]
+  return labels.map((label) => [span(`${glyphFor('fault', style)} ${label}`, 'warn')])
+}
+
+/** The leader and its term, or the mode's cluster-wide facts if it has no single leader. */
+function leaderSpans({ facts, leader, term, led, observed }: Scene): StyledRow {
+  if (facts !== null)
+    return facts.flatMap(({ name, value, warn }, at): Span[] => [
+      span(`${at === 0 ? ' ' : '  '}${printable(name)} `, 'dim'),
+      span(printable(value), warn === true ? 'warn' : 'bold'),
+    ])
+  const terms = term === null ? [] : [span(`  ${printable(led.term)} `, 'dim'), span(String(term), 'bold')]
+  if (leader === null) return observed === null ? [] : [span(` no ${printable(led.lead)}`, 'warn'), ...terms]
+  return [span(` ${printable(led.lead)} `, 'dim'), span(leader, 'bold'), ...terms]
+}
+
+interface ThroughputVariant {
+  readonly parts: readonly StyledRow[]
+  /** Extra cells to reserve in case the figures grow. */
+  readonly spare: number
+}
+
+/** Returns renderings of throughput and latency, from the most to the least detailed. */
+function throughputVariants({ tempo }: Scene, style: Style): readonly ThroughputVariant[] {
+  const newest = tempo.at(-1)
+  if (newest === undefined) return [{ parts: [], spare: 0 }]
+  const last = tempo.slice(-SPARKLINE_CELLS * 2)
+  const spark = (values: readonly SparkValue[]): Span => span(`  ${sparkline(values, SPARKLINE_CELLS, style)}`, 'hue0')
+  const rate: StyledRow = [span(String(opsPerSecond(newest)), 'bold'), span(' ops/s', 'dim')]
+  const latency = latencySpans(newest)
+  const growing = latency.length === 0 ? GAP_CELLS + LATENCY_CELLS : Math.max(0, LATENCY_CELLS - rowWidth(latency))
+  const spare = Math.max(0, RATE_CELLS - rowWidth(rate)) + growing
+  const rates = [...rate, spark(last.map(opsPerSecond))]
+  const latencyWithSpark = latency.length === 0 ? [] : [...latency, spark(last.map(({ p99Ms }) => p99Ms))]
+  const whole = [
+    [rates, latencyWithSpark],
+    [rates, latency],
+    [rate, latency],
+  ].map((parts) => ({ parts, spare }))
+  return [...whole, { parts: [rate], spare: 0 }]
+}
+
+/** Returns an empty row if the sample has no latencies. */
+function latencySpans({ p50Ms, p99Ms }: ThroughputPoint): StyledRow {
+  if (p50Ms === null || p99Ms === null) return []
+  return [span('p50 ', 'dim'), span(formatLatencyMs(p50Ms)), span('  p99 ', 'dim'), span(formatLatencyMs(p99Ms)), span(' ms', 'dim')]
+}

@@ -1,0 +1,101 @@
+/** The health timeline: a band of recent cluster health, with fault and repair marks below it. */
+
+import type { OpenHealthInterval, Scene, SceneFaultMark } from '../../events/scene/scene.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+import { printable, textWidth } from '../../util/text-width.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { formatRoughDuration } from '../draw/number-format.ts'
+import { glyphFor, HEALTH_WORST_FIRST, healthTones } from '../style/glyphs.ts'
+import { fitRow, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
+
+/** Possible time spans of the timeline. The shortest that covers the whole run is used, or else the longest. */
+const SPANS_NS = [30e9, 60e9, 120e9] as const
+/** A state must last this fraction of a cell's time to colour it, unless no state does. */
+const MIN_CELL_FRACTION = 0.25
+const LEFT_MARGIN = 8
+const RIGHT_MARGIN = 4
+
+/** Each state has its own block height, so that the states differ without colour too. */
+const HEALTH_BLOCKS: Readonly<Record<HealthState, readonly [string, string]>> = {
+  healthy: ['▂', '_'],
+  degraded: ['▅', '='],
+  unhealthy: ['█', '#'],
+}
+
+/** Returns the time covered by one cell. */
+function stepNs(cells: number, nowNs: number): number {
+  const span = SPANS_NS.find((candidate) => nowNs <= candidate) ?? SPANS_NS[2]
+  return span / Math.max(1, cells)
+}
+
+/** Returns the band and its marks. The caller must already have removed the startup period from `ribbon`. */
+export function healthTimelineRows(scene: Pick<Scene, 'ribbon' | 'marks' | 'nowNs'>, columns: number, style: Style): readonly StyledRow[] {
+  const cells = columns - LEFT_MARGIN - RIGHT_MARGIN
+  if (cells < 10) return []
+  const step = stepNs(cells, scene.nowNs)
+  // Align cells to multiples of the step, so that a state does not jitter between cells as time passes.
+  const newest = Math.ceil(scene.nowNs / step) - 1
+  const first = newest - cells + 1
+  const label = `-${formatRoughDuration(Math.round((cells * step) / 1e9))}`
+  const band = joinCells(healthCells(scene.ribbon, first, cells, step, scene.nowNs, style))
+  return [
+    fitRow([span(` ${label.padEnd(LEFT_MARGIN - 1)}`, 'dim'), ...band, span(' now', 'dim')], columns),
+    fitRow([span(' '.repeat(LEFT_MARGIN)), ...markSpans(scene.marks, first, cells, step, style)], columns),
+  ]
+}
+
+export function healthCells(
+  ribbon: readonly OpenHealthInterval[],
+  first: number,
+  cells: number,
+  step: number,
+  nowNs: number,
+  style: Style,
+): readonly ScreenCell[] {
+  // Every cell scans all intervals, so skip those that end before the band starts.
+  const firstIndex = ribbon.findLastIndex(({ fromNs }) => fromNs <= first * step)
+  const visible = ribbon.slice(Math.max(0, firstIndex))
+  return Array.from({ length: cells }, (_, at) => {
+    const cell = first + at
+    const state = worstStateIn(visible, cell * step, Math.min(nowNs, (cell + 1) * step))
+    return state === null ? BLANK_CELL : { sign: HEALTH_BLOCKS[state][style.ascii ? 1 : 0], tone: healthTones[state] }
+  })
+}
+
+/** Returns the worst state that lasted at least MIN_CELL_FRACTION of the interval, so a brief election shows only at a fine scale. */
+function worstStateIn(ribbon: readonly OpenHealthInterval[], fromNs: number, toNs: number): HealthState | null {
+  const durations: Record<HealthState, number> = { healthy: 0, degraded: 0, unhealthy: 0 }
+  for (const [at, { state, fromNs: began }] of ribbon.entries()) {
+    const ended = ribbon[at + 1]?.fromNs ?? Number.POSITIVE_INFINITY
+    durations[state] += Math.max(0, Math.min(ended, toNs) - Math.max(began, fromNs))
+  }
+  const threshold = (toNs - fromNs) * MIN_CELL_FRACTION
+  return (
+    HEALTH_WORST_FIRST.find((state) => durations[state] > 0 && durations[state] >= threshold) ??
+    HEALTH_WORST_FIRST.find((state) => durations[state] > 0) ??
+    null
+  )
+}
+
+/** Places a glyph at the time of each mark, labelled with its command if there is room. */
+function markSpans(marks: readonly SceneFaultMark[], first: number, cells: number, step: number, style: Style): readonly Span[] {
+  const placed = marks.map((mark) => ({ mark, cell: Math.floor(mark.atNs / step) - first })).filter(({ cell }) => cell >= 0 && cell < cells)
+  const spans: Span[] = []
+  let at = 0
+  for (const [index, { mark, cell }] of placed.entries()) {
+    if (cell < at) continue
+    const next = placed.slice(index + 1).find((other) => other.cell > cell)?.cell ?? cells
+    const text = labelMark(glyphFor(mark.kind, style), printable(mark.text), cell - at, next - cell)
+    const from = text.endsWith(glyphFor(mark.kind, style)) ? cell + 1 - textWidth(text) : cell
+    spans.push(span(' '.repeat(from - at)), span(text, mark.kind === 'fault' ? 'warn' : 'good'))
+    at = from + textWidth(text)
+  }
+  return spans
+}
+
+/** Puts the label after the glyph, or else before it. If neither fits, omits the label instead of truncating it. */
+function labelMark(glyph: string, label: string, cellsBefore: number, cellsAfter: number): string {
+  const width = textWidth(label) + 1
+  if (width < cellsAfter) return glyph + label
+  return width < cellsBefore ? label + glyph : glyph
+}

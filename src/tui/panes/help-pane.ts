@@ -1,0 +1,129 @@
+/** The help pane, which replaces the screen's body and shows one topic at a time. */
+
+import type { DisplayLabels } from '../../protocol/leader-labels.ts'
+import type { ModeBanner } from '../../protocol/mode.ts'
+import { textWidth } from '../../util/text-width.ts'
+import { definitionRows } from '../draw/cells.ts'
+import type { Area, BodyView } from '../screen/types.ts'
+import { glyphFor } from '../style/glyphs.ts'
+import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.ts'
+import { labelCommand, wrapToRows } from '../transcript/answer-rows.ts'
+import { viewHelpEntry } from '../views/view-labels.ts'
+
+interface HelpTopic {
+  readonly name: string
+  readonly lines: readonly (readonly [term: string, description: string])[]
+}
+
+export interface HelpInput {
+  readonly topic: number
+  readonly views: readonly BodyView[]
+  /** The current mode's banner, which supplies the example commands. */
+  readonly banner: ModeBanner | null
+  /** The mode's terms for leader and term; null if it has no single leader and log. */
+  readonly led: DisplayLabels | null
+  /** The command that opens this lab's dashboard in another terminal, or null. */
+  readonly dashboard: string | null
+}
+
+/** Descriptions of the banner's three example commands. */
+const EXAMPLE_DESCRIPTIONS = [
+  'writes a key',
+  'a fault: it names nodes, n3, or what they are; help sets has the words',
+  'reads the key: is it still there?',
+]
+
+function startTopic(banner: ModeBanner | null): HelpTopic {
+  return {
+    name: 'start',
+    lines: [
+      ...EXAMPLE_DESCRIPTIONS.flatMap((description, at) =>
+        banner?.tries[at] === undefined ? [] : [[banner.tries[at], description] as const],
+      ),
+      ['recover', 'undoes every fault and waits until it is healthy'],
+      ['check', 'was every promise of the store kept?'],
+      ['load start', 'clients that write and read all the time; load stop'],
+      ['help TOPIC', 'every command, setting and fact in words'],
+      ['save FILE', 'what you typed, as a lab that others can run'],
+    ],
+  }
+}
+
+const STATIC_TOPICS: readonly HelpTopic[] = [
+  {
+    name: 'keys',
+    lines: [
+      ['Tab', 'completes; again for the next candidate'],
+      ['right arrow', 'accepts the grey suggestion behind the cursor'],
+      ['up, down, ctrl-r', 'what was typed before; search in it'],
+      ['PgUp, PgDn', 'scroll; End on an empty line: back to now'],
+      ['1 to 6', 'views, on an empty line; 1 is the lab'],
+      ['Space', 'freezes the screen; the servers go on. Again: back to now'],
+      ['/', 'shows only what has these words; !word only what has it not'],
+      ['Esc', 'to the nodes: arrows choose, k kills, r restarts, s, p, h; i comes back'],
+      ['ctrl-c', 'stops the newest command, or the step of a lesson; twice leaves'],
+      ['ctrl-d, ctrl-l', 'leaves; repaints'],
+    ],
+  },
+  {
+    name: 'faults',
+    lines: [
+      ['kill, restart', 'the process; powercut also takes what was not synced'],
+      ['sleep, wake', 'freezes a server, like a long garbage collection, and lets it go on'],
+      ['partition, isolate', 'cut the network; cut A -> B one way; heal. A ring partition is something else: a part of the keys'],
+      ['link A | B delay=50ms', 'slow, lossy, twice, out of order; link clear'],
+      ['clock n2 +60s', 'and disk n2 slow=200ms, full, fail, flip'],
+      ['chaos start', 'faults at random, as many as the store promises to survive'],
+    ],
+  },
+]
+
+/** Explains the screen's glyphs, using the current character set. */
+function glyphsTopic(led: DisplayLabels | null, style: Style): HelpTopic {
+  const glyphs = (...names: readonly Parameters<typeof glyphFor>[0][]): string => names.map((name) => glyphFor(name, style)).join(' ')
+  const roles = [glyphs('lead', 'seek', 'plain'), 'a node that leads, that wants to, that follows'] as const
+  const entries = (term: string) =>
+    [glyphs('solid', 'hollow', 'lost'), `an entry of the log: committed, not yet, overwritten; coloured by ${term}`] as const
+  const numbered = (term: string) =>
+    [
+      `3${glyphFor('solid', style).repeat(2)}7`,
+      `four entries: three of ${term} 3, one of ${term} 7. A number is the first entry of its ${term}`,
+    ] as const
+  return {
+    name: 'signs',
+    lines: [
+      ...(led === null ? [] : [roles]),
+      [glyphs('starting', 'asleep', 'dead'), 'starting, asleep, dead'],
+      ...(led === null ? [] : [entries(led.term), numbered(led.term)]),
+      [glyphs('healthy', 'degraded', 'unhealthy'), 'works; works, but servers or links are missing; does not work'],
+      [glyphs('fault', 'undone'), 'something was broken, or mended'],
+      [style.ascii ? '+--+' : '╭──╮', 'a frame around servers that reach each other; red: clients get no answer there'],
+      ['f=2', 'in the top row: the store is made to work while so many nodes are down'],
+      ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
+    ],
+  }
+}
+
+function topicsOf(input: HelpInput, style: Style): readonly HelpTopic[] {
+  const { views, banner, led } = input
+  const viewsTopic: HelpTopic = { name: 'views', lines: views.map((view) => viewHelpEntry(view, banner)) }
+  return [startTopic(banner), ...STATIC_TOPICS, glyphsTopic(led, style), ...(views.length === 0 ? [] : [viewsTopic])]
+}
+
+export function helpRows(input: HelpInput, area: Area, style: Style): readonly StyledRow[] {
+  const topics = topicsOf(input, style)
+  const at = ((input.topic % topics.length) + topics.length) % topics.length
+  const lines = topics[at]?.lines ?? []
+  const width = Math.max(...lines.map(([term]) => textWidth(term))) + 5
+  const tabs = topics.flatMap(({ name }, index) => [span(' '), span(` ${name} `, index === at ? 'reverse' : 'dim')])
+  const entryRows = lines.flatMap(([term, description]) => definitionRows(`  ${term}`, description, width, area.columns))
+  const dashboardHelp = at === 0 && input.dashboard !== null ? dashboardRows(input.dashboard, width, area.columns) : []
+  const rows: StyledRow[] = [tabs, [], ...entryRows, ...dashboardHelp]
+  return rows.slice(0, area.rows).map((row) => fitRow(row, area.columns))
+}
+
+function dashboardRows(command: string, wordCells: number, columns: number): readonly StyledRow[] {
+  const [label = '', ...commandLines] = labelCommand('in another terminal:', command, columns - wordCells)
+  const below = wrapToRows(commandLines, columns - 2).map((row): StyledRow => [span('  '), ...row])
+  return [...definitionRows('  dashboard', label, wordCells, columns), ...below]
+}

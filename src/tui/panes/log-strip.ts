@@ -1,0 +1,114 @@
+/** Draws a node's log with one cell per entry. All rows align by log index, so that lag and divergence are visible at a glance. */
+
+import { isRecentOverwrite } from '../../events/scene/overwritten-entries.ts'
+import type { NodeScene } from '../../events/scene/scene.ts'
+import type { LogStrip, RingLayout } from '../../protocol/display-types.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { levelGlyph } from '../draw/sparkline.ts'
+import { glyphFor, hue, hueBadge, nodeHue } from '../style/glyphs.ts'
+import type { Style, StyledRow } from '../style/styled-text.ts'
+
+export interface StripWindow {
+  readonly first: number
+  readonly cells: number
+}
+
+/** Returns the visible index range of each log, by log name. Replicas of one log share a range. */
+export function stripWindows(nodes: readonly NodeScene[], cells: number): ReadonlyMap<string, StripWindow> {
+  const names = new Set(nodes.map(logNameOf))
+  return new Map(
+    [...names].map((name) => [
+      name,
+      stripWindow(
+        nodes.filter((node) => logNameOf(node) === name),
+        cells,
+      ),
+    ]),
+  )
+}
+
+export function logNameOf({ strip }: NodeScene): string {
+  return strip?.name ?? ''
+}
+
+/** Returns the newest indexes of the longest log that fit in `cells` and that its node has reported. */
+export function stripWindow(nodes: readonly NodeScene[], cells: number): StripWindow {
+  const longest = nodes.reduce<LogStrip | null>(
+    (best, { strip }) => (strip !== null && strip.last > (best?.last ?? -1) ? strip : best),
+    null,
+  )
+  const last = Math.max(longest?.last ?? 0, ...nodes.map(({ overwritten }) => overwritten?.to ?? 0))
+  const first = Math.max(1, longest?.from ?? 1, last - cells + 1)
+  return { first, cells: Math.min(cells, last - first + 1) }
+}
+
+/**
+ * Committed entries are solid, uncommitted ones hollow, and recently overwritten ones a cross. The first cells of each term show its
+ * number, if it fits. Each digit is coloured as an entry, so that adjacent terms 3, 6 and 9 do not read as 369.
+ */
+export function logStripRow(node: NodeScene, window: StripWindow | undefined, nowNs: number, style: Style): StyledRow {
+  const { strip } = node
+  if (strip === null || window === undefined) return []
+  const entries = entriesIn(strip, window)
+  const cells: ScreenCell[] = []
+  for (let index = window.first; index < window.first + window.cells; index++) {
+    cells.push(
+      wasJustOverwritten(node, index, nowNs)
+        ? { sign: glyphFor('lost', style), tone: 'bad' }
+        : cellOf(strip, entries.get(index), index, style),
+    )
+  }
+  return joinCells(cells)
+}
+
+function wasJustOverwritten({ overwritten }: NodeScene, index: number, nowNs: number): boolean {
+  return overwritten !== null && isRecentOverwrite(overwritten, nowNs) && index >= overwritten.from && index <= overwritten.to
+}
+
+interface StripEntry {
+  readonly term: number
+  /** The digit of the term number to show in this cell, if any. */
+  readonly digit: string | undefined
+}
+
+function cellOf({ last, commit }: LogStrip, entry: StripEntry | undefined, index: number, style: Style): ScreenCell {
+  if (index > last) return BLANK_CELL
+  // The entry is older than the reported suffix of the log, so its term is unknown.
+  if (entry === undefined) return { sign: glyphFor('dot', style), tone: 'dim' }
+  const isCommitted = index <= commit
+  if (entry.digit === undefined) return { sign: glyphFor(isCommitted ? 'solid' : 'hollow', style), tone: hue(entry.term) }
+  return { sign: entry.digit, tone: isCommitted ? hueBadge(entry.term) : hue(entry.term) }
+}
+
+function entriesIn({ from, runs }: LogStrip, window: StripWindow): ReadonlyMap<number, StripEntry> {
+  const entries = new Map<number, StripEntry>()
+  let index = from
+  for (const [term, count] of runs) {
+    const begin = Math.max(index, window.first)
+    const end = Math.min(index + count, window.first + window.cells)
+    const number = String(term)
+    for (let at = begin; at < end; at++) entries.set(at, { term, digit: number.length <= end - begin ? number[at - begin] : undefined })
+    index += count
+  }
+  return entries
+}
+
+/**
+ * Marks the ring partitions of which the node is the first replica. If a cell covers several partitions, its height shows the node's share
+ * of them.
+ */
+export function ringShareRow(node: NodeScene, ring: RingLayout, cells: number, style: Style): StyledRow {
+  const nodeIndex = ring.nodes.indexOf(node.id)
+  const count = ring.owners.length
+  if (nodeIndex < 0 || count === 0) return []
+  const width = Math.min(cells, count)
+  const tone = nodeHue(node.id)
+  return joinCells(
+    Array.from({ length: width }, (_, cell) => {
+      const from = Math.floor((cell * count) / width)
+      const to = Math.max(from + 1, Math.floor(((cell + 1) * count) / width))
+      const owned = ring.owners.slice(from, to).filter((owner) => owner === nodeIndex).length
+      return owned > 0 ? { sign: levelGlyph(owned / (to - from), style), tone } : { sign: glyphFor('dot', style), tone: 'dim' }
+    }),
+  )
+}

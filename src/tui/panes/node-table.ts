@@ -1,0 +1,175 @@
+/** The node table: one row per node with its state, role, facts, and its log or share of the ring. */
+
+import type { NodeScene, Scene } from '../../events/scene/scene.ts'
+import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
+import type { Area } from '../screen/types.ts'
+import { glyphFor, nodeGlyph } from '../style/glyphs.ts'
+import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
+import { logNameOf, logStripRow, ringShareRow, type StripWindow, stripWindows } from './log-strip.ts'
+
+export interface NodeTableInput {
+  readonly scene: Pick<Scene, 'nodes' | 'ring' | 'nowNs'>
+  /** The selected node; null while the prompt has the focus. */
+  readonly chosen: string | null
+  /** The key hint for reaching nodes that do not fit. */
+  readonly moreBy: string
+}
+
+/** The log strip is omitted if it would be narrower than this. */
+const MIN_STRIP_CELLS = 12
+/** Number of fact columns to keep, if possible, when making room for the log strip. */
+const MIN_FACT_COLUMNS = 2
+/** Maximum width of the column for disk faults and clock skew. */
+const MAX_LOCAL_FAULT_CELLS = 26
+const LOCAL_FAULT_HEADING = 'disk, clock'
+
+/** Minimum width of the role column, so that an election does not shift the other columns. */
+const ROLE_CELLS = 13
+
+interface ColumnWidths {
+  readonly id: number
+  readonly state: number
+  readonly role: number
+  readonly facts: readonly { readonly name: string; readonly width: number }[]
+  readonly memory: number
+  readonly trouble: number
+}
+
+/** Returns the header and the node rows. If not all nodes fit, shows those around the selection, and the visible range in the header. */
+export function nodeRows({ scene, chosen, moreBy }: NodeTableInput, area: Area, style: Style): readonly StyledRow[] {
+  const { nodes } = scene
+  if (area.rows <= 0) return []
+  const room = area.rows - 1
+  const from = firstShown(nodes, chosen, room)
+  const shown = nodes.slice(from, from + room)
+  const hidden = nodes.length - shown.length
+  const more = hidden > 0 ? [span(` ${from + 1}-${from + shown.length} of ${nodes.length}, more: ${moreBy}`, 'accent')] : []
+  const hasLogs = nodes.some(({ strip }) => strip !== null)
+  // The overflow notice takes space only in the header row, above the log strips.
+  const cells = area.columns - (more.length === 0 ? 0 : rowWidth(more) + 1)
+  const columns = fitColumns(columnsOf(nodes), cells, Math.min(cells, area.columns - 2 - MIN_STRIP_CELLS), hasLogs)
+  const head = headerRow(columns)
+  const stripCells = area.columns - rowWidth(head) - 2
+  const windows = stripWindows(nodes, stripCells)
+  const rows = shown.map((node) => {
+    const row = nodeRow(node, columns, node.id === chosen, style)
+    if (stripCells < MIN_STRIP_CELLS) return fitRow(row, area.columns)
+    const strip =
+      node.strip === null && scene.ring !== null
+        ? ringShareRow(node, scene.ring, stripCells, style)
+        : logStripRow(node, windows.get(logNameOf(node)), scene.nowNs, style)
+    return strip.length === 0 ? fitRow(row, area.columns) : fitRow([...row, span('  '), ...strip], area.columns)
+  })
+  const title = stripCells < MIN_STRIP_CELLS ? '' : stripTitle(scene, commonFirstIndex(windows), stripCells - rowWidth(more))
+  const names = title === '' ? head : [...head, span(`  ${title}`, 'dim')]
+  return [more.length === 0 ? fitRow(names, area.columns) : justifyRow(names, more, area.columns), ...rows]
+}
+
+/** Returns the first visible log index if all logs share it, or else 1. */
+function commonFirstIndex(windows: ReadonlyMap<string, StripWindow>): number {
+  const firsts = new Set([...windows.values()].map(({ first }) => first))
+  const [first = 1] = firsts
+  return firsts.size === 1 ? first : 1
+}
+
+/** Returns the longest heading for the strip column that fits. */
+function stripTitle({ nodes, ring }: NodeTableInput['scene'], first: number, cells: number): string {
+  const logs = nodes.some(({ strip }) => strip !== null)
+  const titles = logs ? [...(first > 1 ? [`log from ${first}`] : []), 'log'] : ring === null ? [] : ['share of the ring', 'share']
+  return titles.find((title) => title.length <= cells) ?? ''
+}
+
+/**
+ * Drops whole columns, because a truncated number would mislead: memory first, then facts from the right. `room` is the width that leaves
+ * space for the strip. Facts are dropped for a log strip, which shows lag itself, but not for a ring strip.
+ */
+function fitColumns(columns: ColumnWidths, cells: number, room: number, hasLogs: boolean): ColumnWidths {
+  const minimums = hasLogs ? [MIN_FACT_COLUMNS, 0] : [columns.facts.length]
+  const beside = minimums
+    .map((minFacts) => dropColumns(columns, room, minFacts))
+    .find((candidate) => rowWidth(headerRow(candidate)) <= room)
+  return beside ?? dropColumns(columns, cells, 0)
+}
+
+function dropColumns(columns: ColumnWidths, cells: number, minFacts: number): ColumnWidths {
+  let current = columns
+  while (rowWidth(headerRow(current)) > cells && (current.memory > 0 || current.facts.length > minFacts)) {
+    current = current.memory > 0 ? { ...current, memory: 0 } : { ...current, facts: current.facts.slice(0, -1) }
+  }
+  return current
+}
+
+/** Returns the scroll offset that keeps the selected node visible, or the leader if none is selected. */
+function firstShown(nodes: readonly NodeScene[], chosen: string | null, room: number): number {
+  if (chosen === null) {
+    const leaderIndex = nodes.findIndex(({ state, weight }) => state === 'live' && weight === 'lead')
+    return Math.max(0, leaderIndex - room + 1)
+  }
+  const at = Math.max(
+    0,
+    nodes.findIndex(({ id }) => id === chosen),
+  )
+  return Math.max(0, Math.min(nodes.length - room, at - Math.floor(room / 2)))
+}
+
+function columnsOf(nodes: readonly NodeScene[]): ColumnWidths {
+  const widest = (texts: readonly string[], minimum: number): number => Math.max(minimum, ...texts.map(textWidth))
+  const named = nodes.find(({ facts }) => facts.length > 0)?.facts ?? []
+  const troubles = widest(nodes.map(localFaultText), 0)
+  const trouble = troubles === 0 ? 0 : Math.min(MAX_LOCAL_FAULT_CELLS, Math.max(LOCAL_FAULT_HEADING.length, troubles))
+  return {
+    id: widest(
+      nodes.map(({ id }) => id),
+      4,
+    ),
+    state: widest(
+      nodes.map(({ state }) => state),
+      5,
+    ),
+    role: widest(
+      nodes.map(({ role }) => role ?? ''),
+      ROLE_CELLS,
+    ),
+    facts: named.map(({ name }, at) => ({ name, width: widest([name, ...nodes.map(({ facts }) => facts[at]?.value ?? '')], 1) })),
+    memory: 6,
+    trouble,
+  }
+}
+
+function headerRow(columns: ColumnWidths): StyledRow {
+  const facts = columns.facts.map(({ name, width }) => ` ${name.padStart(width)}`).join('')
+  const memory = columns.memory === 0 ? '' : ` ${'memory'.padStart(columns.memory)}`
+  const trouble = columns.trouble === 0 ? '' : `  ${LOCAL_FAULT_HEADING.padEnd(columns.trouble)}`
+  const text = `     ${'node'.padEnd(columns.id)} ${'state'.padEnd(columns.state)} ${'role'.padEnd(columns.role)}${facts}${memory}${trouble}`
+  return [span(text, 'dim')]
+}
+
+function nodeRow(node: NodeScene, columns: ColumnWidths, chosen: boolean, style: Style): StyledRow {
+  const { sign: name, tone } = nodeGlyph(node)
+  const textTone = node.state === 'live' ? 'plain' : 'dim'
+  const spans: Span[] = [
+    span(chosen ? ` ${glyphFor('chosen', style)} ` : '   ', 'accent'),
+    span(`${glyphFor(name, style)} `, tone),
+    span(node.id.padEnd(columns.id), chosen ? 'reverse' : node.weight === 'lead' && node.state === 'live' ? 'bold' : 'plain'),
+    span(` ${node.state.padEnd(columns.state)}`, node.state === 'live' ? 'plain' : tone),
+    span(
+      ` ${ellipsize(printable(node.role ?? ''), columns.role).padEnd(columns.role)}`,
+      textTone === 'plain' && node.weight === 'lead' ? 'bold' : textTone,
+    ),
+  ]
+  for (const [at, { width }] of columns.facts.entries()) {
+    const fact = node.facts[at]
+    spans.push(span(` ${printable(fact?.value ?? '').padStart(width)}`, fact?.warn === true ? 'warn' : textTone))
+  }
+  if (columns.memory > 0)
+    spans.push(span(` ${(node.rssMb === null ? '' : `${Math.round(node.rssMb)} MB`).padStart(columns.memory)}`, 'dim'))
+  if (columns.trouble > 0) spans.push(span(`  ${ellipsize(localFaultText(node), columns.trouble).padEnd(columns.trouble)}`, 'warn'))
+  return spans
+}
+
+function localFaultText({ disk, clock }: NodeScene): string {
+  return [disk === null ? '' : `disk ${disk}`, clock === null ? '' : `clock ${clock}`]
+    .filter((word) => word !== '')
+    .map(printable)
+    .join(', ')
+}

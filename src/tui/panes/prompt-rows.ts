@@ -1,0 +1,164 @@
+/** The bottom rows of the screen: the input line, completions or errors, and key hints. */
+
+import type { ModeBanner } from '../../protocol/mode.ts'
+import { cutToWidth, ellipsize, printable, textWidth } from '../../util/text-width.ts'
+import { type EditorState, isSearchFailing } from '../prompt/line-editor.ts'
+import type { ScreenState } from '../screen/screen-state.ts'
+import type { BodyView } from '../screen/types.ts'
+import { glyphFor } from '../style/glyphs.ts'
+import { fitRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
+import { viewLabels } from '../views/view-labels.ts'
+
+export interface PromptRow {
+  readonly row: StyledRow
+  /** The cursor's column; null if the input line does not have the focus. */
+  readonly column: number | null
+}
+
+/** Renders the input line, and computes the cursor column from the editor's state. */
+export function promptRow(state: ScreenState, ghost: string | null, columns: number, style: Style): PromptRow {
+  const { editor, focus } = state
+  if (focus === 'filter') {
+    const head = ` / ${printable(currentFilter(state))}`
+    return {
+      row: fitRow([span(' /', 'accent'), span(` ${printable(currentFilter(state))}`)], columns),
+      column: Math.min(columns - 1, textWidth(head)),
+    }
+  }
+  if (focus === 'nodes') {
+    const row = [span(` ${state.node ?? 'no node'} `, 'reverse'), span(editor.line === '' ? '' : ` ${printable(editor.line)}`, 'dim')]
+    return { row: fitRow(row, columns), column: null }
+  }
+  return lineRow(editor, ghost, columns, style)
+}
+
+function currentFilter({ view, views }: ScreenState): string {
+  return views[view]?.filter ?? ''
+}
+
+function lineRow(editor: EditorState, ghost: string | null, columns: number, style: Style): PromptRow {
+  const found = isSearchFailing(editor) ? 'no' : 'search'
+  const glyph = editor.search === null ? `${glyphFor('prompt', style)} ` : `(${found} "${printable(editor.search.query)}") `
+  const head = cutToWidth(glyph, Math.max(0, columns - 8))
+  const room = Math.max(1, columns - textWidth(head) - 1)
+  const line = printable(editor.line)
+  const { from, column } = horizontalScroll(line, printable(editor.line.slice(0, editor.cursor)).length, room)
+  const shown = cutToWidth(line.slice(from), room)
+  const rest = ghost?.startsWith(editor.line) ? ellipsize(printable(ghost.slice(editor.line.length)), room - textWidth(shown)) : ''
+  return { row: [span(head, 'accent'), span(shown, 'bold'), span(rest, 'dim')], column: textWidth(head) + column }
+}
+
+/** Scrolls a long line by half a screen whenever the cursor would pass the right edge. */
+function horizontalScroll(line: string, cursor: number, room: number): { readonly from: number; readonly column: number } {
+  const cursorCells = textWidth(line.slice(0, cursor))
+  if (cursorCells <= room) return { from: 0, column: cursorCells }
+  const half = Math.max(1, Math.floor(room / 2))
+  const hidden = Math.ceil((cursorCells - room) / half) * half
+  const from = cutToWidth(line, hidden).length
+  return { from, column: textWidth(line.slice(from, cursor)) }
+}
+
+/** Shows completions, or else an error, or else the tip. The row is always present, so that the layout does not shift. */
+export function hintRow({ editor, hint }: ScreenState, tip: string, columns: number): StyledRow {
+  if (editor.choice !== null)
+    return fitRow([span('  '), ...completionSpans(editor.choice.candidates, editor.choice.chosen, columns - 2)], columns)
+  if (hint !== null) return fitRow([span(`  ${printable(hint.text).replaceAll('\n', ' ')}`, hint.tone)], columns)
+  return fitRow([span(`  ${tip}`, 'dim')], columns)
+}
+
+/** Pages through the candidates so that the selected one is visible. */
+function completionSpans(candidates: readonly string[], chosen: number, cells: number): StyledRow {
+  let first = 0
+  let width = 0
+  for (let at = 0; at <= chosen; at++) {
+    const next = textWidth(candidates[at] ?? '') + 2
+    if (width + next > cells - 2) {
+      first = at
+      width = 0
+    }
+    width += next
+  }
+  return candidates.slice(first).map((word, at) => span(`${word}  `, first + at === chosen ? 'reverse' : 'plain'))
+}
+
+export interface KeyHintsInput {
+  readonly state: ScreenState
+  readonly views: readonly BodyView[]
+  /** The current mode's banner. */
+  readonly banner: ModeBanner | null
+  /** The lesson's key hints; null outside a lesson. */
+  readonly guide: string | null
+}
+
+export type KeyHint = readonly [key: string, action: string]
+
+export const FILTER_HINTS: readonly KeyHint[] = [
+  ['Enter', 'keeps it'],
+  ['Esc', 'shows everything'],
+  ['!word', 'must not occur'],
+]
+
+/** Width reserved for the other key hints, including the quit key. */
+const OTHER_HINTS_CELLS = 36
+
+/** Names each view if all names fit, or else gives only the range of digits. */
+function viewHints(views: readonly BodyView[], banner: ModeBanner | null, columns: number): readonly KeyHint[] {
+  if (views.length === 0) return []
+  const named: readonly KeyHint[] = [['1', 'lab'], ...views.map((view): KeyHint => [view.digit, viewLabels(view, banner).name])]
+  const width = named.reduce((sum, [key, action]) => sum + key.length + action.length + 3, 0)
+  return width + OTHER_HINTS_CELLS <= columns ? named : [[`1-${views.at(-1)?.digit ?? ''}`, 'views']]
+}
+
+/** Renders the key hints for the current focus. */
+export function keysRow({ state, views, banner, guide }: KeyHintsInput, columns: number, style: Style): StyledRow {
+  return hintsRow(hintsOf(state, viewHints(views, banner, columns), guide, style), state.view, columns)
+}
+
+/** Highlights the key of the current view, and drops hints from the right if they do not fit. */
+export function hintsRow(hints: readonly KeyHint[], view: string, columns: number): StyledRow {
+  const spans: Span[] = []
+  for (const [key, action] of hints) {
+    const next: readonly Span[] = [
+      span(spans.length === 0 ? ' ' : '  '),
+      span(key, key === view ? 'reverse' : 'accent'),
+      span(action === '' ? '' : ` ${action}`, 'dim'),
+    ]
+    if (rowWidth([...spans, ...next]) > columns) break
+    spans.push(...next)
+  }
+  return spans
+}
+
+function hintsOf({ focus, help, editor }: ScreenState, digits: readonly KeyHint[], guide: string | null, style: Style): readonly KeyHint[] {
+  const arrows = style.ascii ? 'up/down' : '↑↓'
+  if (help !== null)
+    return [
+      ['Esc', 'closes help'],
+      [style.ascii ? 'left/right' : '←→', 'other topics'],
+    ]
+  switch (focus) {
+    case 'filter':
+      return FILTER_HINTS
+    case 'nodes':
+      return [
+        [arrows, 'node'],
+        ['k', 'kill'],
+        ['r', 'restart'],
+        ['s', 'sleep'],
+        ['p', 'isolate'],
+        ['h', 'heal'],
+        ['i', 'prompt'],
+        ['?', 'help'],
+      ]
+    case 'prompt': {
+      if (editor.search !== null)
+        return [['ctrl-r', 'older'], ...(isSearchFailing(editor) ? [] : [['Enter', 'runs it'] as const]), ['Esc', 'gives up']]
+      // A lesson's hints take much of the row, so put the quit key before the views.
+      const quitHint: KeyHint = ['ctrl-d', 'leaves']
+      const nodes: KeyHint = ['Esc', 'nodes']
+      const primary: readonly KeyHint[] =
+        guide === null ? [['?', 'help'], nodes, ...digits, quitHint] : [[guide, ''], ['?', 'help'], quitHint, nodes, ...digits]
+      return [...primary, ['Space', 'freezes'], ['Tab', 'completes'], ['/', 'filter'], ['PgUp', 'scrolls']]
+    }
+  }
+}

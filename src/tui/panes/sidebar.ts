@@ -1,0 +1,90 @@
+/** The sidebar of a wide screen: network topology, throughput and latency charts, active faults and invariants. */
+
+import type { Scene } from '../../events/scene/scene.ts'
+import { printable } from '../../util/text-width.ts'
+import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
+import { peakValue, type SparkValue, sparkRows } from '../draw/sparkline.ts'
+import type { Area } from '../screen/types.ts'
+import { glyphFor, invariantGlyph } from '../style/glyphs.ts'
+import { fitRow, justifyRow, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
+import type { TopologyScene } from './topology/side-labels.ts'
+import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
+
+type SidebarScene = Pick<Scene, 'tempo' | 'faults' | 'invariants'>
+
+/** The charts are hidden until this many samples have operations. */
+const MIN_CHART_SAMPLES = 4
+/** Two charts need a title and one row each. */
+const MIN_CHART_ROWS = 4
+const MAX_TOPOLOGY_ROWS = 10
+
+/** The charts get the height that the other sections leave. A section that does not fit is truncated with a count. */
+export function sidebarRows(scene: SidebarScene & TopologyScene, area: Area, style: Style): readonly StyledRow[] {
+  const faults = faultRows(scene.faults, area.columns, style)
+  const invariantLines = invariantRows(scene, area.columns, style)
+  const room = Math.max(2, Math.min(MAX_TOPOLOGY_ROWS, area.rows - faults.length - invariantLines.length - 1))
+  const topology = topologyRows(scene, { columns: area.columns, rows: Math.min(room, area.rows - 1) }, style)
+  const rows: StyledRow[] = [[span('cluster', 'bold'), span(`  ${topologyHint(scene, style)}`, 'dim')], ...topology]
+  const remaining = area.rows - rows.length - faults.length - invariantLines.length
+  if (remaining >= MIN_CHART_ROWS && isBusy(scene, area.columns)) {
+    rows.push(...chartRows(scene, area.columns, Math.max(1, Math.min(6, Math.floor((remaining - 2) / 2))), style))
+  }
+  for (const section of [faults, invariantLines]) {
+    const free = area.rows - rows.length
+    if (section.length === 0 || free < 2) continue
+    rows.push(...truncateSection(section, free))
+  }
+  return rows
+}
+
+/** Whether enough samples in the charts' time span have completed operations. */
+function isBusy({ tempo }: SidebarScene, columns: number): boolean {
+  return tempo.slice(-columns * 2).filter((point) => opsPerSecond(point) > 0).length >= MIN_CHART_SAMPLES
+}
+
+function truncateSection(section: readonly StyledRow[], rows: number): readonly StyledRow[] {
+  const hidden = section.length - rows + 1
+  return hidden < 2 ? section : [...section.slice(0, rows - 1), [span(`  and ${hidden} more`, 'dim')]]
+}
+
+function chartRows({ tempo }: SidebarScene, columns: number, height: number, style: Style): readonly StyledRow[] {
+  const newest = tempo.at(-1)
+  const rates = tempo.map(opsPerSecond)
+  const p99s = tempo.map(({ p99Ms }) => p99Ms)
+  const cells = columns
+  const head = (name: string, now: string, values: readonly SparkValue[], unit: string): StyledRow => {
+    const max = peakValue(values.slice(-cells * 2))
+    return justifyRow(
+      [span(name, 'bold'), span(` ${now}`, 'accent')],
+      max > 0 ? [span(`highest ${unit === 'ms' ? `${formatLatencyMs(max)} ms` : max}`, 'dim')] : [],
+      columns,
+    )
+  }
+  const chart = (values: readonly SparkValue[], tone: Tone): readonly StyledRow[] =>
+    sparkRows(values, cells, height, style).map((text) => [span(text, tone)])
+  const now = newest === undefined ? '' : `${opsPerSecond(newest)} ops/s`
+  const latency =
+    newest?.p99Ms === null || newest === undefined
+      ? ''
+      : `p50 ${formatLatencyMs(newest.p50Ms ?? 0)}  p99 ${formatLatencyMs(newest.p99Ms)} ms`
+  return [head('throughput', now, rates, 'ops'), ...chart(rates, 'hue0'), head('latency', latency, p99s, 'ms'), ...chart(p99s, 'hue1')]
+}
+
+function faultRows(faults: readonly string[], columns: number, style: Style): readonly StyledRow[] {
+  if (faults.length === 0) return []
+  return [
+    [span('broken now', 'bold'), span('  recover undoes it', 'dim')],
+    ...faults.map((text) => fitRow([span(`${glyphFor('fault', style)} ${printable(text)}`, 'warn')], columns)),
+  ]
+}
+
+function invariantRows({ invariants }: SidebarScene, columns: number, style: Style): readonly StyledRow[] {
+  if (invariants.length === 0) return []
+  return [
+    [span('rules', 'bold'), span('  6 shows why', 'dim')],
+    ...invariants.map(({ name, holds }) => {
+      const tone = holds === false ? 'bad' : holds === null ? 'dim' : 'plain'
+      return fitRow([invariantGlyph(holds, style), span(` ${printable(name)}`, tone)], columns)
+    }),
+  ]
+}

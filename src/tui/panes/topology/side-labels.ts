@@ -1,0 +1,130 @@
+/** The labels for one side of a network partition: its leader, and what a client on that side reads for the most recently used key. */
+
+import {
+  type AvailabilityScene,
+  type ReplicaValueList,
+  type SideAvailability,
+  type SideKeyView,
+  sideAvailabilityOf,
+} from '../../../events/partition-availability.ts'
+import type { NetworkSide } from '../../../events/partition-sides.ts'
+import type { Scene } from '../../../events/scene/scene.ts'
+import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { ellipsize, printable } from '../../../util/text-width.ts'
+import { glyphFor } from '../../style/glyphs.ts'
+import { type Style, type StyledRow, span } from '../../style/styled-text.ts'
+
+export type TopologyScene = AvailabilityScene & Pick<Scene, 'bent' | 'led'>
+
+/** Alternative wordings of one label, longest first. The first that fits is shown. */
+export type LabelVariants = readonly [StyledRow, ...StyledRow[]]
+
+/** A read and its result. They are shown in one row, in two, or as `reply` alone, depending on space. */
+export interface ReadLabel {
+  readonly request: StyledRow
+  readonly reply: StyledRow
+  /** The reply with the nodes that hold each value, shown if there is room. */
+  readonly withHolders: StyledRow | null
+  /** Nodes on this side that do not respond. */
+  readonly except: readonly EndpointId[]
+}
+
+export interface SideLabels {
+  /** Whether clients on this side get responses; null if unknown. */
+  readonly answers: boolean | null
+  /** Null if nothing is known about responses. */
+  readonly answer: ReadLabel | null
+  /** Further labels, most important first. */
+  readonly more: readonly LabelVariants[]
+}
+
+/** Maximum width of a key or value. */
+const MAX_VALUE_CELLS = 16
+/** Maximum width of one node's value, which may consist of several siblings. */
+const MAX_SIBLINGS_CELLS = 32
+
+export const NO_ANSWER: StyledRow = [span('no answer', 'bad')]
+
+export function sideLabels(side: NetworkSide, scene: TopologyScene, style: Style): SideLabels {
+  const network = [...blockedPairLabels(side, style), ...oneWayLabels(side)]
+  if (side.groups.length === 0) return { answers: null, answer: null, more: network }
+  const status = sideAvailabilityOf(side, scene)
+  const { answers, except, key } = status
+  const silentNodes: readonly LabelVariants[] =
+    except.length === 0
+      ? []
+      : [[[span(`no answer through ${abbreviateIds(except)}`, 'warn')], [span(`${abbreviateIds(except)}: silent`, 'warn')]]]
+  return {
+    answers,
+    answer: readLabel(status, style),
+    more: [...network, ...leaderLabels(scene, status), ...silentNodes, ...(key === null ? [] : unreadableKeyLabels(key))],
+  }
+}
+
+/** Returns no label for modes without a single leader. */
+function leaderLabels({ facts, led }: TopologyScene, { leads }: SideAvailability): readonly LabelVariants[] {
+  if (facts !== null) return []
+  const word = printable(led.lead)
+  if (leads.length === 0) return [[[span(`no ${word}`, 'warn')]]]
+  return [[[span(`${word}${leads.length === 1 ? '' : 's'} `, 'dim'), span(abbreviateIds(leads), 'bold')]]]
+}
+
+function blockedPairLabels({ shape, groups, apart }: NetworkSide, { ascii }: Style): readonly LabelVariants[] {
+  const [first] = apart
+  if (shape !== 'mesh' || first === undefined) return []
+  const [a, b] = first.map((at) => abbreviateIds(groups[at] ?? []))
+  const more = apart.length > 1 ? `, ${apart.length - 1} pairs more; 3 shows all` : ''
+  return [[[span(`${a} ${ascii ? 'x' : '✗'} ${b}${more}`, 'warn')], [span('not all linked', 'warn')]]]
+}
+
+function oneWayLabels({ oneWaySenders: hears }: NetworkSide): readonly LabelVariants[] {
+  if (hears.length === 0) return []
+  return [[[span(`hears ${abbreviateIds(hears)}, who do not hear it`, 'warn')], [span(`hears ${abbreviateIds(hears)}`, 'warn')]]]
+}
+
+function readLabel({ answers, asking, except, key }: SideAvailability, style: Style): ReadLabel | null {
+  const pending: StyledRow = [span(`asking${style.ascii ? '...' : '…'}`, 'accent')]
+  if (key === null) {
+    if (asking) return { request: [span('do clients get answers?')], reply: pending, withHolders: null, except }
+    if (answers === null) return null
+    return { request: [span('clients get')], reply: answers ? [span('answers', 'good')] : NO_ANSWER, withHolders: null, except }
+  }
+  const { reads, isMerged } = key
+  const name = truncate(key.key)
+  const request: StyledRow = [span(isMerged && reads !== null ? `copies of ${name}:` : `get ${name} ${glyphFor('answer', style)}`)]
+  const withHolders = isMerged && reads !== null && key.holders.length > 0 ? holderSpans(key.holders) : null
+  return { request, withHolders, reply: reads !== null ? [span(formatValues(reads), 'bold')] : asking ? pending : NO_ANSWER, except }
+}
+
+/** Describes the stored copies of a key that cannot be read on this side. */
+function unreadableKeyLabels({ key, reads, copies, isElsewhere }: SideKeyView): readonly LabelVariants[] {
+  if (reads !== null) return []
+  if (isElsewhere) return [[[span(`no server here keeps ${truncate(key)}`)], [span('kept elsewhere')]]]
+  if (copies.every((value) => value === null)) return []
+  const value = span(formatValues(copies))
+  return [
+    [
+      [span(`copies of ${truncate(key)}: `, 'dim'), value],
+      [span('copies: ', 'dim'), value],
+    ],
+  ]
+}
+
+/** Formats values with their holders, as in `eggs on n1 n4 n5`. */
+function holderSpans(holders: SideKeyView['holders']): StyledRow {
+  return holders.flatMap(({ value, ids }, at) => [
+    span(`${at === 0 ? '' : ', '}${truncate(value, MAX_SIBLINGS_CELLS)}`, 'bold'),
+    span(` on ${abbreviateIds(ids)}`, 'dim'),
+  ])
+}
+
+/** Formats the possible values, as in `Oslo` or `Oslo or none`. */
+function formatValues(values: ReplicaValueList): string {
+  const hasValue = values.some((value) => value !== null)
+  return hasValue ? values.map((value) => (value === null ? 'none' : truncate(value))).join(' or ') : 'none'
+}
+
+function truncate(text: string, cells = MAX_VALUE_CELLS): string {
+  return ellipsize(printable(text), cells)
+}

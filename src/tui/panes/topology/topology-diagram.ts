@@ -1,0 +1,211 @@
+/** The network topology diagram: a box around each set of connected nodes, and a gap at each network partition. */
+
+import { type NetworkSide, type NetworkSides, networkSidesOf } from '../../../events/partition-sides.ts'
+import type { NodeScene } from '../../../events/scene/scene.ts'
+import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import type { Area } from '../../screen/types.ts'
+import { glyphFor, nodeGlyph } from '../../style/glyphs.ts'
+import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
+import { NO_ANSWER, type SideLabels, sideLabels, type TopologyScene } from './side-labels.ts'
+import { sideMemberRows, sideMemberWidth } from './side-members.ts'
+
+/** Cells between two boxes. */
+const GAP = 3
+/** Width of a box's borders and padding. */
+const BORDER_CELLS = 4
+/** Wide enough for the text `no answer`. */
+const MIN_BOX_CELLS = 9 + BORDER_CELLS
+/** Maximum number of label rows between a box's node list and its read result. */
+const MAX_LABEL_ROWS = 3
+
+/** Returns at most `area.rows` rows. Two rows are enough for a few sides. */
+export function topologyRows(scene: TopologyScene, area: Area, style: Style): readonly StyledRow[] {
+  const { sides, between } = networkSidesOf(
+    scene.nodes.map(({ id }) => id),
+    scene.bent,
+  )
+  if (sides.length === 0 || area.rows <= 0) return []
+  const bridges = area.rows > 2 ? bridgeRows(between, sides, scene.nodes, style) : []
+  const rows = area.rows - bridges.length
+  const labelled = sides.map((side) => ({ side, words: sideLabels(side, scene, style) }))
+  return [
+    ...(boxedRows(labelled, scene.nodes, { columns: area.columns, rows }, style) ?? listRows(labelled, scene.nodes, rows, style)),
+    ...bridges,
+  ].map((row) => fitRow(row, area.columns))
+}
+
+/** Returns a one-line legend for the diagram. */
+export function topologyHint({ nodes, bent }: TopologyScene, { ascii }: Style): string {
+  const { sides } = networkSidesOf(
+    nodes.map(({ id }) => id),
+    bent,
+  )
+  const isPartlyConnected = sides.some(({ shape }) => shape === 'chain' || shape === 'circle')
+  return isPartlyConnected ? `${ascii ? '-' : '─'} joins those that reach each other` : 'in one frame: they reach each other'
+}
+
+interface LabelledSide {
+  readonly side: NetworkSide
+  readonly words: SideLabels
+}
+
+/** Placement of a read's result in a box: beside the request, below it, or without it. */
+type FooterStyle = 'row' | 'rows' | 'reply'
+const FOOTER_STYLES: readonly FooterStyle[] = ['row', 'rows', 'reply']
+
+/** Lays out as many boxes per row as fit. Returns null if some box cannot be shown. */
+function boxedRows(
+  labelled: readonly LabelledSide[],
+  nodes: readonly NodeScene[],
+  { columns, rows }: Area,
+  style: Style,
+): readonly StyledRow[] | null {
+  const widest = Math.min(labelled.length, Math.floor((columns + GAP) / (MIN_BOX_CELLS + GAP)))
+  for (let perRow = widest; perRow >= 1; perRow--) {
+    const starts = Array.from({ length: Math.ceil(labelled.length / perRow) }, (_, line) => line * perRow)
+    const height = Math.floor(rows / starts.length)
+    if (height < 2) return null
+    for (const foot of FOOTER_STYLES) {
+      const wanted = labelled.map((item) => naturalWidth(item, nodes, foot, style))
+      const widths = starts.flatMap((from) => distributeWidths(wanted.slice(from, from + perRow), columns - GAP * (perRow - 1), perRow))
+      const boxes = labelled.flatMap((item, at) => boxOf(item, nodes, { columns: widths[at] ?? 0, rows: height }, foot, style) ?? [])
+      if (boxes.length === labelled.length)
+        return starts.flatMap((from) => joinBoxes(boxes.slice(from, from + perRow), labelled.slice(from), style))
+    }
+  }
+  return null
+}
+
+/** Returns the box width needed to list all members in one row. */
+function naturalWidth({ side, words: labels }: LabelledSide, nodes: readonly NodeScene[], foot: FooterStyle, style: Style): number {
+  return BORDER_CELLS + Math.max(sideMemberWidth(side, nodes, style), ...footerRows(labels, foot).map(rowWidth))
+}
+
+/** Gives all boxes the same width, unless one needs more and the others can spare it. */
+function distributeWidths(wanted: readonly number[], cells: number, perRow: number): readonly number[] {
+  const equal = Math.floor(cells / perRow)
+  const spare = cells - wanted.reduce((sum, item) => sum + item, 0)
+  if (wanted.length < perRow || spare < 0 || wanted.every((item) => item <= equal)) return wanted.map(() => equal)
+  return wanted.map((item) => item + Math.floor(spare / perRow))
+}
+
+interface SideBox {
+  readonly cells: number
+  readonly head: readonly StyledRow[]
+  readonly foot: readonly StyledRow[]
+  readonly tone: Tone
+}
+
+/** Returns null if the node list or the read result would be truncated. */
+function boxOf(
+  { side, words: labels }: LabelledSide,
+  nodes: readonly NodeScene[],
+  area: Area,
+  wanted: FooterStyle,
+  style: Style,
+): SideBox | null {
+  const cells = area.columns - BORDER_CELLS
+  const foot = footerRows(labels, wanted)
+  const room = area.rows - foot.length
+  const members = sideMemberRows(side, nodes, cells, Math.max(1, room - Math.min(1, labels.more.length)), style)
+  if (room < 1 || members === null || foot.some((row) => rowWidth(row) > cells)) return null
+  const more = labels.more.flatMap((variants) => {
+    const row = variants.find((item) => rowWidth(item) <= cells)
+    return row === undefined ? [] : [row]
+  })
+  const inside = more.slice(0, Math.max(0, Math.min(MAX_LABEL_ROWS, room - members.length)))
+  const placed = appendHolders(foot, labels, cells)
+  const whole = inside.length === 0 ? appendSilentNodes(placed, labels, cells) : placed
+  return { cells: area.columns, head: [...members, ...inside], foot: whole, tone: toneOf(labels) }
+}
+
+/** The border colour. A side that responds, but not for the most recent key, gets the warning tone. */
+function toneOf({ answers, answer }: SideLabels): Tone {
+  if (answers === null) return 'dim'
+  if (!answers) return 'bad'
+  return answer?.reply === NO_ANSWER ? 'warn' : 'good'
+}
+
+/** Adds the nodes that hold each value to the read result, if they fit. */
+function appendHolders(foot: readonly StyledRow[], { answer }: SideLabels, cells: number): readonly StyledRow[] {
+  const last = foot.at(-1)
+  if (last === undefined || answer === null || answer.withHolders === null) return foot
+  const longer: StyledRow = [...last.slice(0, -answer.reply.length), ...answer.withHolders]
+  return rowWidth(longer) <= cells ? [...foot.slice(0, -1), longer] : foot
+}
+
+/** Appends the unresponsive nodes to the read result, for boxes with no room for a separate row. */
+function appendSilentNodes(foot: readonly StyledRow[], { answer }: SideLabels, cells: number): readonly StyledRow[] {
+  if (answer === null || answer.except.length === 0) return foot
+  const longer: StyledRow = [...(foot.at(-1) ?? []), span(`, not through ${abbreviateIds(answer.except)}`, 'warn')]
+  return rowWidth(longer) <= cells ? [...foot.slice(0, -1), longer] : foot
+}
+
+function footerRows({ answer }: SideLabels, wanted: FooterStyle): readonly StyledRow[] {
+  if (answer === null) return [[]]
+  const { request: asked, reply } = answer
+  return wanted === 'row' ? [[...asked, span(' '), ...reply]] : wanted === 'rows' ? [asked, reply] : [reply]
+}
+
+/** Joins boxes side by side at equal height, with a cross or a one-way arrow in each gap. */
+function joinBoxes(boxes: readonly SideBox[], labelled: readonly LabelledSide[], style: Style): readonly StyledRow[] {
+  const height = Math.max(...boxes.map(({ head, foot }) => head.length + foot.length))
+  return Array.from({ length: height }, (_, at) =>
+    boxes.flatMap(({ cells, head, foot, tone }, place): StyledRow => {
+      const row = head[at] ?? foot[at - height + foot.length] ?? []
+      const edge = at === 0 ? 'top' : at === height - 1 ? 'bottom' : 'middle'
+      const gap = place === 0 ? [] : [gapOf(labelled[place - 1], labelled[place], at === Math.floor((height - 1) / 2), style)]
+      return [...gap, ...withBorder(row, cells, edge, tone, style)]
+    }),
+  )
+}
+
+const BORDER = { top: ['╭', '─', '╮'], middle: ['│', ' ', '│'], bottom: ['╰', '─', '╯'] } as const
+const ASCII_BORDER = { top: ['+', '-', '+'], middle: ['|', ' ', '|'], bottom: ['+', '-', '+'] } as const
+
+function withBorder(row: StyledRow, cells: number, edge: keyof typeof BORDER, tone: Tone, { ascii }: Style): StyledRow {
+  const [left, line, right] = (ascii ? ASCII_BORDER : BORDER)[edge]
+  const free = cells - BORDER_CELLS - rowWidth(row)
+  if (row.length === 0) return [span(`${left}${line.repeat(cells - 2)}${right}`, tone)]
+  return [span(`${left} `, tone), ...row, span(` ${line.repeat(Math.max(0, free))}${right}`, tone)]
+}
+
+function gapOf(before: LabelledSide | undefined, after: LabelledSide | undefined, shown: boolean, style: Style): Span {
+  if (!shown) return span(' '.repeat(GAP))
+  const hears = (item: LabelledSide | undefined, other: LabelledSide | undefined): boolean =>
+    item?.side.oneWaySenders.some((id) => other?.side.groups.flat().includes(id) === true) === true
+  if (hears(after, before)) return span(style.ascii ? ' > ' : ' → ', 'warn')
+  if (hears(before, after)) return span(style.ascii ? ' < ' : ' ← ', 'warn')
+  return span(` ${style.ascii ? 'x' : '✗'} `, 'bad')
+}
+
+/** The fallback for many small sides: one row per side, and a count of those that do not fit. */
+function listRows(labelled: readonly LabelledSide[], nodes: readonly NodeScene[], rows: number, style: Style): readonly StyledRow[] {
+  const shownCount = labelled.length <= rows ? rows : rows - 1
+  const lines = labelled.slice(0, shownCount).map(({ side, words: labels }): StyledRow => {
+    const members = sideMemberRows(side, nodes, 40, 1, style)?.[0] ?? []
+    return [span(' '), ...members, span('   '), ...footerRows(labels, 'row').flat()]
+  })
+  const left = labelled.slice(shownCount)
+  const silent = left.filter(({ words: labels }) => labels.answers === false).length
+  return left.length === 0
+    ? lines
+    : [...lines, [span(` and ${left.length} more sides`, 'warn'), span(silent === 0 ? '' : `, ${silent} without an answer`, 'dim')]]
+}
+
+function bridgeRows(
+  between: NetworkSides['between'],
+  sides: readonly NetworkSide[],
+  nodes: readonly NodeScene[],
+  style: Style,
+): readonly StyledRow[] {
+  const [first] = between
+  if (first === undefined) return []
+  const node = nodes.find(({ id }) => id === first.id)
+  const { sign: name, tone } = node === undefined ? ({ sign: 'plain', tone: 'plain' } as const) : nodeGlyph(node)
+  const alike = between.filter((item) => item.sides.join() === first.sides.join()).map(({ id }) => id)
+  const reached = first.sides.length === sides.length ? (sides.length === 2 ? 'both sides' : 'every side') : `${first.sides.length} sides`
+  return [
+    [span(` ${glyphFor(name, style)} `, tone), span(alike.join(' ')), span(` reach${alike.length === 1 ? 'es' : ''} ${reached}`, 'dim')],
+  ]
+}

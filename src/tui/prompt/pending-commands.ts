@@ -1,0 +1,149 @@
+/**
+ * Tracks submitted commands until they end. Commands run concurrently, except that lines pasted together form a script and run in order.
+ */
+
+import type { Answer } from '../../lab/answer-types.ts'
+import { tryParse } from '../../lab/language/parser/parse-errors.ts'
+import { tokenize } from '../../lab/language/parser/tokenizer.ts'
+import type { SessionCounts } from '../session/exit-summary.ts'
+import type { LabPort } from '../session/lab-port.ts'
+import { isQuitCommand } from './input-line.ts'
+
+export const MAX_PENDING = 1000
+
+export type CommandOutcome =
+  | { readonly type: 'answer'; readonly answer: Answer }
+  | { readonly type: 'lines'; readonly lines: readonly string[] }
+  | { readonly type: 'error'; readonly error: unknown }
+  /** The user stopped waiting. `asked` is true if the command had already been sent to the lab. */
+  | { readonly type: 'stopped'; readonly asked: boolean }
+
+export interface PendingCommand {
+  readonly line: string
+  /** Id shared by lines that were submitted together. Stopping one of them drops the rest. */
+  readonly script: number
+  readonly sinceMs: number
+  readonly abort: AbortController
+  /** Whether the command has been sent to the lab, and so may take effect. */
+  asked: boolean
+}
+
+export interface PendingCommandsOptions {
+  readonly lab: LabPort
+  /** Commands handled by the prompt itself; each returns its output lines. */
+  readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
+  readonly tally: SessionCounts
+  /** Monotonic milliseconds. */
+  now(): number
+  remember(line: string): void
+  started(command: PendingCommand): void
+  /** Called exactly once for each started command. */
+  ended(command: PendingCommand, outcome: CommandOutcome): void
+  quit(): void
+  /** Exits to play a lesson, unless `signal` aborts first. Rejects with a usage error if there is no such lesson. */
+  play(lesson: string, signal: AbortSignal): Promise<void>
+}
+
+export class PendingCommands {
+  readonly #options: PendingCommandsOptions
+  #list: readonly PendingCommand[] = []
+  #scriptCount = 0
+  /** Resolves when the newest script, and any script that it waited for, has ended. */
+  #lastScriptDone: Promise<void> = Promise.resolve()
+  #opened: boolean
+
+  constructor(options: PendingCommandsOptions) {
+    this.#options = options
+    const { opened } = options.lab
+    this.#opened = opened === undefined
+    void opened?.then(() => {
+      this.#opened = true
+    })
+  }
+
+  /** Oldest first. */
+  get list(): readonly PendingCommand[] {
+    return this.#list
+  }
+
+  /**
+   * Runs the lines in order as one script; with `follows`, after the previous script. Returns the number of lines accepted: at most
+   * MAX_PENDING may be pending.
+   */
+  submit(lines: readonly string[], follows = false): number {
+    if (!follows) this.#scriptCount++
+    const commands = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#register(line, this.#scriptCount))
+    // Commands typed before the lab is open also run in order, because the user has seen no result yet.
+    const waits = follows || !(this.#opened || lines.every(isQuitCommand))
+    this.#lastScriptDone = (waits ? this.#lastScriptDone : Promise.resolve()).then(() => this.#runInOrder(commands))
+    return commands.length
+  }
+
+  /** Aborts the newest command and all other pending commands of its script. */
+  stopNewest(): void {
+    const newest = this.#list.at(-1)
+    if (newest === undefined) return
+    for (const command of this.#list.filter((other) => other.script === newest.script)) {
+      command.abort.abort()
+      this.#finish(command, { type: 'stopped', asked: command.asked })
+      this.#options.tally[command.asked ? 'unknown' : 'refused']++
+    }
+  }
+
+  /** Aborts all pending commands without reporting an outcome. */
+  abandon(): void {
+    for (const command of this.#list) command.abort.abort()
+  }
+
+  #register(line: string, script: number): PendingCommand {
+    this.#options.remember(line)
+    const command = { line, script, sinceMs: this.#options.now(), abort: new AbortController(), asked: false }
+    this.#list = [...this.#list, command]
+    this.#options.started(command)
+    return command
+  }
+
+  async #runInOrder(commands: readonly PendingCommand[]): Promise<void> {
+    for (const command of commands) {
+      if (!command.abort.signal.aborted) await this.#run(command)
+    }
+  }
+
+  async #run(command: PendingCommand): Promise<void> {
+    const { line, abort } = command
+    const { lab, locals, tally } = this.#options
+    if (isQuitCommand(line)) return this.#options.quit()
+    try {
+      const lesson = parsePlayCommand(line)
+      if (lesson !== null) return await this.#options.play(lesson, abort.signal)
+      const local = locals.get(line)
+      if (local !== undefined) {
+        this.#finish(command, { type: 'lines', lines: await local() })
+        return
+      }
+      await lab.opened
+      if (abort.signal.aborted) return
+      command.asked = true
+      const answer = await lab.do(line, { signal: abort.signal })
+      if (this.#finish(command, { type: 'answer', answer })) tally[answer.status]++
+    } catch (error) {
+      if (this.#finish(command, { type: 'error', error })) tally.refused++
+    }
+  }
+
+  /** Returns false if the command had already finished. */
+  #finish(command: PendingCommand, outcome: CommandOutcome): boolean {
+    if (!this.#list.includes(command)) return false
+    this.#list = this.#list.filter((other) => other !== command)
+    this.#options.ended(command, outcome)
+    return true
+  }
+}
+
+/** Returns the lesson name from `play LESSON`, or null for any other line. The lab reports malformed `play` commands. */
+function parsePlayCommand(line: string): string | null {
+  const tokenized = /^play\s/.test(line) ? tryParse(() => tokenize(line)) : null
+  if (tokenized?.ok !== true || tokenized.value.tokens.length !== 2) return null
+  const lesson = tokenized.value.tokens[1]
+  return lesson?.kind === 'word' || lesson?.kind === 'quoted' ? lesson.text : null
+}

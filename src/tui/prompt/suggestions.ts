@@ -1,0 +1,126 @@
+/** Guidance for new users: the welcome banner, the suggested next command, and the tip below the prompt. */
+
+import { networkSidesOf } from '../../events/partition-sides.ts'
+import type { Scene } from '../../events/scene/scene.ts'
+import { formatFaultTolerance } from '../../modes/shared/fault-tolerance-label.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import { wrapWords } from '../../util/text-width.ts'
+import type { EditorState } from './line-editor.ts'
+import type { TourProgress } from './tour-tracker.ts'
+
+const NUMBER_NAMES = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine']
+
+/** The welcome banner, shown until the first fault. */
+export function bannerLines({ banner, nodes, faultCount }: Scene, columns: number): readonly string[] {
+  if (banner === null || faultCount > 0) return []
+  const count = nodes.filter(({ id }) => isNode(id)).length
+  const servers = count === 1 ? 'One server keeps one store.' : `${NUMBER_NAMES[count] ?? count} servers ${banner.claim}.`
+  return wrapWords(`${servers} Try: ${banner.tries.join(' · ')}. New to this? learn`, Math.max(10, columns - 2))
+}
+
+/** Reads the key that both sides of the partition wrote. */
+const READ_AFTER_HEAL = 'get trip'
+
+/** The tour's steps after those of the banner: partition the network, then heal it. */
+const PARTITION = 'partition halves'
+const HEAL = 'heal'
+const MIN_NODES_TO_PARTITION = 3
+
+/** All commands that the tour may suggest, except `recover` and `check`. */
+export function tourSteps(scene: Scene): readonly string[] {
+  return [
+    ...(scene.banner?.tries ?? []),
+    PARTITION,
+    HEAL,
+    ...conflictingWriteSteps(scene),
+    ...(scene.banner?.partsApart === true ? [READ_AFTER_HEAL] : []),
+  ]
+}
+
+/**
+ * Suggests conflicting writes on two sides of a partition. They use two clients, because one client would supersede its own write. There
+ * are no steps if a third node still connects the two sides.
+ */
+function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly string[] {
+  if (banner?.partsApart !== true) return []
+  const cut = new Set(bent.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))
+  const isBlocked = (a: string, b: string): boolean => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`)
+  const ids = nodes.map(({ id }) => id).filter(isNode)
+  const pair = bent.find(
+    ({ from, to }) =>
+      isNode(from) &&
+      isNode(to) &&
+      isBlocked(from, to) &&
+      ids.every((id) => id === from || id === to || isBlocked(id, from) || isBlocked(id, to)),
+  )
+  return pair === undefined ? [] : [`put trip Rome as=c1 via=${pair.from}`, `put trip Oslo as=c2 via=${pair.to}`, 'heal']
+}
+
+/** Returns the tour's next command, or null: the banner's three, a partition, recovery if needed, and `check` once all is repaired. */
+export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgress): string | null {
+  const { banner, faultCount, faults, observed, predicted } = scene
+  if (lesson !== null) return `play ${lesson}`
+  if (banner === null || observed === null) return null
+  const conflictStep = conflictingWriteSteps(scene).find((line) => !tried.has(line))
+  if (conflictStep !== undefined) return conflictStep
+  const wroteConflict = [...tried].some((line) => line.startsWith('put trip '))
+  if (faults.length === 0 && wroteConflict && !tried.has(READ_AFTER_HEAL)) return READ_AFTER_HEAL
+  const next = banner.tries.find((line) => !tried.has(line))
+  const touring = tried.size > 0 || faultCount === 0
+  // Suggest `recover` early only for a predicted outage. An outage that is merely observed may be just an election.
+  if (predicted?.state === 'unhealthy' && faults.length > 0) return 'recover'
+  if (faultCount > 0 && faults.length === 0 && !checked && observed.state === 'healthy') return 'check'
+  if (touring && next !== undefined) return next
+  if (tried.size > 0 && observed.state !== 'unhealthy') {
+    if (faults.length === 0 && !tried.has(PARTITION) && scene.nodes.filter(({ id }) => isNode(id)).length >= MIN_NODES_TO_PARTITION)
+      return PARTITION
+    if (tried.has(PARTITION) && !tried.has(HEAL) && isPartitioned(scene)) return HEAL
+  }
+  return observed.state === 'unhealthy' && faults.length > 0 ? 'recover' : null
+}
+
+function isPartitioned({ nodes, bent }: Scene): boolean {
+  return (
+    networkSidesOf(
+      nodes.map(({ id }) => id),
+      bent,
+    ).sides.length > 1
+  )
+}
+
+/**
+ * Returns the full line to show as dim ghost text: the suggestion on an empty line, or else the newest history entry with the typed prefix.
+ */
+export function ghostText({ line, cursor, history, at, search, choice }: EditorState, suggestion: string | null): string | null {
+  if (search !== null || choice !== null) return null
+  if (line === '') return at === history.length ? suggestion : null
+  if (cursor !== line.length || at !== history.length) return null
+  return history.findLast((entry) => entry.length > line.length && entry.startsWith(line)) ?? null
+}
+
+/** Plain-language versions of the verdicts. */
+const VERDICT_TIPS = {
+  valid: 'the store kept its promises',
+  invalid: 'the store broke a promise: check says which',
+  unknown: 'nobody can say whether it kept its promises',
+} as const
+
+/** Returns a tip on what to do next that fits in 80 columns, or an empty string. */
+export function tipText(scene: Scene, { checked, verdict }: TourProgress): string {
+  const { observed, predicted, faults, faultCount, banner } = scene
+  if (observed === null) return ''
+  if (faults.length === 0) {
+    const checkTip = faultCount > 0 && !checked ? 'check says whether the store kept its promises' : ''
+    const tip = verdict === null ? checkTip : VERDICT_TIPS[verdict]
+    return tip === '' ? '' : `${tip} · save FILE keeps this as a lab`
+  }
+  if (conflictingWriteSteps(scene).length > 0) return 'each side goes on alone: write on both, as two people; heal lets them meet'
+  if (observed.state === 'unhealthy') return 'restart, wake or heal what is missing, one by one; recover undoes everything'
+  // Use the prediction, because observed health lags: it still counts recent responses.
+  if (predicted?.state === 'unhealthy')
+    return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few are left to go on'} · recover undoes everything`
+  if (isPartitioned(scene)) return 'each frame shows what a client gets on that side · heal joins them'
+  // Do not claim that the next failure stops the store: with per-key replicas only some keys become unavailable, and some may be already.
+  const tolerance = `it ${formatFaultTolerance(predicted?.spare ?? 0, 'broken')}`
+  return observed.state === 'degraded' ? `${tolerance} · recover undoes everything` : 'recover undoes everything'
+}

@@ -1,0 +1,65 @@
+/** Tracks the user's progress through the introductory tour: the steps tried, and the verdicts since the last fault. */
+
+import type { LabEvent } from '../../lab/answer-types.ts'
+import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'
+
+type VerdictName = VerdictCoverage['verdict']
+
+/** The state that determines the next suggestion. */
+export interface TourProgress {
+  /** Suggested commands that the user has submitted. */
+  readonly tried: ReadonlySet<string>
+  /** Whether any check has run since the last fault. */
+  readonly checked: boolean
+  /** The worst verdict of a plain `check`, which runs all checkers. Cleared by the next command, which the verdict does not cover. */
+  readonly verdict: VerdictName | null
+  /** The next lesson to suggest; set only directly after `learn`. */
+  readonly lesson: string | null
+}
+
+const VERDICTS_WORST_FIRST: readonly VerdictName[] = ['invalid', 'unknown', 'valid']
+
+export class TourTracker {
+  readonly #nextLesson: () => Promise<string | null>
+  readonly #tried = new Set<string>()
+  #checked = false
+  #isFullCheck = false
+  #verdict: VerdictName | null = null
+  #lesson: string | null = null
+  #submittedCount = 0
+
+  constructor(nextLesson: () => Promise<string | null>) {
+    this.#nextLesson = nextLesson
+  }
+
+  get progress(): TourProgress {
+    return { tried: this.#tried, checked: this.#checked, verdict: this.#verdict, lesson: this.#lesson }
+  }
+
+  onSubmit(line: string, steps: readonly string[]): void {
+    if (steps.includes(line)) this.#tried.add(line)
+    this.#isFullCheck = line === 'check'
+    this.#verdict = null
+    this.#lesson = null
+    this.#submittedCount++
+    if (line === 'learn') void this.#offerLesson(this.#submittedCount)
+  }
+
+  /** Looks up the next lesson on disk, and discards the result if another line was submitted in the meantime. */
+  async #offerLesson(submittedAt: number): Promise<void> {
+    const lesson = await this.#nextLesson()
+    if (submittedAt === this.#submittedCount) this.#lesson = lesson
+  }
+
+  onEvent({ type, verdict }: LabEvent): void {
+    if (type === 'fault') {
+      this.#checked = false
+      this.#verdict = null
+    }
+    if (type !== 'check') return
+    this.#checked = true
+    if (!this.#isFullCheck) return
+    const { verdict: latest } = verdict as { readonly verdict: VerdictName }
+    this.#verdict = VERDICTS_WORST_FIRST.find((candidate) => candidate === latest || candidate === this.#verdict) ?? null
+  }
+}

@@ -1,0 +1,34 @@
+/** Parses a line of events.jsonl, and adds display text to events that were recorded without it. */
+
+import { validateEvent } from '../../events/event-schema.ts'
+import type { LabEvent } from '../../history/event-types.ts'
+
+/** Returns null for a malformed line, such as the truncated last line of a killed run. */
+export function parseEventLine(line: string): LabEvent | null {
+  const event = validateEvent(tryParseJson(line))
+  return event === null ? null : withText(event)
+}
+
+function tryParseJson(line: string): unknown {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return null
+  }
+}
+
+/** Adds text to check and block events. A live lab reports these by other means, but a replay has only the events. */
+function withText(event: LabEvent): LabEvent {
+  if (event.text !== undefined) return event
+  if (event.type === 'check') return withCheckText(event)
+  if (event.type !== 'block' || typeof event.heading !== 'string') return event
+  const failed = event.status === 'failed'
+  return { ...event, text: `${event.status === 'begun' ? '' : `${event.status}: `}${event.heading}`, ...(failed ? { failed } : {}) }
+}
+
+function withCheckText(event: LabEvent): LabEvent {
+  const { name, verdict: found } = event
+  if (typeof found !== 'object' || found === null || !('verdict' in found)) return event
+  const why = 'why' in found && found.why !== '' ? `: ${found.why}` : ''
+  return { ...event, text: `${name} ${found.verdict}${why}`, ...(found.verdict === 'invalid' ? { failed: true } : {}) }
+}

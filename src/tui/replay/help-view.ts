@@ -1,0 +1,45 @@
+/** The replay's help view: key bindings, timeline glyphs and the list of views. */
+import type { Scene } from '../../events/scene/scene.ts'
+import { definitionRows } from '../draw/cells.ts'
+import type { BodyView } from '../screen/types.ts'
+import { glyphFor } from '../style/glyphs.ts'
+import type { Style } from '../style/styled-text.ts'
+import { sheetTitle, sheetView } from '../views/sheet.ts'
+import { viewHelpEntry } from '../views/view-labels.ts'
+import { HELP_VIEW } from './playback-state.ts'
+
+const KEY_CELLS = 17
+
+export function replayHelpView(views: readonly BodyView[]): BodyView {
+  return sheetView({
+    digit: HELP_VIEW,
+    name: 'help',
+    help: '',
+    begins: 'top',
+    sheet: ({ scene, area, style }) => ({
+      head: [sheetTitle('help', ['a recorded run; nothing here can be broken any more'], style), []],
+      body: helpEntries(views, scene, style).flatMap(([keys, description]) => definitionRows(keys, description, KEY_CELLS, area.columns)),
+      foot: [],
+    }),
+  })
+}
+
+function helpEntries(views: readonly BodyView[], { banner, led }: Scene, style: Style): readonly (readonly [string, string])[] {
+  const glyphs = (['fault', 'undone', 'lead', 'unhealthy'] as const).map((name) => glyphFor(name, style)).join(' ')
+  const [horizontal, vertical] = style.ascii ? ['left, right', 'up, down'] : ['← →', '↑ ↓']
+  return [
+    ['Space', 'plays and pauses; from the end it begins again'],
+    [horizontal, `to the event before or after: a fault, a change of health, a new ${led.lead}, a failure`],
+    ['n p', 'to the next or the last fault or failure'],
+    ['b', 'to the moment before it broke: a failed expectation, a broken rule, an invalid check'],
+    [', .', 'back and on by 100 ms; so do ctrl and alt with an arrow'],
+    [vertical, 'faster and slower, from a quarter to sixteen times'],
+    ['Home End', 'the beginning and the end'],
+    [glyphs, `below the band: a fault, undone, a new ${led.lead}, a failure`],
+    ['/', 'shows only what has these words; !word only what has it not'],
+    ['PgUp PgDn', 'scroll'],
+    ['q Esc ctrl-c', 'leave; Esc in a view goes back to the lab'],
+    ['1 lab', 'nodes, transcript and curves as they were'],
+    ...views.map((view) => viewHelpEntry(view, banner)),
+  ]
+}

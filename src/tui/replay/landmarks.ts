@@ -1,0 +1,94 @@
+/** Landmarks are the moments that a replay can jump to: faults, repairs, health and leader changes, and failures. */
+
+import type { Scene } from '../../events/scene/scene.ts'
+import type { LabEvent } from '../../history/event-types.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+
+export type LandmarkKind = 'fault' | 'undone' | 'health' | 'leader' | 'failure'
+
+export interface Landmark {
+  /** Nanoseconds since the start of the run. */
+  readonly atNs: number
+  readonly kind: LandmarkKind
+  readonly text: string
+  /** Set only for `health` landmarks. */
+  readonly state?: HealthState
+}
+
+/** Limit on failure landmarks, and separately on all others. Later events can still be played, but not jumped to. */
+export const MAX_LANDMARKS = 20_000
+/** A block failure this soon after another failure has the same cause, and gets no landmark. */
+const SAME_FAILURE_NS = 1_000_000_000
+/** Jumping to the first failure lands this long before it. */
+const FAILURE_LEAD_NS = 100_000_000
+
+/** Returns the landmarks, unsorted, for an event that changed the scene from `before` to `after`. */
+export function landmarksOf(before: Scene, after: Scene, event: LabEvent, previousFailure: Landmark | null): readonly Landmark[] {
+  const atNs = after.nowNs
+  const failure = describeFailure(before, after, event)
+  if (failure !== null) {
+    const isDuplicate = event.type === 'block' && previousFailure !== null && atNs - previousFailure.atNs < SAME_FAILURE_NS
+    return isDuplicate ? [] : [{ atNs, kind: 'failure', text: failure }, ...witnessLandmarks(event, atNs)]
+  }
+  switch (event.type) {
+    case 'fault':
+    case 'undone':
+      return [{ atNs, kind: event.type, text: after.marks.at(-1)?.text ?? event.type }]
+    case 'health': {
+      const { observed } = after
+      if (observed === null || observed === before.observed) return []
+      return [{ atNs, kind: 'health', state: observed.state, text: `${observed.state}: ${observed.why}` }]
+    }
+    case 'cluster': {
+      const { leader, term, led } = after
+      // Ignore a change of term alone: a candidate may have raised it without winning.
+      if (leader === null || leader === before.leader) return []
+      return [{ atNs, kind: 'leader', text: `${leader} leads${term === null ? '' : `, ${led.term} ${term}`}` }]
+    }
+    default:
+      return []
+  }
+}
+
+/** A check runs long after the violation, so add a landmark at the last response in its witness, which is the first wrong one. */
+function witnessLandmarks({ type, name, verdict }: LabEvent, atNs: number): readonly Landmark[] {
+  if (type !== 'check' || typeof verdict !== 'object' || verdict === null || !('witness' in verdict)) return []
+  const times = Array.isArray(verdict.witness) ? verdict.witness.map((line: unknown) => timeOf(line)).filter((ns) => ns !== null) : []
+  const lastNs = times.reduce((latest, ns) => Math.max(latest, ns), -1)
+  if (lastNs < 0 || lastNs >= atNs) return []
+  return [{ atNs: lastNs, kind: 'failure', text: `${name} broken${'why' in verdict ? `: ${verdict.why}` : ''}` }]
+}
+
+function timeOf(line: unknown): number | null {
+  return typeof line === 'object' && line !== null && 'time' in line && typeof line.time === 'number' ? line.time : null
+}
+
+/** Returns null if the event is not a failure. */
+function describeFailure(before: Scene, after: Scene, event: LabEvent): string | null {
+  if (event.failed === true || event.type === 'finding' || event.type === 'exit') return event.text ?? event.type
+  if (event.type === 'answer') return failedExpectation(event)
+  if (event.type !== 'invariants') return null
+  const held = new Set(before.invariants.filter(({ holds }) => holds !== false).map(({ name }) => name))
+  const known = new Set(before.invariants.map(({ name }) => name))
+  const broken = after.invariants.find(({ name, holds }) => holds === false && (held.has(name) || !known.has(name)))
+  return broken === undefined ? null : `broken: ${broken.name}: ${broken.why}`
+}
+
+function failedExpectation({ command, answer }: LabEvent): string | null {
+  if (typeof answer !== 'object' || answer === null || !('code' in answer) || answer.code !== 'expected') return null
+  return `${command}${'text' in answer ? `: ${answer.text}` : ''}`
+}
+
+/** Returns null if nothing failed. */
+export function timeBeforeFirstFailure(landmarks: readonly Landmark[]): number | null {
+  const first = landmarks.find(({ kind }) => kind === 'failure')
+  return first === undefined ? null : Math.max(0, first.atNs - FAILURE_LEAD_NS)
+}
+
+export function nextLandmark(landmarks: readonly Landmark[], ns: number, kinds?: readonly LandmarkKind[]): Landmark | null {
+  return landmarks.find(({ atNs, kind }) => atNs > ns && (kinds === undefined || kinds.includes(kind))) ?? null
+}
+
+export function previousLandmark(landmarks: readonly Landmark[], ns: number, kinds?: readonly LandmarkKind[]): Landmark | null {
+  return landmarks.findLast(({ atNs, kind }) => atNs < ns && (kinds === undefined || kinds.includes(kind))) ?? null
+}

@@ -1,0 +1,262 @@
+/**
+ * A seekable recording of a run. One pass over events.jsonl saves a bounded number of scene checkpoints, and a seek replays events from the
+ * nearest one, so the events need not fit in memory.
+ */
+import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
+import { emptyScene, reduceScene, type Scene, startingNode } from '../../events/scene/scene.ts'
+import type { LabEvent } from '../../history/event-types.ts'
+import { ByteLineSplitter } from '../../util/io/byte-line-splitter.ts'
+import type { SceneSource } from '../screen/types.ts'
+import { parseEventLine } from './event-parser.ts'
+import { type Landmark, landmarksOf, MAX_LANDMARKS } from './landmarks.ts'
+
+export interface RecordingLimits {
+  /** Initial distance between checkpoints in bytes: a few hundred events. */
+  readonly spacing: number
+  /** Maximum number of checkpoints. Beyond it, every second one is dropped and the spacing doubles. */
+  readonly places: number
+  /** Events between waypoints, the finer checkpoints in the current segment that make stepping back cheap. */
+  readonly waypoint: number
+}
+
+const DEFAULT_LIMITS: RecordingLimits = { spacing: 64_000, places: 96, waypoint: 200 }
+/** Number of parsed segments (the events between two checkpoints) to cache: the current one and the previous one. */
+const CACHED_SEGMENTS = 2
+
+/** The scene after all events before byte `offset`. */
+interface Checkpoint {
+  readonly offset: number
+  readonly scene: Scene
+}
+
+/** A replay position: before event `index` of the segment that starts at checkpoint number `place`. */
+interface Position {
+  readonly place: number
+  readonly index: number
+  readonly scene: Scene
+}
+
+interface RecordingIndex {
+  readonly places: readonly Checkpoint[]
+  readonly size: number
+  /** The first scene that has a mode and nodes. */
+  readonly opening: Scene
+  readonly end: Scene
+  readonly landmarks: readonly Landmark[]
+  readonly landmarksLeft: number
+  readonly unread: number
+}
+
+export class Recording implements SceneSource {
+  readonly #file: number
+  readonly #index: RecordingIndex
+  readonly #limits: RecordingLimits
+  readonly #listeners = new Set<() => void>()
+  readonly #segments = new Map<number, readonly LabEvent[]>()
+  /** Mode and nodes to show before the first event. */
+  readonly #opening: Pick<Scene, 'mode' | 'nodes'>
+  /** Waypoints of a single segment, in order. */
+  #waypoints: Position[] = []
+  #position: Position
+  #scene: Scene
+
+  constructor(file: number, index: RecordingIndex, limits: RecordingLimits) {
+    this.#file = file
+    this.#limits = limits
+    this.#index = index
+    this.#position = { place: 0, index: 0, scene: EMPTY }
+    this.#opening = { mode: index.opening.mode, nodes: index.opening.nodes.map(({ id }) => startingNode(id)) }
+    this.#scene = { ...EMPTY, ...this.#opening }
+  }
+
+  /** The scene at the cursor. */
+  get scene(): Scene {
+    return this.#scene
+  }
+
+  /** The final scene of the run. */
+  get end(): Scene {
+    return this.#index.end
+  }
+
+  /** Sorted by time. */
+  get landmarks(): readonly Landmark[] {
+    return this.#index.landmarks
+  }
+
+  /** Numbers of unreadable lines and of landmarks dropped over the limit. */
+  get left(): { readonly lines: number; readonly landmarks: number } {
+    return { lines: this.#index.unread, landmarks: this.#index.landmarksLeft }
+  }
+
+  listen(changed: () => void): () => void {
+    this.#listeners.add(changed)
+    return () => this.#listeners.delete(changed)
+  }
+
+  /** Moves the cursor to `ns` and applies all events up to that time. Throws if the file cannot be read. */
+  seek(ns: number): void {
+    const atNs = Math.max(0, Math.min(this.end.nowNs, ns))
+    this.#position = this.#replayTo(this.#nearest(atNs), atNs)
+    const { scene } = this.#position
+    this.#scene = { ...scene, ...(scene.mode === '' ? this.#opening : {}), nowNs: atNs }
+    for (const listener of this.#listeners) listener()
+  }
+
+  close(): void {
+    closeSync(this.#file)
+  }
+
+  /** Returns the latest known position that is not after `atNs`. */
+  #nearest(atNs: number): Position {
+    const { places } = this.#index
+    const place = Math.max(
+      0,
+      places.findLastIndex(({ scene }) => scene.nowNs <= atNs),
+    )
+    const start = { place, index: 0, scene: places[place]?.scene ?? EMPTY }
+    const candidates = [...this.#waypoints, this.#position].filter((position) => position.scene.nowNs <= atNs && position.place >= place)
+    return candidates.reduce((best, position) => (isFarther(position, best) ? position : best), start)
+  }
+
+  #replayTo(from: Position, atNs: number): Position {
+    let { place, index, scene } = from
+    for (; place < this.#index.places.length; place++) {
+      const events = this.#loadSegment(place)
+      for (; index < events.length; index++) {
+        const event = events[index]
+        if (event === undefined || event.time > atNs) return { place, index, scene }
+        scene = reduceScene(scene, event)
+        if ((index + 1) % this.#limits.waypoint === 0) this.#addWaypoint({ place, index: index + 1, scene })
+      }
+      index = 0
+    }
+    return { place, index, scene }
+  }
+
+  #addWaypoint(waypoint: Position): void {
+    const last = this.#waypoints.at(-1)
+    if (last?.place !== waypoint.place) this.#waypoints = [waypoint]
+    else if (last.index < waypoint.index) this.#waypoints.push(waypoint)
+  }
+
+  #loadSegment(place: number): readonly LabEvent[] {
+    const cached = this.#segments.get(place)
+    if (cached !== undefined) return cached
+    const { places, size } = this.#index
+    const from = places[place]?.offset ?? size
+    const buffer = Buffer.alloc((places[place + 1]?.offset ?? size) - from)
+    const lines = new ByteLineSplitter(from)
+    const segmentLines = [...lines.feed(buffer.subarray(0, readSync(this.#file, buffer, 0, buffer.length, from))), lines.rest()]
+    const events = segmentLines.map((line) => (line?.text ? parseEventLine(line.text) : null)).filter((event) => event !== null)
+    const oldest = this.#segments.size >= CACHED_SEGMENTS ? this.#segments.keys().next().value : undefined
+    if (oldest !== undefined) this.#segments.delete(oldest)
+    this.#segments.set(place, events)
+    return events
+  }
+}
+
+const EMPTY = emptyScene('', [])
+
+function isFarther(a: Position, b: Position): boolean {
+  return a.place > b.place || (a.place === b.place && a.index > b.index)
+}
+
+/** Indexes the file up to its current end, and returns a recording positioned at the start. Throws if the file cannot be opened or read. */
+export async function openRecording(
+  path: string,
+  progress: (bytes: number, totalBytes: number) => void = () => {},
+  limits: RecordingLimits = DEFAULT_LIMITS,
+): Promise<Recording> {
+  const file = openSync(path, 'r')
+  try {
+    return new Recording(file, await buildIndex(path, fstatSync(file).size, progress, limits), limits)
+  } catch (error) {
+    closeSync(file)
+    throw error
+  }
+}
+
+async function buildIndex(
+  path: string,
+  size: number,
+  progress: (bytes: number, totalBytes: number) => void,
+  limits: RecordingLimits,
+): Promise<RecordingIndex> {
+  const builder = new IndexBuilder(limits)
+  const lines = new ByteLineSplitter()
+  if (size > 0) {
+    let bytes = 0
+    for await (const chunk of createReadStream(path, { end: size - 1, highWaterMark: 256 * 1024 })) {
+      for (const { next, text } of lines.feed(chunk)) builder.addLine(text, next)
+      bytes += chunk.length
+      progress(bytes, size)
+    }
+  }
+  const rest = lines.rest()
+  if (rest !== null) builder.addLine(rest.text, rest.next)
+  return builder.build(size)
+}
+
+class IndexBuilder {
+  readonly #limits: RecordingLimits
+  readonly #landmarks: Landmark[] = []
+  /** Failures have their own quota, because a soak test may exceed the limit with faults and then fail at its very end. */
+  readonly #landmarkCounts = { failures: 0, others: 0 }
+  #spacing: number
+  #checkpoints: Checkpoint[] = [{ offset: 0, scene: EMPTY }]
+  #scene: Scene = EMPTY
+  #opening: Scene | null = null
+  #lastFailure: Landmark | null = null
+  #droppedLandmarks = 0
+  #unreadableLines = 0
+
+  constructor(limits: RecordingLimits) {
+    this.#limits = limits
+    this.#spacing = limits.spacing
+  }
+
+  /** `next` is the byte offset of the following line. */
+  addLine(text: string | null, next: number): void {
+    if (text?.trim() === '') return
+    const event = text === null ? null : parseEventLine(text)
+    if (event === null) this.#unreadableLines++
+    else {
+      const scene = reduceScene(this.#scene, event)
+      for (const landmark of landmarksOf(this.#scene, scene, event, this.#lastFailure)) this.#addLandmark(landmark)
+      if (scene.mode !== '') this.#opening ??= scene
+      this.#scene = scene
+    }
+    if (next - (this.#checkpoints.at(-1)?.offset ?? 0) >= this.#spacing) this.#addCheckpoint({ offset: next, scene: this.#scene })
+  }
+
+  build(size: number): RecordingIndex {
+    return {
+      places: this.#checkpoints,
+      size,
+      opening: this.#opening ?? EMPTY,
+      end: this.#scene,
+      landmarks: this.#landmarks.sort((a, b) => a.atNs - b.atNs),
+      landmarksLeft: this.#droppedLandmarks,
+      unread: this.#unreadableLines,
+    }
+  }
+
+  #addLandmark(landmark: Landmark): void {
+    const kind = landmark.kind === 'failure' ? 'failures' : 'others'
+    if (kind === 'failures') this.#lastFailure = landmark
+    if (this.#landmarkCounts[kind] === MAX_LANDMARKS) {
+      this.#droppedLandmarks++
+      return
+    }
+    this.#landmarkCounts[kind]++
+    this.#landmarks.push(landmark)
+  }
+
+  #addCheckpoint(place: Checkpoint): void {
+    this.#checkpoints.push(place)
+    if (this.#checkpoints.length <= this.#limits.places) return
+    this.#checkpoints = this.#checkpoints.filter((_, at) => at % 2 === 0)
+    this.#spacing *= 2
+  }
+}

@@ -1,0 +1,99 @@
+/** A pure function from a recorded run and the playback state to the frame on screen. */
+import type { Scene } from '../../events/scene/scene.ts'
+import { promptRow } from '../panes/prompt-rows.ts'
+import type { CursorPosition } from '../render/frame-sink.ts'
+import type { ScreenFrame } from '../screen/frame.ts'
+import { screenLayout } from '../screen/layout.ts'
+import { viewState } from '../screen/screen-state.ts'
+import type { Area, BodyView } from '../screen/types.ts'
+import type { Style, StyledRow } from '../style/styled-text.ts'
+import { type TranscriptItem, transcriptRows } from '../transcript/transcript-rows.ts'
+import { viewLabels } from '../views/view-labels.ts'
+import { playbackStatusRow, type RunOverview, replayKeysRow, runTimelineRows } from './playback-bar.ts'
+import type { PlaybackState } from './playback-state.ts'
+
+export interface ReplayModel {
+  /** The scene at the cursor. */
+  readonly scene: Scene
+  readonly items: readonly TranscriptItem[]
+  readonly state: PlaybackState
+  readonly run: RunOverview
+  readonly views: readonly BodyView[]
+}
+
+/** Minimum screen height for the row of marks below the timeline. */
+const MARKS_FROM_ROWS = 16
+/** A run longer than this shows the timeline of recent health as well as the timeline of the whole run. */
+const BOTH_TIMELINES_NS = 180_000_000_000
+
+export function replayFrame(model: ReplayModel, size: Area, style: Style): ScreenFrame {
+  const { scene, items, state, views } = model
+  const showsMarks = size.rows >= MARKS_FROM_ROWS
+  const layout = layoutFor(model, { columns: size.columns, rows: showsMarks ? size.rows - 1 : size.rows })
+  const { scroll, filter } = viewState({ ...state.screen, view: '1' })
+  const nowMs = state.cursorNs / 1e6
+  const transcript = transcriptRows(items, { back: scroll, filter, nowMs }, layout.transcript, style)
+  const tail = transcriptRows(items, { back: 0, filter: '', nowMs }, layout.tail, style)
+  const bottom = bottomRows(model, showsMarks ? 4 : layout.bottom.length, size.columns, style)
+  const cursor = filterCursor(model, size, bottom.length, style)
+  const props = {
+    scene,
+    state: state.screen,
+    layout,
+    style,
+    views,
+    heldSeconds: null,
+    dashboard: null,
+    // A replay has no node selection (Esc quits), so point to view 4 instead.
+    moreNodesBy: 'view 4',
+    banner: [],
+    transcript: transcript.rows,
+    tail: tail.rows,
+    guide: [],
+    bottom,
+    columns: size.columns,
+  }
+  return { props, layout, cursor }
+}
+
+/** For a short run, drops the timeline of recent health: the whole-run timeline at the bottom shows the same. */
+function layoutFor({ scene, run }: ReplayModel, area: Area): ScreenFrame['layout'] {
+  const layout = screenLayout({ ...area, nodes: scene.nodes.length, banner: 0, guided: false })
+  if (run.endNs > BOTH_TIMELINES_NS || layout.ribbon === 0) return layout
+  // Without the health timeline, one horizontal rule is enough.
+  const gaps = Math.min(1, layout.gaps)
+  const freedRows = layout.ribbon + layout.gaps - gaps
+  const grow = (part: Area): Area => ({ ...part, rows: part.rows + freedRows })
+  return {
+    ...layout,
+    ribbon: 0,
+    gaps,
+    transcript: grow(layout.transcript),
+    side: layout.side === null ? null : grow(layout.side),
+  }
+}
+
+/** Returns the bottom rows that fit, by priority: playback status, timeline, key hints, marks. */
+function bottomRows({ scene, state, run, views }: ReplayModel, rows: number, columns: number, style: Style): readonly StyledRow[] {
+  const [band = [], marks = []] = runTimelineRows(run, state.cursorNs, columns, style)
+  const statusRow =
+    state.screen.focus === 'filter' ? promptRow(state.screen, null, columns, style).row : playbackStatusRow(run, state, columns, style)
+  const named = views.map((view) => ({ digit: view.digit, name: viewLabels(view, scene.banner).name }))
+  const keys = replayKeysRow(state, named, columns, style)
+  switch (rows) {
+    case 1:
+      return [statusRow]
+    case 2:
+      return [band, statusRow]
+    case 3:
+      return [band, statusRow, keys]
+    default:
+      return [band, marks, statusRow, keys]
+  }
+}
+
+function filterCursor({ state }: ReplayModel, size: Area, bottom: number, style: Style): CursorPosition | null {
+  if (state.screen.focus !== 'filter') return null
+  const { column } = promptRow(state.screen, null, size.columns, style)
+  return column === null ? null : { row: size.rows - (bottom >= 3 ? 2 : 1), column }
+}

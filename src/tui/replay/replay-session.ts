@@ -1,0 +1,47 @@
+/** Runs the replay viewer on a real terminal, handles signals, and restores the terminal on every exit path. */
+import type { ReadStream, WriteStream } from 'node:tty'
+import { installTerminalExitHandlers } from '../session/interactive-session.ts'
+import type { TerminalTheme } from '../style/theme.ts'
+import { TtyTerminal } from '../terminal/terminal.ts'
+import { views } from '../views/registry.ts'
+import type { Recording } from './recording.ts'
+import { ReplayScreen } from './replay-screen.ts'
+
+export interface ReplaySessionOptions {
+  readonly input: ReadStream
+  readonly output: WriteStream
+  readonly recording: Recording
+  readonly atNs: number
+  readonly look: TerminalTheme
+  readonly notice: string | null
+}
+
+/** Runs until the user quits, and returns the exit code and the final cursor position. Rethrows read errors. */
+export async function runReplay(options: ReplaySessionOptions): Promise<{ readonly code: number; readonly cursorNs: number }> {
+  const { look } = options
+  const terminal = new TtyTerminal(options.input, options.output, look)
+  const errors: unknown[] = []
+  const fail = (error: unknown): void => {
+    errors.push(error)
+    screen.leave(1)
+  }
+  const screen = new ReplayScreen(terminal, {
+    ...options,
+    get style() {
+      return look.style
+    },
+    views,
+    failed: fail,
+    now: () => performance.now(),
+  })
+  const detach = installTerminalExitHandlers(screen, terminal, fail)
+  try {
+    const code = await screen.run()
+    if (errors.length > 0) throw errors[0]
+    return { code, cursorNs: screen.cursorNs }
+  } finally {
+    terminal.stop()
+    await terminal.drainInput()
+    detach()
+  }
+}

@@ -1,0 +1,312 @@
+/**
+ * The screen's keyboard-controlled state, as a pure reducer, so that a burst of keys in one tick never sees stale state. Side effects are
+ * returned as editor effects.
+ */
+
+import type { NodeScene, Scene } from '../../events/scene/scene.ts'
+import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-line.ts'
+import { type Completer, type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
+import type { Tone } from '../style/styled-text.ts'
+import type { Key } from '../terminal/key-parser.ts'
+import { continuesAsCommand, hotkeyCommand, isCommandPrefix, type PendingHotkey } from './node-hotkeys.ts'
+import type { ViewState } from './types.ts'
+
+/** The part of the screen that receives keys. */
+export type ScreenFocus = 'prompt' | 'nodes' | 'filter'
+
+export interface PromptHint {
+  readonly text: string
+  readonly tone: Tone
+}
+
+export interface ScreenState {
+  readonly editor: EditorState
+  readonly focus: ScreenFocus
+  /** The digit of the current view; 1 is the main lab view. */
+  readonly view: string
+  readonly views: Readonly<Record<string, ViewState>>
+  readonly node: string | null
+  /** Whether the display is frozen. The cluster keeps running. */
+  readonly frozen: boolean
+  /** Index of the open help topic; null if help is closed. */
+  readonly help: number | null
+  readonly hint: PromptHint | null
+  /** A node hotkey that was just pressed, and may still turn out to start a command. */
+  readonly letter: PendingHotkey | null
+}
+
+/** The read-only context that key handling needs. */
+export interface KeyContext {
+  readonly complete: Completer
+  /** Returns the syntax error in the line's completed words, or null. Absent in a replay. */
+  wrongSoFar?(line: string, cursor: number): string | null
+  readonly nodes: readonly Pick<NodeScene, 'id' | 'state' | 'weight'>[]
+  readonly bent: Scene['bent']
+  /** Digits of all views, including the lab view. */
+  readonly digits: readonly string[]
+  /** The suggestion shown as dim text after the input. */
+  readonly ghost: string | null
+  /** Monotonic milliseconds. Absent in a replay. */
+  readonly nowMs?: number
+  /** Number of rows that PgUp and PgDn scroll. */
+  readonly page: number
+  /** Returns the end at which the current view is anchored, and how far it can scroll from there. */
+  scrollRange(state: ScreenState): { readonly begins: 'top' | 'bottom'; readonly extent: number }
+}
+
+const LAB_VIEW = '1'
+const INITIAL_VIEW_STATE: ViewState = { scroll: 0, filter: '', node: null }
+const MAX_FILTER_LENGTH = 200
+
+export function initialScreenState(history: readonly string[]): ScreenState {
+  return {
+    editor: initialEditorState(history),
+    focus: 'prompt',
+    view: LAB_VIEW,
+    views: {},
+    node: null,
+    frozen: false,
+    help: null,
+    hint: null,
+    letter: null,
+  }
+}
+
+export function viewState(state: ScreenState): ViewState {
+  return { ...(state.views[state.view] ?? INITIAL_VIEW_STATE), node: state.node }
+}
+
+/** Whether the prompt has the focus and is empty, so that single-key shortcuts apply. */
+export function isPromptIdle({ focus, editor, help }: ScreenState): boolean {
+  return focus === 'prompt' && help === null && editor.line === '' && editor.search === null
+}
+
+export function reduceScreen(before: ScreenState, key: Key, context: KeyContext): ScreenState {
+  const after = handleKey(before.hint === null ? before : { ...before, hint: null }, key, context)
+  return after.hint === null ? { ...after, hint: syntaxHint(after, context) } : after
+}
+
+/** Recomputed on every key, so that the error stays visible for as long as it applies. */
+function syntaxHint({ focus, editor }: ScreenState, context: KeyContext): PromptHint | null {
+  if (focus !== 'prompt' || editor.search !== null || editor.line === '') return null
+  if (isQuitCommand(normaliseInputLine(editor.line))) return null
+  const before = editor.line.slice(0, editor.cursor).replace(LAB_PROMPT, '')
+  const text = context.wrongSoFar?.(before, before.length) ?? null
+  return text === null ? null : { text, tone: 'bad' }
+}
+
+function handleKey(state: ScreenState, key: Key, context: KeyContext): ScreenState {
+  if (state.letter !== null) return resolveHotkey(state, state.letter, key, context)
+  if (key.type === 'key' && GLOBAL_EDITOR_KEYS.includes(key.name)) return edit({ ...state, help: null }, key, context)
+  if (key.type === 'key' && (key.name === 'pageup' || key.name === 'pagedown'))
+    return scrollView(state, key.name === 'pageup' ? 'up' : 'down', context.page, context)
+  if (state.help !== null) return helpKey(state, state.help, key, context)
+  switch (state.focus) {
+    case 'prompt':
+      return promptKey(state, key, context)
+    case 'nodes':
+      return nodesKey(state, key, context)
+    case 'filter':
+      return filterKey(state, key)
+  }
+}
+
+/** Keys that go to the editor regardless of the focus. */
+const GLOBAL_EDITOR_KEYS: readonly string[] = ['ctrl-c', 'ctrl-d', 'ctrl-z', 'ctrl-l']
+
+function edit(state: ScreenState, key: Key, { complete }: KeyContext): ScreenState {
+  return { ...state, editor: reduceKeys(state.editor, [key], complete) }
+}
+
+function promptKey(state: ScreenState, key: Key, context: KeyContext): ScreenState {
+  if (key.type === 'text') return handleText(state, key.text, context)
+  if (key.type === 'paste') return edit(state, key, context)
+  const { editor } = state
+  const name = key.name
+  // If the view is scrolled, End returns to its start instead of accepting the suggestion.
+  if (name === 'end' && isPromptIdle(state) && viewState(state).scroll > 0) return withView(state, { scroll: 0 })
+  if (context.ghost !== null && acceptsGhostText(editor, name))
+    return { ...state, editor: { ...editor, line: context.ghost, cursor: context.ghost.length } }
+  if (name === 'escape' && editor.search === null && editor.choice === null) return focusNodes(state, context)
+  // The suggestion looks like typed text, so explain why Enter does not run it.
+  if (name === 'enter' && isPromptIdle(state) && context.ghost !== null)
+    return { ...state, hint: { text: 'the right arrow accepts the grey suggestion, then Enter runs it', tone: 'dim' } }
+  // Submitting a command scrolls the transcript back to its newest row.
+  return edit(name === 'enter' && editor.line !== '' ? { ...withLabView(state, { scroll: 0 }) } : state, key, context)
+}
+
+function acceptsGhostText({ line, cursor, search }: EditorState, name: string): boolean {
+  if (search !== null || cursor !== line.length) return false
+  return ['right', 'ctrl-f', 'end', 'ctrl-e'].includes(name) || (name === 'tab' && line === '')
+}
+
+/** Handles a burst of text. On an empty line, characters that start no command act as shortcuts, one at a time. */
+function handleText(state: ScreenState, text: string, context: KeyContext): ScreenState {
+  let current = state
+  let rest = text
+  while (rest !== '') {
+    const char = String.fromCodePoint(rest.codePointAt(0) ?? 0)
+    const next = isPromptIdle(current)
+      ? globalHotkey(current, char, context)
+      : hasPromptFocus(current)
+        ? null
+        : reduceScreen(current, { type: 'text', text: char }, context)
+    if (next === null) return edit(current, { type: 'text', text: rest }, context)
+    current = next
+    rest = rest.slice(char.length)
+  }
+  return current
+}
+
+function hasPromptFocus({ focus, help }: ScreenState): boolean {
+  return focus === 'prompt' && help === null
+}
+
+/** Returns null if the character is not a shortcut. */
+function globalHotkey(state: ScreenState, char: string, { digits }: KeyContext): ScreenState | null {
+  if (digits.includes(char)) return { ...state, view: char }
+  switch (char) {
+    case ' ':
+      return { ...state, frozen: !state.frozen }
+    case '?':
+      return { ...state, help: 0 }
+    case '/':
+      return { ...state, focus: 'filter' }
+    default:
+      return null
+  }
+}
+
+function helpKey(state: ScreenState, topic: number, key: Key, context: KeyContext): ScreenState {
+  if (key.type === 'text') {
+    if (key.text === '?' || key.text === ' ') return { ...state, help: null }
+    return handleText({ ...state, help: null, focus: 'prompt' }, key.text, context)
+  }
+  if (key.type === 'paste') return edit({ ...state, help: null, focus: 'prompt' }, key, context)
+  if (['right', 'down', 'tab'].includes(key.name)) return { ...state, help: topic + 1 }
+  if (['left', 'up', 'shift-tab'].includes(key.name)) return { ...state, help: topic - 1 }
+  return { ...state, help: null }
+}
+
+function focusNodes(state: ScreenState, { nodes }: KeyContext): ScreenState {
+  const isSelectionValid = nodes.some(({ id }) => id === state.node)
+  const first = nodes.find(({ weight }) => weight === 'lead') ?? nodes[0]
+  return { ...state, focus: 'nodes', node: isSelectionValid ? state.node : (first?.id ?? null) }
+}
+
+function nodesKey(state: ScreenState, key: Key, context: KeyContext): ScreenState {
+  if (key.type === 'paste') return edit({ ...state, focus: 'prompt' }, key, context)
+  if (key.type === 'key') {
+    switch (key.name) {
+      case 'up':
+      case 'left':
+        return moveSelection(state, -1, context)
+      case 'down':
+      case 'right':
+      case 'tab':
+        return moveSelection(state, 1, context)
+      case 'enter':
+        return { ...state, focus: 'prompt' }
+      case 'escape':
+        return state.view === LAB_VIEW ? { ...state, focus: 'prompt' } : { ...state, view: LAB_VIEW }
+      default:
+        return state
+    }
+  }
+  if ([...key.text].length === 1) return nodeHotkey(state, key.text, context)
+  // Several characters at once are a command, not hotkeys. A leading `i` or `:` only switches to the prompt.
+  const hasPromptPrefix = /^[i:]/.test(key.text) && !isCommandPrefix(key.text, context)
+  return handleText({ ...state, focus: 'prompt' }, hasPromptPrefix ? key.text.slice(1) : key.text, context)
+}
+
+/** Uses the next key to decide whether the pending letter was a hotkey or the start of a command. */
+function resolveHotkey(before: ScreenState, pending: PendingHotkey, key: Key, context: KeyContext): ScreenState {
+  const state = { ...before, letter: null }
+  if (key.type === 'text' && state.focus === 'nodes' && continuesAsCommand(pending, key.text, context))
+    return handleText({ ...state, focus: 'prompt' }, `${pending.char}${key.text}`, context)
+  if (key.type === 'text' && state.focus === 'prompt') return resolvePromptHotkey(state, pending, key, context)
+  if (pending.command !== null && key.type === 'key' && key.name === 'escape') return state
+  return handleKey(commitHotkey(before), key, context)
+}
+
+/** `i` switched to the prompt, but is restored if it turns out to start a command such as `isolate`. */
+function resolvePromptHotkey(state: ScreenState, pending: PendingHotkey, key: Key, context: KeyContext): ScreenState {
+  const after = handleKey(state, key, context)
+  const { line, cursor } = after.editor
+  const whole = `${pending.char}${line}`
+  if (after.focus !== 'prompt' || !isCommandPrefix(whole, context)) return after
+  if (isCommandPrefix(line, context)) return { ...after, letter: pending }
+  return { ...after, editor: { ...after.editor, line: whole, cursor: cursor + 1 } }
+}
+
+/** Treats the pending letter as a hotkey and submits its command. */
+export function commitHotkey(state: ScreenState): ScreenState {
+  const command = state.letter?.command ?? null
+  const current = { ...state, letter: null }
+  return command === null ? current : { ...withLabView(current, { scroll: 0 }), hint: null, editor: withSubmit(current.editor, command) }
+}
+
+function nodeHotkey(state: ScreenState, char: string, context: KeyContext): ScreenState {
+  const pending = { char, command: null, atMs: context.nowMs ?? 0 }
+  if (char === 'i' || char === ':') return { ...state, focus: 'prompt', letter: state.editor.line === '' ? pending : null }
+  if (char === 'g' || char === 'G')
+    return { ...scrollView(state, char === 'g' ? 'up' : 'down', Number.POSITIVE_INFINITY, context), letter: pending }
+  const command = hotkeyCommand(state.node, char, context)
+  const waiting = { ...state, letter: { ...pending, command } }
+  if (command !== null && !isCommandPrefix(char, context)) return commitHotkey(waiting)
+  if (command !== null) return { ...waiting, hint: { text: `${command}; Esc takes it back`, tone: 'dim' } }
+  const hot = globalHotkey(state, char, context)
+  if (hot !== null) return hot
+  if (isCommandPrefix(char.toLowerCase(), context)) return handleText({ ...state, focus: 'prompt' }, char, context)
+  return { ...state, hint: { text: `${char} does nothing here; i returns to the prompt, ? helps`, tone: 'dim' } }
+}
+
+function withSubmit(editor: EditorState, line: string): EditorState {
+  const effect: EditorEffect = { type: 'submit', line, follows: false }
+  return { ...editor, effects: [...editor.effects, effect] }
+}
+
+function moveSelection(state: ScreenState, by: 1 | -1, { nodes }: KeyContext): ScreenState {
+  const at = nodes.findIndex(({ id }) => id === state.node)
+  const next = nodes[Math.max(0, Math.min(nodes.length - 1, at + by))]
+  return { ...state, node: next?.id ?? null }
+}
+
+function filterKey(state: ScreenState, key: Key): ScreenState {
+  const { filter } = viewState(state)
+  if (key.type !== 'key')
+    return withView(state, { filter: `${filter}${key.text.replace(/[\x00-\x1f]/g, ' ')}`.slice(0, MAX_FILTER_LENGTH), scroll: 0 })
+  switch (key.name) {
+    case 'backspace':
+      return filter === '' ? { ...state, focus: 'prompt' } : withView(state, { filter: [...filter].slice(0, -1).join('') })
+    case 'ctrl-u':
+      return withView(state, { filter: '' })
+    case 'escape':
+      return { ...withView(state, { filter: '', scroll: 0 }), focus: 'prompt' }
+    case 'enter':
+      return { ...state, focus: 'prompt' }
+    default:
+      return state
+  }
+}
+
+/** Scrolls the current view, clamped to its scroll range. */
+function scrollView(state: ScreenState, towards: 'up' | 'down', rows: number, context: KeyContext): ScreenState {
+  const { begins, extent } = context.scrollRange(state)
+  const away = (begins === 'bottom') === (towards === 'up') ? rows : -rows
+  const scroll = Math.max(0, Math.min(extent, Math.min(viewState(state).scroll, extent) + away))
+  return withView(state, { scroll })
+}
+
+function withView(state: ScreenState, change: Partial<ViewState>): ScreenState {
+  return { ...state, views: { ...state.views, [state.view]: { ...viewState(state), ...change } } }
+}
+
+/** Sets the transcript's scroll offset, in rows from the end. */
+export function withTranscriptScroll(state: ScreenState, scroll: number): ScreenState {
+  return viewState({ ...state, view: LAB_VIEW }).scroll === scroll ? state : withLabView(state, { scroll })
+}
+
+function withLabView(state: ScreenState, change: Partial<ViewState>): ScreenState {
+  return { ...state, views: { ...state.views, [LAB_VIEW]: { ...(state.views[LAB_VIEW] ?? INITIAL_VIEW_STATE), ...change } } }
+}

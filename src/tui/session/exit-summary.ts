@@ -1,0 +1,142 @@
+/** The three or four summary lines printed to the normal screen when the user leaves the lab. */
+
+import { isStarting } from '../../events/health-intervals.ts'
+import type { Scene } from '../../events/scene/scene.ts'
+import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'
+import { baseOfRun, folderFlagFor, runArgumentFor } from '../../lab/run/recording/run-folder.ts'
+import type { InvariantRow } from '../../protocol/display-types.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
+import { ellipsize, textWidth } from '../../util/text-width.ts'
+import type { LabPort, LabSetup } from './lab-port.ts'
+
+/** Command and fault counts of a session. `refused` includes lines that did not parse. */
+export interface SessionCounts {
+  readonly startMs: number
+  ok: number
+  fail: number
+  unknown: number
+  refused: number
+  faults: number
+}
+
+export function newSessionCounts(startMs: number): SessionCounts {
+  return { startMs, ok: 0, fail: 0, unknown: 0, refused: 0, faults: 0 }
+}
+
+export interface ExitSummaryInput {
+  readonly tally: SessionCounts
+  readonly scene: Scene
+  readonly nowMs: number
+  /** The argument for `replay`: empty for the latest run in this folder, null if nothing was recorded. */
+  readonly run: string | null
+  readonly setup: LabSetup | null
+  readonly judged: readonly VerdictCoverage[]
+  /** The command line that repeats the session; empty if reopening the same cluster is enough. */
+  readonly again: string
+  /** Flags that make the repeated session store its runs in the same folder. */
+  readonly where?: string
+}
+
+/** Target line width. Only a command to be copied may be longer. */
+const COLUMNS = 80
+
+export function exitSummaryOf(
+  { folder = null, setup = null, judged = [], again = '' }: LabPort,
+  counts: SessionCounts,
+  scene: Scene,
+): readonly string[] {
+  const run = folder === null ? null : runArgumentFor(folder)
+  const where = folder === null ? '' : folderFlagFor(baseOfRun(folder))
+  return exitSummaryLines({ tally: counts, scene, nowMs: performance.now(), run, setup, judged, again, where })
+}
+
+/** Returns the activity, the verdict, and the commands to replay and rerun. The replay command shares the verdict's line if it fits. */
+export function exitSummaryLines({
+  tally: counts,
+  scene,
+  nowMs,
+  run,
+  setup,
+  judged,
+  again,
+  where = '',
+}: ExitSummaryInput): readonly string[] {
+  const state = isStarting(scene) ? null : (scene.observed?.state ?? null)
+  const shortStatus = `${describeActivity(counts, nowMs)}; left ${state ?? 'starting'}`
+  const fullStatus = [shortStatus, ...(state === null ? [] : leaderOrFacts(scene))].join(', ')
+  const broken = invariantsNotChecked(scene.invariants, judged).filter(({ holds }) => holds === false)
+  const hasViolation = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')
+  const verdict = verdictOf(judged, broken) ?? uncheckedVerdict(scene.invariants, counts)
+  const replayHint = `look back: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
+  const oneLine = `${verdict} · ${replayHint}`
+  return [
+    fits(fullStatus) ? fullStatus : shortStatus,
+    ...(run === null ? [verdict] : fits(oneLine) ? [oneLine] : [verdict, replayHint]),
+    ...(setup === null ? [] : [`the same again: ${commandHint(again === '' ? rerunLine(setup) : again)}${where}`]),
+  ]
+}
+
+function fits(line: string): boolean {
+  return textWidth(line) <= COLUMNS
+}
+
+function describeActivity(counts: SessionCounts, nowMs: number): string {
+  const commands = counts.ok + counts.fail + counts.unknown + counts.refused
+  const parts = (['ok', 'fail', 'unknown', 'refused'] as const).filter((status) => counts[status] > 0)
+  // Print `unsure`, because `3 unknown` would read as three unknown commands, which count as refused.
+  const split = parts.map((status) => `${counts[status]} ${status === 'unknown' ? 'unsure' : status}`).join(', ')
+  return `${plural(commands, 'command')}${split === '' ? '' : ` (${split})`} in ${formatMinutes(nowMs - counts.startMs)}, ${plural(counts.faults, 'fault')}`
+}
+
+/** Drops the online invariants that a check of the complete history has superseded. */
+function invariantsNotChecked(invariants: readonly InvariantRow[], judged: readonly VerdictCoverage[]): readonly InvariantRow[] {
+  const covered = judged.filter(({ since }) => since === 0).map(({ name }) => `${name} so far`)
+  return invariants.filter(({ name }) => !covered.includes(name))
+}
+
+/** Returns the checkers' verdicts, or a violated invariant if no checker found a violation. Returns null if there is neither. */
+function verdictOf(judged: readonly VerdictCoverage[], broken: readonly InvariantRow[]): string | null {
+  const verdicts = judged.map(({ name, verdict, expected }) => `${name} ${verdict}${expected === true ? ', as the lesson expects' : ''}`)
+  const since = Math.max(0, ...judged.map((result) => result.since))
+  const [first] = broken
+  if (first !== undefined && judged.every(({ verdict }) => verdict !== 'invalid')) {
+    const more = broken.length === 1 ? '' : ` (and ${plural(broken.length - 1, 'more rule')})`
+    return ellipsize(`${first.name}: broken${more}, ${first.why}`, COLUMNS)
+  }
+  if (judged.length === 0) return null
+  if (since === 0) return `checked: ${verdicts.join(', ')}`
+  const untilNs = Math.min(...judged.map(({ atNs }) => atNs))
+  return `checked until ${Math.round(untilNs / 1e9)} s: ${verdicts.join(', ')}; ${plural(since, 'operation')} since`
+}
+
+/** The verdict line when no check ran. Online invariants cover only part of the guarantees, and silence would look like a pass. */
+function uncheckedVerdict(invariants: readonly InvariantRow[], { ok }: SessionCounts): string {
+  if (ok === 0) return 'not checked: nothing was asked of the store'
+  if (!invariants.some(({ holds }) => holds === true)) return 'not checked'
+  return 'no rule was broken; next time, type check for a full verdict'
+}
+
+function leaderOrFacts({ facts, leader, term, led }: Scene): readonly string[] {
+  if (facts !== null) return facts.map(({ name, value }) => `${name} ${value}`)
+  return [leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`, ...(term === null ? [] : [`${led.term} ${term}`])]
+}
+
+/** The command line that opens the same lab again, including its seed. */
+function rerunLine({ mode, nodes, seed, settings }: LabSetup): string {
+  const flags = new Map([
+    ['mode', mode],
+    ['nodes', String(nodes)],
+    ['seed', seed],
+  ])
+  for (const { name, value } of settings) flags.set(name, value)
+  return ['splitbrain', ...[...flags].map(([name, value]) => `--${name} ${value}`)].join(' ')
+}
+
+function plural(count: number, word: string): string {
+  return `${count} ${word}${count === 1 ? '' : 's'}`
+}
+
+function formatMinutes(ms: number): string {
+  const seconds = Math.round(ms / 1000)
+  return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
+}

@@ -1,0 +1,123 @@
+/** Runs the interactive lab on a real terminal: handles signals and the history file, and restores the terminal on every exit path. */
+
+import { join } from 'node:path'
+import type { ReadStream, WriteStream } from 'node:tty'
+import type { Scene } from '../../events/scene/scene.ts'
+import { exitOfError } from '../../report/exit-codes.ts'
+import { stateFolder } from '../../util/io/state-folder.ts'
+import { printable } from '../../util/text-width.ts'
+import { appendCommandHistory, readCommandHistory } from '../prompt/command-history-file.ts'
+import { LabScreen } from '../screen/lab-screen.ts'
+import { LiveSceneSource } from '../screen/live-scene-source.ts'
+import type { Guide } from '../screen/types.ts'
+import { TerminalTheme } from '../style/theme.ts'
+import { TtyTerminal } from '../terminal/terminal.ts'
+import { views } from '../views/registry.ts'
+import { exitSummaryOf } from './exit-summary.ts'
+import type { LabPort } from './lab-port.ts'
+import { OpeningLab } from './opening-lab.ts'
+import { wrapShellCommands } from './shell-command-wrap.ts'
+
+export interface InteractiveSessionOptions {
+  readonly input: ReadStream
+  readonly output: WriteStream
+  readonly env: Readonly<Record<string, string | undefined>>
+  readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
+  /** The scene to show until the lab is open. */
+  readonly starting: Scene
+  /** Creates the lesson pane, if there is one. */
+  readonly guide?: (lab: LabPort) => Guide
+}
+
+export interface InteractiveSessionEnd {
+  readonly code: number
+  /** The lesson to play next, if the user left with `play`. */
+  readonly lesson: string | null
+}
+
+/** Shell convention: 128 plus the signal number. */
+const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGTERM: 143 } as const
+
+/** Paints the screen first and then opens the lab. Resolves, with the lab closed, when the user quits or the lab fails to open. */
+export async function runInteractiveSession(
+  open: () => Promise<LabPort>,
+  options: InteractiveSessionOptions,
+): Promise<InteractiveSessionEnd> {
+  const theme = new TerminalTheme(options.env, options.output)
+  const terminal = new TtyTerminal(options.input, options.output, theme)
+  const historyFile = join(stateFolder(options.env), 'history')
+  const errors: unknown[] = []
+  const fail = (error: unknown): void => {
+    errors.push(error)
+    screen.leave(exitOfError(error))
+  }
+  const lab = new OpeningLab(afterFirstPaint().then(open), options.starting, (error) => {
+    // Ignore failures during shutdown: the user's ctrl-c may also have killed a node that was starting.
+    if (!screen.leaving) fail(error)
+  })
+  const guide = options.guide?.(lab) ?? null
+  const now = (): number => performance.now()
+  const screen = new LabScreen(lab, terminal, {
+    source: new LiveSceneSource(lab, now),
+    history: readCommandHistory(historyFile),
+    get style() {
+      return theme.style
+    },
+    locals: options.locals,
+    views,
+    guide,
+    // Imported lazily, because these pull in the whole lab language and would delay the first frame by a tenth.
+    lessons: {
+      whyNot: async (name) => (await import('../../course/lessons/catalogue.ts')).lessonLoadError(name),
+      next: async () => (await import('../../course/lessons/learn-command.ts')).nextToLearn(options.env),
+    },
+    remember: (line) => void appendCommandHistory(historyFile, [line]),
+    failed: fail,
+    now,
+  })
+  const detach = installTerminalExitHandlers(screen, terminal, fail)
+  try {
+    const code = await screen.run()
+    for (const error of errors) terminal.write(`splitbrain: ${printable(error instanceof Error ? error.message : String(error))}\n`)
+    if (screen.wasOpenAtExit)
+      terminal.write(
+        `${wrapShellCommands([...exitSummaryOf(lab, screen.tally, screen.lastScene), ...(guide?.summary() ?? [])].map(printable), terminal.size.columns).join('\n')}\n`,
+      )
+    return { code, lesson: screen.lesson }
+  } finally {
+    terminal.stop()
+    await terminal.drainInput()
+    detach()
+  }
+}
+
+/** Yields to the timer that paints the first frame, because opening the lab blocks this thread for a while. */
+function afterFirstPaint(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, 1))
+}
+
+/** The operations that signal handlers invoke on a screen. */
+export interface Interruptible {
+  interrupt(): void
+  resume(): void
+  leave(code: number): void
+}
+
+/** Handles signals, exit and uncaught errors, so that the shell is never left in raw mode. Returns a function that removes the handlers. */
+export function installTerminalExitHandlers(
+  screen: Interruptible,
+  terminal: Pick<TtyTerminal, 'stop'>,
+  fail: (error: unknown) => void,
+): () => void {
+  const interrupt = (): void => screen.interrupt()
+  const resume = (): void => screen.resume()
+  const stop = (): void => terminal.stop()
+  const leave = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => ({ signal, listener: (): void => screen.leave(code) }))
+  process.on('SIGINT', interrupt).on('SIGCONT', resume).on('exit', stop).on('uncaughtException', fail).on('unhandledRejection', fail)
+  for (const { signal, listener } of leave) process.on(signal, listener)
+  return () => {
+    process.off('SIGINT', interrupt).off('SIGCONT', resume).off('exit', stop)
+    process.off('uncaughtException', fail).off('unhandledRejection', fail)
+    for (const { signal, listener } of leave) process.off(signal, listener)
+  }
+}

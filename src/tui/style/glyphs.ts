@@ -1,0 +1,107 @@
+/** The screen's glyphs and their tones. Each glyph has an ASCII fallback, and none relies on colour alone. */
+
+import type { NodeScene } from '../../events/scene/scene.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { HealthState } from '../../protocol/mode.ts'
+import { type Span, type Style, span, type Tone } from './styled-text.ts'
+
+export type GlyphName =
+  | 'healthy'
+  | 'degraded'
+  | 'unhealthy'
+  | 'starting'
+  | 'restarting'
+  | 'asleep'
+  | 'dead'
+  | 'lead'
+  | 'seek'
+  | 'plain'
+  | 'chosen'
+  | 'fault'
+  | 'undone'
+  | 'solid'
+  | 'hollow'
+  | 'lost'
+  | 'holds'
+  | 'rule'
+  | 'dot'
+  | 'moving'
+  | 'pending'
+  | 'answer'
+  | 'prompt'
+
+const GLYPHS: Readonly<Record<GlyphName, readonly [sign: string, ascii: string]>> = {
+  healthy: ['●', '+'],
+  degraded: ['◐', '!'],
+  unhealthy: ['✗', 'x'],
+  starting: ['◌', '~'],
+  restarting: ['◌', '~'],
+  asleep: ['z', 'z'],
+  dead: ['✗', 'x'],
+  lead: ['★', '*'],
+  seek: ['◇', '?'],
+  plain: ['●', 'o'],
+  chosen: ['▸', '>'],
+  fault: ['▲', '^'],
+  undone: ['△', 'v'],
+  solid: ['■', '#'],
+  hollow: ['□', 'o'],
+  lost: ['×', 'X'],
+  holds: ['✓', '+'],
+  rule: ['─', '-'],
+  dot: ['·', '-'],
+  moving: ['»', '>'],
+  pending: ['…', '~'],
+  answer: ['→', '->'],
+  prompt: ['❯', '>'],
+}
+
+export function glyphFor(name: GlyphName, style: Style): string {
+  return GLYPHS[name][style.ascii ? 1 : 0]
+}
+
+export const HEALTH_WORST_FIRST: readonly HealthState[] = ['unhealthy', 'degraded', 'healthy']
+export const healthTones: Readonly<Record<HealthState, Tone>> = { healthy: 'good', degraded: 'warn', unhealthy: 'bad' }
+export const healthBadges: Readonly<Record<HealthState, Tone>> = { healthy: 'good-badge', degraded: 'warn-badge', unhealthy: 'bad-badge' }
+
+/** The glyph before a node's name: its process state, or its role if it is live. */
+export function nodeGlyph(node: Pick<NodeScene, 'state' | 'weight'>): { readonly sign: GlyphName; readonly tone: Tone } {
+  switch (node.state) {
+    case 'starting':
+    case 'restarting':
+      return { sign: node.state, tone: 'accent' }
+    case 'asleep':
+      return { sign: 'asleep', tone: 'warn' }
+    case 'dead':
+      return { sign: 'dead', tone: 'bad' }
+    case 'live':
+      return node.weight === 'lead'
+        ? { sign: 'lead', tone: 'accent' }
+        : node.weight === 'seek'
+          ? { sign: 'seek', tone: 'warn' }
+          : { sign: 'plain', tone: 'good' }
+  }
+}
+
+/** The glyph before an invariant. `holds` is null if it has not been evaluated yet. */
+export function invariantGlyph(holds: boolean | null, style: Style): Span {
+  if (holds === null) return span(glyphFor('dot', style), 'dim')
+  return holds ? span(glyphFor('holds', style), 'good') : span(glyphFor('unhealthy', style), 'bad')
+}
+
+/** Returns the tone that has this hue as its background. */
+export function hueBadge(number: number): Tone {
+  return `${hue(number)}-badge`
+}
+
+const hues = ['hue0', 'hue1', 'hue2', 'hue3', 'hue4', 'hue5'] as const
+
+/** Derives the hue from the node's number, so that it survives membership changes. */
+export function nodeHue(id: EndpointId): Tone {
+  return hue(Number(id.slice(1)) - 1)
+}
+
+/** Maps a number, such as a term or a group, to a stable hue. */
+export function hue(number: number): (typeof hues)[number] {
+  return hues[((number % hues.length) + hues.length) % hues.length] ?? 'hue0'
+}

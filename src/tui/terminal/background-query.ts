@@ -1,0 +1,64 @@
+/** Asks the terminal once for its background colour, and filters the asynchronous reply out of the keyboard input. */
+import type { ReadStream } from 'node:tty'
+import type { TerminalTheme } from '../style/theme.ts'
+import { BACKGROUND_QUERY, BackgroundReplyParser } from './background-colour.ts'
+
+/** On exit, input is still read until this long after the query. Otherwise the shell would receive a late reply as typed text. */
+const REPLY_TIMEOUT_MS = 1_000
+
+/** An outstanding reply that is awaited before the terminal is returned to the shell. */
+export interface PendingReply {
+  readonly done: Promise<void>
+  /** Stops waiting, because another reader takes over the input. */
+  cancel(): void
+}
+
+export class BackgroundQuery {
+  readonly #look: TerminalTheme
+  readonly #parser = new BackgroundReplyParser()
+  #sentMs: number | null = null
+
+  /** `look` receives the background colour. */
+  constructor(look: TerminalTheme) {
+    this.#look = look
+  }
+
+  /** Sends the query at most once, and only if the reply could change the palette. */
+  send(write: (text: string) => void): void {
+    if (this.#sentMs !== null || !this.#look.needsBackground) return
+    this.#sentMs = performance.now()
+    write(BACKGROUND_QUERY)
+  }
+
+  /** Returns the input without the reply. `changed` is true if the reply was in it, so the palette may have changed. */
+  filterInput(bytes: Uint8Array): { readonly keys: Uint8Array; readonly changed: boolean } {
+    if (this.#sentMs === null) return { keys: bytes, changed: false }
+    const { keys, ground } = this.#parser.feed(bytes)
+    if (ground !== null) this.#look.setBackground(ground)
+    return { keys, changed: ground !== null }
+  }
+
+  /** Reads input until the reply arrives or times out, then calls `release`. Returns null if no reply is outstanding. */
+  drainReply(input: ReadStream, release: () => void): PendingReply | null {
+    const remainingMs = this.#sentMs === null || this.#parser.done ? 0 : this.#sentMs + REPLY_TIMEOUT_MS - performance.now()
+    if (remainingMs <= 0) return null
+    let end = (): void => {}
+    const over = new Promise<void>((resolve) => {
+      const finish = (): void => {
+        end()
+        release()
+      }
+      const onData = (bytes: Uint8Array): void => {
+        if (this.filterInput(bytes).changed) finish()
+      }
+      const timer = setTimeout(finish, remainingMs)
+      input.on('data', onData).on('end', finish).on('error', finish)
+      end = () => {
+        clearTimeout(timer)
+        input.off('data', onData).off('end', finish).off('error', finish)
+        resolve()
+      }
+    })
+    return { done: over, cancel: () => end() }
+  }
+}

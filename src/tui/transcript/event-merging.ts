@@ -1,0 +1,40 @@
+/** Merges identical events from several nodes into one transcript line, e.g. when every peer reports the same node as down. */
+import type { LabEvent } from '../../lab/answer-types.ts'
+import { compareIds } from '../../protocol/endpoint-ids.ts'
+import type { EventItem, TranscriptItem } from './transcript-rows.ts'
+
+/** Events merge into a line up to this long after its first event. */
+const MERGE_WINDOW_NS = 3e9
+/** Number of recent transcript items searched for a match. */
+const MAX_LOOK_BACK = 12
+/** Maximum number of node names in a merged line; the rest are counted. */
+const MAX_NAMED = 6
+
+/** Returns the index and new value of the item that `event` merges into, or null if it needs its own line. */
+export function mergeEvent(items: readonly TranscriptItem[], event: LabEvent): { readonly at: number; readonly item: EventItem } | null {
+  const report = parseNodeReport(event)
+  if (report === null) return null
+  for (let at = items.length - 1; at >= Math.max(0, items.length - MAX_LOOK_BACK); at--) {
+    const item = items[at]
+    if (item?.type !== 'event' || event.time - item.event.time > MERGE_WINDOW_NS) continue
+    const first = parseNodeReport(item.event)
+    if (first === null || first.words !== report.words || first.node === report.node || item.others.includes(report.node)) continue
+    return { at, item: { ...item, others: [...item.others, report.node] } }
+  }
+  return null
+}
+
+/** Returns the event's text, prefixed with all nodes that reported it. */
+export function mergedEventText({ event, others }: EventItem): string {
+  const report = others.length === 0 ? null : parseNodeReport(event)
+  if (report === null) return event.text ?? ''
+  const names = [report.node, ...others].sort(compareIds)
+  const more = names.length - MAX_NAMED
+  return `${names.slice(0, MAX_NAMED).join(' ')}${more > 0 ? ` and ${more} more` : ''}: ${report.words}`
+}
+
+/** Splits a node event into the node's id and the rest of its text. Returns null for other events. */
+function parseNodeReport({ type, node, text }: LabEvent): { readonly node: string; readonly words: string } | null {
+  if (type !== 'node' || typeof node !== 'string' || text === undefined || !text.startsWith(`${node} `)) return null
+  return { node, words: text.slice(node.length + 1) }
+}

@@ -1,0 +1,43 @@
+/**
+ * A token bucket that limits event lines in the transcript, so that an event storm leaves the prompt usable. Suppressed events are counted;
+ * verdicts, health changes and faults always pass.
+ */
+import type { LabEvent } from '../../lab/answer-types.ts'
+
+/** Bucket size: enough lines for an election among nine nodes. */
+const BURST = 60
+/** Sustained rate, in lines per second. */
+const PER_SECOND = 8
+/** Minimum interval between two reports of the suppressed count. */
+const REPORT_INTERVAL_MS = 1000
+
+const NEVER_SUPPRESSED: readonly string[] = ['health', 'finding', 'broken', 'fault', 'undone', 'check', 'failure']
+
+export class EventRateLimiter {
+  #tokens = BURST
+  #refilledMs = 0
+  #suppressed = 0
+  #reportedMs = Number.NEGATIVE_INFINITY
+
+  /** Returns whether to show the event. */
+  admit(event: LabEvent, nowMs: number): boolean {
+    this.#tokens = Math.min(BURST, this.#tokens + ((nowMs - this.#refilledMs) / 1000) * PER_SECOND)
+    this.#refilledMs = nowMs
+    if (NEVER_SUPPRESSED.includes(event.type) || event.failed === true) return true
+    if (this.#tokens < 1) {
+      this.#suppressed++
+      return false
+    }
+    this.#tokens--
+    return true
+  }
+
+  /** Returns and resets the number of suppressed events. Returns 0 if the last report was too recent. */
+  takeSuppressedCount(nowMs: number): number {
+    if (this.#suppressed === 0 || nowMs - this.#reportedMs < REPORT_INTERVAL_MS) return 0
+    const count = this.#suppressed
+    this.#suppressed = 0
+    this.#reportedMs = nowMs
+    return count
+  }
+}

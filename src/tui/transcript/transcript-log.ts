@@ -1,0 +1,136 @@
+/** Accumulates the transcript from the user's commands and the lab's events. */
+
+import type { Answer, LabEvent } from '../../lab/answer-types.ts'
+import { isBookkeeping } from '../../lab/language/command-classification.ts'
+import { tryParse } from '../../lab/language/parser/parse-errors.ts'
+import { commandText, tokenize } from '../../lab/language/parser/tokenizer.ts'
+import type { CommandOutcome, PendingCommand } from '../prompt/pending-commands.ts'
+import { isCommandEcho } from './answer-text.ts'
+import { declaredDurationMs } from './command-duration.ts'
+import { mergeEvent } from './event-merging.ts'
+import { EventRateLimiter } from './event-rate-limiter.ts'
+import type { CommandItem, TranscriptItem } from './transcript-rows.ts'
+
+/** Older items are dropped; `events.jsonl` keeps everything. */
+export const MAX_TRANSCRIPT_ITEMS = 2000
+
+/** Shorter stalls are not shown: they are normal on a busy machine and explain nothing. */
+const MIN_STALL_MS = 1000
+
+export class TranscriptLog {
+  readonly #limiter = new EventRateLimiter()
+  #items: readonly TranscriptItem[] = []
+  /** The transcript item of each pending command. */
+  readonly #pending = new Map<PendingCommand, CommandItem>()
+  /** Pending commands that a lesson ran on the user's behalf. */
+  #scripted: readonly TranscriptItem[] = []
+  readonly #onScriptedAnswer: (answer: Answer) => void
+
+  /** `onScriptedAnswer` receives the result of each command that a lesson runs. */
+  constructor(onScriptedAnswer: (answer: Answer) => void = () => {}) {
+    this.#onScriptedAnswer = onScriptedAnswer
+  }
+
+  /** Immutable: every change produces a new array. */
+  get items(): readonly TranscriptItem[] {
+    return this.#items
+  }
+
+  started(command: PendingCommand): void {
+    const item: CommandItem = { type: 'command', line: command.line, sinceMs: command.sinceMs, outcome: null }
+    this.#pending.set(command, item)
+    this.#add(item)
+  }
+
+  ended(command: PendingCommand, outcome: CommandOutcome): void {
+    const item = this.#pending.get(command)
+    this.#pending.delete(command)
+    if (item !== undefined) this.#complete(item, outcome)
+  }
+
+  /** Adds a note, optionally followed by a shell command to copy. */
+  note(text: string, command?: string): void {
+    this.#add({ type: 'note', text, ...(command === undefined ? {} : { command }) })
+  }
+
+  /** Returns whether the screen needs a redraw. */
+  addEvent(event: LabEvent, nowMs: number): boolean {
+    if (isCommandEcho(event)) return this.#addCommandEvent(event, nowMs)
+    if (event.text === undefined || isSmallStall(event)) return false
+    const merged = mergeEvent(this.#items, event)
+    if (merged !== null) {
+      this.#items = this.#items.with(merged.at, merged.item)
+      return true
+    }
+    if (!this.#limiter.admit(event, nowMs)) return false
+    this.#add({ type: 'event', event, others: [] })
+    return true
+  }
+
+  /** Adds a note with the number of rate-limited events, if one is due. */
+  reportSuppressed(nowMs: number): void {
+    const suppressed = this.#limiter.takeSuppressedCount(nowMs)
+    if (suppressed > 0) this.#add({ type: 'note', text: `… and ${suppressed} more events; the command events lists the newest` })
+  }
+
+  /** Handles a command or answer event. Only a lesson's commands need a new item; typed ones are added by `started` and `ended`. */
+  #addCommandEvent(event: LabEvent, nowMs: number): boolean {
+    if (event.author !== 'person') return false
+    if (event.type === 'command') {
+      const line = event.text ?? ''
+      const lengthMs = declaredDurationMs(line)
+      const run = lengthMs === null ? {} : { run: { fromMs: nowMs, lengthMs } }
+      if (event.scripted !== true) return lengthMs !== null && this.#markRunning(line, run)
+      const item: TranscriptItem = { type: 'command', line, sinceMs: nowMs, ...run, outcome: null }
+      this.#scripted = [...this.#scripted, item].slice(-MAX_TRANSCRIPT_ITEMS)
+      if (!isBookkeeping(line)) this.#add(item)
+      return true
+    }
+    if (event.scripted !== true) return false
+    const item = this.#scripted.find((other) => other.type === 'command' && other.line === event.command)
+    if (item === undefined || !isAnswer(event.answer)) return false
+    this.#scripted = this.#scripted.filter((other) => other !== item)
+    if (event.answer.status !== 'ok' && !this.#items.includes(item)) this.#add(item)
+    this.#complete(item, { type: 'answer', answer: event.answer })
+    this.#onScriptedAnswer(event.answer)
+    return true
+  }
+
+  /** Starts the progress bar of the oldest matching command that is not running yet. */
+  #markRunning(line: string, run: Pick<CommandItem, 'run'>): boolean {
+    const [command, item] =
+      [...this.#pending].find(([candidate, other]) => candidate.asked && other.run === undefined && isSameCommand(candidate.line, line)) ??
+      []
+    if (command === undefined || item === undefined) return false
+    const running = { ...item, ...run }
+    this.#pending.set(command, running)
+    this.#items = this.#items.map((other) => (other === item ? running : other))
+    return true
+  }
+
+  #complete(item: TranscriptItem, outcome: CommandOutcome): void {
+    if (item.type !== 'command') return
+    const done: TranscriptItem = { ...item, outcome }
+    this.#items = this.#items.map((other) => (other === item ? done : other))
+  }
+
+  #add(item: TranscriptItem): void {
+    this.#items = [...this.#items, item].slice(-MAX_TRANSCRIPT_ITEMS)
+  }
+}
+
+/** Whether the command text that the lab reported corresponds to the typed line. */
+function isSameCommand(typed: string, reported: string): boolean {
+  if (typed === reported) return true
+  if (!typed.includes(reported)) return false
+  const line = tryParse(() => tokenize(typed))
+  return line.ok && commandText(typed, line.value.tokens) === reported
+}
+
+export function isSmallStall({ type, ms }: LabEvent): boolean {
+  return type === 'stall' && typeof ms === 'number' && ms < MIN_STALL_MS
+}
+
+export function isAnswer(value: unknown): value is Answer {
+  return typeof value === 'object' && value !== null && 'status' in value && 'ms' in value
+}

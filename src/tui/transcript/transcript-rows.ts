@@ -1,0 +1,241 @@
+/** Renders the transcript of commands, results and events, wrapped to any width. */
+
+import type { LabEvent } from '../../lab/answer-types.ts'
+import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'
+import { mayStillHappenSuffix } from '../../lab/language/command-classification.ts'
+import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
+import { progressBarSpans } from '../draw/progress-bar.ts'
+import type { CommandOutcome } from '../prompt/pending-commands.ts'
+import type { Area } from '../screen/types.ts'
+import { glyphFor, healthTones } from '../style/glyphs.ts'
+import { rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
+import { parseRowFilter } from '../views/row-filter.ts'
+import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from './answer-rows.ts'
+import { answerText } from './answer-text.ts'
+import { mergedEventText } from './event-merging.ts'
+
+/** Maximum rows per item; the rest are only counted. */
+const MAX_ITEM_ROWS = 400
+const BAR_CELLS = 20
+const MIN_BAR_CELLS = 4
+
+export interface CommandItem {
+  readonly type: 'command'
+  readonly line: string
+  readonly sinceMs: number
+  /** Set once the command is running, if its duration is known in advance. */
+  readonly run?: { readonly fromMs: number; readonly lengthMs: number }
+  readonly outcome: CommandOutcome | null
+}
+
+export interface EventItem {
+  readonly type: 'event'
+  readonly event: LabEvent
+  /** Other nodes that reported the same event, in order of arrival. */
+  readonly others: readonly string[]
+}
+
+export type TranscriptItem =
+  | CommandItem
+  | EventItem
+  /** `command` is a shell command to copy, shown after the text. */
+  | { readonly type: 'note'; readonly text: string; readonly command?: string }
+
+export interface TranscriptView {
+  /** Scroll offset, in rows from the end. */
+  readonly back: number
+  /** Words that must all occur; `!word` must not occur. */
+  readonly filter: string
+  readonly nowMs: number
+}
+
+/**
+ * Returns the visible rows and the scroll offset, clamped to the transcript's length. `hidden` counts the rows of the newest command that
+ * were cut off at the top.
+ */
+export function transcriptRows(
+  items: readonly TranscriptItem[],
+  view: TranscriptView,
+  area: Area,
+  style: Style,
+): { readonly rows: readonly StyledRow[]; readonly back: number; readonly hidden: number } {
+  const shown = applyFilter(items, view)
+  const wanted = area.rows + view.back
+  const blocks: (readonly StyledRow[])[] = []
+  let count = 0
+  let oldest: TranscriptItem | undefined
+  for (let at = shown.length - 1; at >= 0 && count < wanted; at--) {
+    const item = shown[at]
+    if (item === undefined) break
+    oldest = item
+    const rows = itemRows(item, view.nowMs, area.columns, style)
+    blocks.push(rows)
+    count += rows.length
+  }
+  const all = blocks.reverse().flat()
+  const back = Math.max(0, Math.min(view.back, all.length - area.rows))
+  const end = all.length - back
+  const from = Math.max(0, end - area.rows)
+  const isNewest = oldest?.type === 'command' && oldest === shown.findLast(({ type }) => type === 'command')
+  return { rows: all.slice(from, end), back, hidden: isNewest ? from : 0 }
+}
+
+/** Returns the scroll offset that keeps the same rows visible after `items` has changed to `newItems`. */
+export function anchoredScrollOffset(
+  items: readonly TranscriptItem[],
+  newItems: readonly TranscriptItem[],
+  view: TranscriptView,
+  columns: number,
+  style: Style,
+): number {
+  if (view.back === 0 || items === newItems) return view.back
+  const [before, after] = [applyFilter(items, view), applyFilter(newItems, view)]
+  const heightOf = (item: TranscriptItem): number => itemRows(item, view.nowMs, columns, style).length
+  let height = 0
+  for (const item of before.toReversed()) {
+    height += heightOf(item)
+    // Skip items below the viewport, and items that have been replaced since (completed commands).
+    const at = height <= view.back ? -1 : after.lastIndexOf(item)
+    if (at >= 0) return view.back + after.slice(at).reduce((sum, later) => sum + heightOf(later), 0) - height
+  }
+  return view.back
+}
+
+function applyFilter(items: readonly TranscriptItem[], { filter }: TranscriptView): readonly TranscriptItem[] {
+  const matches = parseRowFilter(filter)
+  return matches === null ? items : items.filter((item) => matches([], itemText(item)))
+}
+
+function itemText(item: TranscriptItem): string {
+  switch (item.type) {
+    case 'command':
+      return `${item.line} ${item.outcome?.type === 'answer' ? answerText(item.line, item.outcome.answer).lines.join(' ') : ''}`
+    case 'event':
+      return mergedEventText(item)
+    case 'note':
+      return `${item.text} ${item.command ?? ''}`
+  }
+}
+
+interface RenderedItem {
+  readonly columns: number
+  readonly style: Style
+  readonly rows: readonly StyledRow[]
+}
+
+/** Caches rendered items by width and style, so that a 64 kB value is not measured on every frame. */
+const renderCache = new WeakMap<TranscriptItem, RenderedItem>()
+
+function itemRows(item: TranscriptItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
+  if (item.type === 'command' && item.outcome === null) return renderItem(item, nowMs, columns, style)
+  const cached = renderCache.get(item)
+  if (cached?.columns === columns && cached.style === style) return cached.rows
+  const rows = renderItem(item, nowMs, columns, style)
+  renderCache.set(item, { columns, style, rows })
+  return rows
+}
+
+function renderItem(item: TranscriptItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
+  switch (item.type) {
+    case 'command':
+      return commandRows(item, nowMs, columns, style)
+    case 'event':
+      return eventRows(item, columns, style)
+    case 'note':
+      return limitRows(
+        wrapToRows(item.command === undefined ? [item.text] : labelCommand(item.text, item.command, columns), columns, 'dim'),
+      )
+  }
+}
+
+/** Shows the result beside the command if it fits, or else below it. */
+function commandRows(item: CommandItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
+  const { line, outcome } = item
+  const head = [span(`${glyphFor('prompt', style)} `, 'accent'), span(ellipsize(printable(line), MAX_COMMAND_CELLS), 'bold')]
+  if (outcome === null) return [[...head, span('  '), ...waitingSpans(item, nowMs, columns - rowWidth(head) - 2, style)]]
+  const { lines, tone, aside } = outcomeText(line, outcome)
+  const only = lines.length === 1 ? (lines[0] ?? '') : null
+  const arrow = span(`  ${glyphFor('answer', style)} `, 'dim')
+  const tail = aside === '' ? [] : [span(`  ${aside}`, 'dim')]
+  if (only !== null) {
+    const oneRow = [...head, arrow, span(only, tone), ...tail]
+    if (rowWidth(oneRow) <= columns) return [oneRow]
+    if (textWidth(only) + 2 <= columns)
+      return [
+        [...head, ...tail],
+        [span('  '), span(only, tone)],
+      ]
+  }
+  return limitRows([[...head, ...tail], ...wrapToRows(lines, columns - 2, tone).map((row): StyledRow => [span('  '), ...row])])
+}
+
+/** Shows a progress bar if the command's duration is known, or else the elapsed time. */
+function waitingSpans({ sinceMs, run }: CommandItem, nowMs: number, room: number, style: Style): readonly Span[] {
+  const leftMs = run === undefined ? 0 : run.fromMs + run.lengthMs - nowMs
+  if (run !== undefined && leftMs > 0) {
+    const left = `${Math.ceil(leftMs / 1000)} s left`
+    const cells = Math.min(BAR_CELLS, room - left.length - 1)
+    const bar = cells < MIN_BAR_CELLS ? [] : [...progressBarSpans(1 - leftMs / run.lengthMs, cells, style), span(' ')]
+    return [...bar, span(left, 'accent')]
+  }
+  const seconds = Math.floor((nowMs - sinceMs) / 1000)
+  return [span(`${glyphFor('pending', style)}${seconds < 1 ? '' : ` ${seconds} s`}`, 'accent')]
+}
+
+function outcomeText(
+  line: string,
+  outcome: CommandOutcome,
+): { readonly lines: readonly string[]; readonly tone: Tone; readonly aside: string } {
+  switch (outcome.type) {
+    case 'answer': {
+      const { lines, aside } = answerText(line, outcome.answer)
+      return {
+        lines: outcome.answer.status === 'ok' ? lines : lines.map(rephraseForDisplay),
+        aside,
+        tone: answerTones[outcome.answer.status],
+      }
+    }
+    case 'lines':
+      return { lines: outcome.lines.map(printable), tone: 'plain', aside: '' }
+    case 'error':
+      return { lines: [printable(commandErrorText(outcome.error))], tone: 'bad', aside: '' }
+    case 'stopped':
+      return {
+        lines: [outcome.asked ? `unknown stopped: you stopped waiting${mayStillHappenSuffix(line)}` : 'refused: stopped before it began'],
+        tone: 'warn',
+        aside: '',
+      }
+  }
+}
+
+/** Renders an event as its time, a glyph and the wrapped text. */
+function eventRows(item: EventItem, columns: number, style: Style): readonly StyledRow[] {
+  const { event } = item
+  const at = `${(event.time / 1e9).toFixed(1)}s`.padStart(8)
+  const text = printable(mergedEventText(item)).replaceAll('\n', ' ')
+  const { mark, tone } = eventMark(event, style)
+  const textRows = wrapToRows([text], columns - at.length - 3, tone)
+  return textRows.map(
+    (row, index): StyledRow =>
+      index === 0 ? [span(`${at} `, 'dim'), span(`${mark} `, tone), ...row] : [span(' '.repeat(at.length + 3)), ...row],
+  )
+}
+
+function eventMark(event: LabEvent, style: Style): { readonly mark: string; readonly tone: Tone } {
+  if (event.type === 'health' && event.which === 'observed' && isHealth(event.state))
+    return { mark: glyphFor(event.state, style), tone: healthTones[event.state] }
+  if (event.type === 'finding' || event.type === 'broken' || event.failed === true)
+    return { mark: glyphFor('unhealthy', style), tone: 'bad' }
+  if (event.type === 'fault') return { mark: glyphFor('fault', style), tone: 'warn' }
+  if (event.type === 'undone') return { mark: glyphFor('undone', style), tone: 'good' }
+  return { mark: glyphFor('dot', style), tone: 'dim' }
+}
+
+function isHealth(state: unknown): state is keyof typeof healthTones {
+  return state === 'healthy' || state === 'degraded' || state === 'unhealthy'
+}
+
+function limitRows(rows: readonly StyledRow[]): readonly StyledRow[] {
+  if (rows.length <= MAX_ITEM_ROWS) return rows
+  return [...rows.slice(0, MAX_ITEM_ROWS - 1), [span(`  and ${rows.length - MAX_ITEM_ROWS + 1} more rows`, 'dim')]]
+}

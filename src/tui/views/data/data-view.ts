@@ -1,0 +1,32 @@
+/** The view of the nodes' stored state: the hash ring, the shards or the tasks if the mode has them, or else the replicated logs. */
+
+import type { BodyView } from '../../screen/types.ts'
+import { span } from '../../style/styled-text.ts'
+import { sheetTitle, sheetView } from '../sheet.ts'
+import { logSheet } from './log-sheet.ts'
+import { ringSheet } from './ring-sheet.ts'
+import { shardsSheet } from './shards-sheet.ts'
+import { tasksSheet } from './tasks-sheet.ts'
+
+const NO_TASKS = 'no tasks yet; try: job count lines="aba abc"'
+
+const view = sheetView({
+  digit: '4',
+  name: 'ring or log',
+  help: 'what the nodes keep: the ring by owners, or the logs side by side',
+  begins: 'top',
+  sheet(request) {
+    const { scene } = request
+    if (scene.ring !== null) return ringSheet(request)
+    if (scene.parts !== null) return shardsSheet(request, scene.parts)
+    if (scene.tasks !== null) return tasksSheet(request, scene.tasks)
+    if (scene.nodes.some(({ strip }) => strip !== null)) return logSheet(request)
+    return {
+      head: [sheetTitle(scene.banner?.keeps?.word ?? 'ring or log', [], request.style)],
+      body: [[span(scene.banner?.keeps?.word === 'tasks' ? NO_TASKS : 'no node has told yet what it keeps', 'dim')]],
+      foot: [],
+    }
+  },
+})
+
+export const dataView: BodyView = { ...view, ofMode: true }

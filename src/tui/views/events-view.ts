@@ -1,0 +1,73 @@
+/** The events view: a filterable list of the run's events, newest at the bottom. */
+
+import { stampOf } from '../../events/causality/stamped-events.ts'
+import type { LabEvent } from '../../history/event-types.ts'
+import { eventNameOf } from '../../protocol/event-stamps.ts'
+import { printable, wrapLine } from '../../util/text-width.ts'
+import { fitColumn } from '../draw/cells.ts'
+import { formatRunOffset } from '../draw/time-format.ts'
+import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
+import { filterLabel, parseRowFilter } from './row-filter.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts'
+
+const TIME_CELLS = 8
+const KIND_CELLS = 9
+/** On narrower screens the column for the event type is dropped. */
+const KIND_FROM_COLUMNS = 60
+/** Maximum lines per event; events.jsonl has the full text. */
+const MAX_LINES = 12
+
+export const eventsView = sheetView({
+  digit: '5',
+  name: 'events',
+  help: 'what happened, the newest at the bottom; / filters: health, n3, !answer',
+  begins: 'bottom',
+  sheet,
+})
+
+function sheet({ scene, state, area, style, need }: SheetRequest): Sheet {
+  const matches = parseRowFilter(state.filter)
+  const showsKind = area.columns >= KIND_FROM_COLUMNS
+  const indent = TIME_CELLS + 1 + (showsKind ? KIND_CELLS + 1 : 0)
+  const rows: StyledRow[] = []
+  for (let i = scene.events.length - 1; i >= 0 && rows.length < need; i--) {
+    const event = scene.events[i]
+    if (event === undefined || event.text === undefined || matches?.([], `${event.type} ${event.text}`) === false) continue
+    const stampText = stampOf(event)
+    // The event's name, as accepted by the `before` command.
+    const name = stampText === null ? '' : `  ${eventNameOf(stampText)}`
+    const room = Math.max(8, area.columns - indent - name.length)
+    const lines = wrapLine(printable(event.text).replaceAll('\n', ' '), room).slice(0, MAX_LINES)
+    const stamp = [span(fitColumn(formatRunOffset(event.time), TIME_CELLS, 'right'), 'dim'), span(' ')]
+    const kind = showsKind ? [span(fitColumn(event.type, KIND_CELLS), 'dim'), span(' ')] : []
+    const [first = '', ...rest] = lines
+    const tone = toneOf(event)
+    for (const line of rest.reverse()) rows.push([span(' '.repeat(indent)), span(line, tone)])
+    rows.push([...stamp, ...kind, span(first, tone), ...(name === '' ? [] : [span(name, 'dim')])])
+  }
+  const empty = scene.events.length === 0 ? 'nothing happened yet' : 'nothing fits the filter'
+  return {
+    head: [sheetTitle('events', [filterLabel(state.filter)], style)],
+    body: rows.length > 0 ? rows.reverse() : [[span(empty, 'dim')]],
+    foot: [],
+  }
+}
+
+const TONES: Readonly<Record<string, Tone>> = {
+  command: 'accent',
+  fault: 'warn',
+  undone: 'good',
+  exit: 'bad',
+  finding: 'bad',
+  broken: 'bad',
+  failure: 'bad',
+  stall: 'warn',
+  'host-loss': 'warn',
+  late: 'warn',
+  note: 'dim',
+}
+
+function toneOf({ type, state }: LabEvent): Tone {
+  if (type === 'health') return state === 'healthy' ? 'good' : state === 'degraded' ? 'warn' : state === 'unhealthy' ? 'bad' : 'plain'
+  return Object.hasOwn(TONES, type) ? (TONES[type] ?? 'plain') : 'plain'
+}

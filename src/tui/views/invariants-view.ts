@@ -1,0 +1,56 @@
+/** The invariants view: the status of each continuously checked invariant. A violation stays listed with its evidence. */
+
+import type { InvariantRow } from '../../protocol/display-types.ts'
+import { printable, wrapLine } from '../../util/text-width.ts'
+import { fitColumn } from '../draw/cells.ts'
+import { invariantGlyph } from '../style/glyphs.ts'
+import { type Style, type StyledRow, span } from '../style/styled-text.ts'
+import { filterLabel, parseRowFilter } from './row-filter.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts'
+
+const MIN_NAME_CELLS = 16
+const MAX_NAME_CELLS = 34
+
+export const invariantsView = sheetView({
+  digit: '6',
+  name: 'invariants',
+  help: 'the rules that must hold at every moment: a tick each, red with evidence once broken',
+  begins: 'top',
+  sheet,
+})
+
+function sheet({ scene, state, area, style }: SheetRequest): Sheet {
+  const matches = parseRowFilter(state.filter)
+  const rows = scene.invariants.filter(({ name, why }) => matches?.([], `${name} ${why}`) !== false)
+  const longest = rows.reduce((max, { name }) => Math.max(max, name.length), MIN_NAME_CELLS)
+  const nameCells = Math.min(MAX_NAME_CELLS, longest, Math.max(8, Math.floor(area.columns * 0.55)))
+  const body = rows.flatMap((row) => invariantRows(row, nameCells, area.columns, style))
+  const empty = scene.invariants.length === 0 ? 'nothing is watched yet' : 'nothing fits the filter'
+  return {
+    head: [sheetTitle('invariants', [summarise(rows), filterLabel(state.filter)], style)],
+    body: body.length > 0 ? body : [[span(empty, 'dim')]],
+    foot: [],
+  }
+}
+
+function summarise(rows: readonly InvariantRow[]): string {
+  const count = (holds: boolean | null): number => rows.filter((row) => row.holds === holds).length
+  const parts = [
+    `${count(true)} hold`,
+    count(false) > 0 ? `${count(false)} broken` : '',
+    count(null) > 0 ? `${count(null)} not judged yet` : '',
+  ]
+  return rows.length === 0 ? '' : parts.filter((part) => part !== '').join(', ')
+}
+
+/** Shows the detail beside the name, or at full width below it if the invariant is violated. */
+function invariantRows({ name, holds, why }: InvariantRow, nameCells: number, columns: number, style: Style): readonly StyledRow[] {
+  const detail = printable(why).replaceAll('\n', ' ')
+  const named = [invariantGlyph(holds, style), span(' '), span(fitColumn(name, nameCells), holds === false ? 'bad' : 'plain'), span('  ')]
+  if (holds === false) {
+    const lines = detail === '' ? [] : wrapLine(detail, Math.max(8, columns - 4))
+    return [[...named, span('broken', 'bad')], ...lines.map((line): StyledRow => [span('    '), span(line, 'bad')])]
+  }
+  const lines = wrapLine(detail, Math.max(8, columns - nameCells - 4))
+  return lines.map((line, i): StyledRow => (i === 0 ? [...named, span(line, 'dim')] : [span(' '.repeat(nameCells + 4)), span(line, 'dim')]))
+}

@@ -1,0 +1,120 @@
+/** Groups related messages (a fan-out, its replies, a run of heartbeats) into single rows of the sequence diagram. */
+
+import { messageKind } from '../../../events/causality/message-kind.ts'
+import type { MessageRecord } from '../../../events/event-types.ts'
+import { eventNameOf } from '../../../protocol/event-stamps.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+
+export interface MessageGroup {
+  readonly kind: string
+  /** Event name of the first message; empty if the recording has no event names. */
+  readonly name: string
+  /** `passed`, or the reason why the messages were dropped. */
+  readonly fate: string
+  /** Send time of the first message, in microseconds since the start of the run. */
+  readonly atUs: number
+  readonly from: readonly EndpointId[]
+  readonly to: readonly EndpointId[]
+  readonly count: number
+  /** The longest transit time in the group. */
+  readonly tookUs: number
+}
+
+interface OpenGroup {
+  readonly kind: string
+  readonly name: string
+  readonly fate: string
+  readonly atUs: number
+  readonly slot: number
+  readonly from: EndpointId[]
+  readonly to: EndpointId[]
+  count: number
+  tookUs: number
+}
+
+/** The messages of one type and fate, with their groups that can still grow. */
+interface MessageClass {
+  readonly kind: string
+  readonly fate: string
+  growing: readonly OpenGroup[]
+}
+
+/** A message type that occurs more often than this is grouped over whole time slots. */
+const FREQUENT_COUNT = 30
+const FREQUENT_SLOT_US = 3_000_000
+/** Less frequent types are grouped only within a burst of this length. */
+const BURST_US = 40_000
+/** Number of groups of one frequent type per time slot, e.g. for the heartbeats of two leaders. */
+const MAX_PARALLEL_GROUPS = 2
+const MAX_OPEN_GROUPS = 8
+
+/** Returns groups ordered by their first message. Time slots have fixed boundaries, so that groups are stable from frame to frame. */
+export function groupMessages(records: readonly MessageRecord[]): readonly MessageGroup[] {
+  const classes = new Map<string, MessageClass>()
+  const counts = new Map<string, number>()
+  const classByRecord = records.map(([, , , type, fate]): MessageClass => {
+    const messageClass = classOf(classes, type, fate)
+    counts.set(messageClass.kind, (counts.get(messageClass.kind) ?? 0) + 1)
+    return messageClass
+  })
+  const groups: OpenGroup[] = []
+  for (const [i, record] of records.entries()) {
+    const messageClass = classByRecord[i]
+    if (messageClass === undefined) continue
+    const isFrequent = (counts.get(messageClass.kind) ?? 0) > FREQUENT_COUNT
+    const group = addToGroup(messageClass, record, isFrequent)
+    if (group !== null) groups.push(group)
+  }
+  return groups
+}
+
+/** Also caches the class under the raw type, so that each type string is parsed only once. */
+function classOf(classes: Map<string, MessageClass>, type: string, fate: string): MessageClass {
+  const key = `${type} ${fate}`
+  const cached = classes.get(key)
+  if (cached !== undefined) return cached
+  const kind = messageKind(type)
+  const messageClass = classes.get(`${kind} ${fate}`) ?? { kind, fate, growing: [] }
+  classes.set(`${kind} ${fate}`, messageClass)
+  classes.set(key, messageClass)
+  return messageClass
+}
+
+/** Adds the message to an open group and returns null, or returns a new group for it. */
+function addToGroup(
+  messageClass: MessageClass,
+  [atUs, from, to, , , tookUs, stamp = '']: MessageRecord,
+  isFrequent: boolean,
+): OpenGroup | null {
+  const slot = isFrequent ? Math.floor(atUs / FREQUENT_SLOT_US) : -1
+  const candidates = messageClass.growing.filter((group) => group.slot === slot && (isFrequent || atUs - group.atUs < BURST_US))
+  const overflow = isFrequent && candidates.length >= MAX_PARALLEL_GROUPS ? candidates.at(-1) : undefined
+  const target = candidates.find((group) => fits(group, from, to)) ?? overflow
+  if (target === undefined) {
+    const group: OpenGroup = {
+      kind: messageClass.kind,
+      name: eventNameOf(stamp),
+      fate: messageClass.fate,
+      atUs,
+      slot,
+      from: [from],
+      to: [to],
+      count: 1,
+      tookUs,
+    }
+    messageClass.growing = [...candidates, group].slice(-MAX_OPEN_GROUPS)
+    return group
+  }
+  if (!target.from.includes(from)) target.from.push(from)
+  if (!target.to.includes(to)) target.to.push(to)
+  target.count++
+  target.tookUs = Math.max(target.tookUs, tookUs)
+  return null
+}
+
+/** Whether the group would still have a single sender or a single receiver. */
+function fits({ from, to }: OpenGroup, sender: EndpointId, receiver: EndpointId): boolean {
+  const sameSender = from.length === 1 && from[0] === sender
+  const sameReceiver = to.length === 1 && to[0] === receiver
+  return sameSender || sameReceiver
+}

@@ -1,0 +1,49 @@
+/** Checks that the CI slices (`--shard`) reported by several machines cover the whole work. */
+import { formatCiSlice, parseCiSlice } from './ci-slice.ts'
+
+export interface ReportedSlices {
+  readonly file: string
+  /** The slices in this file, such as `2/5`; empty if the result names none. */
+  readonly shards: readonly string[]
+}
+
+export interface SliceGaps {
+  /** One message for each split with missing slices, which make the overall result unknown. */
+  readonly missing: readonly string[]
+  /** Warnings that do not affect the result, such as a duplicate slice. */
+  readonly notes: readonly string[]
+}
+
+const MAX_LISTED = 10
+
+/** `work` names what was split, such as `the labs`. Each split must be complete by itself, since two splits may cover different work. */
+export function findSliceGaps(work: string, reported: readonly ReportedSlices[]): SliceGaps {
+  const parts = reported.flatMap(({ file, shards }) =>
+    shards.flatMap((text) => parseCiSlice(text) ?? []).map((shard) => ({ file, ...shard })),
+  )
+  const splits = [...new Set(parts.map(({ of }) => of))].sort((a, b) => a - b)
+  const missing: string[] = []
+  const notes: string[] = []
+  if (splits.length > 1) {
+    const named = parts.map((slice) => `${slice.file} is ${formatCiSlice(slice)}`)
+    notes.push(`the parts of ${work} come from different splits: ${formatList(named)}. Give every machine the same number after the /`)
+  }
+  for (const of of splits) {
+    const lacking: string[] = []
+    for (let part = 1; part <= of; part++) {
+      const name = formatCiSlice({ part, of })
+      const files = parts.filter((slice) => slice.of === of && slice.part === part).map(({ file }) => file)
+      if (files.length === 0) lacking.push(name)
+      if (files.length > 1)
+        notes.push(`part ${name} of ${work} is given more than once: ${formatList(files)}. If it is the same work, give only one`)
+    }
+    if (lacking.length === 0) continue
+    const which = lacking.length === 1 ? `part ${formatList(lacking)} of ${work} is` : `parts ${formatList(lacking)} of ${work} are`
+    missing.push(`${which} missing, so the result is not known. Run what is missing with --shard, and join all parts again`)
+  }
+  return { missing, notes }
+}
+
+function formatList(names: readonly string[]): string {
+  return names.slice(0, MAX_LISTED).join(', ') + (names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '')
+}

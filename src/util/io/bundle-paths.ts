@@ -1,0 +1,31 @@
+/** Locates the bundled programs of processes and worker threads. */
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { packagePath } from '../../package.ts'
+
+export type BundleName =
+  | 'top/top.cjs'
+  | `node-${string}.cjs`
+  | 'shim.cjs'
+  | 'load.js'
+  | 'check.js'
+  | 'check-file.js'
+  | 'report.js'
+  | 'sim.js'
+  | 'tasks.js'
+  | 'task-process.js'
+  | 'import-hooks.js'
+  | 'marking.js'
+  | 'bench.js'
+  | 'bare.js'
+  | 'puts.js'
+  | 'etcd.js'
+
+/**
+ * Returns the path of a bundle. Prefers the one next to this file, so that all programs of a lab come from one build. Under the test
+ * runner, falls back to `dist/`, which the tests build first.
+ */
+export function bundlePath(name: BundleName): string {
+  const sibling = fileURLToPath(new URL(name, import.meta.url))
+  return existsSync(sibling) ? sibling : packagePath(`dist/${name}`)
+}

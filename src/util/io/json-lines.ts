@@ -1,0 +1,76 @@
+/** Streams a JSON Lines file one object at a time, and narrows untyped JSON values. */
+import { open } from 'node:fs/promises'
+import { type ByteLine, ByteLineSplitter } from './byte-line-splitter.ts'
+
+export type JsonObject = Readonly<Record<string, unknown>>
+
+/** Counts unparsable lines. A killed run leaves a torn last line. */
+export interface SkippedLines {
+  lines: number
+}
+
+/** Size of the file's tail that is searched for the last line. */
+const TAIL_BYTES = 1_000_000
+
+/** Yields the objects in file order, or nothing if the file is missing. Lines that are not JSON objects are skipped and counted. */
+export async function* readJsonLines(path: string, skipped: SkippedLines): AsyncGenerator<JsonObject, undefined> {
+  const file = await open(path, 'r').catch(() => null)
+  if (file === null) return undefined
+  const lines = new ByteLineSplitter()
+  const read = function* (batch: Iterable<ByteLine>): Generator<JsonObject, undefined> {
+    for (const { text } of batch) {
+      if (text?.trim() === '') continue
+      const fields = text === null ? null : parseJsonObject(text)
+      if (fields === null) skipped.lines += 1
+      else yield fields
+    }
+    return undefined
+  }
+  for await (const chunk of file.createReadStream()) yield* read(lines.feed(chunk))
+  const rest = lines.rest()
+  if (rest !== null) yield* read([rest])
+  return undefined
+}
+
+/** Returns the `time` field of the last complete line, or 0 if there is none. */
+export async function lastTimeNs(path: string): Promise<number> {
+  const file = await open(path, 'r').catch(() => null)
+  if (file === null) return 0
+  try {
+    const { size } = await file.stat()
+    const length = Math.min(size, TAIL_BYTES)
+    const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length)
+    const lines = buffer.toString('utf8').split('\n').reverse()
+    for (const line of lines) {
+      const time = asFiniteNumber(parseJsonObject(line)?.time)
+      if (time !== null) return time
+    }
+    return 0
+  } finally {
+    await file.close()
+  }
+}
+
+export function parseJsonObject(line: string): JsonObject | null {
+  try {
+    return asJsonObject(JSON.parse(line))
+  } catch {
+    return null
+  }
+}
+
+export function asJsonObject(value: unknown): JsonObject | null {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : null
+}
+
+export function asString(value: unknown): string | null {
+  return typeof value === 'string' ? value : null
+}
+
+export function asFiniteNumber(value: unknown): number | null {
+  return typeof value === 'number' && Number.isFinite(value) ? value : null
+}
+
+export function asArray(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : []
+}

@@ -1,0 +1,95 @@
+/** Runs a client machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
+
+import { isNode } from '../protocol/endpoint-ids.ts'
+import type { EndpointId, Machine, Operation, OperationResult } from '../protocol/machine.ts'
+import { EMPTY_STREAM } from '../runtime/node/host-interface.ts'
+import { NodeCore } from '../runtime/node/node-core.ts'
+import { SkewedClock } from '../runtime/process/skewed-clock.ts'
+import { type Addresses, UdpEndpoint } from '../runtime/process/udp-endpoint.ts'
+import { EnvironmentFailure, messageOf } from '../util/io/errors.ts'
+import { crc32 } from '../util/io/native-crc32.ts'
+
+export interface ClientEndpointOptions {
+  readonly id: EndpointId
+  readonly runId: number
+  readonly machine: Machine
+  /** The client's incarnation, from 1. Must be unique within a run, or two writes could get the same id. Default: a per-thread counter. */
+  readonly incarnation?: number
+  /**
+   * Registers the real port with the network, and resolves to all virtual ports once the nodes know this client. `onAddresses` is called
+   * whenever an endpoint joins or leaves.
+   */
+  connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
+  onResult(result: OperationResult): void
+  /** Called if the machine throws or the socket fails. No further results follow. */
+  onFailure(error: unknown): void
+}
+
+/** Number of endpoints opened by this thread. A reused id must not continue the sequence numbers of its previous incarnation. */
+let lastIncarnation = 0
+
+export class ClientEndpoint {
+  readonly #core: NodeCore
+  readonly #endpoint: UdpEndpoint
+
+  /** Rejects with EnvironmentFailure if no socket can be opened, or with the error of `connect`. */
+  static async open(options: ClientEndpointOptions): Promise<ClientEndpoint> {
+    const { id, runId, machine, incarnation = ++lastIncarnation } = options
+    const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable: false })
+    core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
+    const opening = UdpEndpoint.open({
+      core,
+      clock: new SkewedClock(),
+      onTurn: ({ results }) => {
+        for (const result of results) options.onResult(result)
+      },
+      onFailure: (error) => options.onFailure(error),
+    })
+    const endpoint = await opening.catch((error: unknown) => {
+      throw new EnvironmentFailure(`cannot open a socket for ${id}: ${messageOf(error)}`, error)
+    })
+    try {
+      const updateAddresses = (addresses: Addresses): void => {
+        endpoint.setAddresses(addresses)
+        core.control({ type: 'nodes', nodes: Object.keys(addresses).filter(isNode) })
+        endpoint.wake()
+      }
+      updateAddresses(await options.connect(id, endpoint.port, updateAddresses))
+    } catch (error) {
+      await endpoint.close()
+      throw error
+    }
+    endpoint.start()
+    return new ClientEndpoint(core, endpoint)
+  }
+
+  private constructor(core: NodeCore, endpoint: UdpEndpoint) {
+    this.#core = core
+    this.#endpoint = endpoint
+  }
+
+  invoke(operation: Operation): void {
+    this.#core.control({ type: 'invoke', operation })
+    this.#endpoint.wake()
+  }
+
+  setReachable(nodes: readonly EndpointId[] | null): void {
+    this.#core.control({ type: 'reach', nodes })
+    this.#endpoint.wake()
+  }
+
+  /** Passes a changed live setting to the client machine. */
+  set(name: string, value: string): void {
+    this.#core.control({ type: 'set', name, value })
+    this.#endpoint.wake()
+  }
+
+  giveUp(): void {
+    this.#core.control({ type: 'give-up' })
+    this.#endpoint.wake()
+  }
+
+  async close(): Promise<void> {
+    await this.#endpoint.close()
+  }
+}

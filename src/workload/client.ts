@@ -1,0 +1,147 @@
+/** The asynchronous client behind the prompt, labs and the API. Runs one operation at a time and timestamps each on the run clock. */
+
+import type { OperationRequest } from '../history/event-types.ts'
+import type { RunClock } from '../history/run-clock.ts'
+import type { EndpointId, OperationResult } from '../protocol/machine.ts'
+import type { Mode, Settings } from '../protocol/mode.ts'
+import { seededRandom } from '../protocol/random.ts'
+import { ClientEndpoint, type ClientEndpointOptions } from './client-endpoint.ts'
+import type { Client } from './types.ts'
+
+export interface ClientOptions {
+  readonly id: EndpointId
+  readonly mode: Mode
+  readonly settings: Settings
+  readonly nodes: readonly EndpointId[]
+  readonly seed: string
+  readonly runId: number
+  readonly bug?: string
+  readonly clock: RunClock
+  readonly connect: ClientEndpointOptions['connect']
+  readonly incarnation?: ClientEndpointOptions['incarnation']
+  /** Records each operation when it starts, which for a queued operation is later than its submission. */
+  readonly recorder?: OperationRecorder
+}
+
+/** The part of the history recorder that a client uses. */
+export interface OperationRecorder {
+  begin(client: EndpointId, request: OperationRequest): { end(result: OperationResult, endNs?: number): void }
+}
+
+type TimedResult = Awaited<ReturnType<Client['invoke']>>
+
+/** Limit on queued operations. More are rejected, since the caller submits faster than the store responds. */
+const MAX_WAITING = 10_000
+
+interface QueuedOperation {
+  readonly request: OperationRequest
+  readonly recorded: boolean
+  readonly until: AbortSignal | undefined
+  resolve(outcome: TimedResult): void
+}
+
+/** Rejects if no socket can be opened, or if `connect` rejects. */
+export async function openClient(options: ClientOptions): Promise<Client> {
+  const { id, mode, settings, nodes, seed, runId, bug = 'none', connect, incarnation } = options
+  const queue = new OperationQueue(options)
+  const random = seededRandom(`${seed}/${id}`)
+  const endpoint = await ClientEndpoint.open({
+    id,
+    runId,
+    connect,
+    ...(incarnation === undefined ? {} : { incarnation }),
+    machine: mode.createClient({ id, nodes, settings, random, bug }),
+    onResult: (result) => queue.finish(result),
+    onFailure: (error) => queue.stop(`the client broke: ${error instanceof Error ? error.message : String(error)}`),
+  })
+  queue.start(endpoint)
+  return {
+    id,
+    invoke: (request, { recorded = true, until } = {}) => queue.invoke(request, recorded, until),
+    setReachable: (reachable) => endpoint.setReachable(reachable),
+    giveUp: () => endpoint.giveUp(),
+    set: (name, value) => endpoint.set(name, value),
+    close: async () => {
+      queue.stop('the client was closed')
+      await endpoint.close()
+    },
+  }
+}
+
+class OperationQueue {
+  readonly #options: ClientOptions
+  readonly #waiting: QueuedOperation[] = []
+  #endpoint: ClientEndpoint | null = null
+  #current: { readonly id: number; readonly startNs: number; end(result: OperationResult): void } | null = null
+  #nextId = 1
+  #stopReason: string | null = null
+
+  constructor(options: ClientOptions) {
+    this.#options = options
+  }
+
+  start(endpoint: ClientEndpoint): void {
+    this.#endpoint = endpoint
+  }
+
+  invoke(request: OperationRequest, recorded: boolean, until?: AbortSignal): Promise<TimedResult> {
+    const { clock } = this.#options
+    const refuse = (code: string, why: string): Promise<TimedResult> => Promise.resolve(rejectedResult(code, why, clock.nowNs()))
+    if (this.#stopReason !== null) return refuse('stopped', this.#stopReason)
+    if (this.#waiting.length >= MAX_WAITING) return refuse('overloaded', `${MAX_WAITING} operations of this client wait already`)
+    return new Promise((resolve) => {
+      this.#waiting.push({ request, recorded, until, resolve })
+      this.#startNext()
+    })
+  }
+
+  finish(result: OperationResult): void {
+    const current = this.#current
+    // Ignore a late result of an operation that was abandoned when the client stopped.
+    if (current === null || current.id !== result.id) return
+    this.#current = null
+    current.end(result)
+    this.#startNext()
+  }
+
+  /** Ends the in-flight operation as `info`, since it may still take effect, and fails the queued ones. */
+  stop(why: string): void {
+    if (this.#stopReason !== null) return
+    this.#stopReason = why
+    const { id } = this.#current ?? {}
+    if (id !== undefined) this.finish({ id, outcome: 'info', code: 'stopped', why, attempts: 1 })
+    const nowNs = this.#options.clock.nowNs()
+    for (const { resolve } of this.#waiting.splice(0)) resolve(rejectedResult('stopped', why, nowNs))
+  }
+
+  #startNext(): void {
+    if (this.#current !== null || this.#stopReason !== null || this.#endpoint === null) return
+    const next = this.#waiting.shift()
+    if (next === undefined) return
+    const { f, key, value, timeoutMs, via, options } = next.request
+    const { id: client, clock, recorder } = this.#options
+    const id = this.#nextId++
+    const startNs = clock.nowNs()
+    const giveUp = (): void => this.#endpoint?.giveUp()
+    next.until?.addEventListener('abort', giveUp, { once: true })
+    const record = next.recorded ? recorder?.begin(client, next.request) : undefined
+    this.#current = {
+      id,
+      startNs,
+      end: (result) => {
+        const endNs = clock.nowNs()
+        next.until?.removeEventListener('abort', giveUp)
+        record?.end(result, endNs)
+        next.resolve({ ...result, startNs, endNs })
+      },
+    }
+    const extras = { ...(via === undefined ? {} : { via }), ...(options === undefined ? {} : { options }) }
+    this.#endpoint.invoke({ id, f, key, value, timeoutUs: Math.round(timeoutMs * 1000), ...extras })
+    // The operation may have been aborted while it was queued.
+    if (next.until?.aborted === true) giveUp()
+  }
+}
+
+function rejectedResult(code: string, why: string, nowNs: number): TimedResult {
+  return { id: 0, outcome: 'fail', code, why, attempts: 0, startNs: nowNs, endNs: nowNs }
+}

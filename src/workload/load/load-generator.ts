@@ -1,0 +1,130 @@
+/** Starts and controls the load generator's worker thread. */
+import { Worker } from 'node:worker_threads'
+import type { RunClock } from '../../history/run-clock.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Settings } from '../../protocol/mode.ts'
+import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import type { ClientEndpointOptions } from '../client-endpoint.ts'
+import type { LoadPlan, LoadReport } from '../types.ts'
+import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
+
+export interface LoadOptions {
+  /** Name of the mode, which the worker looks up in the registry. */
+  readonly mode: string
+  readonly settings: Settings
+  readonly nodes: readonly EndpointId[]
+  /** The number of this load within the run, from 1. Keeps written values unique across loads. */
+  readonly epoch: number
+  readonly runId: number
+  readonly clock: RunClock
+  readonly connect: ClientEndpointOptions['connect']
+  readonly onReport: (report: LoadReport) => void
+  /** Called if the worker dies. No further reports follow. */
+  readonly onFailure: (error: Error) => void
+}
+
+export interface LoadGenerator {
+  /** Restricts the nodes that this client may contact; null allows all. */
+  setReachable(client: EndpointId, nodes: readonly EndpointId[] | null): void
+  /** Passes a changed live setting to all load clients. */
+  set(name: string, value: string): void
+  /** Stops issuing operations, waits up to half a second for those in flight, and resolves to the final report. */
+  stop(): Promise<LoadReport>
+}
+
+/** Resolves when all load clients are connected and running; rejects if one cannot connect. */
+export async function startLoad(plan: LoadPlan, options: LoadOptions): Promise<LoadGenerator> {
+  const thread = new LoadThread(plan, options)
+  await thread.started
+  return {
+    setReachable: (client, nodes) => thread.post({ type: 'reach', id: client, nodes }),
+    set: (name, value) => thread.post({ type: 'set', name, value }),
+    stop: () => thread.stop(),
+  }
+}
+
+class LoadThread {
+  readonly started: Promise<void>
+  readonly #options: LoadOptions
+  readonly #worker: Worker
+  readonly #stopped: Promise<LoadReport>
+  #onStarted: () => void = () => {}
+  #onStopped: (report: LoadReport) => void = () => {}
+  #onFailed: (error: Error) => void = () => {}
+  #state: 'starting' | 'at-work' | 'over' = 'starting'
+
+  constructor(plan: LoadPlan, options: LoadOptions) {
+    const { mode, settings, nodes, epoch, runId, clock } = options
+    const data: LoadWorkerData = { plan, mode, settings, nodes, epoch, runId, startNs: clock.startNs }
+    this.#options = options
+    this.#worker = new Worker(bundlePath('load.js'), { workerData: data, name: 'load', execArgv: [] })
+    const failed = new Promise<never>((_resolve, reject) => {
+      this.#onFailed = reject
+    })
+    this.started = Promise.race([
+      failed,
+      new Promise<void>((resolve) => {
+        this.#onStarted = resolve
+      }),
+    ])
+    this.#stopped = Promise.race([
+      failed,
+      new Promise<LoadReport>((resolve) => {
+        this.#onStopped = resolve
+      }),
+    ])
+    this.#stopped.catch(() => {})
+    this.#worker.on('message', (message: FromLoadWorker) => this.#onMessage(message))
+    this.#worker.on('error', (error) => this.#fail(error))
+    this.#worker.on('exit', (code) => this.#fail(new Error(`the load worker ended with ${code}`)))
+  }
+
+  post(message: ToLoadWorker): void {
+    this.#worker.postMessage(message)
+  }
+
+  async stop(): Promise<LoadReport> {
+    this.post({ type: 'stop' })
+    const report = await this.#stopped
+    this.#state = 'over'
+    await this.#worker.terminate()
+    return report
+  }
+
+  #onMessage(message: FromLoadWorker): void {
+    switch (message.type) {
+      case 'connect':
+        void this.#connect(message.id, message.port)
+        break
+      case 'started':
+        this.#state = 'at-work'
+        this.#onStarted()
+        break
+      case 'report':
+        this.#options.onReport(message.report)
+        break
+      case 'stopped':
+        this.#options.onReport(message.report)
+        this.#onStopped(message.report)
+    }
+  }
+
+  async #connect(id: EndpointId, port: number): Promise<void> {
+    try {
+      const onAddresses = (addresses: Addresses): void => this.post({ type: 'addresses', id, addresses })
+      this.post({ type: 'connected', id, addresses: await this.#options.connect(id, port, onAddresses) })
+    } catch (error) {
+      this.post({ type: 'refused', id, why: error instanceof Error ? error.message : String(error) })
+    }
+  }
+
+  #fail(cause: unknown): void {
+    if (this.#state === 'over') return
+    const wasRunning = this.#state === 'at-work'
+    this.#state = 'over'
+    const error = cause instanceof Error ? cause : new Error(String(cause))
+    this.#onFailed(error)
+    if (wasRunning) this.#options.onFailure(error)
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Generates a load client's operations from a seed. Each written value is unique in the run (client, load epoch, counter), so a checker can
+ * map a value to its write.
+ */
+import { assert } from '../../protocol/assert.ts'
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import type { KeyDistribution } from '../types.ts'
+
+export interface OperationGeneratorOptions {
+  readonly client: EndpointId
+  readonly keys: number
+  /** Weights by operation: `get put del cas add mul append`. */
+  readonly mix: Readonly<Record<string, number>>
+  readonly spread?: KeyDistribution | undefined
+  readonly seed: string
+  /** The number of this load within the run, from 1. A second `load start` must not repeat the values of the first. */
+  readonly epoch: number
+}
+
+export interface GeneratedOperation {
+  readonly f: string
+  readonly key: string
+  readonly value: string | readonly [string | null, string | null] | null
+}
+
+const UNIFORM: KeyDistribution = { hot: 0, zipf: false }
+
+/** Text, numbers and lists use separate keys; otherwise most operations would fail with a type error. */
+type KeyFamily = 'k' | 'sum' | 'list'
+
+const KEY_FAMILY: Readonly<Record<string, KeyFamily>> = { put: 'k', del: 'k', cas: 'k', add: 'sum', mul: 'sum', append: 'list' }
+/** Appends move to a new list before the old one reaches the size limit of a value. */
+const APPENDS_PER_LIST = 200
+/** Products must stay within a decimal's digits however long the load runs. */
+const FACTORS = ['-1', '1'] as const
+
+export class OperationGenerator {
+  readonly #options: OperationGeneratorOptions
+  readonly #random: Random
+  readonly #operations: readonly (readonly [f: string, weight: number])[]
+  readonly #readWeights: readonly (readonly [KeyFamily, number])[]
+  /** The latest value that this client saw for each key, used as the expected value of a cas. */
+  readonly #lastSeen = new Map<string, string | null>()
+  #writes = 0
+  #appends = 0
+
+  constructor(options: OperationGeneratorOptions) {
+    const { mix, seed, client, epoch } = options
+    this.#options = options
+    this.#random = seededRandom(`${seed}/load/${epoch}/${client}`)
+    this.#operations = Object.entries(mix).filter(([, weight]) => weight > 0)
+    assert(this.#operations.length > 0, 'a load needs an operation with a weight')
+    this.#readWeights = weighFamilies(this.#operations)
+  }
+
+  next(): GeneratedOperation {
+    const f = this.#pick(this.#operations)
+    const family = KEY_FAMILY[f] ?? this.#pick(this.#readWeights)
+    const key = this.#pickKey(family)
+    switch (f) {
+      case 'put':
+        return { f, key, value: this.#uniqueValue() }
+      case 'cas':
+        return { f, key, value: [this.#lastSeen.get(key) ?? null, this.#uniqueValue()] }
+      case 'add':
+        return { f, key, value: String(this.#random.between(1, 9)) }
+      case 'mul':
+        return { f, key, value: this.#random.pick(FACTORS) }
+      case 'append':
+        return { f, key, value: `${this.#uniqueValue()};` }
+      default:
+        return { f, key, value: null }
+    }
+  }
+
+  /** Remembers the value that a result reveals, for the next cas on that key. */
+  recordResult({ f, key, value }: GeneratedOperation, { outcome, value: answer, was }: OperationResult): void {
+    if (was !== undefined) this.#lastSeen.set(key, was)
+    else if (outcome !== 'ok') return
+    else if (f === 'get' && answer !== undefined) this.#lastSeen.set(key, answer)
+    else if (f === 'put' && typeof value === 'string') this.#lastSeen.set(key, value)
+    else if (f === 'del') this.#lastSeen.set(key, null)
+    else if (f === 'cas' && typeof value === 'object' && value !== null) this.#lastSeen.set(key, value[1])
+  }
+
+  #pickKey(family: KeyFamily): string {
+    const number = this.#pickKeyNumber()
+    if (family !== 'list') return `${family}${number}`
+    return `list${number}-${Math.floor(this.#appends++ / APPENDS_PER_LIST)}`
+  }
+
+  #pickKeyNumber(): number {
+    const { keys, spread = UNIFORM } = this.#options
+    if (spread.hot > 0 && this.#random.chance(spread.hot)) return 1
+    // A log-uniform draw approximates Zipf: key n gets about 1/n of the weight of key 1.
+    return spread.zipf ? Math.floor((keys + 1) ** this.#random.next()) : this.#random.between(1, keys)
+  }
+
+  #uniqueValue(): string {
+    this.#writes++
+    return `${this.#options.client}.${this.#options.epoch}.${this.#writes}`
+  }
+
+  #pick<T>(weighted: readonly (readonly [T, number])[]): T {
+    let rest = this.#random.next() * weighted.reduce((sum, [, weight]) => sum + weight, 0)
+    for (const [item, weight] of weighted) {
+      rest -= weight
+      if (rest < 0) return item
+    }
+    const last = weighted.at(-1)
+    assert(last !== undefined, 'a choice needs something to choose from')
+    return last[0]
+  }
+}
+
+/** Distributes reads over the key families in proportion to the writes. Without writes, all reads go to the text keys. */
+function weighFamilies(operations: readonly (readonly [string, number])[]): (readonly [KeyFamily, number])[] {
+  const weights: (readonly [KeyFamily, number])[] = []
+  for (const family of ['k', 'sum', 'list'] as const) {
+    const weight = operations.reduce((sum, [f, w]) => sum + (KEY_FAMILY[f] === family ? w : 0), 0)
+    if (weight > 0) weights.push([family, weight])
+  }
+  return weights.length > 0 ? weights : [['k', 1]]
+}

@@ -1,0 +1,134 @@
+/**
+ * Schedules the operations of all load clients, in a closed loop or at a fixed rate, and records their results. Runs in the load worker.
+ */
+
+import type { HistoryEvent, OperationRequest } from '../../history/event-types.ts'
+import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
+import type { RunClock } from '../../history/run-clock.ts'
+import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import { LatencyHistogram } from '../latency-histogram.ts'
+import type { LoadPlan, LoadReport } from '../types.ts'
+import { type GeneratedOperation, OperationGenerator } from './operation-generator.ts'
+
+/** Receives a load client's operations. Results come back through `LoadScheduler.finish`. */
+export interface OperationSink {
+  invoke(id: number, request: OperationRequest): void
+}
+
+export interface LoadSchedulerOptions {
+  readonly plan: LoadPlan
+  readonly epoch: number
+  readonly clock: RunClock
+}
+
+interface LoadClient {
+  readonly id: EndpointId
+  readonly sink: OperationSink
+  readonly generator: OperationGenerator
+  /** End of the backoff after a failed operation. Without it, a closed loop would spin against a store that rejects at once. */
+  backoffUntilNs: number
+  current: { readonly id: number; readonly choice: GeneratedOperation; readonly request: OperationRequest; readonly startNs: number } | null
+}
+
+const BACKOFF_NS = 10_000_000
+const NS_PER_SECOND = 1_000_000_000
+
+export class LoadScheduler {
+  readonly #options: LoadSchedulerOptions
+  readonly #clients: LoadClient[] = []
+  readonly #latencies = new LatencyHistogram()
+  #events: HistoryEvent[] = []
+  #counts = { ok: 0, fail: 0, info: 0 }
+  #nextId = 1
+  #nextClient = 0
+  #startNs = 0
+  #issued = 0
+  #running = false
+
+  constructor(options: LoadSchedulerOptions) {
+    this.#options = options
+  }
+
+  add(id: EndpointId, sink: OperationSink): void {
+    const { plan, epoch } = this.#options
+    const generator = new OperationGenerator({ client: id, keys: plan.keys, mix: plan.mix, spread: plan.spread, seed: plan.seed, epoch })
+    this.#clients.push({ id, sink, generator, backoffUntilNs: 0, current: null })
+  }
+
+  start(): void {
+    this.#startNs = this.#options.clock.nowNs()
+    this.#running = true
+    this.issueDue()
+  }
+
+  /** Starts the operations that are due. Call it every few milliseconds, to keep the rate and to end backoffs. */
+  issueDue(): void {
+    if (!this.#running) return
+    const nowNs = this.#options.clock.nowNs()
+    for (let free = this.#clients.length; free > 0 && this.#isDue(nowNs); free--) {
+      const loadClient = this.#clients[this.#nextClient++ % this.#clients.length]
+      if (loadClient !== undefined && loadClient.current === null && loadClient.backoffUntilNs <= nowNs) this.#begin(loadClient)
+    }
+  }
+
+  finish(client: EndpointId, result: OperationResult): void {
+    const loadClient = this.#clients.find(({ id }) => id === client)
+    const current = loadClient?.current
+    if (loadClient === undefined || current === null || current === undefined || current.id !== result.id) return
+    const endNs = this.#options.clock.nowNs()
+    loadClient.current = null
+    loadClient.generator.recordResult(current.choice, result)
+    this.#counts[result.outcome]++
+    if (result.outcome === 'ok') this.#latencies.record(endNs - current.startNs)
+    this.#events.push(completionEvent(client, current.request, result, endNs))
+    if (result.outcome === 'fail' && result.was === undefined) loadClient.backoffUntilNs = endNs + BACKOFF_NS
+    else if (this.#running && this.#options.plan.rate === 0) this.#begin(loadClient)
+  }
+
+  /** Stops issuing new operations. */
+  drain(): void {
+    this.#running = false
+  }
+
+  get isBusy(): boolean {
+    return this.#clients.some(({ current }) => current !== null)
+  }
+
+  /** Ends all in-flight operations as `info`, since they may still take effect. */
+  abandon(why: string): void {
+    this.drain()
+    for (const { id, current } of this.#clients) {
+      if (current !== null) this.finish(id, { id: current.id, outcome: 'info', code: 'stopped', why, attempts: 1 })
+    }
+  }
+
+  /** Returns the events since the last report, and the counts and latencies since the start. */
+  report(): LoadReport {
+    // Events are appended at the moment of their timestamp, so no event older than this can follow.
+    const upToNs = this.#options.clock.nowNs()
+    const events = this.#events
+    this.#events = []
+    return { events, ...this.#counts, latency: this.#latencies.summary(), upToNs }
+  }
+
+  /** Caps the backlog at one second's worth of operations (at least one), so that a slow period is not followed by a burst. */
+  #isDue(nowNs: number): boolean {
+    const { rate } = this.#options.plan
+    if (rate === 0) return true
+    const due = ((nowNs - this.#startNs) * rate) / NS_PER_SECOND
+    this.#issued = Math.max(this.#issued, due - Math.max(1, rate))
+    return this.#issued + 1 <= due
+  }
+
+  #begin(loadClient: LoadClient): void {
+    const { plan, clock } = this.#options
+    const choice = loadClient.generator.next()
+    const request: OperationRequest = { ...choice, timeoutMs: plan.timeoutMs }
+    const id = this.#nextId++
+    const startNs = clock.nowNs()
+    loadClient.current = { id, choice, request, startNs }
+    this.#issued++
+    this.#events.push(invokeEvent(loadClient.id, request, startNs))
+    loadClient.sink.invoke(id, request)
+  }
+}

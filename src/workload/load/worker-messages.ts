@@ -1,0 +1,35 @@
+/** Messages between the main thread and the load worker. */
+
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { Settings } from '../../protocol/mode.ts'
+import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
+import type { LoadPlan, LoadReport } from '../types.ts'
+
+export interface LoadWorkerData {
+  readonly plan: LoadPlan
+  readonly mode: string
+  readonly settings: Settings
+  readonly nodes: readonly EndpointId[]
+  readonly epoch: number
+  readonly runId: number
+  /** The origin of the run clock, as `process.hrtime.bigint()`. */
+  readonly startNs: bigint
+}
+
+export type ToLoadWorker =
+  | { readonly type: 'connected'; readonly id: EndpointId; readonly addresses: Addresses }
+  /** An endpoint joined or left after this client connected. */
+  | { readonly type: 'addresses'; readonly id: EndpointId; readonly addresses: Addresses }
+  | { readonly type: 'refused'; readonly id: EndpointId; readonly why: string }
+  | { readonly type: 'reach'; readonly id: EndpointId; readonly nodes: readonly EndpointId[] | null }
+  | { readonly type: 'set'; readonly name: string; readonly value: string }
+  | { readonly type: 'stop' }
+
+export type FromLoadWorker =
+  /** Asks the main thread to register this socket with the network. */
+  | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
+  /** All clients are connected and issuing operations. */
+  | { readonly type: 'started' }
+  | { readonly type: 'report'; readonly report: LoadReport }
+  /** The final report, sent when no operation is in flight. */
+  | { readonly type: 'stopped'; readonly report: LoadReport }

@@ -1,0 +1,105 @@
+/** The load generator's worker thread. Runs all load clients, each on its own socket, where rendering and checking cannot slow them. */
+import { parentPort, workerData } from 'node:worker_threads'
+import { RunClock } from '../../history/run-clock.ts'
+import { findMode } from '../../modes/registry.ts'
+import { assert } from '../../protocol/assert.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { seededRandom } from '../../protocol/random.ts'
+import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
+import { ClientEndpoint } from '../client-endpoint.ts'
+import { LoadScheduler } from './scheduler.ts'
+import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
+
+const PACE_MS = 2
+const REPORT_MS = 200
+/** How long in-flight operations may still complete after the load stops. */
+const DRAIN_MS = 500
+/** How long clients then have to report what they know of abandoned operations, such as the write ids that a checker needs. */
+const GIVE_UP_MS = 200
+
+const { plan, mode: modeName, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
+assert(parentPort !== null, 'the load worker runs in a thread')
+const port = parentPort
+const post = (message: FromLoadWorker): void => port.postMessage(message)
+const clock = new RunClock(startNs)
+const mode = findMode(modeName)
+assert(mode !== null, `a load for an unknown mode ${modeName}`)
+const scheduler = new LoadScheduler({ plan, epoch, clock })
+const endpoints = new Map<EndpointId, ClientEndpoint>()
+type AddressListener = (addresses: Addresses) => void
+const connecting = new Map<EndpointId, { resolve: AddressListener; reject(error: Error): void; onAddresses: AddressListener }>()
+const timers: NodeJS.Timeout[] = []
+
+port.on('message', (message: ToLoadWorker) => {
+  switch (message.type) {
+    case 'connected':
+      connecting.get(message.id)?.resolve(message.addresses)
+      break
+    case 'addresses':
+      connecting.get(message.id)?.onAddresses(message.addresses)
+      break
+    case 'refused':
+      connecting.get(message.id)?.reject(new Error(message.why))
+      break
+    case 'reach':
+      endpoints.get(message.id)?.setReachable(message.nodes)
+      break
+    case 'set':
+      for (const endpoint of endpoints.values()) endpoint.set(message.name, message.value)
+      break
+    case 'stop':
+      void stop()
+  }
+})
+
+void start()
+
+async function start(): Promise<void> {
+  await Promise.all(plan.clients.map(addClient))
+  timers.push(setInterval(() => scheduler.issueDue(), PACE_MS))
+  timers.push(setInterval(() => post({ type: 'report', report: scheduler.report() }), REPORT_MS))
+  post({ type: 'started' })
+  scheduler.start()
+}
+
+async function addClient(id: EndpointId): Promise<void> {
+  assert(mode !== null, 'the mode is known')
+  const random = seededRandom(`${plan.seed}/${id}/${epoch}`)
+  const endpoint = await ClientEndpoint.open({
+    id,
+    runId,
+    machine: mode.createClient({ id, nodes, settings, random }),
+    // Each load runs in a new thread and reuses the client ids, so its epoch serves as the incarnation.
+    incarnation: epoch,
+    connect: (client, realPort, onAddresses) =>
+      new Promise((resolve, reject) => {
+        connecting.set(client, { resolve, reject, onAddresses })
+        post({ type: 'connect', id: client, port: realPort })
+      }),
+    onResult: (result) => scheduler.finish(id, result),
+    // Rethrow: the lab learns of the failure from the worker's error event.
+    onFailure: (error) => {
+      throw error
+    },
+  })
+  endpoints.set(id, endpoint)
+  scheduler.add(id, {
+    invoke: (operation, { f, key, value, timeoutMs }) => endpoint.invoke({ id: operation, f, key, value, timeoutUs: timeoutMs * 1000 }),
+  })
+}
+
+async function stop(): Promise<void> {
+  scheduler.drain()
+  await waitUntilIdle(DRAIN_MS)
+  for (const endpoint of endpoints.values()) endpoint.giveUp()
+  await waitUntilIdle(GIVE_UP_MS)
+  scheduler.abandon('the load was stopped')
+  for (const timer of timers) clearInterval(timer)
+  await Promise.all([...endpoints.values()].map((endpoint) => endpoint.close()))
+  post({ type: 'stopped', report: scheduler.report() })
+}
+
+async function waitUntilIdle(withinMs: number): Promise<void> {
+  const end = performance.now() + withinMs
+  while (scheduler.isBusy && performance.now() < end) await new Promise((resolve) => setTimeout(resolve, PACE_MS))
+}

@@ -1,0 +1,68 @@
+/** The client interface, and the plans and reports of the load generator. */
+import type { HistoryEvent, OperationRequest } from '../history/event-types.ts'
+import type { EndpointId, OperationResult } from '../protocol/machine.ts'
+
+/** A client that runs one operation at a time and queues the rest. */
+export interface Client {
+  readonly id: EndpointId
+  /**
+   * Runs an operation. Never rejects: a failure is a result too. `startNs` and `endNs` are on the run clock. With `recorded: false` the
+   * operation is left out of the history. Aborting `until` ends the operation with the outcome known so far.
+   */
+  invoke(
+    request: OperationRequest,
+    options?: { readonly recorded?: boolean; readonly until?: AbortSignal },
+  ): Promise<OperationResult & { readonly startNs: number; readonly endNs: number }>
+  /** Restricts the nodes that the client may contact; null allows all. */
+  setReachable(nodes: readonly EndpointId[] | null): void
+  /** Ends the in-flight operation with the outcome known so far, without further retries. */
+  giveUp(): void
+  /** Passes a changed live setting to the client machine. */
+  set(name: string, value: string): void
+  /** Ends the in-flight operation as `info stopped` and closes the socket. */
+  close(): Promise<void>
+}
+
+/**
+ * Skew of the key choice. `hot`: the fraction of operations that go to the first key. `zipf`: the n-th key is chosen 1/n as often as the
+ * first.
+ */
+export interface KeyDistribution {
+  readonly hot: number
+  readonly zipf: boolean
+}
+
+/** The parameters of `load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10`. */
+export interface LoadPlan {
+  readonly clients: readonly EndpointId[]
+  readonly keys: number
+  /** Operations per second over all clients; 0 for a closed loop. */
+  readonly rate: number
+  /** Weights by operation. */
+  readonly mix: Readonly<Record<string, number>>
+  /** The key distribution. Default: uniform. */
+  readonly spread?: KeyDistribution
+  readonly timeoutMs: number
+  readonly seed: string
+}
+
+export interface LatencySummary {
+  readonly count: number
+  readonly meanMs: number
+  readonly p50Ms: number
+  readonly p90Ms: number
+  readonly p99Ms: number
+  readonly maxMs: number
+}
+
+/** Sent by the load worker a few times a second. */
+export interface LoadReport {
+  /** The events since the last report. Counts and latency cover the whole load. */
+  readonly events: readonly HistoryEvent[]
+  readonly ok: number
+  readonly fail: number
+  readonly info: number
+  readonly latency: LatencySummary
+  /** Watermark on the run clock: no older event will follow, so the recorder may flush up to here. */
+  readonly upToNs: number
+}

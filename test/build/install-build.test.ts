@@ -1,0 +1,89 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { expect, it } from 'vitest'
+import { draftFolder, publish } from '../../src/build/install-build.mjs'
+import { start } from '../start.ts'
+
+const DAY_MS = 24 * 3_600_000
+
+function freshDist(): string {
+  const root = mkdtempSync(join(tmpdir(), 'splitbrain-build-'))
+  writeFileSync(join(root, 'package.json'), '{"type":"module"}')
+  return join(root, 'dist')
+}
+
+/** A build that says its word at once and another file's word when a line comes in. */
+function build(dist: string, word: string, nowMs = Date.now()): string {
+  const draft = draftFolder(dist)
+  writeFileSync(
+    join(draft, 'cli.mjs'),
+    `process.stdout.write('${word} ')\nprocess.stdin.once('data', () => import('./later.js').then(() => process.exit()))`,
+  )
+  writeFileSync(join(draft, 'later.js'), `process.stdout.write('${word} later')`)
+  writeFileSync(join(draft, 'api.d.ts'), `export const word: '${word}'`)
+  return publish({ dist, draft, entries: ['cli.mjs'], copies: ['api.d.ts'], nowMs })
+}
+
+interface Running {
+  readonly started: Promise<void>
+  readonly finish: () => Promise<string>
+}
+
+function load(dist: string): Running {
+  const child = start(process.execPath, ['--input-type=module', '-e', `await import('${pathToFileURL(join(dist, 'cli.js')).href}')`])
+  let text = ''
+  const ended = new Promise<string>((resolve) => child.on('close', () => resolve(text)))
+  const started = new Promise<void>((resolve) => child.stdout.once('data', () => resolve()))
+  child.stderr.on('data', (chunk) => {
+    text += chunk
+  })
+  child.stdout.on('data', (chunk) => {
+    text += chunk
+  })
+  return {
+    started,
+    finish: () => {
+      child.stdin.end('go on\n')
+      return ended
+    },
+  }
+}
+
+it('a program that runs while others build loads its own files, the next one the new files', async () => {
+  const dist = freshDist()
+  build(dist, 'old')
+  const first = load(dist)
+  await first.started
+  build(dist, 'new')
+  const second = load(dist)
+  await second.started
+  expect(await Promise.all([first.finish(), second.finish()])).toEqual(['old old later', 'new new later'])
+  expect(readFileSync(join(dist, 'api.d.ts'), 'utf8')).toContain('new')
+})
+
+it('the same sources give the same folder, and two builds at once leave one', () => {
+  const dist = freshDist()
+  const folder = build(dist, 'same')
+  expect(build(dist, 'same')).toBe(folder)
+  expect(readdirSync(dist).sort()).toEqual(['.npmignore', 'api.d.ts', folder.slice(dist.length + 1), 'cli.js'])
+})
+
+it('a build stays for a day after it was replaced, however old it is; then it goes, and so does what earlier versions left', () => {
+  const dist = freshDist()
+  const nowMs = Date.now()
+  const old = build(dist, 'old', nowMs - 9 * DAY_MS)
+  for (const name of ['chunk-OLD.js', 'usr']) {
+    if (name === 'usr') mkdirSync(join(dist, name))
+    else writeFileSync(join(dist, name), '')
+    utimesSync(join(dist, name), 0, 0)
+  }
+  build(dist, 'new', nowMs)
+  expect(existsSync(old)).toBe(true)
+  expect(readdirSync(dist).filter((name) => name === 'chunk-OLD.js' || name === 'usr')).toEqual([])
+  build(dist, 'newer', nowMs + DAY_MS - 1000)
+  expect(existsSync(old)).toBe(true)
+  build(dist, 'newest', nowMs + DAY_MS + 1000)
+  expect(existsSync(old)).toBe(false)
+})

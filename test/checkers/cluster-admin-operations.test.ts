@@ -1,0 +1,52 @@
+/** `promote n2` stands in the history as every operation does, and no check of data takes it for one. */
+import { describe, expect, it } from 'vitest'
+import { formatCompletion } from '../../src/checkers/explain/verdict-format.ts'
+import { rejectUnsupportedOperations } from '../../src/checkers/history-files/supported-operations.ts'
+import { checkers } from '../../src/checkers/registry.ts'
+import type { HistoryEvent } from '../../src/history/event-types.ts'
+import { unreadKeys, writtenKeys } from '../../src/lab/expect/checks/final-read-keys.ts'
+import { columnsOf } from '../history/event-columns-builder.ts'
+import { script } from './history-dsl.ts'
+
+const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const DATA = ['c1 put Oslo @ 0-10', 'c1 get -> Oslo @ 20-30', 'c1 get -> Oslo @ 50-60']
+
+/** The names of operations on the cluster are the mode's: any word may be one. */
+function asCluster(event: HistoryEvent): HistoryEvent {
+  return event.f === 'promote' ? { ...event, about: 'cluster' } : event
+}
+
+const history = script([...DATA, 'c2:n2 promote @ 5-40', 'c3:n3 promote @ 45-'].join('\n')).map(asCluster)
+const without = script(DATA.join('\n'))
+
+describe('an operation on the cluster', () => {
+  it.each([...checkers.keys()])('%s says the same without it', (name) => {
+    const checker = checkers.get(name)
+    const judge = (events: readonly HistoryEvent[]) => {
+      const scene = { atNs: 5e9, settings: {}, delays: { sinceMs: 0, samplesMs: [] } }
+      const verdict = checker?.check(events, LIMITS, [], scene)
+      return { ...verdict, witness: verdict?.witness.length }
+    }
+    expect(judge(history)).toEqual(judge(without))
+  })
+
+  it('names no key that could be read', () => {
+    expect(writtenKeys(columnsOf(history))).toEqual(['x'])
+    expect(unreadKeys(columnsOf(history))).toEqual([])
+  })
+
+  it('is answered ok, and not with the value of a key', () => {
+    const answers = history.filter(({ about, type }) => about === 'cluster' && type === 'ok')
+    expect(answers.map(formatCompletion)).toEqual(['ok'])
+  })
+
+  it('is no reason to refuse a file', () => {
+    expect(() => rejectUnsupportedOperations(history, 'kv')).not.toThrow()
+    expect(() =>
+      rejectUnsupportedOperations(
+        history.map(({ about: _, ...event }) => event),
+        'kv',
+      ),
+    ).toThrow('kv does not know the operation promote')
+  })
+})

@@ -1,0 +1,27 @@
+/** docs/histories.md: its example is run as it stands, and no model is missing. */
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { historyFileModels } from '../../../src/checkers/history-files/models.ts'
+import { lazyModules } from '../../../src/cli/lazy-modules.ts'
+import { main } from '../../../src/cli/main.ts'
+import { testContext } from '../../cli/fake-context.ts'
+
+const page = readFileSync('docs/histories.md', 'utf8')
+const block = (language: string): string => new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'ms').exec(page)?.[1] ?? ''
+
+describe('the page about histories', () => {
+  test('the example says what the page shows', async () => {
+    const [typed = '', ...shown] = block('console').split('\n')
+    expect(typed).toBe('$ splitbrain check history.edn --model register')
+    const { context } = testContext(lazyModules, { stdin: block('edn') })
+    const said: string[] = []
+    const output = { write: (text: string) => said.push(text) }
+    const code = await main(['check', '-', '--model', 'register'], { ...context, stdout: output, stderr: output })
+    expect(said.join('')).toBe(shown.join('\n'))
+    expect(code).toBe(1)
+  })
+
+  test('every model has its line', () => {
+    expect([...historyFileModels.keys()].filter((name) => !page.includes(`\`${name}\``))).toEqual([])
+  })
+})

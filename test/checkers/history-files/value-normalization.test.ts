@@ -1,0 +1,161 @@
+/** The values and keys of a history file are any JSON or EDN value, and are compared by structure. */
+import { Readable } from 'node:stream'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import type { Verdict } from '../../../src/checkers/checker.ts'
+import { checkHistoryStream } from '../../../src/checkers/history-files/check-file.ts'
+
+type Notation = 'json' | 'edn'
+/** An operation that is answered at once. Its value and key are written in the notation of the file. */
+type Done = readonly [f: string, value: string, key?: string]
+
+function history(notation: Notation, operations: readonly Done[]): string {
+  const entry = (type: string, f: string, value: string | null, key?: string): string =>
+    notation === 'json'
+      ? `{"process":0,"type":"${type}","f":"${f}","key":${key ?? null},"value":${value}}\n`
+      : `{:process 0, :type :${type}, :f :${f}, :key ${key ?? 'nil'}, :value ${value ?? 'nil'}}\n`
+  return operations
+    .map(([f, value, key]) => entry('invoke', f, ['read', 'get', 'dequeue'].includes(f) ? null : value, key) + entry('ok', f, value, key))
+    .join('')
+}
+
+const checkText = (text: string, model: string): Promise<Verdict> => checkHistoryStream(Readable.from([text]), model)
+const check = (notation: Notation, model: string, ...operations: Done[]): Promise<Verdict> =>
+  checkText(history(notation, operations), model)
+
+/** For each model a history that is valid exactly if `a` equals `b`. */
+function validIfEqual(a: string, b: string): readonly (readonly [model: string, ...Done[]])[] {
+  return [
+    ['register', ['write', a], ['write', b], ['read', a]],
+    ['register', ['write', a], ['read', b]],
+    ['cas-register', ['write', a], ['cas', `[${b}, 77]`]],
+    ['kv', ['put', a], ['put', b], ['get', a]],
+    ['kv', ['put', '7', a], ['get', '7', b]],
+    ['kv-strings', ['put', a], ['get', b]],
+    ['nothing-lost', ['put', a], ['put', b], ['get', a]],
+    ['set', ['add', a], ['add', b], ['read', `[${a}]`]],
+    ['set-full', ['add', a], ['read', `[${b}]`]],
+    ['queue', ['enqueue', a], ['dequeue', b]],
+    ['counter', ['add', '1', a], ['read', '1', b]],
+  ]
+}
+
+async function expectAll(notation: Notation, a: string, b: string, verdict: Verdict['verdict']): Promise<void> {
+  for (const [model, ...operations] of [...validIfEqual(a, b), ...validIfEqual(b, a)]) {
+    const found = await check(notation, model, ...operations)
+    // A key that was only read is no counter.
+    if (model === 'counter' && verdict === 'invalid') expect(found.verdict).not.toBe('valid')
+    else expect(found.verdict, `${model} ${operations.join(' ')}: ${found.why}`).toBe(verdict)
+    expect(JSON.stringify(found)).not.toContain('\ufdd0')
+  }
+}
+
+test.each<[Notation, string, string]>([
+  ['json', '1', '"1"'],
+  ['json', 'true', '"true"'],
+  ['json', '1', '[1]'],
+  ['json', '[1,2]', '[2,1]'],
+  ['json', '[1]', '"[1]"'],
+  ['json', '[]', '{}'],
+  ['json', '{"a":1}', '{"a":"1"}'],
+  ['json', '{":a":9007199254740993}', '{"a":9007199254740993}'],
+  ['json', '9007199254740993', '"9007199254740993"'],
+  ['json', '[9007199254740993]', '[9007199254740992]'],
+  ['edn', ':a', '":a"'],
+  ['edn', 'a', '"a"'],
+  ['edn', '#{1 2}', '[1 2]'],
+  ['edn', '{:a 1}', '{"a" 1}'],
+  ['edn', '{1 :a}', '{"1" :a}'],
+  ['edn', '#uuid "x"', '"x"'],
+  ['edn', '#point [1 2]', '[1 2]'],
+])('%s: %s and %s differ', (notation, a, b) => expectAll(notation, a, b, 'invalid'))
+
+test.each<[Notation, string, string]>([
+  ['json', '{"a":1,"b":{"c":[1],"d":null}}', '{"b":{"d":null,"c":[1]},"a":1}'],
+  ['json', '[1,2]', '[1.0, 2e0]'],
+  ['json', '{"n":1e21}', '{"n":1000000000000000000000}'],
+  ['edn', '#{:a #{1 "1"} {:x 1 :y 2}}', '#{{:y 2 :x 1} #{"1" 1} :a}'],
+  ['edn', '[1 2]', '(1N 2)'],
+  ['edn', '{[1 2] :a, nil :b}', '{nil :b, (1 2) :a}'],
+  ['edn', '123456789012345678901234567890N', '123456789012345678901234567890'],
+])('%s: %s and %s are equal', (notation, a, b) => expectAll(notation, a, b, 'valid'))
+
+test('a read is stale exactly if the two values differ', async () => {
+  const scalar = fc.constantFrom(1, '1', '"1"', '\ufdd0"1"', '\ufdd01', true, 'true', '[1]')
+  const value = fc.oneof(scalar, fc.array(scalar, { maxLength: 2 }), fc.record({ a: scalar })).map((one) => JSON.stringify(one))
+  const property = fc.asyncProperty(value, value, value, async (a, b, read) => {
+    expect((await check('json', 'register', ['write', a], ['write', b], ['read', read])).verdict).toBe(read === b ? 'valid' : 'invalid')
+    expect((await check('json', 'kv', ['put', '1', a], ['put', '2', b], ['get', '1', a])).verdict).toBe(a === b ? 'invalid' : 'valid')
+  })
+  await fc.assert(property, { seed: 1, numRuns: 300 })
+})
+
+describe('explanations', () => {
+  test('tell a text from a number, and the witness has the values of the file', async () => {
+    const { why, witness, notes } = await check('json', 'kv', ['put', '"1"'], ['put', '1'], ['get', '"1"'])
+    expect(why).toMatch(/read "1" at .* replaced it with 1 at/)
+    expect(witness.filter(({ type }) => type === 'ok').map(({ value }) => value)).toEqual(['1', 1, '1'])
+    expect(notes).toEqual(['the text "1" and the value 1 both occur, and count as different'])
+  })
+
+  test('show structures in the notation of the file', async () => {
+    expect((await check('json', 'register', ['write', '{"b":[1],"a":2}'], ['read', '{}'])).why).toContain('read {} at')
+    const { why, witness } = await check(
+      'edn',
+      'register',
+      ['write', '{:b #{2 1} :a "x y"}'],
+      ['write', ':c'],
+      ['read', '{:a "x y" :b #{1 2}}'],
+    )
+    expect(why).toMatch(/read \{:a "x y", :b #\{1, 2\}\} at .* replaced it with :c at/)
+    expect(witness.at(-1)?.value).toEqual({ a: 'x y', b: [1, 2] })
+  })
+
+  test.each<[string, RegExp]>([
+    ['acquire release acquire acquire', /^Two holders: process 0's acquire succeeded at .* with no release between them$/],
+    ['acquire release release', /^Free lock released: .* with no acquire between them$/],
+    ['release', /^Free lock released: process 0's release succeeded at .* but the lock was free/],
+  ])('of a mutex speak of acquire and release: %s', async (steps, why) => {
+    const verdict = await check('edn', 'mutex', ...steps.split(' ').map((f): Done => [f, 'nil']))
+    expect(verdict.why).toMatch(why)
+    expect(JSON.stringify(verdict)).not.toContain('cas')
+  })
+})
+
+test('the value that a failed cas met has its type', async () => {
+  const refused = (was: string): string =>
+    history('json', [['put', '{"a":1}']]) + history('json', [['cas', '[1,2]']]).replace('"type":"ok"', `"type":"fail","was":${was}`)
+  expect((await checkText(refused('{"a":1}'), 'kv')).verdict).toBe('valid')
+  expect((await checkText(refused('{"a":"1"}'), 'kv')).verdict).toBe('invalid')
+})
+
+test('independent keys keep their types', async () => {
+  const text = `0 :invoke :write [1 :a]\n0 :ok :write [1 :a]\n0 :invoke :read ["1" nil]\n0 :ok :read ["1" nil]\n`
+  expect(await checkText(text, 'register')).toMatchObject({ verdict: 'valid', why: expect.stringContaining('2 keys') })
+})
+
+test('a list that nobody wrote is siblings', async () => {
+  expect((await check('json', 'kv', ['put', '1'], ['put', '2'], ['get', '[1,2]'])).why).toContain('2 values at once')
+})
+
+test('on a key with arithmetic, a number may be read as its digits', async () => {
+  expect((await check('json', 'kv', ['add', '5'], ['get', '"5"'])).verdict).toBe('valid')
+  const { notes } = await check('json', 'kv', ['add', '5'], ['put', '1'], ['put', '"1"'])
+  expect(notes).toEqual([expect.stringContaining('count as one on keys with add')])
+})
+
+test('a bank has keywords for accounts and numbers of any size', async () => {
+  const read = (a: string): Done => ['read', `{:a ${a}, :b 0}`]
+  expect((await check('edn', 'bank', read('9007199254740993N'), read('9007199254740993'))).verdict).toBe('valid')
+  expect((await check('edn', 'bank', read('9007199254740993N'), read('9007199254740992'))).verdict).toBe('invalid')
+})
+
+test('structures are refused where a model works on text', async () => {
+  await expect(check('json', 'kv', ['put', '{"a":1}'], ['append', '"x"'])).rejects.toThrow(':1: a value of put must be text')
+  await expect(check('json', 'set', ['put', '{"a":1}'], ['get', '{}'])).rejects.toThrow(':1: with put and get, a set is a text')
+})
+
+test.each(['value', 'key', 'error', 'other'])('JSON that is nested too deep in %s is refused with its line', async (field) => {
+  const deep = `{"process":0,"type":"invoke","f":"put","${field}":${'['.repeat(50_000)}${']'.repeat(50_000)}}\n`
+  await expect(checkText(history('json', [['put', '1']]) + deep, 'kv')).rejects.toThrow(':3: values stand more than 200 deep')
+})

@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest'
+import { historyFileModels } from '../../src/checkers/history-files/models.ts'
+import { queueChecker } from '../../src/checkers/queues/queue.ts'
+import type { HistoryEvent } from '../../src/history/event-types.ts'
+import type { ResultFacts } from '../../src/protocol/machine.ts'
+
+const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+
+interface Told {
+  readonly client: string
+  readonly f: 'push' | 'take' | 'done' | 'queue'
+  readonly key?: string
+  readonly value: string | null
+  /** When it was asked, in milliseconds; it was answered one later. The queue's own time is the same here. */
+  readonly at: number
+  readonly type?: 'ok' | 'fail' | 'info'
+  readonly facts?: ResultFacts
+}
+
+const push = (at: number, job: number): Told => ({ client: 'c0', f: 'push', value: `work ${job}`, at, facts: { atMs: at, job } })
+const take = (at: number, client: string, receipt: string, untilMs: number): Told => {
+  const job = Number(receipt.split('.')[0])
+  return { client, f: 'take', value: '1s', at, facts: { atMs: at, job, receipt, text: `work ${job}`, untilMs } }
+}
+const none = (at: number): Told => ({ client: 'c9', f: 'take', value: '1s', at, facts: { atMs: at } })
+const done = (at: number, receipt: string, type: 'ok' | 'info' = 'ok'): Told => {
+  return { client: 'c1', f: 'done', value: receipt, at, type, facts: { atMs: at, job: Number(receipt.split('.')[0]) } }
+}
+
+function verdict(...told: readonly Told[]) {
+  const events = told.flatMap(({ at, type = 'ok', facts, ...asked }, process): HistoryEvent[] => {
+    const base = { process, key: 'jobs', ...asked }
+    const more = facts === undefined || type === 'info' ? {} : { facts }
+    return [
+      { ...base, type: 'invoke', time: at * 1e6 },
+      { ...base, ...more, type, time: (at + 1) * 1e6 },
+    ]
+  })
+  events.sort((a, b) => a.time - b.time)
+  const inLab = queueChecker.check(events, LIMITS)
+  expect(historyFileModels.get('queue')?.check(events, LIMITS), 'the verdict on the file of the run').toEqual(inLab)
+  return inLab
+}
+
+test('a job may come again in its time, and is gone when it is done', () => {
+  const told = [push(1, 1), push(3, 2), take(5, 'c1', '1.1', 1_005), take(7, 'c2', '2.1', 1_007), done(9, '1.1'), none(11)]
+  expect(verdict(...told, take(1_007, 'c1', '2.2', 2_007))).toMatchObject({
+    verdict: 'valid',
+    why: 'jobs: 2 jobs put in, 1 done, none lost; 1 came more than once, in its time',
+  })
+})
+
+test.each([
+  [
+    'a free job that nobody gets is lost',
+    [push(1, 1), none(5)],
+    'job 1, "work 1", was confirmed and is not done, but c9 found nothing to take',
+  ],
+  ['and so is one whose worker died', [push(1, 1), take(5, 'c1', '1.1', 105), none(105)], 'c9 found nothing to take'],
+  [
+    'two workers at once',
+    [push(1, 1), take(5, 'c1', '1.1', 105), take(55, 'c2', '1.2', 155)],
+    'c2 got job 1 50 ms too early: c1 still had it',
+  ],
+  ['one receipt for two', [push(1, 1), take(5, 'c1', '1.1', 10), take(55, 'c2', '1.1', 155)], 'c2 got job 1 with the receipt of c1'],
+  [
+    'a job that was done',
+    [push(1, 1), take(5, 'c1', '1.1', 10), done(7, '1.1'), take(20, 'c2', '1.2', 99)],
+    'again after c1 had finished it',
+  ],
+  ['a job from nowhere', [push(1, 1), take(5, 'c1', '2.1', 10)], 'c1 got job 2, "work 2", which nobody had put in'],
+  [
+    'fewer than there must be',
+    [push(1, 1), push(3, 2), done(5, '1.1'), { client: 'c0', f: 'queue', value: null, at: 9, facts: { atMs: 9, jobs: 0, free: 0 } }],
+    '2 jobs were confirmed and at most 1 done, but c0 saw 0 left',
+  ],
+] as const)('%s', (_, told, why) => {
+  const broken = verdict(...told)
+  expect(broken.verdict).toBe('invalid')
+  expect(broken.why).toContain(why)
+  expect(broken.witness.length).toBeGreaterThan(0)
+})
+
+test('what may have been done or taken proves no loss', () => {
+  expect(verdict(push(1, 1), take(3, 'c1', '1.1', 10), done(5, '1.1', 'info'), none(20))).toMatchObject({ verdict: 'valid' })
+  const unheard: Told = { client: 'c1', f: 'take', value: '1s', at: 3, type: 'info' }
+  expect(verdict(push(1, 1), unheard, none(20))).toMatchObject({ verdict: 'unknown' })
+})
+
+test('a job that is taken, or was put in just now, is not missing', () => {
+  expect(verdict(push(1, 1), take(5, 'c1', '1.1', 105), none(50))).toMatchObject({ verdict: 'valid' })
+  expect(verdict(push(5, 1), { ...none(5), at: 4 })).toMatchObject({ verdict: 'valid' })
+})
+
+test('a queue at which somebody only looked does not hide the verdict of the others', () => {
+  const look: Told = { client: 'c1', f: 'queue', key: 'another', value: null, at: 0, facts: { atMs: 0, jobs: 0 } }
+  expect(verdict(look)).toMatchObject({ verdict: 'unknown', why: 'another: no job was put in, so none could be lost' })
+  expect(verdict(look, push(2, 1))).toMatchObject({ verdict: 'valid', why: 'jobs: 1 job put in, 0 done, none lost', operations: 2 })
+  expect(verdict({ ...take(0, 'c1', '1.1', 1_000), key: 'another' }, push(2, 1))).toMatchObject({ verdict: 'invalid' })
+})
+
+test('jobs of an earlier run are judged by how they come out', () => {
+  const earlier: Told = { ...push(0, 1), type: 'info' }
+  expect(verdict(earlier, take(5, 'c1', '1.1', 1_005), done(7, '1.1'))).toMatchObject({ verdict: 'valid' })
+  expect(verdict(earlier, take(5, 'c1', '1.1', 1_005), take(7, 'c2', '1.2', 1_007))).toMatchObject({ verdict: 'invalid' })
+})

@@ -1,0 +1,186 @@
+import { describe, expect, test } from 'vitest'
+import type { Checker } from '../../../src/checkers/checker.ts'
+import { findOverwrite } from '../../../src/checkers/explain/overwrite-evidence.ts'
+import { linearizabilityChecker } from '../../../src/checkers/linearizability/checker.ts'
+import { BUILT_IN_KV, type KvOperation, stepsByKey } from '../../../src/checkers/linearizability/register-model.ts'
+import { searchLinearization } from '../../../src/checkers/linearizability/search.ts'
+import { SearchBudget } from '../../../src/checkers/linearizability/search-budget.ts'
+import { dropUnobservedWrites } from '../../../src/checkers/linearizability/unobserved-writes.ts'
+import { checkZones } from '../../../src/checkers/linearizability/zone-test.ts'
+import { locksChecker } from '../../../src/checkers/locks.ts'
+import { queueChecker } from '../../../src/checkers/queues/queue.ts'
+import { setHistoriesOf } from '../../../src/checkers/sets/set-history.ts'
+import { stalenessChecker } from '../../../src/checkers/staleness/staleness-report.ts'
+import type { HistoryEvent } from '../../../src/history/event-types.ts'
+import { pairOperations } from '../../../src/history/operation-pairing.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { lineageScript } from '../versions/lineage-history-dsl.ts'
+import { type RandomHistoryOptions, randomHistory } from './random-history.ts'
+
+const BUSY: RandomHistoryOptions = {
+  operations: 4_000,
+  clients: 8,
+  mix: ['get', 'get', 'put', 'cas'],
+  values: 'unique',
+  unknown: 0.05,
+  spoilt: 0,
+}
+
+function stepsOf(options: RandomHistoryOptions): readonly KvOperation[] {
+  return dropUnobservedWrites(stepsByKey(pairOperations(randomHistory(seededRandom('cost'), options)), BUILT_IN_KV).get('x') ?? [])
+}
+
+/** How often a judge looks at an operation: unlike time, the same on a busy machine. */
+function looksOf<T extends object>(judge: (steps: readonly T[]) => unknown, steps: readonly T[]): number {
+  let looks = 0
+  const watched = steps.map(
+    (operation) =>
+      new Proxy(operation, {
+        get: (target, field) => {
+          looks += 1
+          return Reflect.get(target, field)
+        },
+      }),
+  )
+  judge(watched)
+  return looks
+}
+
+/** How many configurations a search takes up: it asks for the time once in so many. */
+function askedOf(steps: readonly KvOperation[]): number {
+  let asked = 0
+  const deadline = new SearchBudget({ timeMs: 1, configurations: 4_000_000 }, () => {
+    asked += 1
+    return 0
+  })
+  expect(searchLinearization(steps, null, deadline).verdict).toBe('valid')
+  return asked
+}
+
+describe('ten times the history costs about ten times the work', () => {
+  const sizes = [2_000, 20_000] as const
+
+  test('sets, where each write replaces the one before', () => {
+    const [small = 0, large = 0] = [300, 3_000].map((writes) => {
+      const lines = Array.from(
+        { length: writes },
+        (_, i) => `c1 put A${i} = c1.${i} over ${i === 0 ? '' : `c1.${i - 1}`} @ ${2 * i}-${2 * i + 1}`,
+      )
+      return looksOf(
+        (operations) => {
+          const [collection] = setHistoriesOf(operations)
+          expect(collection?.additions.filter((one) => !collection.mayBeRemoved(one))).toHaveLength(1)
+        },
+        pairOperations(lineageScript(lines.join('\n'))),
+      )
+    })
+    expect(small).toBeGreaterThan(300)
+    expect(large / small).toBeLessThan(13)
+  })
+
+  /** One operation after the other, each by the line that `make` gives it. */
+  const alternating = (length: number, make: (at: number) => Pick<HistoryEvent, 'f' | 'facts'> & Partial<HistoryEvent>): HistoryEvent[] =>
+    Array.from({ length }, (_, at) => at).flatMap((at): HistoryEvent[] => {
+      const { facts = {}, value = null, ...told } = make(at)
+      const event = { process: 0, key: 'x', value, client: 'c1', ...told }
+      return [
+        { ...event, type: 'invoke', value: told.f === 'get' ? null : value, time: 2 * at },
+        { ...event, type: 'ok', facts, time: 2 * at + 1 },
+      ]
+    })
+  const lease = (at: number): { readonly token: number; readonly atMs: number; readonly untilMs: number } => {
+    return { token: at + 1, atMs: at, untilMs: at + 1 }
+  }
+
+  test.each<[string, Checker, (at: number) => Pick<HistoryEvent, 'f' | 'facts'> & Partial<HistoryEvent>]>([
+    ['one lock, given out again and again', locksChecker, (at) => ({ f: 'lock', facts: lease(at) })],
+    ['many locks', locksChecker, (at) => ({ f: 'lock', key: `l${at}`, facts: lease(at) })],
+    [
+      'reads of a store with one log',
+      stalenessChecker,
+      (at) => (at % 2 === 0 ? { f: 'put', value: `v${at}`, facts: { epoch: 1, entry: at + 1 } } : { f: 'get', value: `v${at - 1}` }),
+    ],
+    [
+      'looks at a queue',
+      queueChecker,
+      (at) => (at % 2 === 0 ? { f: 'push', facts: { job: at + 1, atMs: at } } : { f: 'queue', facts: { jobs: (at + 1) / 2 } }),
+    ],
+  ])(
+    '%s',
+    (_, checker, make) => {
+      // Work, not time: a busy machine makes everything slower, but gives no process more to do. The first one warms up.
+      const [, small = 0, large = 0] = [4_000, 4_000, 60_000].map((length) => {
+        const history = alternating(length, make)
+        const before = process.cpuUsage()
+        expect(checker.check(history, { timeMs: 60_000, configurations: 1_000_000 })).toMatchObject({ verdict: 'valid' })
+        const { user, system } = process.cpuUsage(before)
+        return user + system
+      })
+      // Fifteen times the operations: 225 times the work, if each cost a look at all the others.
+      expect(large / small).toBeLessThan(40)
+    },
+    120_000,
+  )
+
+  test('zones', () => {
+    const [small = 0, large = 0] = sizes.map((operations) => looksOf((steps) => checkZones(steps, null), stepsOf({ ...BUSY, operations })))
+    expect(small).toBeGreaterThan(2_000)
+    expect(large / small).toBeLessThan(13)
+  })
+
+  test('search', () => {
+    const mix = ['get', 'get', 'put', 'del']
+    const [small = 0, large = 0] = sizes.map((operations) => askedOf(stepsOf({ ...BUSY, mix, operations })))
+    expect(small).toBeGreaterThan(10)
+    expect(large / small).toBeLessThan(20)
+  })
+
+  test('who replaced a value, where many cas began from another one', () => {
+    const asked = Array.from({ length: 40_000 }, (_, at) => (at === 0 ? { f: 'put', value: 'V' } : { f: 'cas', value: ['free', `u${at}`] }))
+    const history = asked.flatMap((one, at): HistoryEvent[] => {
+      const event = { ...one, process: 0, key: 'x', time: at } as const
+      return [
+        { ...event, type: 'invoke' },
+        { ...event, type: 'ok' },
+      ]
+    })
+    const steps = stepsByKey(pairOperations(history), BUILT_IN_KV).get('x') ?? []
+    // Half a minute and more, if each cas cost a look at all before it.
+    expect(findOverwrite('V', history.length, steps, null)?.by.begin).toBe(2)
+  }, 10_000)
+})
+
+describe('limits', () => {
+  /** Forty adds of unknown outcome, all different, and a sum that no choice of them makes. */
+  const hopeless: HistoryEvent[] = Array.from({ length: 40 }, (_, at) => ({
+    process: at,
+    type: 'invoke' as const,
+    f: 'add',
+    key: 'n',
+    value: String(3 * at + 3),
+    time: at,
+  }))
+  const read: HistoryEvent = { process: 99, type: 'invoke', f: 'get', key: 'n', value: null, time: 100 }
+  const history = [...hopeless, read, { ...read, type: 'ok', value: '1000', time: 101 } as const]
+
+  test('too many configurations: unknown, and it says so', () => {
+    const verdict = linearizabilityChecker.check(history, { timeMs: 60_000, configurations: 5_000 })
+    expect(verdict).toMatchObject({
+      verdict: 'unknown',
+      why: 'n: more than 5000 configurations to consider; the first 0 of 1 answers fit',
+      open: 40,
+    })
+  })
+
+  test('out of time: unknown, and it says so', () => {
+    const verdict = linearizabilityChecker.check(history, { timeMs: 1, configurations: 100_000_000 })
+    expect(verdict).toMatchObject({ verdict: 'unknown', why: 'n: no answer within 1 ms; the first 0 of 1 answers fit' })
+  })
+
+  test('a violation on another key is still found', () => {
+    const put: HistoryEvent = { process: 200, type: 'invoke', f: 'put', key: 'z', value: 'A', time: 200 }
+    const get: HistoryEvent = { process: 200, type: 'invoke', f: 'get', key: 'z', value: null, time: 202 }
+    const bad = [...history, put, { ...put, type: 'ok', time: 201 } as const, get, { ...get, type: 'ok', time: 203 } as const]
+    expect(linearizabilityChecker.check(bad, { timeMs: 1, configurations: 1_000 })).toMatchObject({ verdict: 'invalid', key: 'z' })
+  })
+})

@@ -1,0 +1,107 @@
+import { explainNonLinearizable } from '../../../src/checkers/explain/linearizability-violation.ts'
+import { eventsOfSteps } from '../../../src/checkers/explain/value-format.ts'
+import { BUILT_IN_KV, type KvOperation, type KvSemantics, stepsByKey } from '../../../src/checkers/linearizability/register-model.ts'
+import { searchLinearization } from '../../../src/checkers/linearizability/search.ts'
+import { SearchBudget } from '../../../src/checkers/linearizability/search-budget.ts'
+import { checkKey } from '../../../src/checkers/linearizability/single-key.ts'
+import { dropUnobservedWrites } from '../../../src/checkers/linearizability/unobserved-writes.ts'
+import { checkZones } from '../../../src/checkers/linearizability/zone-test.ts'
+import type { HistoryEvent } from '../../../src/history/event-types.ts'
+import { pairOperations } from '../../../src/history/operation-pairing.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { exhaustive } from './exhaustive-search.ts'
+import { randomHistory } from './random-history.ts'
+
+const MIXES = [
+  ['get', 'put'],
+  ['get', 'put', 'cas'],
+  ['get', 'cas', 'cas', 'put'],
+  ['get', 'get', 'put', 'del', 'cas'],
+  ['get', 'add', 'put'],
+  ['get', 'append', 'put', 'del'],
+  ['get', 'put', 'cas', 'add', 'append', 'del', 'mul'],
+] as const
+
+export interface FuzzCounts {
+  valid: number
+  invalid: number
+  byZones: number
+}
+
+/**
+ * Zones, the search with and without pruning, and the exhaustive search must say the same of random small histories, and the
+ * operations that zones name must be a violation on their own. Throws with the history where they do not.
+ */
+export function compareJudges(count: number, seed: string): FuzzCounts {
+  const random = seededRandom(seed)
+  const counts = { valid: 0, invalid: 0, byZones: 0 }
+  for (let round = 0; round < count; round++) {
+    const history = randomHistory(random, {
+      operations: random.between(2, 9),
+      clients: random.between(2, 5),
+      mix: random.pick(MIXES),
+      values: random.chance(0.4) ? 'unique' : random.between(1, 3),
+      unknown: random.pick([0, 0.15, 0.4]),
+      spoilt: random.pick([0, 0.15, 0.3, 0.6]),
+    })
+    const semantics: KvSemantics = { ...BUILT_IN_KV, refusedCas: random.pick(['was', 'mismatch', 'none']), answers: random.chance(0.7) }
+    const complaint = compareOne(history, semantics, counts)
+    if (complaint !== null)
+      throw new Error(`round ${round} of seed ${seed}: ${complaint}\n${history.map((event) => JSON.stringify(event)).join('\n')}`)
+  }
+  return counts
+}
+
+function compareOne(history: readonly HistoryEvent[], semantics: KvSemantics, counts: FuzzCounts): string | null {
+  const all = steps(history, semantics)
+  const pruned = dropUnobservedWrites(all)
+  const truth = exhaustive(all, null)
+  if (truth) counts.valid += 1
+  else counts.invalid += 1
+  for (const [name, some] of [['search', all] as const, ['search after pruning', pruned] as const]) {
+    const { verdict } = searchLinearization(some, null, new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 }))
+    if (verdict !== (truth ? 'valid' : 'invalid')) return `${name} says ${verdict}, the truth is ${truth}`
+  }
+  const told = truth ? null : storyComplaint(history, semantics)
+  if (told !== null) return told
+  const clash = checkZones(pruned, null)
+  if (clash === undefined) return null
+  counts.byZones += 1
+  if ((clash === null) !== truth) return `zones says ${clash === null}, the truth is ${truth}`
+  if (clash !== null && exhaustive(steps(eventsOfSteps(clash), semantics), null)) return 'the witness of zones alone is no violation'
+  return null
+}
+
+/** The story names the first answer that cannot be, and operations that are a violation without all others. */
+function storyComplaint(history: readonly HistoryEvent[], semantics: KvSemantics): string | null {
+  const judged = checkKey(steps(history, semantics), null, new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 }))
+  const story = explainNonLinearizable('x', pairOperations(history), semantics, judged.verdict === 'invalid' ? judged.stuckAt : undefined)
+  if (story === null) return 'there is no story'
+  const lines = eventsOfSteps(story.witness)
+  const last = lines.reduce((latest, { time }) => Math.max(latest, time), 0)
+  if (
+    exhaustive(
+      steps(
+        history.filter(({ time }) => time <= last),
+        semantics,
+      ),
+      null,
+    )
+  )
+    return `all is right up to the end of the story: ${story.why}`
+  if (
+    !exhaustive(
+      steps(
+        history.filter(({ time }) => time < last),
+        semantics,
+      ),
+      null,
+    )
+  )
+    return `it was wrong before the end of the story: ${story.why}`
+  return exhaustive(steps(lines, semantics), null) ? `the witness alone is no violation: ${story.why}` : null
+}
+
+function steps(history: readonly HistoryEvent[], semantics: KvSemantics): KvOperation[] {
+  return stepsByKey(pairOperations(history), semantics).get('x') ?? []
+}

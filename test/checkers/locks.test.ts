@@ -1,0 +1,96 @@
+import { describe, expect, test } from 'vitest'
+import { keyValueOnly } from '../../src/checkers/history-filter.ts'
+import { linearizabilityChecker } from '../../src/checkers/linearizability/checker.ts'
+import { locksChecker } from '../../src/checkers/locks.ts'
+import type { HistoryEvent } from '../../src/history/event-types.ts'
+import type { ResultFacts } from '../../src/protocol/machine.ts'
+
+const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+
+interface Told {
+  readonly client: string
+  readonly f: string
+  /** Milliseconds. */
+  readonly at: readonly [from: number, to: number]
+  readonly type?: 'ok' | 'fail' | 'info'
+  readonly facts?: ResultFacts
+}
+
+/** Of the lock `printer`, and writes to `file`. */
+function history(...told: readonly Told[]): HistoryEvent[] {
+  const events = told.flatMap(({ client, f, at: [from, to], type = 'ok', facts }, process): HistoryEvent[] => {
+    const base = { process, f, key: f === 'put' ? 'file' : 'printer', value: f === 'put' ? 'x' : null, client }
+    const more = facts === undefined ? {} : { facts }
+    return [
+      { ...base, type: 'invoke', time: from * 1e6 },
+      { ...base, ...more, type, time: to * 1e6 },
+    ]
+  })
+  return events.sort((a, b) => a.time - b.time)
+}
+
+const verdict = (...told: readonly Told[]) => locksChecker.check(history(...told), LIMITS)
+const given = (client: string, from: number, token: number, atMs: number, untilMs: number): Told => {
+  return { client, f: 'lock', at: [from, from + 1], facts: { atMs, token, holder: client, untilMs } }
+}
+
+describe('locks', () => {
+  test('one holder after the other is right, also where a lease was given back or made shorter', () => {
+    const back = { client: 'c2', f: 'unlock', at: [20, 21], facts: { atMs: 6_000, token: 2, holder: 'c2', untilMs: 10_000 } } as const
+    const shorter = { client: 'c1', f: 'renew', at: [40, 41], facts: { atMs: 6_200, token: 3, holder: 'c1', untilMs: 6_300 } } as const
+    const told = [given('c1', 1, 1, 0, 5_000), given('c2', 10, 2, 5_000, 10_000), back, given('c1', 30, 3, 6_100, 9_000), shorter]
+    expect(verdict(...told, given('c2', 50, 4, 6_300, 9_000))).toMatchObject({
+      verdict: 'valid',
+      why: 'printer: given out 4 times, to one client at a time',
+    })
+  })
+
+  test('two holders at once are told, with the two that show it', () => {
+    const broken = verdict(given('c1', 1, 1, 0, 5_000), given('c2', 10, 2, 4_000, 9_000))
+    expect(broken).toMatchObject({ verdict: 'invalid', why: 'printer was given to c2 1000 ms before the lease of c1 was over' })
+    expect(broken.witness.map(({ client, type }) => `${client} ${type}`)).toEqual(['c1 invoke', 'c1 ok', 'c2 invoke', 'c2 ok'])
+  })
+
+  test('what may have been given back proves nothing', () => {
+    const perhaps = { client: 'c1', f: 'unlock', at: [5, 6], type: 'info' } as const
+    expect(verdict(given('c1', 1, 1, 0, 5_000), perhaps, given('c2', 10, 2, 4_000, 9_000))).toMatchObject({ verdict: 'valid' })
+  })
+
+  test('a token that comes again or goes back is told, whoever sees it', () => {
+    expect(verdict(given('c1', 1, 1, 0, 10), given('c2', 10, 1, 20, 30)).why).toBe(
+      'printer gave token 1 to c2, after printer gave token 1 to c1',
+    )
+    const twice = [given('c1', 1, 1, 0, 10), { ...given('c2', 1, 1, 20, 30), at: [1, 9] }] as const
+    expect(verdict(...twice).why).toBe('printer gave token 1 to c1 and to c2')
+    const seen = { client: 'c3', f: 'holder', at: [20, 21], facts: { atMs: 40, token: 1 } } as const
+    expect(verdict(given('c1', 1, 1, 0, 10), given('c2', 10, 2, 20, 30), seen)).toMatchObject({
+      verdict: 'invalid',
+      why: 'printer told c3 of token 1, after printer gave token 2 to c2',
+    })
+  })
+
+  test('a write under an old token is told, but not one that was under way, or refused', () => {
+    const write = (at: readonly [number, number], type: 'ok' | 'fail' = 'ok'): Told => {
+      return { client: 'c1', f: 'put', at, type, facts: { lock: 'printer', token: 1 } }
+    }
+    const leases = [given('c1', 1, 1, 0, 10), given('c2', 10, 2, 20, 30)]
+    expect(verdict(...leases, write([12, 13]))).toMatchObject({
+      verdict: 'invalid',
+      why: "c1's put of file happened under token 1 of printer, after printer gave token 2 to c2",
+    })
+    expect(verdict(...leases, write([12, 13], 'fail'))).toMatchObject({ verdict: 'valid' })
+    expect(verdict(...leases, write([5, 13]))).toMatchObject({
+      verdict: 'valid',
+      why: 'printer: given out 2 times, to one client at a time; 1 write under the newest token',
+    })
+  })
+
+  test('without a lock there is nothing to judge', () => {
+    expect(verdict({ client: 'c1', f: 'put', at: [1, 2] })).toMatchObject({ verdict: 'unknown' })
+  })
+})
+
+test('checks of keys and values leave locks out', () => {
+  const events = history(given('c1', 1, 1, 0, 10), { client: 'c1', f: 'put', at: [3, 4] })
+  expect(keyValueOnly(linearizabilityChecker).check(events, LIMITS)).toMatchObject({ verdict: 'valid', operations: 1 })
+})

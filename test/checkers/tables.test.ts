@@ -1,0 +1,90 @@
+import { expect, test } from 'vitest'
+import { modeStoreChecker } from '../../src/checkers/mode-store-adapter.ts'
+import type { HistoryEvent } from '../../src/history/event-types.ts'
+import { completionEvent, invokeEvent } from '../../src/history/operation-events.ts'
+import { tables } from '../../src/modes/sharded/tables/checker/table-checker.ts'
+import type { TableOperation } from '../../src/modes/sharded/tables/schema/table-schema.ts'
+import { Groups, USERS } from '../modes/sharded/tables/in-memory-groups.ts'
+
+const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const ANN = '105 Ann Lee Haifa Israel Normal null'
+
+/** What clients do to the table users, one after the other, and what is known of it. */
+class Story {
+  readonly groups: Groups
+  readonly #history: HistoryEvent[] = []
+
+  readonly #table: string
+
+  constructor(cut: string, bug = 'none', table = 'users') {
+    this.#table = table
+    this.groups = new Groups(table, cut, bug)
+    if (table === 'users') for (const row of USERS) this.tell('insert', row)
+  }
+
+  tell(f: TableOperation, value = ''): this {
+    const process = this.#history.length
+    const request = { f, key: this.#table, value, timeoutMs: 1000 }
+    const result = { id: process, attempts: 1, ...this.groups.run(f, value) }
+    this.#history.push(
+      { ...invokeEvent('c1', request, process * 1e6), process },
+      { ...completionEvent('c1', request, result, process * 1e6 + 1), process },
+    )
+    return this
+  }
+
+  verdict(): string {
+    const { verdict, why } = modeStoreChecker(tables).check(this.#history, LIMITS)
+    return `${verdict}: ${why}`
+  }
+}
+
+test.each(['account', 'user-id', 'birthdate', 'columns', 'each-column'])(
+  'cut by %s, the fragments make the table that was written',
+  (cut) => {
+    const story = new Story(cut)
+      .tell('update', '101 account=Premium city=Haifa')
+      .tell('update', '102 birthdate=1999-01-01')
+      .tell('insert', ANN)
+    story.tell('select').tell('select', 'city=Haifa show=fname').tell('table')
+    expect(story.verdict()).toBe('valid: users: 5 rows, each whole, in its place, and as it was written')
+  },
+)
+
+test('half a row is named, until somebody inserts it again', () => {
+  const story = new Story('columns')
+  story.groups.silent.add('g2')
+  story.tell('insert', ANN)
+  expect(story.verdict()).toBe('unknown: users: nobody could look at all of its fragments')
+  story.groups.silent.clear()
+  story.tell('table')
+  expect(story.verdict()).toBe('invalid: users: half of row 105 is missing: it has fname lname, and no city country account birthdate')
+  expect(story.groups.say('select', 'user_id=105 show=fname,city')).toBe('fname  city\nAnn    ?\nasked 2 of 2')
+  expect(story.tell('insert', ANN).tell('table').verdict()).toMatch(/^valid: users: 5 rows/)
+})
+
+test('a row that was moved and not deleted is in two fragments, until it is moved again', () => {
+  const story = new Story('account', 'move-inserts-only').tell('update', '101 account=Premium').tell('table')
+  expect(story.verdict()).toBe('invalid: users: row 101 is in two fragments, Normal and Premium')
+})
+
+test('what was written after the last look is not judged, and what nobody could place is not lost', () => {
+  expect(new Story('account').tell('table').tell('insert', ANN).verdict()).toBe(
+    'unknown: users: it was written after the last look at its fragments',
+  )
+  expect(new Story('account').tell('insert', '105 Ann Lee Haifa Israel Gold null').tell('table').verdict()).toMatch(/^valid: users: 4 rows/)
+})
+
+test('a part of the answer that is told as whole is a violation', () => {
+  const story = new Story('account', 'gather-ignores-silent')
+  story.groups.silent.add('g1')
+  story.tell('select', 'city="Tel Aviv"')
+  story.groups.silent.clear()
+  expect(story.tell('table').verdict()).toBe(`invalid: users: c1's select city="Tel Aviv" did not show row 101`)
+})
+
+test('a key may have blanks and signs: a select that showed its row is no violation', () => {
+  const story = new Story('orders: region customer, rows region: "Middle East" "a=b" | Asia', 'none', 'orders')
+  for (const region of ['"Middle East"', '"a=b"', 'Asia']) story.tell('insert', `${region} Ada`)
+  expect(story.tell('select').tell('table').verdict()).toBe('valid: orders: 3 rows, each whole, in its place, and as it was written')
+})

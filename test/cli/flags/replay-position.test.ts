@@ -1,0 +1,15 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { formatReplayPosition, parseReplayPosition } from '../../../src/cli/flags/replay-position.ts'
+
+test('whoever goes on from where a replay was left sees the event that happened there, and at most a millisecond more', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 0, max: 40_000_000_000_000 }), (ns) => {
+      const at = parseReplayPosition(formatReplayPosition(ns))
+      const later = at.type === 'ns' ? at.ns - ns : Number.NaN
+      expect(later).toBeGreaterThanOrEqual(0)
+      expect(later).toBeLessThan(1_000_000)
+    }),
+  )
+  expect(formatReplayPosition(12_345_678_901)).toBe('12.346s')
+})

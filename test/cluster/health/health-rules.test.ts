@@ -1,0 +1,233 @@
+import { describe, expect, test } from 'vitest'
+import { classifyHealth, faultView, proxyHelpers, UnexpectedOutageDetector } from '../../../src/cluster/health/health-rules.ts'
+import type { HealthConcern, NodeView, PredictedHealth } from '../../../src/protocol/mode.ts'
+
+const members = ['n1', 'n2', 'n3', 'n4', 'n5']
+
+function answered(ages: Readonly<Record<string, number>>): ReadonlyMap<string, number> {
+  return new Map(Object.entries(ages).map(([id, age]) => [id, 10_000 - age]))
+}
+
+const everyone = answered({ n1: 0, n2: 500, n3: 1_000, n4: 1_500, n5: 2_000 })
+
+describe('observed', () => {
+  test('healthy while every node answered within two seconds and the leader hears all', () => {
+    expect(
+      classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs: everyone, concern: { kind: 'none' }, previous: 'healthy' }),
+    ).toEqual({
+      state: 'healthy',
+      why: 'all 5 nodes answer',
+    })
+  })
+
+  test('unhealthy when what clients go through is down, though every node answers the probe', () => {
+    const view = { nowMs: 10_000, members, answeredMs: everyone, concern: { kind: 'none' }, previous: 'healthy' } as const
+    expect(classifyHealth({ ...view, helpers: [{ id: 'b0', up: false }] })).toEqual({
+      state: 'unhealthy',
+      why: 'b0 is down: clients reach nobody',
+    })
+  })
+
+  test('degraded while clients have another one to go through', () => {
+    const answeredMs = new Map([...everyone, ['b1', 10_000] as const])
+    const view = { nowMs: 10_000, members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' } as const
+    const b0 = { id: 'b0', up: false }
+    expect(classifyHealth({ ...view, helpers: [b0, { id: 'b1', up: true }] })).toEqual({ state: 'degraded', why: 'b0 is down' })
+    expect(classifyHealth({ ...view, helpers: [b0, { id: 'b1', up: false }] }).state).toBe('unhealthy')
+  })
+
+  test('unhealthy when what clients go through runs and nothing comes through it', () => {
+    const view = { nowMs: 10_000, members, concern: { kind: 'none' }, previous: 'healthy', helpers: [{ id: 'b0', up: true }] } as const
+    const through = (ageMs: number) => new Map([...everyone, ['b0', 10_000 - ageMs]])
+    expect(classifyHealth({ ...view, answeredMs: through(2_000) }).state).toBe('healthy')
+    expect(classifyHealth({ ...view, answeredMs: through(2_001) })).toEqual({
+      state: 'unhealthy',
+      why: 'b0 does not answer: clients reach nobody',
+    })
+  })
+
+  test('an election gap is a gap: nobody leads, the answers are still fresh', () => {
+    expect(
+      classifyHealth({
+        nowMs: 10_000,
+        helpers: [],
+        members,
+        answeredMs: everyone,
+        concern: { kind: 'unclear', why: 'nobody leads now' },
+        previous: 'healthy',
+      }).state,
+    ).toBe('healthy')
+  })
+
+  test('between two leaders a degraded cluster is not taken for healthy', () => {
+    const view = {
+      nowMs: 10_000,
+      helpers: [],
+      members,
+      answeredMs: everyone,
+      concern: { kind: 'unclear', why: 'nobody leads now' },
+    } as const
+    expect(classifyHealth({ ...view, previous: 'degraded' }).state).toBe('degraded')
+    expect(classifyHealth({ ...view, previous: 'unhealthy' }).state).toBe('degraded')
+  })
+
+  test('an answer from before the fault does not make a cluster healthy again', () => {
+    const members = ['n1', 'n2', 'n3']
+    const answeredMs = new Map(members.map((id) => [id, 9_000]))
+    const concern = { kind: 'none', settling: 'n1 has just become leader' } as const
+    const view = { nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'degraded' } as const
+    expect(classifyHealth({ ...view, unproven: ['n3'] })).toEqual({ state: 'degraded', why: 'n1 has just become leader' })
+    expect(classifyHealth({ ...view, unproven: ['n3'], concern: { kind: 'none' } }).why).toBe('no answer yet through n3')
+    expect(classifyHealth({ ...view, unproven: [] }).state).toBe('healthy')
+    // Each command asks everybody anew. That alone is no news.
+    expect(classifyHealth({ ...view, unproven: ['n3'], previous: 'healthy' }).state).toBe('healthy')
+  })
+
+  test('of a hundred nodes an answer counts until the next round has passed, since the probe does not ask faster', () => {
+    const hundred = Array.from({ length: 100 }, (_, i) => `n${i + 1}`)
+    const view = { nowMs: 10_000, helpers: [], members: hundred, concern: { kind: 'none' }, previous: 'healthy' } as const
+    const of = (ageMs: number) => new Map(hundred.map((id) => [id, 10_000 - ageMs]))
+    expect(classifyHealth({ ...view, answeredMs: of(4_500) }).state).toBe('healthy')
+    expect(classifyHealth({ ...view, answeredMs: of(5_500) })).toEqual({ state: 'unhealthy', why: 'no answer through any node in 5 s' })
+  })
+
+  test('degraded through some, and it says through which not', () => {
+    const answeredMs = answered({ n1: 0, n2: 0, n3: 2_001, n4: 0 })
+    expect(classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' })).toEqual({
+      state: 'degraded',
+      why: 'no answer through n3 n5',
+    })
+  })
+
+  test('nodes that are silent because of others, or of an election, are not the reason', () => {
+    const answeredMs = answered({ n1: 0, n4: 0, n5: 0 })
+    const why = (concern: HealthConcern): string =>
+      classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'healthy' }).why
+    expect(why({ kind: 'degraded', why: 'leader does not hear n1', nodes: ['n1'] })).toBe('leader does not hear n1')
+    expect(why({ kind: 'degraded', why: 'leader does not hear n2 n3', nodes: ['n2', 'n3'] })).toBe('no answer through n2 n3')
+    expect(why({ kind: 'unclear', why: 'there is no leader now' })).toBe('there is no leader now')
+    expect(why({ kind: 'none', settling: 'n2 has just become leader' })).toBe('n2 has just become leader')
+  })
+
+  test('degraded when the leader does not hear a member, before its answers grow old', () => {
+    expect(
+      classifyHealth({
+        nowMs: 10_000,
+        helpers: [],
+        members,
+        answeredMs: everyone,
+        concern: { kind: 'degraded', why: 'leader does not hear n4' },
+        previous: 'healthy',
+      }),
+    ).toEqual({
+      state: 'degraded',
+      why: 'leader does not hear n4',
+    })
+  })
+
+  test('unhealthy through none', () => {
+    const answeredMs = answered({ n1: 2_001, n2: 9_000 })
+    expect(classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' }).state).toBe(
+      'unhealthy',
+    )
+    expect(
+      classifyHealth({
+        nowMs: 10_000,
+        helpers: [],
+        members: ['n1'],
+        answeredMs: new Map(),
+        concern: { kind: 'unclear', why: 'nobody leads now' },
+        previous: 'healthy',
+      }).state,
+    ).toBe('unhealthy')
+  })
+
+  test('a reason has ten words at most, however many nodes', () => {
+    const many = Array.from({ length: 40 }, (_, i) => `n${i + 1}`)
+    for (const concern of [{ kind: 'none' }, { kind: 'degraded', why: 'leader does not hear n6 n7 and 33 more' }] as const) {
+      for (const answeredMs of [answered({ n1: 0 }), new Map(many.map((id) => [id, 10_000])), new Map<string, number>()]) {
+        expect(
+          classifyHealth({ nowMs: 10_000, helpers: [], members: many, answeredMs, concern, previous: 'healthy' }).why.split(' ').length,
+        ).toBeLessThanOrEqual(10)
+      }
+    }
+  })
+})
+
+describe('the faults in force', () => {
+  const view = (id: string, state: NodeView['state']): NodeView => ({ id, state, status: null, statusAgeMs: 0 })
+  const cluster = {
+    ids: members,
+    views: () => [view('n1', 'live'), view('n2', 'asleep'), view('n3', 'dead'), view('n4', 'restarting'), view('n5', 'live')],
+    helperViews: () => [view('b0', 'live'), view('b1', 'dead')],
+    lostDisk: (id: string) => id === 'n5',
+    bent: false,
+  }
+  const network = { isOpen: (a: string) => a !== 'n3', isLinked: (a: string, b: string) => a !== b, isImpaired: false }
+
+  test('up is running, awake, and with a disk that remembers', () => {
+    const faults = faultView(cluster, network, {})
+    expect(members.filter((id) => faults.isUp(id))).toEqual(['n1'])
+    expect(faults.isLinked('n1', 'n2')).toBe(true)
+    expect([faults.isOpen('n1', 'n3'), faults.isOpen('n3', 'n1')]).toEqual([true, false])
+    expect(faults.members).toEqual(members)
+    expect(faults.helpersDown).toEqual(['b1'])
+    expect([faults.isUp('b0'), faults.isUp('b1')]).toEqual([true, false])
+  })
+
+  test('clients go through the helpers whose kind says so, and no others', () => {
+    const helperKinds = [
+      { letter: 'b', name: 'load balancer', inRequestPath: true },
+      { letter: 'v', name: 'monitor', hasDisk: true },
+    ] as const
+    const helperViews = () => [view('b0', 'dead'), view('v0', 'live')]
+    expect(proxyHelpers({ helperKinds }, { helperViews }).map(({ id }) => id)).toEqual(['b0'])
+    expect(proxyHelpers({}, { helperViews })).toEqual([])
+  })
+
+  test('a bent clock, disk or link makes a prediction uncertain', () => {
+    expect(faultView(cluster, network, {}).isImpaired).toBe(false)
+    expect(faultView({ ...cluster, bent: true }, network, {}).isImpaired).toBe(true)
+    expect(faultView(cluster, { ...network, isImpaired: true }, {}).isImpaired).toBe(true)
+  })
+})
+
+describe('a finding', () => {
+  const predicted: PredictedHealth = { state: 'degraded', uncertain: false, spare: 1, why: '4 of 5 up' }
+  const bad = { state: 'unhealthy', why: '' } as const
+
+  test('is unhealthy in fact against a certain prediction for longer than the bound, once', () => {
+    const watch = new UnexpectedOutageDetector(5_000)
+    expect(watch.check(1_000, bad, predicted)).toBeNull()
+    expect(watch.check(5_999, bad, predicted)).toBeNull()
+    expect(watch.check(6_000, bad, predicted)).toBe('unhealthy for 5.0 s although degraded was predicted (4 of 5 up)')
+    expect(watch.check(9_000, bad, predicted)).toBeNull()
+  })
+
+  test('starts to count anew after a moment of agreement', () => {
+    const watch = new UnexpectedOutageDetector(5_000)
+    watch.check(0, bad, predicted)
+    watch.check(4_000, { state: 'degraded', why: '' }, predicted)
+    expect(watch.check(5_000, bad, predicted)).toBeNull()
+    expect(watch.check(10_000, bad, predicted)).not.toBeNull()
+  })
+
+  test('starts to count anew after the computer was too busy for a server', () => {
+    const watch = new UnexpectedOutageDetector(5_000)
+    watch.check(0, bad, predicted)
+    watch.reset()
+    expect(watch.check(5_000, bad, predicted)).toBeNull()
+    expect(watch.check(9_999, bad, predicted)).toBeNull()
+    expect(watch.check(10_000, bad, predicted)).not.toBeNull()
+  })
+
+  test('is none when the prediction is unhealthy or uncertain', () => {
+    for (const allowed of [
+      { ...predicted, uncertain: true },
+      { ...predicted, state: 'unhealthy' as const },
+    ]) {
+      const watch = new UnexpectedOutageDetector(0)
+      expect(watch.check(0, bad, allowed)).toBeNull()
+    }
+  })
+})

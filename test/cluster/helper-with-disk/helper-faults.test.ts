@@ -1,0 +1,120 @@
+/** A helper whose kind has a disk, as a real process: every fault of a node befalls it, and it finds again what it stored. */
+import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { Cluster } from '../../../src/cluster/cluster.ts'
+import { readIncarnationRecords } from '../../../src/cluster/incarnation-record.ts'
+import type { Mode } from '../../../src/protocol/mode.ts'
+import { openReal, watch } from '../real-cluster.ts'
+import { until } from '../wait-until.ts'
+import { type MonitorStatus, monitored } from './mode.ts'
+import { monitoredCommand } from './node-command.ts'
+
+const command = monitoredCommand()
+
+/** Its answer once it has read its disk. */
+async function ask(cluster: Cluster, id = 'v0'): Promise<MonitorStatus> {
+  let status: MonitorStatus | null = null
+  await until('it has begun', async () => {
+    status = (await cluster.inspect(id, { what: 'status' }, 5_000)) as MonitorStatus | null
+    return status !== null && status.incarnation > 0
+  })
+  if (status === null) throw new Error(`${id} does not answer`)
+  return status
+}
+
+/** Lets it count once more, and waits until that is on its disk. */
+async function count(cluster: Cluster): Promise<void> {
+  const { counted } = await ask(cluster)
+  cluster.set('tally', '1')
+  await until('it has counted', async () => (await ask(cluster)).counted > counted)
+}
+
+test('what it counted outlives kill, power cut and restart, and not a wipe', async () => {
+  const { cluster, runDir } = await openReal(1, { mode: monitored, command })
+  await count(cluster)
+  await count(cluster)
+  await cluster.refresh('v0')
+  await cluster.kill(['v0'])
+  expect(cluster.helperViews()).toMatchObject([{ id: 'v0', state: 'dead', lastStatus: { counted: 2 } }])
+  await cluster.restart(['v0'])
+  expect(await ask(cluster)).toEqual({ counted: 2, lostDisk: false, incarnation: 2 })
+  await count(cluster)
+  const [loss] = await cluster.powerCut(['v0'])
+  expect(loss).toMatchObject({ node: 'v0', lostBytes: 0 })
+  expect(loss?.writtenBytes).toBeGreaterThan(0)
+  await cluster.restart(['v0'])
+  expect(await ask(cluster)).toEqual({ counted: 3, lostDisk: false, incarnation: 3 })
+  await cluster.wipe(['v0'])
+  expect(cluster.lostDisk('v0')).toBe(true)
+  await cluster.restart(['v0'])
+  expect(await ask(cluster)).toEqual({ counted: 0, lostDisk: true, incarnation: 4 })
+  expect(readIncarnationRecords(runDir).get('v0')).toMatchObject({ incarnation: 4, lostDisk: true, hasFiles: true })
+})
+
+test('its disk fills and fails, its log is damaged, and a folder that somebody deletes is a lost disk', async () => {
+  const { cluster, events, runDir } = await openReal(1, { mode: monitored, command })
+  const halted = (): boolean => cluster.helperViews()[0]?.state === 'dead'
+  await expect(cluster.flip(['v0'])).rejects.toThrow('v0 has nothing on its disk yet')
+  await count(cluster)
+  await cluster.flip(['v0'])
+  await expect(cluster.restart(['v0'])).rejects.toThrow('damaged')
+  await cluster.wipe(['v0'], { amnesiac: true })
+  await cluster.restart(['v0'])
+  expect(await ask(cluster)).toMatchObject({ counted: 0, lostDisk: false })
+  await count(cluster)
+  cluster.setDisk(['v0'], { slowMs: 0, full: true, fail: false })
+  cluster.set('tally', '1')
+  await until('it halts on a full disk', halted)
+  expect(events.flatMap((event) => (event.type === 'exit' ? [`${event.node} ${event.reason}`] : []))).toContain('v0 halted')
+  cluster.setDisk(['v0'], { slowMs: 0, full: false, fail: false })
+  rmSync(join(runDir, 'data', 'v0'), { recursive: true })
+  await cluster.restart(['v0'])
+  expect(await ask(cluster)).toMatchObject({ counted: 0, lostDisk: true })
+  expect(existsSync(join(runDir, 'data', 'v0', 'log'))).toBe(true)
+})
+
+test('a cluster that goes on gives it its data and its next life, also after one that did not want it', async () => {
+  const { cluster, runDir } = await openReal(1, { mode: monitored, command })
+  await count(cluster)
+  await cluster.close()
+  const without = await openReal(1, { mode: { ...monitored, helpers: () => [] }, command, runDir, before: readIncarnationRecords(runDir) })
+  expect(without.cluster.helperIds).toEqual([])
+  await without.cluster.close()
+  const before = readIncarnationRecords(runDir)
+  expect(before.get('v0')).toMatchObject({ incarnation: 1, left: true })
+  const again = await openReal(1, { mode: monitored, command, runDir, before })
+  expect(await ask(again.cluster)).toEqual({ counted: 1, lostDisk: false, incarnation: 2 })
+})
+
+test('of three each has a disk of its own', async () => {
+  const { cluster } = await openReal(1, { mode: { ...monitored, helpers: () => ['v2', 'v0', 'v1'] }, command })
+  expect(cluster.helperIds).toEqual(['v0', 'v1', 'v2'])
+  cluster.set('tally', '1')
+  for (const id of cluster.helperIds) await until(`${id} has counted`, async () => (await ask(cluster, id)).counted === 1)
+  await cluster.wipe(['v1'])
+  await cluster.powerCut(['n1', 'v0', 'v2'])
+  await cluster.restart(['n1', 'v0', 'v1', 'v2'])
+  expect(await Promise.all(cluster.helperIds.map((id) => ask(cluster, id)))).toMatchObject([
+    { counted: 1, lostDisk: false },
+    { counted: 0, lostDisk: true },
+    { counted: 1, lostDisk: false },
+  ])
+})
+
+test('clients do not go through it: without it the cluster stays healthy, and what its absence means the mode predicts', async () => {
+  const real = await openReal(1, { mode: monitored, command })
+  const predict: Mode['predictHealth'] = ({ helpersDown, isUp: up }) => ({
+    state: helpersDown.length === 0 ? 'healthy' : 'degraded',
+    uncertain: false,
+    spare: 0,
+    why: `down: ${helpersDown.join()}, up: ${up('v0')}`,
+  })
+  const health = await watch(real, [], { mode: { ...monitored, predictHealth: predict } })
+  await until('it is healthy', () => health.healthy)
+  await real.cluster.kill(['v0'])
+  health.onFaultsChanged()
+  expect(health.predicted).toMatchObject({ state: 'degraded', why: 'down: v0, up: false' })
+  // By answers to questions asked after the kill.
+  await until('it is healthy still', () => health.healthy)
+})

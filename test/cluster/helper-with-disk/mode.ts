@@ -1,0 +1,42 @@
+/** Raft with a monitor beside it, `v0`, that has no part in the protocol: it counts how often `tally` was set, on its disk. */
+
+import { raft } from '../../../src/modes/raft/mode.ts'
+import { emptyOutput, type Machine, type Output, type StepInput } from '../../../src/protocol/machine.ts'
+import type { Mode } from '../../../src/protocol/mode.ts'
+
+export interface MonitorStatus {
+  /** Counted, and safe on the disk. */
+  readonly counted: number
+  readonly lostDisk: boolean
+  readonly incarnation: number
+}
+
+class Monitor implements Machine {
+  #status: MonitorStatus = { counted: 0, lostDisk: false, incarnation: 0 }
+
+  step({ inputs }: StepInput): Output {
+    const output = emptyOutput()
+    for (const input of inputs) {
+      if (input.kind === 'start') {
+        const { log, lostDisk, incarnation } = input
+        this.#status = { counted: log.length, lostDisk, incarnation }
+      }
+      if (input.kind === 'control' && input.control.type === 'set') output.store.push({ stream: 'log', bytes: new Uint8Array([1]) })
+      if (input.kind === 'stored') this.#status = { ...this.#status, counted: input.upTo }
+    }
+    return output
+  }
+
+  inspect(): MonitorStatus {
+    return this.#status
+  }
+}
+
+/** Keeps Raft's name, since clients and load look theirs up in the registry. */
+export const monitored: Mode = {
+  ...raft,
+  settings: [...raft.settings, { name: 'tally', kind: 'count', defaultValue: '1', live: true, help: 'the monitor counts each change' }],
+  helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
+  helpers: () => ['v0'],
+  createHelper: () => new Monitor(),
+}

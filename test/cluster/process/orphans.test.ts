@@ -1,0 +1,38 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { processStat } from '../../../src/util/io/procfs.ts'
+import { isAlive, until } from '../wait-until.ts'
+import { bundleLab, type LabProcess, leftBehind, startLab } from './orphan-harness.ts'
+
+async function readyLab(): Promise<{ readonly lab: LabProcess; readonly nodes: readonly number[]; readonly watchdog: number }> {
+  const lab = startLab(await bundleLab())
+  const { nodes, watchdog } = await lab.ready
+  onTestFinished(() => {
+    for (const pid of nodes) if (isAlive(pid)) process.kill(pid, 'SIGKILL')
+  })
+  expect(nodes.filter(isAlive)).toEqual(nodes)
+  return { lab, nodes, watchdog }
+}
+
+test('a lab killed with SIGKILL leaves nothing: not the sleeping node, not the busy one, not the live one, not the watchdog', async () => {
+  const { lab, nodes, watchdog } = await readyLab()
+  lab.process.kill('SIGKILL')
+  await until('all are dead', () => [...nodes, watchdog].every((pid) => !isAlive(pid)), 2_000)
+})
+
+test('also when the lab was stopped first', async () => {
+  const { lab, nodes } = await readyLab()
+  const pid = lab.process.pid ?? 0
+  lab.process.kill('SIGSTOP')
+  await until('it is stopped', () => ['T', undefined].includes(processStat(pid)?.state))
+  lab.process.kill('SIGKILL')
+  await until('all are dead', () => nodes.every((node) => !isAlive(node)), 2_000)
+})
+
+test.runIf(process.platform === 'linux')('also when lab and watchdog are killed together', async () => {
+  const { lab, nodes, watchdog } = await readyLab()
+  process.kill(watchdog, 'SIGKILL')
+  lab.process.kill('SIGKILL')
+  await until('all are dead', () => nodes.every((pid) => !isAlive(pid)), 2_000)
+  // The lab may have died while it made another watchdog, which wears the lab's own command line until it begins, and then finds nobody.
+  await until('nothing is left', () => leftBehind(lab).length === 0, 2_000)
+})

@@ -1,0 +1,187 @@
+import { readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { expect, test } from 'vitest'
+import {
+  type LessonInfo,
+  lessonLines,
+  lessonList,
+  lessonLoadError,
+  nextLesson,
+  readLesson,
+  suggestLesson,
+  weekOrThemeLines,
+} from '../../../src/course/lessons/catalogue.ts'
+import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/course/lessons/lesson.ts'
+import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
+import { bundledLabName, labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
+import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { movedLessons, readCourseWeeks } from '../../../src/lab/suites/lesson-index.ts'
+import { reproductionCommand } from '../../../src/lab/suites/suite-result.ts'
+import { papers } from '../marking/submission-fixtures.ts'
+import { lessonFrom, sourceOf } from './player-harness.ts'
+
+const begun: LessonProgress = { mode: 'raft', steps: 1, of: 3, right: 0, asked: 1, at: '2026-11-20T10:00:00Z', finishedAt: null }
+const done: LessonProgress = { ...begun, steps: 3, right: 1, finishedAt: '2026-11-20T11:00:00Z' }
+const info = (name: string, progress: LessonProgress | null = null): LessonInfo => ({
+  name,
+  theme: name.includes('/') ? (name.split('/')[0] ?? '') : '',
+  week: name.startsWith('log/') ? 'Week 3: The log' : 'Week 4: The network',
+  title: name.toUpperCase(),
+  minutes: 4,
+  progress,
+})
+
+test('every shipped lab is a lesson, in the order of the guide, with minutes', () => {
+  const lessons = lessonList(new Map([['smoke', done]]))
+  const guide = [...readFileSync(`${labsFolder()}/README.md`, 'utf8').matchAll(/^\| \w* \| \[.+\]\((\S+)\.md\) \| \d+ \|$/gm)].map(
+    ([, name]) => name,
+  )
+  expect(lessons.map(({ name }) => name)).toEqual(guide)
+  // Three minutes each; what takes longer stands behind the weeks.
+  const long = lessons.filter(({ week, minutes }) => week.startsWith('Week') && minutes > 3)
+  expect(long.map(({ name }) => name)).toEqual([])
+  expect(lessons.filter(({ progress }) => progress !== null).map(({ name }) => name)).toEqual(['smoke'])
+})
+
+test('every theme has a title in the guide, and every file of a lab a line in the course of thirteen weeks', () => {
+  const lessons = lessonList(new Map())
+  const themes = new Set(lessons.map(({ theme }) => theme).filter((theme) => theme !== ''))
+  expect(themes.size).toBeGreaterThan(10)
+  for (const theme of themes) expect(weekOrThemeLines(lessons, theme)?.[0]).toMatch(/^[A-Z]/)
+  const files = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).map(({ file }) => bundledLabName(resolve(file)))
+  expect(lessons.map(({ name }) => name).sort()).toEqual(files.sort())
+  expect(readCourseWeeks().flatMap(({ title }) => /^Week (\d+): [A-Z]/.exec(title)?.[1] ?? [])).toEqual(
+    [...Array(13).keys()].map((at) => `${at + 1}`),
+  )
+})
+
+test('a lesson that has moved opens by its old name, and whoever has finished it has finished the new one', () => {
+  const moved = [...movedLessons()]
+  expect(moved.length).toBeGreaterThan(0)
+  for (const [old, name] of moved) {
+    const file = join(labsFolder(), `${name}.md`)
+    for (const path of [old, `labs/${old}.md`, join(labsFolder(), `${old}.md`)]) expect(resolve(readLesson(path).file)).toBe(file)
+    const known = lessonList(new Map([[old, done]])).filter(({ progress }) => progress !== null)
+    expect(known).toMatchObject([{ name, progress: done }])
+    // What was begun anew takes nothing away.
+    expect(
+      lessonList(
+        new Map([
+          [old, done],
+          [name, begun],
+        ]),
+      ).find((one) => one.name === name)?.progress,
+    ).toEqual(done)
+  }
+})
+
+test('a lesson whose questions were not right at last is run, not learnt', () => {
+  const listed = (progress: LessonProgress): string => lessonLines([info('log/a', progress)], []).join('\n')
+  expect(listed({ ...done, right: 0 })).toMatch(
+    /○ .*\(run, 0 of 1 predictions right\)\n\n1 of 1 finished, and in 1 of them a question is still open \(○\)\n○ run: .*\nnext: /s,
+  )
+  expect(listed({ ...done, right: 0, learnt: 1 })).toMatch(
+    /✓ .*\(learnt, 0 of 1 predictions right\)\n\n1 of 1 finished\nYou have been through all/s,
+  )
+})
+
+test.each([null, begun, done, { ...done, right: 0 }])('the shipped lessons are listed whole within 80 columns: %j', (progress) => {
+  const lessons = lessonList(new Map()).map((lesson) => ({ ...lesson, progress }))
+  const all = lessonLines(lessons)
+  expect([...all, ...(weekOrThemeLines(lessons, 'dynamo') ?? [])].filter((line) => line.length > 80)).toEqual([])
+  for (const { title } of lessons) expect(all.join('\n')).toContain(title)
+})
+
+test('the next one is what was begun, else the first that is not finished; after a lesson the one behind it', () => {
+  expect(nextLesson([info('a'), info('b', begun), info('c')], null)?.name).toBe('b')
+  expect(nextLesson([info('a', done), info('b'), info('c')], null)).toEqual({ name: 'b', title: 'B' })
+  expect(nextLesson([info('a'), info('b', done), info('c')], 'b')?.name).toBe('c')
+  expect(nextLesson([info('a'), info('b', done), info('c', done)], 'c')?.name).toBe('a')
+  expect(nextLesson([info('a', done), info('b', done)], 'b')).toBeNull()
+  expect(nextLesson([info('a'), info('b')], null)?.name).toBe('a')
+})
+
+test('a lesson is known without its theme, and nearly', () => {
+  expect(['split-vote', 'election/split-vot', 'smoek', 'zzz'].map(suggestLesson)).toEqual([
+    'election/split-vote',
+    'election/split-vote',
+    'smoke',
+    undefined,
+  ])
+})
+
+test('a prompt shows the week of the next lesson, or the week or theme that is named, and how to begin', () => {
+  const lessons = [info('log/a', done), info('network/b'), info('network/c')]
+  expect(weekOrThemeLines(lessons, null, [])).toEqual([
+    'Week 4: The network',
+    '   4 min  network/b  NETWORK/B',
+    '   4 min  network/c  NETWORK/C',
+    '',
+    'learn 2 shows week 2; learn THEME a theme: log network',
+    '1 of 3 finished',
+    'next: play network/b   (NETWORK/B, 4 min)',
+  ])
+  const log = '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)'
+  expect(weekOrThemeLines(lessons, 'log', [])?.slice(0, 2)).toEqual(['The log', log])
+  expect(weekOrThemeLines(lessons, '3', [])?.slice(0, 2)).toEqual(['Week 3: The log', log])
+  expect(weekOrThemeLines(lessons, 'nets', [])).toBeNull()
+  expect(weekOrThemeLines(lessons, '14', [])).toBeNull()
+})
+
+test('the list says by week what is done, how far, how right, what is still to come, and the exact next command', () => {
+  const course = [{ title: 'Week 3: The log', lessons: [], coming: ['Logs that shrink'] }]
+  expect(lessonLines([info('log/a', done), info('log/b', begun), info('smoke')], course)).toEqual([
+    'Week 3: The log',
+    '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)',
+    '·  4 min  log/b  LOG/B (1 of 3 steps, 0 of 1 predictions right)',
+    '  coming  Logs that shrink',
+    '',
+    'Week 4: The network',
+    '   4 min  smoke  SMOKE',
+    '',
+    '1 of 3 finished',
+    'next: splitbrain play log/b',
+    '      LOG/B, 4 min',
+  ])
+  const limped = { ...done, steps: 2 }
+  expect(lessonLines([info('log/a', limped)], [])).toEqual([
+    'Week 3: The log',
+    '·  4 min  log/a  LOG/A (2 of 3 steps, 1 of 1 predictions right)',
+    '',
+    '0 of 1 finished',
+    'next: splitbrain play log/a',
+    '      LOG/A, 4 min',
+  ])
+})
+
+test('a heading is found by its text or its only begin; another proposes the nearest', () => {
+  const lesson = lessonFrom('---\nmode: raft\n---\n# Title\n## The first\n```lab\n> get a\n```\n## The second\ntext\n')
+  expect(findHeadingIndex(lesson, 'the SECOND')).toBe(3)
+  expect(findHeadingIndex(lesson, 'the s')).toBe(3)
+  expect(() => findHeadingIndex(lesson, 'The secnd')).toThrow('lesson.md has no heading "The secnd". Did you mean "The second"?')
+  expect(() => findHeadingIndex(lesson, 'The')).toThrow('it has "Title", "The first", "The second"')
+})
+
+test('a theme, and a file that does not parse, are no lesson: whoever would close a lab for it hears so before', () => {
+  const folder = papers({ 'slip.md': '---\nmode: raft\n---\n# Slip\n```lab\n> kil n1\n```\n' })
+  expect(lessonLoadError('election/split-vote')).toBeNull()
+  expect(lessonLoadError('soak')).toBe('play takes one lab, and soak holds 2: soak/long soak/short')
+  expect(lessonLoadError(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
+  expect(lessonLoadError('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
+})
+
+test('a command line for people names a file so that a shell takes it for one word', () => {
+  expect(playCommand('my lab.md', 'dynamo')).toBe("splitbrain play 'my lab.md' --mode dynamo")
+  expect(playCommand(join(labsFolder(), 'dynamo', 'cap.md'), null)).toBe('splitbrain play dynamo/cap')
+  expect(reproductionCommand("ann's lab.md", '7', 2)).toBe("splitbrain run 'ann'\\''s lab.md' --seed 7 --patience 2")
+})
+
+test('of a lab for two stores the first is played unless one is named', () => {
+  const [source] = readLabs({ paths: ['dynamo/cap'], stdin: null, tags: [] })
+  if (source === undefined) throw new Error('no cap')
+  expect(createLesson(source, chooseRun(source, null))).toMatchObject({ mode: 'raft', otherModes: ['dynamo'] })
+  expect(chooseRun(source, 'dynamo').mode).toBe('dynamo')
+  expect(() => chooseRun(sourceOf('---\nmode: raft\n---\n```lab\n> get a\n```\n'), 'dynamo')).toThrow(
+    'lesson.md is not for dynamo; it is for raft',
+  )
+})

@@ -1,0 +1,21 @@
+/** What a lesson leaves behind when the student goes. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { block, labText } from '../../lab/suites/run-labs-fixture.ts'
+import { play } from './player-harness.ts'
+
+test('a lesson that failed is still failed, in its result and on its page, when the student has left', async () => {
+  const { lab, enter } = await play(labText(block('One', ['> get city', 'Turku']), 'nodes: 1'))
+  try {
+    expect((await enter()).phase).toMatchObject({ kind: 'failed' })
+    await enter()
+    expect((await enter()).phase.kind).toBe('done')
+  } finally {
+    await lab.close()
+  }
+  const result: unknown = JSON.parse(readFileSync(join(lab.folder, 'result.json'), 'utf8'))
+  expect(result).toMatchObject({ kind: 'lab', status: 'failed', cases: [{ heading: 'One', status: 'failed' }] })
+  expect(await renderPageWithinLimit(lab.folder)).toContain('✗</span> failed')
+})

@@ -1,0 +1,35 @@
+/** What each lesson of the course has. */
+import { expect, test } from 'vitest'
+import { lessonList } from '../../../src/course/lessons/catalogue.ts'
+import { createLesson } from '../../../src/course/lessons/lesson.ts'
+import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
+import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
+
+const paths = lessonList(new Map()).flatMap(({ name, week }) => (week.startsWith('Week') ? [name] : []))
+const lessons = readLabs({ paths, stdin: null, tags: [] }).flatMap((source) => source.lab.runs.map((run) => createLesson(source, run)))
+
+test('a task, a question with a reason for each wrong choice, and the rule in one sentence', () => {
+  expect(lessons.length).toBeGreaterThan(100)
+  for (const { file, parts } of lessons) {
+    const wrong = parts.flatMap((part) => (part.kind === 'predict' ? part.choices.filter(({ right }) => !right) : []))
+    const [heading, rule] = parts.slice(-2)
+    expect
+      .soft(
+        parts.some((part) => part.kind === 'lab' && part.steps.some(({ yours }) => yours)),
+        `${file}: a task`,
+      )
+      .toBe(true)
+    expect.soft(wrong.length > 0 && wrong.every(({ why }) => why !== undefined), `${file}: reasons`).toBe(true)
+    expect.soft(heading, file).toMatchObject({ kind: 'heading', text: 'The rule' })
+    expect.soft(rule?.kind === 'prose' && rule.text.trim().split(/[.!?]\s+/), file).toHaveLength(1)
+  }
+})
+
+test('a question that comes back has no choice in its first place', () => {
+  for (const [shuffle, lesson] of lessons.entries()) {
+    const at = lesson.parts.findIndex(({ kind }) => kind === 'predict')
+    const [first, again] = [choiceOrder({ lesson, shuffle }, at, false), choiceOrder({ lesson, shuffle }, at, true)]
+    expect(again.toSorted()).toEqual(first.toSorted())
+    expect(again.filter((choice, place) => first[place] === choice)).toEqual([])
+  }
+})

@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { readAnswerKey } from '../../../src/course/marking/answer-key.ts'
+import { matchPredictions, predictionCell } from '../../../src/course/marking/scoring/predictions.ts'
+import { undoAutocorrect } from '../../../src/course/marking/submissions/autocorrect-repair.ts'
+import { extractBlocks } from '../../../src/course/marking/submissions/block-extraction.ts'
+import { exercises } from './exercise-fixtures.ts'
+
+const [exercise] = exercises().filter(({ name }) => name === 'two-truths')
+const key = readAnswerKey(exercise?.key ?? '')
+const right = readFileSync(`${exercise?.solutions}/right.md`, 'utf8')
+
+/** What is marked: the commands and the ticks. */
+function readingOf(text: string): unknown {
+  const typed = undoAutocorrect(text)
+  const { lab, refused } = extractBlocks(key, 'ada.txt', typed)
+  const blocks = lab?.runs.flatMap(({ parts }) =>
+    parts.flatMap((part) => (part.kind === 'lab' && part.role.kind === 'todo' ? part.steps : [])),
+  )
+  const ticked = matchPredictions(typed, key)
+  const predictions = [...key.predictions.values()].map((asked) => predictionCell(asked, ticked))
+  return { refused, commands: blocks?.map(({ command, expected }) => [command.text, expected]), predictions }
+}
+
+it('text that is as it was typed stays', () => {
+  expect(undoAutocorrect(right)).toBe(right)
+})
+
+it.each<[string, (text: string) => string]>([
+  ['bullets', (text) => text.replaceAll('- [', '•\t[')],
+  ['long dashes', (text) => text.replaceAll('- [', '– [')],
+  ['no dashes', (text) => text.replaceAll('- [', '[')],
+  ['boxes', (text) => text.replaceAll('- [x]', '☒').replaceAll('- [ ]', '☐')],
+  ['capitals', (text) => text.replace(/^> (\w)/gm, (_, letter: string) => `> ${letter.toUpperCase()}`)],
+  ['curly quotes for blocks', (text) => text.replaceAll('```', '‘‘‘')],
+  ['accents for blocks', (text) => text.replaceAll('```', '´´´')],
+  ['ends of lines', (text) => text.replaceAll('\n', '\r\n')],
+])('a word processor’s %s change nothing', (_, save) => {
+  expect(save(right)).not.toBe(right)
+  expect(readingOf(save(right))).toEqual(readingOf(right))
+})

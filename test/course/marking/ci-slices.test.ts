@@ -1,0 +1,35 @@
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { readAnswerKey } from '../../../src/course/marking/answer-key.ts'
+import { submissionsInSlice } from '../../../src/course/marking/mark-labs.ts'
+import { findSubmissions } from '../../../src/course/marking/submissions/file-discovery.ts'
+import { groupIdentical, parseSubmission } from '../../../src/course/marking/submissions/parsed-submission.ts'
+import { fence, keyText, papers } from './submission-fixtures.ts'
+
+it('who handed in the same commands is marked on one machine, and everybody on one', () => {
+  const solve = (value: number): string => fence('lab todo it', `> put a ${value}`)
+  const key = keyText(solve(1) + fence('lab check it', '> get a', '1'))
+  const folder = papers({ 'key.md': key, 'ada.md': solve(1), 'bob.md': solve(1), 'cem.md': solve(2), 'dan.md': '', 'eve.md': solve(1) })
+  const file = join(folder, 'key.md')
+  const request = { solutions: [folder], key: file, seedFromName: false, jobs: 1, patience: 1, csv: null }
+  const all = findSubmissions([folder], file).map((solution) => parseSubmission(readAnswerKey(file), solution, request))
+  const part = (number: number) => submissionsInSlice(all, { part: number, of: 2 }).map(({ solution }) => solution.student)
+  expect([part(1), part(2)]).toEqual([['ada', 'bob', 'dan', 'eve'], ['cem']])
+  expect(submissionsInSlice(all, undefined)).toEqual(all)
+})
+
+it('commands that differ only in spaces between words run once for all', () => {
+  const todo = (line: string): string => fence('lab todo it', line)
+  const key = keyText(todo('> put a 1') + fence('lab check it', '> get a', '1'))
+  const folder = papers({
+    'key.md': key,
+    'ada.md': todo('> put a 1'),
+    'bob.md': todo('> put  a 1  '),
+    'cem.md': todo('> put a "1  2"'),
+    'dan.md': todo('> put a "1 2"'),
+  })
+  const file = join(folder, 'key.md')
+  const request = { solutions: [folder], key: file, seedFromName: false, jobs: 1, patience: 1, csv: null }
+  const all = findSubmissions([folder], file).map((solution) => parseSubmission(readAnswerKey(file), solution, request))
+  expect(groupIdentical(all).map((pile) => pile.map(({ solution }) => solution.student))).toEqual([['ada', 'bob'], ['cem'], ['dan']])
+})

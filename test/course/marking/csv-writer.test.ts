@@ -1,0 +1,75 @@
+import { expect, it } from 'vitest'
+import { localeCsvSeparator } from '../../../src/cli/output/locale-csv-separator.ts'
+import { toCsv } from '../../../src/course/marking/csv/writer.ts'
+import { type MarkRow, sanitiseLine } from '../../../src/course/marking/mark-row.ts'
+
+const row = (changes: Partial<MarkRow>): MarkRow => ({
+  student: 'ada',
+  block: 'crash',
+  points: 2,
+  of: 3,
+  failed: null,
+  prediction: '',
+  seed: '7',
+  result: 'same',
+  runs: '7: 2',
+  work: 'w1',
+  ...changes,
+})
+
+/** The cells of the only row. */
+const line = (changes: Partial<MarkRow>): string => toCsv([row(changes)]).split('\r\n')[1] ?? ''
+
+it('a row a student and block below the names of the columns, each ended as RFC 4180 has it', () => {
+  expect(toCsv([row({}), row({ points: 0, failed: 'no', seed: null })])).toBe(
+    'student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,crash,2,3,,,7,same,7: 2,w1,1\r\nada,crash,0,3,no,,,same,7: 2,w1,1\r\n',
+  )
+})
+
+it('commas, semicolons, quotes, line ends and outer blanks are quoted', () => {
+  expect(line({ failed: 'a,b' })).toBe('ada,crash,2,3,"a,b",,7,same,7: 2,w1,1')
+  expect(line({ failed: 'a;b' })).toBe('ada,crash,2,3,"a;b",,7,same,7: 2,w1,1')
+  expect(line({ failed: 'say "x"' })).toBe('ada,crash,2,3,"say ""x""",,7,same,7: 2,w1,1')
+  expect(line({ failed: ' x' })).toBe('ada,crash,2,3," x",,7,same,7: 2,w1,1')
+  expect(toCsv([row({ student: 'a\nb' })])).toContain('\r\n"a\nb",crash')
+})
+
+it.each(['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', ' =1', '"=1', "'=1", '＝1', '=cmd|x!A1,"y"'])('%j is text to a spreadsheet', (text) => {
+  const cells = line({ student: text })
+  expect(cells).toMatch(/^(?:'|"')/)
+})
+
+it('for Excel: a byte-order mark, and names that are no numbers, dates or words of its own', () => {
+  const excel = (student: string): string =>
+    toCsv([row({ student })], { separator: ';', excel: true })
+      .split('\r\n')[1]
+      ?.split(';')[0] ?? ''
+  expect(toCsv([row({ student: 'Zoë' })], { separator: ';', excel: true })).toBe(
+    '\ufeffstudent;block;points;of;failed;prediction;seed;result;runs;work;handin\r\nZoë;crash;2;3;;;"=""7""";same;"=""7: 2""";w1;1\r\n',
+  )
+  expect(['007', '3-4', '1e5', 'mar1', '123456789012'].map(excel)).toEqual(
+    ['007', '3-4', '1e5', 'mar1', '123456789012'].map((name) => `"=""${name}"""`),
+  )
+  expect(['ada', 'Marc', '=1+1'].map(excel)).toEqual(['ada', 'Marc', "'=1+1"])
+  expect(excel('1",HYPERLINK("x")')).toBe('"=""1"""",HYPERLINK(""""x"""")"""')
+  expect(line({ student: '007' }), 'programs read what is there').toBe('007,crash,2,3,,,7,same,7: 2,w1,1')
+})
+
+it('semicolons stand where the language has a comma in numbers', () => {
+  const of = (LANG: string, more = {}): string => localeCsvSeparator({ LANG, ...more })
+  expect(['de_DE.UTF-8', 'fr_FR', 'en_US.UTF-8', 'C', 'C.UTF-8', 'POSIX', ''].map((name) => of(name))).toEqual([
+    ';',
+    ';',
+    ',',
+    ',',
+    ',',
+    ',',
+    ',',
+  ])
+  expect(of('en_US.UTF-8', { LC_ALL: 'sv_SE.UTF-8' })).toBe(';')
+})
+
+it('what a student wrote is one line of bounded length, without a word to the terminal', () => {
+  expect(sanitiseLine(' a\r\nb\u001b[31mc\u0000\u2028d ')).toBe('a b [31mc d')
+  expect(sanitiseLine('x'.repeat(1000))).toHaveLength(300)
+})

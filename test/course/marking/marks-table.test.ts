@@ -1,0 +1,92 @@
+import { expect, it } from 'vitest'
+import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
+import { joinMarks } from '../../../src/course/marking/csv/table-merge.ts'
+import { toCsv } from '../../../src/course/marking/csv/writer.ts'
+import type { MarkRow } from '../../../src/course/marking/mark-row.ts'
+
+const COMMAS = { separator: ',', excel: false } as const
+const row = (student: string, changes: Partial<MarkRow> = {}): MarkRow => ({
+  ...{ student, block: 'it', points: 1, of: 2, failed: 'a "b", c', prediction: '', seed: '7', result: 'same', runs: '7: 1' },
+  ...{ work: `w-${student}` },
+  ...changes,
+})
+const open = { points: null, result: 'not marked' } as const
+
+it('who was marked is known again, and who was not is not', () => {
+  const table = new MarksTable('m.csv', toCsv([row('ada'), row('bob', open), row('bob', { block: 'other' })]), COMMAS)
+  expect([...table.marked]).toEqual(['w-ada'])
+  expect(table.needsRewrite).toBe(false)
+})
+
+it('rows are added, and only a row that said "not marked" gives way to a newer one', () => {
+  const before = toCsv([row('ada'), row('bob', open), row('cem', open)])
+  const table = new MarksTable('m.csv', before, COMMAS)
+  expect(table.add([row('dan')])).toBe(
+    toCsv([row('dan')])
+      .split('\r\n')
+      .slice(1)
+      .join('\r\n'),
+  )
+  table.add([row('bob'), row('ada', { work: 'w-new', points: 2 })])
+  const bob = toCsv([row('ada'), row('cem', open), row('ada', { work: 'w-new', points: 2, handin: 2 }), row('bob'), row('dan')])
+  expect(table.text(['ada', 'bob', 'dan'])).toBe(bob)
+})
+
+it('a block that was certain keeps its one row when the others of that student are marked again', () => {
+  const other = row('bob', { block: 'other', points: 2 })
+  const table = new MarksTable('m.csv', toCsv([row('bob', open), other]), COMMAS)
+  expect(table.add([row('bob'), { ...other, points: 0 }])).toMatch(/^bob,it,1,[^\n]*\n$/)
+  expect(table.text(['bob'])).toBe(toCsv([other, row('bob')]))
+})
+
+it('a table of an earlier version, of Excel, or with a column of the teacher’s goes on as it is', () => {
+  const older = 'student,block,points,of,failed,prediction,seed\r\nada,it,1,2,,,7\r\n'
+  const table = new MarksTable('m.csv', older, COMMAS)
+  expect([table.needsRewrite, table.marked.size]).toEqual([true, 0])
+  expect(table.text()).toBe('student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,it,1,2,,,7,,,,1\r\n')
+  const excel = toCsv([row('007')], { separator: ';', excel: true })
+  const same = new MarksTable('m.csv', excel, COMMAS)
+  expect([same.text(), same.marked.size]).toEqual([excel, 1])
+  const noted = new MarksTable('m.csv', toCsv([row('ada')]).replace(/\r\n/g, ',note\r\n'), COMMAS)
+  expect(noted.add([row('bob')])).toMatch(/,w-bob,1,\r\n$/)
+})
+
+it('what is no table of marks is left alone', () => {
+  expect(() => new MarksTable('list.csv', 'name,room\r\nada,7\r\n', COMMAS)).toThrow('list.csv holds something else than a table of marks')
+})
+
+it('tables of several machines become one, by student', () => {
+  const [one, two] = [toCsv([row('ada'), row('cem')]), toCsv([row('bob')])]
+  const joined = joinMarks([
+    { file: '1.csv', text: one },
+    { file: '2.csv', text: two },
+  ])
+  expect(joined).toEqual({ text: toCsv([row('ada'), row('bob'), row('cem')]), students: 3, missing: [], notes: [] })
+})
+
+it('what stands in several tables is there once, and who was marked in one of them is marked', () => {
+  const copied = toCsv([row('ada'), row('cem', open), row('dan', open)])
+  const marked = toCsv([row('ada'), row('cem')])
+  for (const texts of [
+    [copied, marked],
+    [marked, copied],
+  ])
+    expect(joinMarks(texts.map((text, at) => ({ file: `${at}.csv`, text })))).toEqual({
+      text: toCsv([row('ada'), row('cem'), row('dan', open)]),
+      students: 3,
+      missing: [],
+      notes: [],
+    })
+  const older = 'student,block,points,of,failed,prediction,seed\r\nada,it,1,2,,,7\r\n'
+  const two = joinMarks([
+    { file: '1.csv', text: older },
+    { file: '2.csv', text: older.replace('ada', 'bob') },
+  ])
+  expect(two.students).toBe(2)
+})
+
+it('a note in a column without a name is not lost to a new column', () => {
+  const head = 'student,block,points,of,failed,prediction,seed,result,runs,work'
+  const table = new MarksTable('m.csv', `${head}\r\nada,it,1,2,,,7,same,,w,late\r\n`, COMMAS)
+  expect(table.text()).toBe(`${head},,handin\r\nada,it,1,2,,,7,same,,w,late,1\r\n`)
+})

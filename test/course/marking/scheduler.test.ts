@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest'
+import { wasIdle } from '../../../src/course/marking/runs/concurrency-limits.ts'
+import { markInPasses, type SchedulableGroup } from '../../../src/course/marking/runs/scheduler.ts'
+
+/** `waited`: a run beside few settles it. `waits`: it has to wait there too. */
+type Kind = 'sure' | 'waited' | 'waits' | 'spoiled'
+
+/** For each pile what it did, with how many ran at that moment. */
+async function passes(kinds: readonly Kind[], jobs: number): Promise<readonly string[]> {
+  let running = 0
+  const piles = kinds.map((kind) => {
+    const did: string[] = []
+    const run = (name: string, staysOpen: boolean) => async (): Promise<void> => {
+      running++
+      await Promise.resolve()
+      did.push(name === 'begin' ? name : `${name} ${running}`)
+      await new Promise(setImmediate)
+      pile.needsRerun = staysOpen
+      running--
+    }
+    const pile: Omit<SchedulableGroup, 'needsRerun'> & { needsRerun: boolean; did: string[] } = {
+      did,
+      needsRerun: false,
+      wasOnlyStarved: kind === 'waited' || kind === 'waits',
+      runFirstPass: run('begin', kind !== 'sure'),
+      runSecondPass: run('confirm', kind === 'waits'),
+      runAlone: run('repeat', false),
+    }
+    return pile
+  })
+  const room = { initial: jobs, max: jobs, low: 2, isIdle: async () => false }
+  await markInPasses(piles, room, { begin: () => {}, finish: ({ did }) => did.push('finish') })
+  return piles.map(({ did }) => did.join(', '))
+}
+
+it('who waited in a crowd runs again beside few; what is still open runs alone; each is finished once', async () => {
+  expect(await passes(['sure', 'waited', 'waits', 'spoiled'], 4)).toEqual([
+    'begin, finish',
+    'begin, confirm 2, finish',
+    'begin, confirm 2, repeat 1, finish',
+    'begin, repeat 1, finish',
+  ])
+})
+
+it('who waited though only few ran goes on alone', async () => {
+  expect(await passes(['waited', 'waited'], 2)).toEqual(['begin, repeat 1, finish', 'begin, repeat 1, finish'])
+})
+
+it('a machine is idle by what it did between two looks, and never where the system tells no times', () => {
+  const before = { busyMs: 90_000, allMs: 100_000 }
+  expect(wasIdle(before, { busyMs: 90_500, allMs: 101_000 })).toBe(true)
+  expect(wasIdle(before, { busyMs: 90_900, allMs: 101_000 })).toBe(false)
+  expect(wasIdle({ busyMs: 0, allMs: 0 }, { busyMs: 0, allMs: 0 })).toBe(false)
+})

@@ -1,0 +1,59 @@
+/** A process that is asked to end, and a folder that ended before it. */
+import { once } from 'node:events'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { expect, test, vi } from 'vitest'
+import { start } from '../start.ts'
+import { COMMAND, freshFolder } from './built-cli-runner.ts'
+
+const LONG = '---\ntitle: Long\nmode: raft\nnodes: 3\n---\n# Long\n```lab\n> put city Oslo\n> wait 10m\n```\n'
+
+/** A run that has reached its long wait. */
+async function running() {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'long.md'), LONG)
+  const child = start(process.execPath, [COMMAND, 'run', 'long.md', '--json', 'out.json', '--junit', 'out.xml'], {
+    cwd: dir,
+    stdio: 'ignore',
+  })
+  const closed = once(child, 'close')
+  const history = join(dir, '.splitbrain', 'latest', 'history.jsonl')
+  await vi.waitFor(() => expect(readFileSync(history, 'utf8')).toContain('"ok"'), { timeout: 30_000, interval: 50 })
+  return { dir, child, closed }
+}
+
+test.each(['SIGTERM', 'SIGHUP', 'SIGINT'] as const)(
+  '%s stops a run, which writes its results; twice in one breath is once',
+  async (signal) => {
+    const { dir, child, closed } = await running()
+    // As `timeout` does it: the child, and then its whole group.
+    child.kill(signal)
+    child.kill(signal)
+    expect(await closed).toEqual([130, null])
+    expect(JSON.parse(readFileSync(join(dir, 'out.json'), 'utf8'))).toMatchObject({ exitCode: 130 })
+    expect(existsSync(join(dir, 'out.xml'))).toBe(true)
+  },
+)
+
+test.skipIf(!existsSync('/dev/full'))('results that a full disk did not take are no success', async () => {
+  const child = start('/bin/sh', ['-c', 'exec "$0" "$1" labs > /dev/full', process.execPath, COMMAND], {
+    cwd: freshFolder(),
+    stdio: 'pipe',
+  })
+  const said = text(child.stderr)
+  expect(await once(child, 'close')).toEqual([3, null])
+  expect(await said).toMatch(/^splitbrain: ENOSPC.*\n$/)
+})
+
+test.each([
+  ['run smoke', 3, /^splitbrain: this folder no longer exists\n$/],
+  ['run smoke --folder runs', 3, /^splitbrain: this folder no longer exists\n$/],
+  ['rnu smoke', 2, /^splitbrain: unknown command "rnu", did you mean run\?; node \/\S+ --help lists them\n$/],
+])('in a folder that no longer exists %s says in one line what is wrong', async (args, code, message) => {
+  const script = `rmdir "$PWD" && exec "$0" "$1" ${args}`
+  const child = start('/bin/sh', ['-c', script, process.execPath, COMMAND], { cwd: freshFolder(), stdio: 'pipe' })
+  const said = text(child.stderr)
+  expect(await once(child, 'close')).toEqual([code, null])
+  expect(await said).toMatch(message)
+})

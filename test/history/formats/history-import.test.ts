@@ -1,0 +1,289 @@
+import { Readable } from 'node:stream'
+import { gzipSync } from 'node:zlib'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { importHistory } from '../../../src/history/formats/format-detection.ts'
+import { type Entry, ednEntry, printed } from './format-writers.ts'
+
+const read = (bytes: string | Buffer, size = 1 << 16) => {
+  const all = Buffer.from(bytes)
+  const pieces = Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.subarray(at * size, (at + 1) * size))
+  return importHistory(Readable.from(pieces), 'h')
+}
+const refusal = async (text: string | Buffer): Promise<string> => {
+  const history = await read(text).catch((error: Error) => error)
+  return history instanceof Error ? history.message : 'read'
+}
+const lines = (entries: readonly object[]): string => entries.map((entry) => `${JSON.stringify(entry)}\n`).join('')
+
+const REGISTER: readonly Entry[] = [
+  { process: 0, type: 'invoke', f: 'write', value: 4 },
+  { process: 1, type: 'invoke', f: 'read', value: null },
+  { process: 0, type: 'ok', f: 'write', value: 4 },
+  { process: 1, type: 'ok', f: 'read', value: 'Bodø' },
+  { process: 1, type: 'invoke', f: 'cas', value: [4, 5] },
+  { process: 1, type: 'fail', f: 'cas', value: [4, 5] },
+]
+const told = (entries: readonly Entry[]) => entries.map((entry) => expect.objectContaining(entry))
+
+describe('notations', () => {
+  const vector = `; by hand\n[${REGISTER.map(ednEntry).join('\n ')}]\n`
+  test.each<[string, string | Buffer, readonly number[]]>([
+    ['JSON Lines', lines(REGISTER), [1, 2, 3, 4, 5, 6]],
+    ['JSON Lines as Windows saves them', lines(REGISTER).replaceAll('\n', '\r\n'), [1, 2, 3, 4, 5, 6]],
+    ['JSON Lines with a byte-order mark', `\ufeff${lines(REGISTER)}`, [1, 2, 3, 4, 5, 6]],
+    ['UTF-16 with a mark', Buffer.from(`\ufeff${lines(REGISTER)}`, 'utf16le'), [1, 2, 3, 4, 5, 6]],
+    ['UTF-16 without one', Buffer.from(lines(REGISTER), 'utf16le'), [1, 2, 3, 4, 5, 6]],
+    ['UTF-16, the other way round', Buffer.from(`\ufeff${lines(REGISTER)}`, 'utf16le').swap16(), [1, 2, 3, 4, 5, 6]],
+    ['gzip', gzipSync(lines(REGISTER)), [1, 2, 3, 4, 5, 6]],
+    ['a JSON list', JSON.stringify(REGISTER), [1, 1, 1, 1, 1, 1]],
+    ['a JSON list laid out to be read', JSON.stringify(REGISTER, null, 1), [2, 8, 14, 20, 26, 35]],
+    ['JSON, an entry a line with commas', `[\n${REGISTER.map((entry) => JSON.stringify(entry)).join(',\n')}\n]`, [2, 3, 4, 5, 6, 7]],
+    ['EDN, a vector', vector, [2, 3, 4, 5, 6, 7]],
+    ['EDN, a map a line', REGISTER.map(ednEntry).join('\n'), [1, 2, 3, 4, 5, 6]],
+    ['EDN records', REGISTER.map((entry) => `#jepsen.history.Op${ednEntry(entry)}`).join('\n'), [1, 2, 3, 4, 5, 6]],
+    ['history.txt', REGISTER.map(printed).join('\n'), [1, 2, 3, 4, 5, 6]],
+    ['a log', REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`).join('\n'), [1, 2, 3, 4, 5, 6]],
+  ])('%s', async (_, text, expected) => {
+    for (const size of [1 << 16, 3]) {
+      const { events, lines: at, notes } = await read(text, size)
+      expect(events).toEqual(told(REGISTER))
+      expect(at).toEqual(expected)
+      expect(notes).toEqual([])
+    }
+  })
+
+  test.each<[string, string | Buffer, string]>([
+    ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its letters cannot be told apart'],
+    ['half a gzip file', gzipSync(lines(REGISTER)).subarray(0, 50), 'h: is a damaged or incomplete gzip file'],
+    ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and no operation as Jepsen prints it: time;client;value'],
+    ['a broken line', `${lines(REGISTER)}{"process":1,\n${lines(REGISTER)}`, 'h:7: not JSON'],
+    [
+      'a missing bracket',
+      lines(REGISTER).replace('"value":4}', '"value":4'),
+      'h:3: a name without a colon after it, in the entry that begins on line 1',
+    ],
+    [
+      'a value beyond all depth, beside a long number',
+      `${lines(REGISTER)}{"process":1,"type":"ok","f":"read","value":${'['.repeat(300)}${']'.repeat(300)},"time":1700000000000000000}\n`,
+      'h:7: values stand more than 200 deep in each other',
+    ],
+    ['a list in a line', `${lines(REGISTER)}[1,2]\n`, 'h:7: an entry must have fields: process, type, f and value'],
+    ['half a process', '{"process":1.5,"type":"ok","f":"read"}\n', 'h:1: process must be an integer or a name'],
+    ['a date as time', '{"process":1,"type":"ok","f":"read","time":"noon"}\n', 'h:1: time must be a number of nanoseconds'],
+  ])('%s is refused, and the line is named', async (_, text, why) => {
+    expect(await refusal(text)).toContain(why)
+  })
+
+  test('in history.txt every line is an operation; a log has others, which are counted', async () => {
+    const text = REGISTER.map(printed).join('\n')
+    expect(await refusal(`${text}\nconnection reset\n`)).toBe(
+      'h:7: not JSON, not EDN, and no operation as Jepsen prints it: connection reset',
+    )
+    expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t\n'))).toBe(
+      'h:3: an operation whose value cannot be read (nil where there is none)',
+    )
+    expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t4 ℃'))).toContain('h:3: an operation whose value cannot be read')
+    const log = ['INFO  jepsen.core - Worker 1 starting', ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
+    expect((await read(log.join('\n'))).notes).toEqual(['not judged, as they are no operations: 1 line of a log'])
+    expect(await refusal(log.join('\n').replace('\t:ok', '\t:okay'))).toContain('h:4: ')
+  })
+
+  test('a long word with many colons in a log takes no longer than others', async () => {
+    const log = ['INFO  a:'.padEnd(200_000, 'a:'), ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
+    // A minute, if it was searched again from each colon.
+    expect((await read(log.join('\n'))).events).toHaveLength(REGISTER.length)
+  }, 10_000)
+
+  test('a missing bracket does not take the rest of the file with it', async () => {
+    const text = REGISTER.map(ednEntry).join('\n').replace('4}', '4')
+    expect(await refusal(text)).toBe('h:1: the entry that begins here has no end')
+  })
+})
+
+describe('who asked', () => {
+  test('a number in quotes is that number; a name gets one of its own, and keeps the name', async () => {
+    const { events } = await read(
+      lines([
+        { process: 'reader', type: 'invoke', f: 'read' },
+        { process: '3', type: 'invoke', f: 'read' },
+        { process: 3, type: 'ok', f: 'read' },
+        { process: 'reader', type: 'ok', f: 'read' },
+      ]),
+    )
+    expect(events.map(({ process, client }) => [process, client])).toEqual([
+      [4, 'process reader'],
+      [3, undefined],
+      [3, undefined],
+      [4, 'process reader'],
+    ])
+  })
+
+  test('what is no operation is left out, and counted', async () => {
+    const nemesis = '{:process :nemesis, :type :info, :f :kill}\n'
+    const { events, notes } = await read(`${nemesis}${REGISTER.map(ednEntry).join('\n')}\n${nemesis}{:type :fault, :time 3, :text "cut"}`)
+    expect(events).toHaveLength(REGISTER.length)
+    expect(notes).toEqual(['not judged, as they are no operations: 2 lines of nemesis, 1 fault'])
+  })
+})
+
+describe('order', () => {
+  const at = (time: number | string | null, process: number, type: string, f = 'put') => ({
+    process,
+    type,
+    f,
+    ...(time === null ? {} : { time }),
+  })
+  const order = async (entries: readonly object[]) => {
+    const { events, notes } = await read(lines(entries))
+    return { order: events.map(({ time, process, type }) => `${time} ${process} ${type}`), notes }
+  }
+  const MOVED = ['the lines are not in order of time, so they are judged in the order of their times']
+
+  test('logs one after the other are put in order; at a tie questions come first, and a client goes on as another process', async () => {
+    const joined = [at(5, 0, 'invoke'), at(7, 0, 'ok'), at(7, 0, 'invoke'), at(9, 0, 'ok'), at(3, 1, 'invoke'), at(7, 1, 'ok')]
+    expect(await order(joined)).toEqual({ order: ['3 1 invoke', '5 0 invoke', '7 2 invoke', '7 0 ok', '7 1 ok', '9 2 ok'], notes: MOVED })
+  })
+
+  test('lines in order stay as they are, ties too; without times the order of lines counts', async () => {
+    expect(await order([at(5, 0, 'invoke'), at(5, 0, 'ok'), at(5, 1, 'invoke')])).toEqual({
+      order: ['5 0 invoke', '5 0 ok', '5 1 invoke'],
+      notes: [],
+    })
+    expect((await order([at(null, 0, 'invoke'), at(null, 0, 'ok')])).order).toEqual(['1000000 0 invoke', '2000000 0 ok'])
+    expect((await order([at(5, 0, 'invoke'), at(null, 0, 'ok'), at(8, 1, 'invoke')])).order).toEqual(['5 0 invoke', '5 0 ok', '8 1 invoke'])
+  })
+
+  test('what looks like joined logs without times is told, and so is a read without a value', async () => {
+    const client = (process: number) => [
+      at(null, process, 'invoke', 'read'),
+      at(null, process, 'ok', 'read'),
+      at(null, process, 'invoke', 'read'),
+    ]
+    expect((await order([...client(0), ...client(1)])).notes).toEqual([
+      expect.stringContaining('the lines of each process stand together and have no time'),
+      '2 answered reads have no value, which is taken for null: nothing was there',
+    ])
+    expect((await order([...client(0), ...client(1), at(null, 0, 'ok', 'write')])).notes).toEqual([
+      '2 answered reads have no value, which is taken for null: nothing was there',
+    ])
+  })
+
+  test('nanoseconds since 1970 are told apart, in quotes or not', async () => {
+    const text =
+      '{"process":0,"type":"invoke","f":"read","time":1700000000000000002}\n{"process":1,"type":"invoke","f":"read","time":"1700000000000000001"}\n'
+    const { events, notes } = await read(text)
+    expect(events.map(({ process, time }) => [process, time])).toEqual([
+      [1, 0],
+      [0, 1],
+    ])
+    expect(notes).toEqual(MOVED)
+  })
+
+  test.each([
+    ['a line without a time', [at(5, 0, 'invoke'), at(null, 0, 'ok'), at(3, 1, 'invoke')], 'h:2: has no time'],
+    [
+      'two clients of one number',
+      [at(5, 0, 'invoke'), at(6, 0, 'ok'), at(3, 0, 'invoke')],
+      'h:3: the time of process 0 goes back here, behind line 2',
+    ],
+  ])('%s cannot be put in order', async (_, entries, why) => expect(await refusal(lines(entries))).toContain(why))
+
+  test('logs of clients joined in any order are the history that they were parted from', async () => {
+    const history = fc.array(fc.record({ process: fc.nat(3), gap: fc.nat(2) }), { minLength: 2, maxLength: 20 }).map((steps) => {
+      const busy = new Map<number, boolean>()
+      let time = 0
+      return steps.map(({ process, gap }) => {
+        const type = busy.get(process) === true ? 'ok' : 'invoke'
+        busy.set(process, type === 'invoke')
+        time += gap + 1
+        return at(time, process, type)
+      })
+    })
+    await fc.assert(
+      fc.asyncProperty(history, fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 }), async (entries, clients) => {
+        const joined = clients.flatMap((client) => entries.filter(({ process }) => process === client))
+        expect((await order(joined)).order).toEqual((await order(entries)).order)
+      }),
+      { seed: 7, numRuns: 100 },
+    )
+  })
+})
+
+describe('a file that was cut off', () => {
+  const question = '{"process":0,"type":"invoke","f":"write","value":1,"time":5}\n'
+
+  test('the last line is told, and its operation has no answer', async () => {
+    for (const [text, line] of [
+      [`${question}{"process":0,"type":"ok","f":"wri`, 2],
+      [`[{:process 0, :type :invoke, :f :write, :value 1}\n {:process 0, :type :o`, 2],
+    ] as const) {
+      const { events, notes } = await read(text)
+      expect(events).toHaveLength(1)
+      expect(notes).toEqual([
+        `line ${line} was cut off: what it said is not known, and an operation that it answered counts as not answered`,
+      ])
+    }
+  })
+
+  test('in the middle of a letter as well', async () => {
+    const text = Buffer.from(`${question}{"process":0,"type":"ok","f":"write","value":"Bodø`)
+    expect((await read(text.subarray(0, -1))).notes).toHaveLength(1)
+  })
+
+  test('but not a question among lines that are out of order: it may explain what others saw', async () => {
+    const earlier = question.replace('"process":0', '"process":1').replace('5}', '3}')
+    expect(await refusal(`${question}${earlier}{"process":2,"type":"inv`)).toContain('h:3: this line was cut off')
+    expect(await refusal(`${question}${earlier}{"process":1,"type":"ok","f"`)).toBe('read')
+  })
+})
+
+describe('values', () => {
+  test('[key, value] of independent keys', async () => {
+    const pairs = [
+      { process: 0, type: 'invoke', f: 'cas', value: [7, [1, 2]] },
+      { process: 1, type: 'invoke', f: 'read', value: [8, null] },
+      { process: 0, type: 'info', f: 'cas', value: 'timeout' },
+      { process: 1, type: 'ok', f: 'read', value: [8, 3] },
+    ]
+    const { events } = await read(lines(pairs))
+    expect(events.map(({ key, value }) => [key, value])).toEqual([
+      ['7', [1, 2]],
+      ['8', null],
+      ['7', [1, 2]],
+      ['8', 3],
+    ])
+    const mixed = [...pairs, { process: 2, type: 'invoke', f: 'write', value: 5 }]
+    expect(await refusal(lines(mixed))).toBe('h:5: the value must be [key, value], as on line 2')
+  })
+
+  test('a write whose value only its answer would have told is refused where there is none', async () => {
+    const write = (process: number, type: string, value: unknown = null) => ({ process, type, f: 'write', value })
+    const asked = [write(0, 'invoke'), write(0, 'ok', 1), write(1, 'invoke')]
+    const why = 'h:3: a write without a value, and no answer tells it: nobody knows what it wrote'
+    expect(await refusal(lines(asked))).toBe(why)
+    expect(await refusal(lines([...asked, write(1, 'info', ':timeout')]))).toBe(why)
+    expect((await read(lines([...asked, write(1, 'info', 5)]))).events[2]?.value).toBe(5)
+    expect(await refusal(lines([...asked, write(1, 'fail')]))).toBe('read')
+    const nothing = [write(0, 'invoke'), write(0, 'ok'), write(1, 'invoke'), write(1, 'info', ':timeout')]
+    expect((await read(lines(nothing))).events.map(({ value }) => value)).toEqual([null, null, null, ':timeout'])
+  })
+
+  test('a drain is as many dequeues as came out', async () => {
+    const drain = [
+      { process: 0, type: 'invoke', f: 'drain' },
+      { process: 0, type: 'ok', f: 'drain', value: [1, 2] },
+    ]
+    const { events, lines: from } = await read(lines(drain))
+    expect(events.map(({ process, type, f, value }) => [process, type, f, value])).toEqual([
+      [1, 'invoke', 'dequeue', null],
+      [2, 'invoke', 'dequeue', null],
+      [3, 'invoke', 'dequeue', null],
+      [1, 'ok', 'dequeue', 1],
+      [2, 'ok', 'dequeue', 2],
+      [3, 'fail', 'dequeue', null],
+    ])
+    expect(from).toEqual([1, 1, 1, 2, 2, 2])
+    expect(await refusal(lines(drain.slice(0, 1)))).toBe('h:1: a drain without an answer: nobody can tell what came out of the queue')
+  })
+})

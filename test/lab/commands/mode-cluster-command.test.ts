@@ -1,0 +1,45 @@
+/** Orders of sharded mode that are refused before a server is started or asked. */
+import { expect, test } from 'vitest'
+import type { CommandScope } from '../../../src/lab/commands/command-scope.ts'
+import { executeClusterCommand } from '../../../src/lab/commands/membership/mode-cluster-command.ts'
+import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
+import { NodeLocks } from '../../../src/lab/run/node-locks.ts'
+import { sharded } from '../../../src/modes/sharded/mode.ts'
+import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
+
+/** The cluster has no processes and no clients, so a command that gets past its guards throws. */
+function order(nodes: number, word: string, ...about: string[]): Promise<unknown> {
+  const run = { mode: sharded, settings: {}, turns: new NodeLocks(), cluster: { ids: nodeIds(nodes) } }
+  return executeClusterCommand({ run } as unknown as CommandScope, { name: 'mode-cluster', word, about, options: {} })
+}
+
+test.each([
+  ['split', 'p0', ''],
+  ['split', 'p0', 'k'.repeat(129)],
+  ['move', '', 'g1'],
+  ['merge', 'p0', ''],
+  ['drain', ''],
+  ['grow', 'g'.repeat(129)],
+])('%s with a word that the controller would ignore is refused', async (word, ...about) => {
+  expect(await order(6, word, ...about)).toMatchObject({ status: 'fail', code: 'refused' })
+})
+
+test('a group beyond the limit of servers is not started', async () => {
+  await expect(order(126, 'grow', 'g43')).rejects.toThrow('that would make 129 servers, and a cluster can have 128')
+})
+
+test('only the next group, or an incomplete one, needs new servers', () => {
+  const grow = sharded.clusterCommands?.find(({ name }) => name === 'grow')
+  const needed = (group: string, nodes: number): string | undefined => grow?.nodesToStart?.(group, nodeIds(nodes), {}).join(' ')
+  expect([needed('g2', 6), needed('g3', 6), needed('g4', 6), needed('g0', 6), needed('g3', 7)]).toEqual(['', 'n7 n8 n9', '', '', 'n8 n9'])
+})
+
+test('a lab file may name the servers that add has started, and no others', () => {
+  const isRead = (...lines: string[]): boolean => {
+    const text = ['---', 'mode: sharded', '---', '```lab', ...lines.map((line) => `> ${line}`), '```'].join('\n')
+    return parseLab(text, 'a.md', { modes: [sharded] }).ok
+  }
+  expect([isRead('kill n7'), isRead('add g3', 'kill n9'), isRead('add g3', 'kill n10')]).toEqual([false, true, false])
+  const small = ['reset nodes=2 replicas=1', 'add g3', 'add g4']
+  expect([isRead(...small, 'kill n4'), isRead(...small, 'kill n5')]).toEqual([true, false])
+})

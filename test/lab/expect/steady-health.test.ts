@@ -1,0 +1,78 @@
+/** What a claim about health makes of a store whose state changes, or seems to: time is the test's own. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { CommandScope } from '../../../src/lab/commands/command-scope.ts'
+import { executeExpect } from '../../../src/lab/expect/expectation-evaluator.ts'
+import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { labContext } from '../../../src/lab/suites/lab-loader.ts'
+import { findMode } from '../../../src/modes/registry.ts'
+
+type State = 'healthy' | 'degraded' | 'unhealthy'
+const raft = findMode('raft')
+
+beforeEach(() => void vi.useFakeTimers({ now: 0 }))
+afterEach(() => void vi.useRealTimers())
+
+/** `seen`: from which millisecond on which state is observed. Answers as the lab does, and when. */
+async function ask(line: string, seen: readonly (readonly [number, State])[], predicted: State, uncertain = false): Promise<string> {
+  vi.setSystemTime(0)
+  const health = {
+    get observed() {
+      const [since, state] = seen.findLast(([fromMs]) => fromMs <= Date.now()) ?? [0, 'healthy']
+      return { state, why: 'seen', since: since * 1e6 }
+    },
+    healthy: true,
+    predicted: { state: predicted, uncertain, why: '' },
+  }
+  const run = { health, clock: { nowNs: () => Date.now() * 1e6 }, options: { patience: 1 } }
+  const scope = { run, session: { patience: 1 }, signal: new AbortController().signal } as unknown as CommandScope
+  const parsed = raft === null ? null : parseLine(line, { ...labContext, mode: raft })
+  if (parsed?.ok !== true || parsed.command.name !== 'expect') throw new Error(`${line} is no expect`)
+  const answer = executeExpect(scope, parsed.command.expectation).then(({ status, text = '' }) =>
+    `${status} at ${Math.round(Date.now() / 100) / 10}s ${text}`.trim(),
+  )
+  await vi.advanceTimersByTimeAsync(60_000)
+  return answer
+}
+
+test('a moment against what the faults allow satisfies nothing, and spoils nothing', async () => {
+  const blink: readonly [number, State][] = [
+    [0, 'degraded'],
+    [3000, 'unhealthy'],
+    [3130, 'degraded'],
+  ]
+  expect(await ask('expect unhealthy within 8s', blink, 'degraded')).toMatch(/^fail at 8s .*it is degraded/)
+  expect(await ask('expect degraded for 5s', blink, 'degraded')).toBe('ok at 5s')
+})
+
+test('what lasts is believed, and so is at once what the faults explain or leave open', async () => {
+  const outage: readonly [number, State][] = [
+    [0, 'healthy'],
+    [2000, 'unhealthy'],
+  ]
+  expect(await ask('expect unhealthy within 8s', outage, 'degraded')).toBe('ok at 3s')
+  expect(await ask('expect unhealthy within 8s', outage, 'unhealthy')).toBe('ok at 2s')
+  expect(await ask('expect unhealthy within 8s', outage, 'degraded', true)).toBe('ok at 2s')
+})
+
+test('within T for D: a moment that the faults rule out does not end what lasts', async () => {
+  const blink: readonly [number, State][] = [
+    [0, 'degraded'],
+    [1500, 'unhealthy'],
+    [1700, 'degraded'],
+  ]
+  expect(await ask('expect degraded within 1s for 2s', blink, 'degraded')).toMatch(/^ok at 2\.[2-3]s$/)
+  expect(await ask('expect degraded within 1s for 2s', blink, 'unhealthy')).toMatch(/^fail at 1\.5s /)
+})
+
+test('within T for D: it begins in time, and lasts', async () => {
+  const twice: readonly [number, State][] = [
+    [0, 'healthy'],
+    [1000, 'unhealthy'],
+    [2000, 'degraded'],
+    [4000, 'unhealthy'],
+  ]
+  expect(await ask('expect unhealthy within 5s for 2s', twice, 'unhealthy')).toBe('ok at 6s')
+  expect(await ask('expect unhealthy within 3s for 2s', twice, 'unhealthy')).toMatch(
+    /^fail at 3s .*it is degraded: seen; it was so for 1\.0s at most/,
+  )
+})

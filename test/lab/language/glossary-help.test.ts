@@ -1,0 +1,106 @@
+/** The words of a course are explained in every mode, each with a lesson that is there. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { checkers } from '../../../src/checkers/registry.ts'
+import { COURSE_TERMS, findCourseTerm } from '../../../src/course/glossary/course-terms.ts'
+import { findScreenTerms } from '../../../src/course/glossary/screen-terms.ts'
+import { learnAbout } from '../../../src/course/lessons/learn-command.ts'
+import { hasCommand } from '../../../src/lab/language/commands/command-table.ts'
+import { helpFor } from '../../../src/lab/language/help-text.ts'
+import type { ModeSyntax } from '../../../src/lab/language/language-context.ts'
+import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
+import { modes as registry } from '../../../src/modes/registry.ts'
+import type { NodeView } from '../../../src/protocol/mode.ts'
+import { raft } from './mode-syntax-fixtures.ts'
+
+const modes = [...registry.values()]
+const dynamo = registry.get('dynamo') as ModeSyntax
+
+/** Throws for what is refused. */
+function lines(topic: string, mode = raft): readonly string[] {
+  const context = { mode, modes, checkers: [...checkers.values()] }
+  expect(parseLine(`help ${topic}`, context).ok, topic).toBe(true)
+  const help = helpFor(topic, context)
+  if (!help.ok) throw new Error(`${mode.name}: ${help.message}`)
+  return help.lines
+}
+
+test.each(COURSE_TERMS)('$word', (course) => {
+  const { word, also = [], example, lesson } = course
+  if (lesson !== null) expect(existsSync(join(labsFolder(), `${lesson}.md`)), lesson).toBe(true)
+  for (const name of [word, ...also]) {
+    expect(findCourseTerm(name)).toBe(course)
+    for (const mode of modes) {
+      const help = lines(name, mode)
+      expect(help).toContain(
+        lesson === null ? '  no lesson shows it, and Splitbrain does not run it' : `  a lesson that shows it: play ${lesson}`,
+      )
+      // Help on a command has the examples that can be typed in a list.
+      expect(help.filter((line) => line === `  ${example}` || line === `  for example: ${example}`)).toHaveLength(1)
+    }
+  }
+  expect(lines('words').some((line) => line.includes(word))).toBe(true)
+})
+
+test('blanks, plurals, capitals and other names are as people write them', () => {
+  expect(lines('Stale reads')).toEqual(lines('stale-read'))
+  expect(lines('leader election', dynamo)).toEqual(lines('election', dynamo))
+  expect(lines('network partition', dynamo)[0]).toMatch(/^partition: the network is cut/)
+  expect(lines('FLP', dynamo)[0]).toMatch(/^flp: if delays have no limit/)
+})
+
+test('the word comes before the check of that name, and after the command', () => {
+  expect(lines('linearizable').at(-1)).toBe(`check linearizable looks for this: ${checkers.get('linearizable')?.help}`)
+  expect(lines('availability')[0]).toMatch(/^availability: every request/)
+  expect(lines('availability').at(-1)).toMatch(/^availability: a report/)
+  expect(lines('log')[0]).toMatch(/^log S/)
+  expect(lines('log').at(-3)).toMatch(/^the word log: the list of all writes/)
+  expect(lines('ring')[0]).toMatch(/^ring belongs to dynamo/)
+})
+
+test('a word of another mode is answered in every mode, and says whose it is', () => {
+  for (const { word } of modes.flatMap(({ glossary = [] }) => glossary)) for (const mode of modes) lines(word, mode)
+  expect(lines('lag', dynamo)).toEqual([
+    'lag in raft mode: how many entries a server is behind the leader',
+    'lag in primary mode: how many entries of the primary a server does not have yet',
+  ])
+})
+
+const STATES = ['starting', 'live', 'asleep', 'dead', 'restarting', 'healthy', 'degraded', 'unhealthy']
+const RAFT_ROLES = ['leader', 'follower', 'candidate', 'pre-candidate', 'learner', 'outsider']
+const ROLES: Readonly<Record<string, readonly string[]>> = {
+  raft: RAFT_ROLES,
+  dynamo: ['member', 'joining', 'fetching', 'leaving', 'left', 'outside', 'balancer'],
+  primary: ['primary', 'backup', 'joining', 'replica', 'waiting', 'monitor', 'standby'],
+  sharded: [...RAFT_ROLES, 'controller', 'standby'],
+  jobs: ['server', 'standby'],
+}
+
+test.each(modes)('the heads and states of the table of $name mode have their meaning in that mode', (mode) => {
+  const settings = Object.fromEntries(mode.settings.map(({ name, defaultValue: fallback }) => [name, fallback]))
+  const heads = ['n1', 'b0', 'v0', 'q0'].flatMap((id) => {
+    const node = { id, state: 'dead', status: null, lastStatus: null, statusAgeMs: 0 } as NodeView
+    return mode.statusRow?.(node, [node], settings).facts.map(({ name }) => name) ?? []
+  })
+  expect(heads.length).toBeGreaterThan(2)
+  const common = ['node', 'state', 'role', 'memory', 'disk', 'clock', 'f', 'p50', 'p99']
+  for (const word of [...common, ...STATES, ...heads, ...(ROLES[mode.name] ?? [])]) {
+    const help = lines(word, mode)
+    if (hasCommand(mode, word)) continue
+    const [term] = findScreenTerms(mode, word)
+    expect(help, word).toContain(`${term?.word}: ${term?.means}`)
+  }
+})
+
+test('learn takes them too', () => {
+  const learnt = (theme: string): string => JSON.stringify(learnAbout({ XDG_STATE_HOME: '/no/such/folder' }, theme))
+  expect(learnt('elections')).toContain('election/first-leader')
+  expect(learnt('siblings')).toContain('play dynamo/siblings')
+  expect(JSON.stringify(learnAbout({}, 'split brain', 'shell'))).toMatch(/splitbrain\S* play primary\/two-primaries/)
+  expect(learnt('hinted handoff')).toContain('play dynamo/sloppy-and-hints')
+  expect(learnt('Paxos')).toContain('no lesson shows it')
+  expect(learnt('p99')).toContain('p99: 99 of a hundred')
+  expect(learnt('cooking')).toContain('there is no week or theme cooking')
+})

@@ -1,0 +1,121 @@
+/** What the tests read lines against: Raft as it is, and a second mode made of data alone. */
+
+import type { ParsedCommand } from '../../../src/lab/language/command-ast.ts'
+import type { LanguageContext, ModeCommandSyntax, ModeSyntax } from '../../../src/lab/language/language-context.ts'
+import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { describeProblem } from '../../../src/lab/language/parser/parse-errors.ts'
+import { findMode } from '../../../src/modes/registry.ts'
+import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
+
+const found = findMode('raft')
+if (found === null) throw new Error('no raft mode')
+export const raft: ModeSyntax = found
+
+const commands: readonly ModeCommandSyntax[] = [
+  {
+    name: 'ring',
+    usage: ['ring [K]'],
+    help: 'who stores what',
+    examples: ['ring', 'ring city'],
+    args: [{ name: 'K', kind: 'key', optional: true }],
+  },
+  {
+    name: 'keyfor',
+    usage: ['keyfor S'],
+    help: 'a key whose homes are these nodes',
+    examples: ['keyfor n1 n2 n3'],
+    args: [{ name: 'S', kind: 'nodes' }],
+  },
+  {
+    name: 'merkle',
+    usage: ['merkle A B'],
+    help: 'what two nodes have that differs',
+    examples: ['merkle n1 n2'],
+    args: [
+      { name: 'A', kind: 'nodes' },
+      { name: 'B', kind: 'nodes' },
+    ],
+  },
+]
+
+const ALL = ['put', 'get', 'del', 'append', 'resolve']
+
+export const dynamo: ModeSyntax = {
+  name: 'dynamo',
+  settings: [
+    { name: 'n', kind: 'count', defaultValue: '3', live: false, help: 'homes' },
+    { name: 'w', kind: 'count', defaultValue: '2', live: true, help: 'acks' },
+    { name: 'gossip', kind: 'duration', defaultValue: '1s', live: true, help: 'how often' },
+  ],
+  presets: { loose: { w: '1' } },
+  bugs: [],
+  banner: { claim: 'keep each key three times', tries: ['put cart eggs', 'kill home(cart,1)', 'get cart'] },
+  operations: [...ALL, 'join', 'leave', 'remove'],
+  subjects: [{ name: 'hints', args: 'node', help: 'hints that wait' }],
+  keySubjects: [{ name: 'siblings', help: 'values side by side' }],
+  liveChecks: [{ name: 'converged', help: 'all homes agree' }],
+  finalChecks: ['nothing-lost'],
+  viewCommands: commands,
+  dataOptions: [
+    { name: 'r', kind: 'count', help: 'answers a read waits for', operations: ['get'] },
+    { name: 'w', kind: 'count', help: 'acknowledgements a write waits for', operations: ['put', 'del', 'append', 'resolve'] },
+    { name: 'quorum', kind: 'choice', choices: ['sloppy', 'strict'], help: 'who counts', operations: ALL },
+    { name: 'context', kind: 'text', help: 'what was read before', operations: ['put', 'del'] },
+    { name: 'blind', kind: 'flag', help: 'without context', operations: ['put', 'del'] },
+  ],
+  homes: () => ({ homes: [], fallbacks: [] }),
+  helperKinds: [{ letter: 'b', name: 'load balancer', inRequestPath: true }],
+  validateSettings: ({ n = '3', w = '2' }, nodes) =>
+    Number(n) > nodes ? `n=${n} is more than the ${nodes} nodes there are` : Number(w) > Number(n) ? `w=${w} is more than n=${n}` : null,
+}
+
+/** One node decides, and people call it primary; a monitor `v0` stands beside the nodes. */
+export const primary: ModeSyntax = {
+  name: 'primary',
+  settings: [],
+  presets: {},
+  bugs: [],
+  leaderLabels: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },
+  helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
+  operations: ['put', 'get', 'promote', 'demote'],
+  clusterCommands: [
+    {
+      name: 'promote',
+      usage: ['promote S'],
+      help: 'this node becomes the primary',
+      examples: ['promote n2', 'promote backup'],
+      formatSuccess: (node) => `${node} is the primary`,
+    },
+    {
+      name: 'demote',
+      usage: ['demote S'],
+      help: 'this node is the primary no longer',
+      examples: ['demote primary'],
+      formatSuccess: (node) => `${node} is a backup`,
+    },
+  ],
+  unsupported: { leave: 'the servers are those it began with' },
+  subjects: [
+    { name: 'primary', args: 'none', help: 'the primary of the highest epoch' },
+    { name: 'epoch', args: 'none', help: 'the highest epoch' },
+    { name: 'written', args: 'node', help: 'how much of the log it has' },
+  ],
+  finalChecks: ['nothing-lost'],
+}
+
+export const five: LanguageContext = { mode: raft, modes: [raft, dynamo], nodes: nodeIds(5), variables: ['old', 'c'] }
+export const inDynamo: LanguageContext = { ...five, mode: dynamo }
+export const inPrimary: LanguageContext = { ...five, mode: primary, modes: [raft, dynamo, primary] }
+
+export function parsed(line: string, context: LanguageContext = five): ParsedCommand {
+  const result = parseLine(line, context)
+  if (!result.ok) throw new Error(`${line}: ${describeProblem(result.error)}`)
+  return result.command
+}
+
+/** The error as a person reads it; throws if the line parses. */
+export function refused(line: string, context: LanguageContext = five): string {
+  const result = parseLine(line, context)
+  if (result.ok) throw new Error(`${line} parses`)
+  return describeProblem(result.error)
+}

@@ -1,0 +1,145 @@
+/** Each mode calls the node that decides by its own words, and the language takes them from there. */
+import { describe, expect, it } from 'vitest'
+import { commandsOf } from '../../../src/lab/language/commands/command-table.ts'
+import { helpFor } from '../../../src/lab/language/help-text.ts'
+import type { LanguageContext } from '../../../src/lab/language/language-context.ts'
+import { resolveSet, type SetContext } from '../../../src/lab/language/node-set-resolver.ts'
+import { complete } from '../../../src/lab/language/tab-completion.ts'
+import { sharded } from '../../../src/modes/sharded/mode.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { five, inDynamo, inPrimary, parsed, primary, raft, refused } from './mode-syntax-fixtures.ts'
+
+const names = { nodes: [], keys: [], clients: [], helpers: ['v0'] }
+const offered = (line: string, context: LanguageContext = inPrimary): readonly string[] =>
+  complete(line, line.length, context, names).candidates
+const lines = (topic: string, context: LanguageContext = inPrimary): string => {
+  const help = helpFor(topic, context)
+  return help.ok ? help.lines.join('\n') : help.message
+}
+
+describe('sets of nodes', () => {
+  it.each([
+    ['kill primary', [{ kind: 'lead' }]],
+    ['sleep backup', [{ kind: 'follow' }]],
+    ['kill backups(2)', [{ kind: 'followAll', count: 2 }]],
+    [
+      'kill v0 n1',
+      [
+        { kind: 'helper', id: 'v0' },
+        { kind: 'node', id: 'n1' },
+      ],
+    ],
+  ])('%s', (line, items) => {
+    expect(parsed(line, inPrimary)).toMatchObject({ nodes: { items } })
+  })
+
+  it('stand in network commands too', () => {
+    expect(parsed('cut primary | rest', inPrimary)).toMatchObject({ link: { from: { items: [{ kind: 'lead' }] } } })
+    expect(parsed('cut n1 | v0', inPrimary)).toMatchObject({ link: { to: { items: [{ kind: 'helper', id: 'v0' }] } } })
+    expect(refused('partition primary n1 | primary rest', inPrimary)).toBe('column 24: primary is in two groups')
+  })
+
+  it('say in the words of the mode what is not there', () => {
+    const calm: SetContext = {
+      members: ['n1', 'n2'],
+      leader: null,
+      ...(primary.leaderLabels !== undefined && { led: primary.leaderLabels }),
+      state: (id) => (id === 'n1' ? 'live' : 'dead'),
+      last: [],
+      random: seededRandom(1),
+      variable: () => undefined,
+    }
+    const why = (line: string, context: SetContext): unknown => {
+      const command = parsed(line, inPrimary)
+      return command.name === 'kill' ? resolveSet(command.nodes, context) : null
+    }
+    expect(why('kill primary', calm)).toEqual({ ok: false, why: 'there is no primary now' })
+    expect(why('kill backups(2)', calm)).toEqual({ ok: false, why: 'there is only 1 live backup' })
+    expect(why('kill backups(3)', { ...calm, state: () => 'live' })).toEqual({ ok: false, why: 'there are only 2 live backups' })
+    expect(why('kill backups', { ...calm, leader: 'n1' })).toEqual({ ok: false, why: 'no backup is live' })
+  })
+})
+
+describe('the words of another mode are answered with the right ones', () => {
+  it.each([
+    ['kill leader', 'column 6: primary mode has no leader; try primary'],
+    ['kill followers(2)', 'column 6: primary mode has no followers; try backups'],
+    ['expect leader = n2', 'column 8: primary mode has no leader; try primary'],
+    ['expect term = 3', 'column 8: primary mode has no term; try epoch'],
+    ['let old = leader', 'column 11: primary mode has no leader; try primary'],
+    ['let old =', 'column 10: let takes a set of nodes or a fact. Did you mean let NAME = primary?'],
+    ['let x = healthy', 'column 9: healthy is no fact with a value; let takes a set of nodes or a fact like epoch or written(primary)'],
+    ['expect primary', 'column 15: primary needs a comparison. Did you mean expect primary != none?'],
+    ['kill b0', 'column 6: b0 belongs to dynamo'],
+  ])('%s: %s', (line, message) => {
+    expect(refused(line, inPrimary)).toBe(message)
+  })
+
+  it('where each group has its own leader, a sentence says how to find it', () => {
+    const context = { mode: sharded, modes: [sharded, raft] }
+    const why = 'each group here has its own; type nodes to see them, then name one, such as n1'
+    expect(refused('kill leader', context)).toBe(`column 6: sharded has no single leader: ${why}`)
+    expect(refused('expect leader = n1', context)).toContain(`: ${why}; `)
+  })
+
+  it('in every direction', () => {
+    expect(refused('kill primary', { ...five, modes: [five.mode, primary] })).toBe('column 6: raft mode has no primary; try leader')
+    expect(refused('kill backup', { ...inDynamo, modes: [inDynamo.mode, primary] })).toBe(
+      'column 6: dynamo has no primary; try home(city,1) or n1',
+    )
+  })
+})
+
+describe('help and completion', () => {
+  it('offer the words of the mode alone', () => {
+    expect(offered('kill p')).toEqual(['primary'])
+    expect(offered('kill b')).toEqual(['backup', 'backups'])
+    expect(offered('put x 1 via=')).toEqual(['primary', 'backup'])
+    expect(offered('expect e')).toEqual(['elections', 'ended-ops', 'epoch'])
+    expect([...offered('kill l'), ...offered('kill f')]).toEqual(['last'])
+    expect(lines('sets')).toContain('the primary, the one of the highest epoch')
+  })
+
+  it('the examples of the common commands are in its words, and each of them parses', () => {
+    expect(lines('kill')).toContain('\n  kill primary\n')
+    expect(lines('status')).toContain('how well the cluster works, and the faults in force')
+    const all = commandsOf(primary).map(({ name }) => lines(name))
+    expect(all.filter((text) => / (?:leader|follower|term)\b/.test(text))).toEqual([])
+    expect(lines('play')).toContain('play election/first-leader')
+  })
+})
+
+describe('commands on the cluster', () => {
+  it('are made from what the mode says, in the place of common ones', () => {
+    expect(parsed('promote n2 as=c1 timeout=9s', inPrimary)).toMatchObject({
+      name: 'mode-cluster',
+      word: 'promote',
+      about: { items: [{ kind: 'node', id: 'n2' }] },
+      options: { as: 'c1', timeoutMs: 9_000 },
+    })
+    expect(parsed('demote primary', inPrimary)).toMatchObject({ word: 'demote', about: { items: [{ kind: 'lead' }] } })
+    expect(commandsOf(primary).filter(({ name }) => name === 'promote')).toHaveLength(1)
+    expect(lines('promote')).toBe(
+      [
+        'promote S',
+        '  this node becomes the primary',
+        '  as=       the client that asks: c0, c1 …',
+        '  via=      only this node is asked, also if it names another one that could answer',
+        '  timeout=  how long to try; 3s by default',
+        'for example',
+        '  promote n2',
+        '  promote backup',
+      ].join('\n'),
+    )
+  })
+
+  it('those that the mode has not are refused with what it has', () => {
+    expect(refused('leave n2', inPrimary)).toBe(
+      'column 1: leave belongs to raft, dynamo: the servers are those it began with; for a new cluster with it, type: reset mode=raft',
+    )
+    expect(refused('join n6', inPrimary)).toBe(
+      'column 1: join belongs to raft, dynamo: clients of primary know put get promote demote; for a new cluster with it, type: reset mode=raft',
+    )
+    expect(parsed('promote n2')).toMatchObject({ name: 'promote' })
+  })
+})

@@ -1,0 +1,94 @@
+/** Nodes that were asked to leave: what is told of them, and when their process ends. Time is the test's own. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { LeaveTracker } from '../../../src/lab/run/membership/leave-tracker.ts'
+import { NodeLocks } from '../../../src/lab/run/node-locks.ts'
+import type { Run } from '../../../src/lab/run/run.ts'
+import type { LeaveProgress, NodeView } from '../../../src/protocol/mode.ts'
+
+interface Stand {
+  readonly leaving: LeaveTracker
+  readonly told: string[]
+  readonly retired: string[]
+  /** What each node says, and how its process is. */
+  readonly nodes: Map<string, { state: NodeView['state']; status: LeaveProgress | null }>
+}
+
+function stand(): Stand {
+  const nodes: Stand['nodes'] = new Map(['n1', 'n4', 'n5'].map((id) => [id, { state: 'live', status: null }]))
+  const [told, retired]: string[][] = [[], []]
+  const run = {
+    views: () => [...nodes].map(([id, node]) => ({ id, ...node, statusAgeMs: 0 })),
+    mode: { leaveProgress: (status: unknown) => status as LeaveProgress | null },
+    options: { patience: 1 },
+    ending: new AbortController().signal,
+    events: { emit: (_type: string, text: string) => told?.push(text) },
+    turns: new NodeLocks(),
+    last: [],
+    damaged: new Map(),
+    plan: { removeEndpoint: () => undefined },
+    applyNetwork: async () => undefined,
+    cluster: {
+      get ids() {
+        return [...nodes.keys()]
+      },
+      retire: async (id: string) => {
+        nodes.delete(id)
+        retired?.push(id)
+      },
+    },
+  }
+  return { leaving: new LeaveTracker(run as unknown as Run), told: told ?? [], retired: retired ?? [], nodes }
+}
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+test('whom a node waits for is told once; given up, its process ends when it is done, and not before', async () => {
+  const { leaving, told, retired, nodes } = stand()
+  const watch = leaving.watch('n5')
+  nodes.set('n4', { state: 'dead', status: null })
+  nodes.set('n5', { state: 'live', status: { done: false, waitsFor: ['n1', 'n4'] } })
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(told).toEqual(['leave n5 waits for n4, which is dead'])
+  expect(leaving.nodes).toEqual(['n5'])
+  watch.stop()
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(retired).toEqual([])
+  nodes.set('n5', { state: 'live', status: { done: true, waitsFor: [] } })
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(retired).toEqual(['n5'])
+  expect(told.at(-1)).toBe('n5 has left: others have all it had, and its process is stopped')
+  expect(vi.getTimerCount()).toBe(0)
+})
+
+test.each([
+  ['a sleeper that is a member', 'asleep', null, 'silent'],
+  ['a member that does not hear', 'live', null, 'silent'],
+  ['one that died', 'dead', { done: false, waitsFor: ['n1'] }, 'dead'],
+  ['one that is done', 'live', { done: true, waitsFor: [] }, 'left'],
+] as const)('the end of a leave of %s shows without an answer', async (_what, state, status, end) => {
+  const { leaving, retired, nodes } = stand()
+  nodes.set('n5', { state, status })
+  const { ended } = leaving.watch('n5')
+  await vi.advanceTimersByTimeAsync(11_000)
+  expect(await ended).toBe(end)
+  // The command that waits sees to the process.
+  expect(retired).toEqual([])
+})
+
+test('one that another command removed is waited for no more', async () => {
+  const { leaving, nodes } = stand()
+  const { ended } = leaving.watch('n5')
+  nodes.delete('n5')
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(await ended).toBe('removed')
+  expect(leaving.nodes).toEqual([])
+})
+
+test.each(['removed', 'back'] as const)('a command that waits hears at once that the node is %s', async (how) => {
+  const { leaving } = stand()
+  const { ended } = leaving.watch('n5')
+  leaving.cancel('n5', how)
+  expect(await ended).toBe(how)
+  expect(leaving.nodes).toEqual([])
+})

@@ -1,0 +1,95 @@
+/** Run folders on disks and beside neighbours that are not as one's own. */
+import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { folderFlagFor, makeRunFolder, releaseRunFolder, runArgumentFor } from '../../../src/lab/run/recording/run-folder.ts'
+import { findRun } from '../../../src/report/run-lookup.ts'
+import { ownerMark, pidNamespaceId } from '../../../src/util/io/process-identity.ts'
+import { freshFolder } from '../real-lab.ts'
+
+const refused = { links: false, removing: '' }
+
+vi.mock(import('node:fs'), async (original) => {
+  const fs = await original()
+  const refuse = (code: string): never => {
+    throw Object.assign(new Error(code), { code })
+  }
+  return {
+    ...fs,
+    symlinkSync: (...all) => (refused.links ? refuse('EPERM') : fs.symlinkSync(...all)),
+    rmSync: (path, options) =>
+      refused.removing !== '' && String(path).includes(refused.removing) ? refuse('EACCES') : fs.rmSync(path, options),
+  }
+})
+
+afterEach(() => Object.assign(refused, { links: false, removing: '' }))
+
+/** A run of long ago, with what its process left in `pid`. */
+function oldRun(base: string, name: string, mark: string | null, writtenMs = 0): string {
+  const path = join(base, '.splitbrain', 'runs', name)
+  mkdirSync(path, { recursive: true })
+  writeFileSync(join(path, 'events.jsonl'), '')
+  utimesSync(join(path, 'events.jsonl'), writtenMs / 1000, writtenMs / 1000)
+  if (mark !== null) writeFileSync(join(path, 'pid'), mark)
+  return path
+}
+
+function fill(base: string, count = 20): void {
+  for (let i = 0; i < count; i++) oldRun(base, `20260101-0000${String(i).padStart(2, '0')}.000-7-1.1`, null)
+}
+
+const HOUR_MS = 3_600_000
+const [ownPid = '', ownStart = ''] = ownerMark().split(' ')
+
+describe('which old runs are in use', () => {
+  it.each([
+    ['of this process', ownerMark(), 0, true],
+    ['of a process before this one that had its number, as in a container', `${ownPid} 1 ${pidNamespaceId()}`, 0, false],
+    ['of an earlier version, whose number this process has now', ownPid, 0, false],
+    ['of an earlier version that runs', String(process.ppid), 0, true],
+    ['of another container that wrote a moment ago', `${ownPid} ${ownStart} 0badcafe`, Date.now(), true],
+    ['of another container that has been silent for long', `${ownPid} ${ownStart} 0badcafe`, Date.now() - 2 * HOUR_MS, false],
+    ['with a mark that was never finished', '', 0, false],
+  ])('%s', (_, mark, writtenMs, inUse) => {
+    const base = freshFolder()
+    fill(base)
+    const path = oldRun(base, '20250101-000000.000-7-1.1', mark, writtenMs)
+    makeRunFolder(base, 1, new Date())
+    expect(existsSync(path)).toBe(inUse)
+  })
+})
+
+it('a run that cannot be removed, as one of another user, stays, and the others go', () => {
+  const base = freshFolder()
+  fill(base, 22)
+  refused.removing = '20260101-000000'
+  const { path } = makeRunFolder(base, 1, new Date())
+  const left = readdirSync(join(base, '.splitbrain', 'runs'))
+  expect(left).toHaveLength(22)
+  expect(left).toEqual(expect.arrayContaining(['20260101-000000.000-7-1.1', basename(path)]))
+  expect(left).not.toContain('20260101-000001.000-7-1.1')
+})
+
+it('where there are no links, the newest run is the last', () => {
+  const base = freshFolder()
+  refused.links = true
+  const paths = [1, 2].map((second) => {
+    const run = makeRunFolder(base, 1, new Date(2026, 0, 1, 0, 0, second))
+    writeFileSync(run.events, '')
+    releaseRunFolder(run.path)
+    return run.path
+  })
+  expect(existsSync(join(base, '.splitbrain', 'latest'))).toBe(false)
+  expect(findRun(base, 'latest')).toBe(paths[1])
+  expect(paths.map((path) => runArgumentFor(path, base))).toEqual([basename(paths[0] ?? ''), ''])
+  expect(runArgumentFor(paths[1] ?? '', '/elsewhere')).toBe(paths[1])
+  expect([folderFlagFor(base, base), folderFlagFor('/my runs', base)]).toEqual(['', " --folder '/my runs'"])
+})
+
+it('a folder that cannot be written is named, with the reason and the way out', () => {
+  const base = freshFolder()
+  writeFileSync(join(base, '.splitbrain'), 'a file')
+  expect(() => makeRunFolder(base, 1, new Date())).toThrow(
+    `cannot write the run folder ${join(base, '.splitbrain', 'runs')}: ENOTDIR (not a directory); --folder PATH keeps runs in another place`,
+  )
+})

@@ -1,0 +1,139 @@
+/**
+ * The rows that are watched live, over a simulated cluster under the shared faults. They see what the lab sees: each node's own status four times
+ * a second, its events, and the history once it is over. Nothing that only the simulator knows ends the run.
+ */
+
+import { checkers } from '../../../src/checkers/registry.ts'
+import type { HistoryEvent } from '../../../src/history/event-types.ts'
+import { type CheckFunction, IncrementalChecker } from '../../../src/lab/sampling/incremental-checker.ts'
+import { InvariantSampler } from '../../../src/lab/sampling/invariant-sampler.ts'
+import { AssertionFailed } from '../../../src/protocol/assert.ts'
+import type { InvariantRow } from '../../../src/protocol/display-types.ts'
+import type { EndpointId } from '../../../src/protocol/machine.ts'
+import type { Mode, NodeView } from '../../../src/protocol/mode.ts'
+import { MS, SECOND } from '../../../src/protocol/time.ts'
+import { type InvariantChecker, type NodeStep, Violation } from '../../../src/sim/invariants/invariant-checker.ts'
+import { SimRun } from '../../../src/sim/runner/sim-run.ts'
+import type { SimTest, Workload } from '../../../src/sim/sim-test.ts'
+import { drawSimTest } from '../../../src/sim/sim-test-registry.ts'
+import { SimTrace } from '../../../src/sim/world/trace.ts'
+
+const TOLD_EVERY_US = 250 * MS
+/** In peace, once the clients are done. */
+const REST_US = 5 * SECOND
+
+export interface Watched {
+  readonly mode: Mode
+  readonly seed: number
+  readonly bug: string
+}
+
+/** All rows as they stand when the run is over. */
+export async function liveRows({ mode, seed, bug }: Watched): Promise<readonly InvariantRow[]> {
+  const drawn = drawSimTest(mode, seed)
+  let history: readonly HistoryEvent[] = []
+  let nowMs = 0
+  const judge = judgeOf(() => history)
+  const invariants = new InvariantSampler(
+    { settings: drawn.scenario.settings, mode, damage: () => undefined },
+    (checker) => new IncrementalChecker(checker, judge, () => nowMs),
+  )
+  const onlooker = new Onlooker(invariants)
+  const run = new SimRun({ mode, bug, test: watchedOnly(drawn, onlooker), trace: new SimTrace(null), recorded: null })
+  try {
+    run.execute()
+  } catch (error) {
+    if (!(error instanceof AssertionFailed)) throw error
+    invariants.onEvent({ time: run.nowUs * 1_000, type: 'exit', text: error.message, node: 'one', reason: 'crashed' })
+  }
+  history = run.history
+  // The first asks the checker, the second has its answer.
+  for (const lookMs of [60_000, 120_000]) {
+    nowMs = lookMs
+    onlooker.look(history.length, nowMs)
+    await new Promise((resolve) => setImmediate(resolve))
+  }
+  return onlooker.rows
+}
+
+/** In this thread, and of a history that is in no file. */
+export function judgeOf(history: () => readonly HistoryEvent[]): CheckFunction {
+  return async ({ checker, limits }) => {
+    const verdict = checkers.get(checker)?.check(history(), limits)
+    if (verdict === undefined) throw new Error(`there is no checker ${checker}`)
+    return verdict
+  }
+}
+
+/** The drawn trial, of which only the live watch judges anything. */
+function watchedOnly({ scenario, description: about, minOkOps: floorOps, workload: script }: SimTest, monitor: InvariantChecker): SimTest {
+  const quiet: Workload = {
+    next: (client, random) => script.next(client, random),
+    onRequest: (client, ask, nowUs) => script.onRequest(client, ask, nowUs),
+    onResult: (client, result) => unlessViolated(() => script.onResult(client, result)),
+  }
+  return {
+    scenario,
+    description: about,
+    minOkOps: floorOps,
+    checker: monitor,
+    workload: quiet,
+    checkRecovery: (stage) => stage.advance(REST_US),
+    checkHistory: () => null,
+  }
+}
+
+function unlessViolated(work: () => void): void {
+  try {
+    work()
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error
+  }
+}
+
+/** Hears each node four times a second, by the node's own clock, as the lab does. */
+class Onlooker implements InvariantChecker {
+  readonly needsStatus = true
+  readonly counters = {}
+  /** As told last. */
+  rows: readonly InvariantRow[] = []
+  readonly #invariants: InvariantSampler
+  readonly #views = new Map<EndpointId, NodeView>()
+  readonly #toldUs = new Map<EndpointId, number>()
+
+  constructor(invariants: InvariantSampler) {
+    this.#invariants = invariants
+  }
+
+  look(events: number, nowMs: number): void {
+    const written = { path: 'history.jsonl', bytes: events, events }
+    this.rows = this.#invariants.sample([...this.#views.values()], written, nowMs)?.rows ?? this.rows
+  }
+
+  onStep({ node, input, output, status }: NodeStep): void {
+    for (const event of output.events) this.#invariants.onEvent({ time: 0, type: 'node', node, event })
+    const toldUs = this.#toldUs.get(node)
+    if (toldUs !== undefined && input.nowUs - toldUs < TOLD_EVERY_US) return
+    this.#toldUs.set(node, input.nowUs)
+    this.#see({ id: node, state: 'live', status, statusAgeMs: 0 })
+  }
+
+  onCrash(node: EndpointId): void {
+    this.#toldUs.delete(node)
+    this.#see({ id: node, state: 'dead', status: null, statusAgeMs: Number.POSITIVE_INFINITY })
+  }
+
+  #see(view: NodeView): void {
+    this.#views.set(view.id, view)
+    this.look(0, 0)
+  }
+
+  onSend(): void {}
+  onDurable(): void {}
+  unsettledReason(): null {
+    return null
+  }
+  formatStatus(node: EndpointId): string {
+    return node
+  }
+}

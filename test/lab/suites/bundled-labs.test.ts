@@ -1,0 +1,153 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join, relative } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { initialSteps } from '../../../src/course/lessons/player/reducer.ts'
+import type { LabStep } from '../../../src/lab/language/lab-file/lab-file-types.ts'
+import { bundledLabName, labsFolder, resolveLabPath } from '../../../src/lab/suites/bundled-labs.ts'
+import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { groupSteps } from '../../../src/tui/lesson/block-rows.ts'
+
+test('a lab of the package is found by its name from any folder', () => {
+  const smoke = join(labsFolder(), 'smoke.md')
+  expect([resolveLabPath('smoke'), resolveLabPath('smoke.md')]).toEqual([smoke, smoke])
+  expect(bundledLabName(smoke)).toBe('smoke')
+  expect(bundledLabName('/somewhere/else.md')).toBeNull()
+  expect(readLabs({ paths: ['smoke'], stdin: null, tags: [] }).map(({ lab }) => lab.title)).toEqual(['Smoke, every fault once'])
+})
+
+test('what stands in the working directory comes first, and what is nowhere is named as it was typed', () => {
+  expect(resolveLabPath('package.json')).toBe('package.json')
+  expect(resolveLabPath(join('labs', 'smoke'))).toBe(join(labsFolder(), 'smoke.md'))
+  expect(() => readLabs({ paths: ['no-such-lab'], stdin: null, tags: [] })).toThrow('there is no no-such-lab')
+})
+
+test("the author's guide lists every lab under its theme, with its title and how long it takes", () => {
+  const guide = readFileSync(join(labsFolder(), 'README.md'), 'utf8')
+  const list = guide.slice(guide.indexOf('## The labs that are here'))
+  const rows = [...list.matchAll(/^\| (\w*) \| \[(.+)\]\((\S+\.md)\) \| (\d+) \|$/gm)].map(([, theme, title, file, seconds]) => ({
+    theme,
+    title,
+    file,
+    fast: Number(seconds) > 0 && Number(seconds) <= 600,
+  }))
+  const labs = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).map(({ file, lab }) => {
+    const name = relative(labsFolder(), file)
+    return { theme: name.includes('/') ? name.replace(/\/.*/, '') : '', title: lab.title, file: name, fast: true }
+  })
+  const byFile = (a: { file?: string | undefined }, b: { file?: string | undefined }): number => ((a.file ?? '') < (b.file ?? '') ? -1 : 1)
+  expect(rows.sort(byFile)).toEqual(labs.sort(byFile))
+})
+
+/** By the first version's rule, which knew only blocks at the margin: the command lines and the lines of their answers. */
+function plainSteps(text: string): readonly string[] {
+  const blocks = [...text.matchAll(/^```lab(?: [^\n]*)?\n([\s\S]*?)^```$/gm)].map(([, body = '']) => body.split('\n'))
+  return blocks.flat().filter((line) => line !== '' && !line.startsWith('> #'))
+}
+
+test('every shipped lab has the steps that stand in its text, each once and in order', () => {
+  const labs = readLabs({ paths: [labsFolder()], stdin: null, tags: [] })
+  expect(labs.length).toBeGreaterThan(50)
+  for (const { file, text, lab } of labs) {
+    const byLine = new Map(
+      lab.runs.flatMap(({ parts }) =>
+        parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map((step) => [step.line, step] as const) : [])),
+      ),
+    )
+    const steps = [...byLine.entries()]
+      .sort(([a], [b]) => a - b)
+      .flatMap(([line, { expected }]) => [text.split('\n')[line - 1], ...expected])
+    expect(steps, file).toEqual(plainSteps(text))
+  }
+})
+
+test('no command must go without an answer only until a sleeper wakes by itself: on a slow machine, or with patience, it waits longer', () => {
+  const labs = readLabs({ paths: [labsFolder()], stdin: null, tags: [] })
+  const blocks = labs.flatMap(({ file, lab }) =>
+    lab.runs.flatMap(({ parts }) => parts.flatMap((part) => (part.kind === 'lab' ? [{ file, part }] : []))),
+  )
+  const risky = blocks.flatMap(({ file, part: { steps } }) => {
+    const sleep = steps.findIndex(({ command }) => /\bsleep .*for=/.test(command.text))
+    const silent = steps.filter(({ expected }, at) => sleep >= 0 && at > sleep && expected.some((line) => /\b(?:unknown|fail) /.test(line)))
+    return silent.map(({ line }) => `${relative(labsFolder(), file)}:${line}`)
+  })
+  expect(risky).toEqual([])
+  expect(blocks.some(({ part }) => part.steps.some(({ command }) => /\bsleep .*for=/.test(command.text)))).toBe(true)
+})
+
+test('what a later block awaits is asked with a limit of ten minutes, since somebody reads in between', () => {
+  const labs = readLabs({ paths: [labsFolder()], stdin: null, tags: [] })
+  const open = labs.flatMap(({ file, lab }) =>
+    lab.runs.flatMap(({ parts }) =>
+      parts.flatMap((part, at) => {
+        const isAwait = ({ command }: LabStep): boolean => command.name === 'await'
+        const next = parts.slice(at + 1).find(({ kind }) => kind === 'lab')
+        const awaited = next?.kind === 'lab' && next.steps.some(isAwait)
+        if (part.kind !== 'lab' || !awaited) return []
+        const left = part.steps.slice(part.steps.findLastIndex(isAwait) + 1).filter(({ command }) => command.background === true)
+        return left.map(({ command, line }) => ({ place: `${relative(labsFolder(), file)}:${line}`, text: command.text }))
+      }),
+    ),
+  )
+  expect(open.length).toBeGreaterThan(0)
+  expect(open.filter(({ text }) => !text.includes('timeout=10m'))).toEqual([])
+})
+
+test('in every lesson the checks stand behind a sentence that fits into one row of 80 columns', () => {
+  const lessons = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).filter(({ file }) => !/exercises\/|smoke\.md$/.test(file))
+  const rows = lessons.flatMap(({ file, lab }) =>
+    lab.runs
+      .flatMap(({ parts }) => parts.flatMap((part) => groupSteps(initialSteps(part), false)))
+      .filter((group) => group.some(({ command, yours }) => yours !== true && /^(?:expect|always)\b/.test(command)))
+      .map(([first]) => ({ where: `${file}:${first?.line}`, says: first?.says ?? '' })),
+  )
+  expect(rows.length).toBeGreaterThan(500)
+  expect(rows.filter(({ says }) => says === '' || says.length > 76).map(({ where }) => where)).toEqual([])
+})
+
+describe('in a project of its own', () => {
+  const project = (files: Readonly<Record<string, string>>): string => {
+    const folder = mkdtempSync(join(tmpdir(), 'splitbrain-project-'))
+    const before = process.cwd()
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true })
+      writeFileSync(join(folder, name), text)
+    }
+    process.chdir(folder)
+    onTestFinished(() => {
+      process.chdir(before)
+      rmSync(folder, { recursive: true })
+    })
+    return folder
+  }
+  const block = '```lab\n> put a 1\n```\n'
+
+  test('a missing folder is missing, though the package has one of that name', () => {
+    project({})
+    for (const path of ['labs', 'labs/', './labs', 'labs/.', 'labs//', 'labs/dynamo', 'dynamo/', './dynamo', '/dynamo', 'dynamo/..'])
+      expect(() => readLabs({ paths: [path], stdin: null, tags: [] }), path).toThrow(`there is no ${path}`)
+    for (const name of ['smoke', 'smoke.md', 'labs/smoke.md', 'dynamo', 'dynamo/cap']) expect(resolveLabPath(name)).toContain(labsFolder())
+  })
+
+  test('a lab that is missing from its labs is not taken from the package', () => {
+    project({ 'labs/mine.md': '' })
+    expect(resolveLabPath('labs/smoke.md')).toBe('labs/smoke.md')
+  })
+
+  test('whatever looks like a lab and does not run gets a note', () => {
+    const folder = project({
+      'labs/a.md': `---\n"mode": raft\n---\n${block}\n    \`\`\`lab\n    > put b 1\n    \`\`\`\n`,
+      'labs/b.md': `---\nmdoe: raft\n---\n${block}`,
+      'labs/guide.md': `\`\`\`\`md\n${block}\`\`\`\`\n`,
+    })
+    symlinkSync('gone.md', join(folder, 'labs/c.md'))
+    const notes: string[] = []
+    const labs = readLabs({ paths: ['labs'], stdin: null, tags: [], note: (text) => notes.push(text) })
+    expect(labs.map(({ file }) => file)).toEqual(['labs/a.md'])
+    expect(notes).toEqual([
+      'labs/b.md:4: this block does not run: the file has no front matter with a mode',
+      'labs/c.md is left out: it is not a file or folder that can be read',
+      'labs/a.md:8: this block is indented by four spaces or a tab, so it is an example and does not run',
+    ])
+  })
+})

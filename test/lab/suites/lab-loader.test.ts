@@ -1,0 +1,33 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { freshFolder } from '../real-lab.ts'
+import { block, labText } from './run-labs-fixture.ts'
+
+test('a lab reads the same as UTF-16, as Windows saves it', () => {
+  const path = join(freshFolder(), 'mine.md')
+  const text = '\uFEFF---\ntitle: Tromsø\nmode: raft\n---\n```lab\n> status\n```\n'
+  const bytes = Buffer.from(text, 'utf16le')
+  const titles = [Buffer.from(text), bytes, Buffer.from(bytes).swap16()].map((saved) => {
+    writeFileSync(path, saved)
+    return readLabs({ paths: [path], stdin: null, tags: [] })[0]?.lab.title
+  })
+  expect(titles).toEqual(['Tromsø', 'Tromsø', 'Tromsø'])
+})
+
+test('a folder stands for the labs that a person keeps there, not for copies of those that ran or what packages bring', () => {
+  const folder = freshFolder()
+  for (const name of ['mine.md', 'theme/other.md', '.splitbrain/runs/one/lab.md', 'node_modules/splitbrain/labs/smoke.md']) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), labText(block('A step', ['> status'])))
+  }
+  const filesIn = (path: string): string[] => readLabs({ paths: [path], stdin: null, tags: [] }).map(({ file }) => file)
+  expect(filesIn(folder)).toEqual([join(folder, 'mine.md'), join(folder, 'theme/other.md')])
+  const kept = join(folder, '.splitbrain')
+  expect(filesIn(kept), 'but whoever names such a folder means it').toEqual([join(kept, 'runs/one/lab.md')])
+})
+
+test('an empty path, as of a variable that nobody set, is no name for all the labs that come with the package', () => {
+  expect(() => readLabs({ paths: [''], stdin: null, tags: [] })).toThrow('a path is empty; which lab?')
+})

@@ -1,0 +1,334 @@
+/** A coordinator that has not heard of a change of the map asks nodes that are homes no more. */
+import { describe, expect, it } from 'vitest'
+import { DynamoCluster, values } from '../support/cluster-harness.ts'
+
+const KEYS = Array.from({ length: 120 }, (_, i) => `k${i}`)
+const MAPS = ['map', 'gossip', 'gossip-take']
+
+/**
+ * n6 joined, and got what is its own. Then n2 lost its disk, and with it the map: it goes by that of the founders. `moved`: keys that another
+ * home by that map has handed over.
+ */
+function divided(): { readonly cluster: DynamoCluster; readonly moved: readonly string[] } {
+  const cluster = new DynamoCluster({ settings: { 'anti-entropy': 'off', 'read-repair': 'off', quorum: 'strict' } })
+  for (const key of KEYS) cluster.put('n1', key, `of ${key}`, { w: 3 })
+  const founders = [...cluster.ids]
+  cluster.boot('n6', founders)
+  cluster.ids.push('n6')
+  expect(cluster.request('n6', { type: 'join', seed: 'n1' })).toMatchObject({ type: 'changed', node: 'n6' })
+  cluster.eventually('all is where it belongs', () => cluster.converged(), 60_000)
+  cluster.fate = ({ message, from, to }) => (MAPS.includes(message.type) && [from, to].includes('n2') ? 'drop' : 'deliver')
+  cluster.wipe('n2')
+  cluster.boot('n2', founders)
+  cluster.run(500)
+  expect(cluster.status('n2').members).toEqual(founders)
+  const ring = cluster.ring(founders)
+  const moved = KEYS.filter((key) => {
+    const homes = ring.replicasOf(ring.partitionOf(key))
+    return homes.includes('n2') && homes.some((home) => home !== 'n2' && cluster.peek(home, key).value === null)
+  })
+  expect(moved.length).toBeGreaterThan(0)
+  return { cluster, moved }
+}
+
+describe('by an older map', () => {
+  it('a strict read counts nobody that is a home no more', () => {
+    const { cluster, moved } = divided()
+    for (const key of moved) {
+      expect(values(cluster.get('n2', key, { r: 1 })), key).toEqual([`of ${key}`])
+    }
+  })
+
+  it('a sloppy read takes what a former home says where the new one is silent', () => {
+    const { cluster, moved } = divided()
+    cluster.cut(['n2'], ['n6'])
+    for (const key of moved) {
+      expect(values(cluster.get('n2', key, { r: 2, quorum: 'sloppy' })), key).toEqual([`of ${key}`])
+    }
+  })
+
+  it('who coordinates is told that it is a home no more itself, and does not count itself', () => {
+    const { cluster } = divided()
+    const founders = cluster.ids.filter((id) => id !== 'n6')
+    const ring = cluster.ring(founders)
+    // Three others have it, so n2 has no part in it any more.
+    const given = KEYS.filter(
+      (key) =>
+        ring.replicasOf(ring.partitionOf(key)).includes('n2') &&
+        cluster.ids.filter((id) => id !== 'n2' && cluster.peek(id, key).value !== null).length === 3,
+    )
+    expect(given.length).toBeGreaterThan(0)
+    for (const key of given) {
+      expect(cluster.put('n2', key, 'new', { w: 3 }), key).toMatchObject({ type: 'unmet', got: 2 })
+      expect(cluster.get('n2', key, { r: 3 }), key).toMatchObject({ type: 'unmet', got: 2 })
+    }
+  })
+
+  it('a strict write is not acknowledged by one that is a home no more, nor by one that nobody has told the map', () => {
+    const { cluster, moved } = divided()
+    for (const key of moved) {
+      const written = cluster.put('n2', key, 'new', { w: 3 })
+      expect(written, key).toMatchObject({ type: 'unmet', got: 1 })
+    }
+  })
+})
+
+describe('a node that never had a key does not vouch that there is none', () => {
+  const settings = { n: '1', r: '1', w: '1', quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off' }
+  const missedAt = (cluster: DynamoCluster, node: string): readonly string[] =>
+    KEYS.filter((key) => {
+      const answer = cluster.get(node, key)
+      return answer?.type === 'done' && values(answer).length === 0
+    })
+
+  it('where it was a home by a map that it skipped', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings })
+    for (const key of KEYS) cluster.put('n1', key, 'v')
+    // n1 answers no question about what it keeps, and hands nothing over.
+    cluster.fate = ({ message, from }) => (from === 'n1' && message.type.startsWith('sync') ? 'drop' : 'deliver')
+    cluster.partition(['n2'], ['n1', 'n3'])
+    for (const node of ['n1', 'n2']) cluster.send(node, { type: 'leave', node })
+    cluster.eventually('n3 has heard of n1 alone', () => cluster.status('n3').members.join() === 'n2,n3')
+    cluster.heal()
+    cluster.eventually('n3 has heard of both', () => cluster.status('n3').members.join() === 'n3')
+    cluster.run(1_500)
+    expect(missedAt(cluster, 'n3')).toEqual([])
+    cluster.fate = () => 'deliver'
+    cluster.eventually('n3 has all', () => cluster.status('n3').keys === KEYS.length && cluster.status('n3').incoming === 0)
+  })
+
+  it('where it is a home by a map that it has not heard of', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings })
+    for (const key of KEYS) cluster.put('n1', key, 'v')
+    cluster.fate = ({ message }) => (MAPS.includes(message.type) ? 'drop' : 'deliver')
+    cluster.send('n1', { type: 'leave', node: 'n1' })
+    cluster.run(100)
+    const key = KEYS.find((one) => cluster.peek('n1', one).value !== null)
+    const counts: unknown[] = []
+    cluster.fate = ({ message }) => {
+      if (message.type === 'copy' && 'counts' in message) counts.push(message.counts)
+      return 'drop'
+    }
+    for (const node of ['n1', 'n2']) cluster.inject(node, 'n3', { type: 'read', key, asHome: false, map: null, id: 'n3.9.1' })
+    cluster.run(10)
+    expect(counts).toEqual([1, 0])
+  })
+})
+
+describe('while not all have heard of a newcomer', () => {
+  const settings = { quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' }
+
+  /** Acknowledges strict writes at one node, and reads each at another one: how many were acknowledged, and which of them were missed. */
+  function missed(cluster: DynamoCluster, keys: readonly string[], { at, read }: { readonly at: string; readonly read: string }) {
+    const acknowledged = keys.filter((key) => cluster.put(at, key, `by ${at}`)?.type === 'done')
+    const stale = acknowledged.filter((key) => {
+      const answer = cluster.get(read, key)
+      return answer?.type === 'done' && !values(answer).includes(`by ${at}`)
+    })
+    return { acknowledged: acknowledged.length, stale }
+  }
+
+  it.each(['kill', 'wipe'] as const)(
+    'a home that knew of it, and comes back beside one that did not (%s), hides no strict write from it',
+    (fault) => {
+      const cluster = new DynamoCluster({ settings })
+      const founders = [...cluster.ids]
+      const [here, there] = [
+        ['n1', 'n2'],
+        ['n3', 'n4', 'n5', 'n6'],
+      ]
+      cluster.partition(['n1'], ['n2', ...there])
+      cluster.run(1_000)
+      cluster.boot('n6', founders)
+      cluster.ids.push('n6')
+      expect(cluster.request('n6', { type: 'join', seed: 'n3' })?.type).toBe('changed')
+      cluster.eventually('the newcomer counts', () => cluster.status('n6').uncounted === 0)
+      cluster[fault]('n2')
+      cluster.heal()
+      cluster.partition(here, there)
+      cluster.boot('n2', founders)
+      cluster.run(5_000)
+      const old = cluster.ring(founders)
+      const keys = KEYS.filter((key) => here.every((home) => old.replicasOf(old.partitionOf(key)).includes(home)))
+      expect(keys.length).toBeGreaterThan(20)
+      expect(missed(cluster, keys, { at: 'n1', read: 'n6' }).stale).toEqual([])
+      cluster.heal()
+      cluster.eventually('n2 counts again', () => cluster.status('n2').uncounted === 0)
+      expect(missed(cluster, keys, { at: 'n1', read: 'n6' })).toEqual({ acknowledged: keys.length, stale: [] })
+    },
+  )
+
+  /** n2 alone of the homes here heard that n6 came, and has forgotten it. The others have told n2 their older map. */
+  function forgotten(wanted: Readonly<Record<string, string>>) {
+    const cluster = new DynamoCluster({ settings: { ...settings, ...wanted } })
+    const founders = [...cluster.ids]
+    cluster.partition(['n1', 'n3', 'n5'], ['n2', 'n4', 'n6'])
+    cluster.run(1_000)
+    cluster.boot('n6', founders)
+    cluster.ids.push('n6')
+    expect(cluster.request('n6', { type: 'join', seed: 'n4' })?.type).toBe('changed')
+    cluster.run(8_000)
+    cluster.wipe('n2')
+    cluster.heal()
+    cluster.partition(['n1', 'n2', 'n3', 'n5'], ['n4', 'n6'])
+    cluster.boot('n2', founders)
+    cluster.run(8_000)
+    const old = cluster.ring(founders)
+    return { cluster, keys: KEYS.filter((key) => !old.replicasOf(old.partitionOf(key)).includes('n4')) }
+  }
+
+  it.each([
+    { r: '1', w: '3' },
+    { r: '3', w: '1' },
+  ])('R=$r W=$w: one home that knew of it is not enough, since that may forget it', (wanted) => {
+    const { cluster, keys } = forgotten(wanted)
+    expect(missed(cluster, keys, { at: 'n1', read: 'n6' })).toEqual({ acknowledged: keys.length, stale: [] })
+    expect(missed(cluster, KEYS, { at: 'n6', read: 'n1' }).stale).toEqual([])
+  })
+
+  it('two homes that knew of it one after the other are not enough: the first had forgotten it when the second heard of it', () => {
+    const { cluster, keys } = forgotten({})
+    cluster.heal()
+    cluster.partition(['n1', 'n2'], ['n3', 'n4', 'n5', 'n6'])
+    cluster.run(8_000)
+    const { acknowledged, stale } = missed(cluster, keys, { at: 'n1', read: 'n6' })
+    expect(acknowledged).toBeGreaterThan(0)
+    expect(stale).toEqual([])
+  })
+
+  it('the newcomer makes no strict quorum with one home: the two others still read without it', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings })
+    const founders = [...cluster.ids]
+    // Nobody but its seed hears of it.
+    cluster.partition(['n1', 'n4'], ['n2', 'n3'])
+    cluster.boot('n4', founders)
+    cluster.ids.push('n4')
+    expect(cluster.request('n4', { type: 'join', seed: 'n1' })?.type).toBe('changed')
+    cluster.run(5_000)
+    expect(missed(cluster, KEYS, { at: 'n4', read: 'n2' }).stale).toEqual([])
+    cluster.heal()
+    cluster.eventually('it counts', () => cluster.status('n4').uncounted === 0)
+    expect(missed(cluster, KEYS, { at: 'n4', read: 'n2' })).toEqual({ acknowledged: KEYS.length, stale: [] })
+  })
+})
+
+describe('after the loss of its disk a node knows the founders alone', () => {
+  const strict = { settings: { quorum: 'strict' }, nodes: 3 }
+  const losesDisk = (cluster: DynamoCluster, ...nodes: readonly string[]): void => {
+    for (const node of nodes) cluster.wipe(node)
+    for (const node of nodes) cluster.restart(node)
+  }
+
+  it('two such nodes acknowledge no strict write between them, however long: the third may know of a change', () => {
+    const cluster = new DynamoCluster(strict)
+    cluster.kill('n3')
+    losesDisk(cluster, 'n1', 'n2')
+    cluster.run(60_000)
+    expect(cluster.put('n1', 'k', 'v', { w: 2 })).toMatchObject({ type: 'unmet', got: 0 })
+    expect(cluster.put('n1', 'k', 'v', { w: 2, quorum: 'sloppy' })).toMatchObject({ type: 'done', got: 2 })
+    cluster.restart('n3')
+    cluster.eventually('n3 has told them', () => cluster.put('n1', 'k', 'v', { w: 3 })?.type === 'done')
+  })
+
+  it('one such node counts as soon as W others have the same map: with one of two it may be the only one that knew of a change', () => {
+    const cluster = new DynamoCluster(strict)
+    cluster.kill('n3')
+    losesDisk(cluster, 'n1')
+    cluster.run(60_000)
+    expect(cluster.put('n1', 'k', 'v', { w: 2 })).toMatchObject({ type: 'unmet', got: 1 })
+    expect(cluster.put('n2', 'k', 'v', { w: 2 })).toMatchObject({ type: 'unmet', got: 1 })
+    expect(cluster.put('n1', 'k', 'v', { w: 1 })).toMatchObject({ type: 'done' })
+    cluster.restart('n3')
+    cluster.eventually('n3 has told it', () => cluster.put('n1', 'k', 'v', { w: 2 })?.type === 'done')
+  })
+
+  it('with one copy of each key it takes no strict write before somebody told it the map: the key may have another home now', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings: { quorum: 'strict', n: '1', r: '1', w: '1' } })
+    const key = cluster.keyFor(['n1'])
+    cluster.partition(['n1'], ['n2', 'n3'])
+    losesDisk(cluster, 'n1')
+    cluster.run(10_000)
+    expect(cluster.put('n1', key, 'v')).toMatchObject({ type: 'unmet', got: 0 })
+    cluster.heal()
+    cluster.eventually('somebody has told it', () => cluster.put('n1', key, 'v')?.type === 'done')
+  })
+
+  it('where all lost their disks, there was nothing to know', () => {
+    const cluster = new DynamoCluster(strict)
+    losesDisk(cluster, ...cluster.ids)
+    cluster.eventually('all have asked each other', () => cluster.ids.every((id) => cluster.status(id).uncounted === 0), 5_000)
+    expect(cluster.put('n1', 'k', 'v', { w: 3 })?.type).toBe('done')
+  })
+})
+
+it('a seed that left, and knows itself alone since it lost its disk, hears from the others that it has left', () => {
+  const cluster = new DynamoCluster({ nodes: 2, settings: { founders: 'n1/n2' } })
+  const members = (): readonly (readonly string[])[] => cluster.ids.map((id) => cluster.status(id).members)
+  cluster.eventually('the halves have met', () => members().every((all) => all.length === 2))
+  expect(cluster.request('n2', { type: 'leave', node: 'n1' })?.type).not.toBe('refused')
+  cluster.eventually('n1 has left', () => members().every((all) => all.length === 1))
+  cluster.wipe('n1')
+  cluster.restart('n1')
+  cluster.eventually('n1 knows that it left', () => members().every((all) => all.join() === 'n2'))
+})
+
+describe('both founders lose their disks after a third server has joined', () => {
+  const settings = { n: '2', r: '1', w: '2', quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' }
+  const founders = ['n1', 'n2']
+
+  /** The founders are up again, and n3 reaches neither. `kept`: the keys that n3 has. */
+  function emptied(): { readonly cluster: DynamoCluster; readonly kept: readonly string[] } {
+    const cluster = new DynamoCluster({ nodes: 2, settings })
+    cluster.boot('n3', founders)
+    cluster.ids.push('n3')
+    expect(cluster.request('n3', { type: 'join', seed: 'n1' })?.type).toBe('changed')
+    cluster.eventually('the newcomer counts', () => cluster.status('n3').uncounted === 0 && cluster.converged())
+    for (const key of KEYS) cluster.put('n3', key, 'v')
+    for (const node of founders) cluster.wipe(node)
+    cluster.partition(founders, ['n3'])
+    for (const node of founders) cluster.boot(node, founders)
+    const kept = KEYS.filter((key) => cluster.peek('n3', key).value !== null)
+    expect(kept.length).toBeGreaterThan(20)
+    return { cluster, kept }
+  }
+
+  it('they do not vouch for each other at once, and fetch from the third one when they hear of it', () => {
+    const { cluster, kept } = emptied()
+    cluster.run(1_000)
+    for (const node of founders) expect(cluster.get(node, kept[0] ?? '')?.type).toBe('unmet')
+    cluster.heal()
+    const isDone = (node: string): boolean => cluster.status(node).members.length === 3 && cluster.status(node).uncounted === 0
+    cluster.eventually('both count again', () => founders.every(isDone))
+    for (const node of founders) for (const key of kept) expect(values(cluster.get(node, key)), `${key} at ${node}`).toEqual(['v'])
+  })
+
+  it('where nobody tells them of a newer map, they begin anew', () => {
+    const { cluster } = emptied()
+    cluster.eventually('both count again', () => founders.every((node) => cluster.status(node).uncounted === 0))
+    expect(cluster.put('n1', 'new', 'v')?.type).toBe('done')
+  })
+})
+
+it('keys that go from home to home while all three lose their disks in turn are found by the one that was empty all the time', () => {
+  const settings = { r: '1', w: '3', quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' }
+  const cluster = new DynamoCluster({ nodes: 3, settings })
+  const comeBackEmpty = (node: string): void => {
+    cluster.wipe(node)
+    cluster.boot(node, cluster.ids)
+  }
+  for (const key of KEYS) cluster.put('n1', key, 'v')
+  cluster.partition(['n1', 'n2'], ['n3'])
+  for (const node of ['n1', 'n2']) comeBackEmpty(node)
+  cluster.run(2_000)
+  cluster.heal()
+  cluster.partition(['n1'], ['n2', 'n3'])
+  cluster.eventually('n2 has all', () => cluster.status('n2').keys === KEYS.length && cluster.status('n2').uncounted === 0)
+  cluster.heal()
+  cluster.partition(['n1', 'n3'], ['n2'])
+  comeBackEmpty('n3')
+  cluster.run(8_000)
+  expect(KEYS.filter((key) => cluster.get('n1', key)?.type === 'done')).toEqual([])
+  cluster.heal()
+  cluster.eventually('n1 counts again', () => cluster.status('n1').uncounted === 0)
+  for (const key of KEYS) expect(values(cluster.get('n1', key)), key).toEqual(['v'])
+})

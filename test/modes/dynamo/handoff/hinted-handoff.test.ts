@@ -1,0 +1,215 @@
+import { describe, expect, it } from 'vitest'
+import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
+import { Cluster, copyOf, keys } from '../support/background-cluster.ts'
+import { homesOf, isQuiet, valueAt } from '../support/cluster-assertions.ts'
+
+const S = 1_000_000
+const QUIET = { 'anti-entropy': 'off', 'read-repair': 'off' }
+
+/** Stands in for a home: the copy is kept as a hint there, and by the key's other homes. */
+function hint(cluster: Cluster, holder: string, home: string, wanted: readonly string[]): boolean[] {
+  return wanted.map((key, i) => cluster.inside(holder, ({ hints }) => hints.add(home, key, copyOf(holder, i + 1, key)).kept))
+}
+
+/** Keys of which this node is a home and that one is not. */
+function keysOf(cluster: Cluster, home: string, not: string, count: number): readonly string[] {
+  return keys(2_000)
+    .filter((key) => homesOf(cluster, key).includes(home) && !homesOf(cluster, key).includes(not))
+    .slice(0, count)
+}
+
+function held(cluster: Cluster, id: string, wanted: readonly string[]): number {
+  return wanted.filter((key) => cluster.house(id).copies.get(key) !== null).length
+}
+
+describe('hints', () => {
+  it('F3: the holder restarts in between, and all are delivered', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: QUIET })
+    const wanted = keysOf(cluster, 'n2', 'n5', 500)
+    cluster.kill('n2')
+    hint(cluster, 'n5', 'n2', wanted)
+    cluster.run(S)
+    cluster.restart('n5')
+    expect(cluster.house('n5').hints.count('n2')).toBe(wanted.length)
+    cluster.restart('n2')
+    cluster.until('all delivered', () => cluster.house('n5').hints.count() === 0)
+    expect(cluster.events.filter(({ type }) => type === 'hints-delivered')).toEqual([
+      { type: 'hints-delivered', node: 'n5', home: 'n2', count: wanted.length },
+    ])
+    expect(held(cluster, 'n2', wanted)).toBe(wanted.length)
+    cluster.restart('n5')
+    expect(cluster.house('n5').hints.count()).toBe(0)
+  })
+
+  it('bug forget-hints: a holder that restarts has none', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: QUIET, bug: 'forget-hints' })
+    const wanted = keysOf(cluster, 'n2', 'n5', 10)
+    cluster.kill('n2')
+    hint(cluster, 'n5', 'n2', wanted)
+    cluster.run(S)
+    cluster.restart('n5')
+    expect(cluster.house('n5').hints.count()).toBe(0)
+  })
+
+  it('a shorter hint-scan, set while the long one runs, counts within a second', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: { ...QUIET, 'hint-scan': '10m' } })
+    const wanted = keysOf(cluster, 'n2', 'n5', 10)
+    cluster.kill('n2')
+    hint(cluster, 'n5', 'n2', wanted)
+    cluster.restart('n2')
+    cluster.run(5 * S)
+    expect(held(cluster, 'n2', wanted)).toBe(0)
+    const house = cluster.house('n5')
+    house.options = { ...house.options, hintScanUs: S / 10 }
+    cluster.run(2 * S)
+    expect(held(cluster, 'n2', wanted)).toBe(wanted.length)
+  })
+
+  it('F4: switched off, none is kept; anti-entropy brings all later', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: { 'hinted-handoff': 'off' } })
+    const wanted = keysOf(cluster, 'n2', 'n5', 100)
+    cluster.kill('n2')
+    expect(hint(cluster, 'n5', 'n2', wanted)).toEqual(wanted.map(() => false))
+    for (const key of wanted) {
+      const [home] = homesOf(cluster, key).filter((id) => id !== 'n2')
+      cluster.inside(home ?? '', ({ copies }) => copies.merge(key, copyOf('n5', 1, key), 'replicate'))
+    }
+    cluster.restart('n2')
+    cluster.run(100_000)
+    expect(held(cluster, 'n2', wanted)).toBe(0)
+    cluster.until('repaired', () => isQuiet(cluster, wanted))
+  })
+
+  it('F5: the window is judged by the oldest hint, over a flap of the home and a restart of the holder', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: { ...QUIET, 'hint-window': '10s' } })
+    const wanted = keysOf(cluster, 'n2', 'n5', 300)
+    cluster.kill('n2')
+    expect(hint(cluster, 'n5', 'n2', wanted.slice(0, 100))).not.toContain(false)
+    cluster.run(11 * S)
+    cluster.restart('n2')
+    cluster.kill('n2')
+    expect(hint(cluster, 'n5', 'n2', wanted.slice(100, 200))).not.toContain(true)
+    cluster.restart('n5')
+    expect(hint(cluster, 'n5', 'n2', wanted.slice(200))).not.toContain(true)
+    cluster.restart('n2')
+    cluster.until('delivered', () => cluster.house('n5').hints.count() === 0)
+    expect(held(cluster, 'n2', wanted.slice(0, 100))).toBe(100)
+    expect(held(cluster, 'n2', wanted.slice(100))).toBe(0)
+    // Nothing waits any more, so the window is open again.
+    expect(hint(cluster, 'n5', 'n2', wanted.slice(200, 201))).toEqual([true])
+  })
+
+  it('F6: with the holder gone for good anti-entropy does it, and nothing was delivered', () => {
+    const cluster = new Cluster(nodeIds(5))
+    const wanted = keysOf(cluster, 'n2', 'n5', 100)
+    cluster.kill('n2')
+    hint(cluster, 'n5', 'n2', wanted)
+    for (const key of wanted) {
+      for (const home of homesOf(cluster, key).filter((id) => id !== 'n2')) {
+        cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n5', 1, key), 'replicate'))
+      }
+    }
+    cluster.wipe('n5')
+    cluster.restart('n2')
+    cluster.until('repaired', () => held(cluster, 'n2', wanted) === 100)
+    expect(cluster.total('hints-delivered')).toBe(0)
+    expect(cluster.count('n2', 'healed-merkle')).toBe(100)
+  })
+
+  it('F7: holders that leave ship their hints, and the last node alone has all', () => {
+    const cluster = new Cluster(nodeIds(4), { settings: { ...QUIET, n: '2' } })
+    const wanted = keysOf(cluster, 'n4', 'n1', 100)
+    cluster.kill('n4')
+    hint(cluster, 'n1', 'n4', wanted)
+    cluster.run(S)
+    const leave = (node: string): void => {
+      const request = cluster.request(node, { type: 'leave', node })
+      cluster.until(`${node} left`, () => cluster.answerTo(request)?.type === 'changed')
+      cluster.kill(node)
+    }
+    leave('n1')
+    expect(cluster.total('hints-kept')).toBe(100)
+    cluster.restart('n4')
+    cluster.until('delivered', () => cluster.alive.every((id) => cluster.house(id).hints.count() === 0))
+    leave('n2')
+    leave('n3')
+    expect(held(cluster, 'n4', wanted)).toBe(100)
+  })
+
+  it('H5: a hint whose home has left goes to the homes of now', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: QUIET })
+    const wanted = keysOf(cluster, 'n2', 'n5', 50)
+    cluster.kill('n2')
+    hint(cluster, 'n5', 'n2', wanted)
+    cluster.run(S)
+    cluster.request('n1', { type: 'remove', node: 'n2' })
+    cluster.until('quiet', () => isQuiet(cluster, wanted))
+    for (const key of wanted) expect(homesOf(cluster, key).map((id) => valueAt(cluster, id, key))).toEqual([key, key, key])
+  })
+
+  it('F8: a stale copy that comes late does not undo a newer version', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: QUIET })
+    const [key = ''] = keysOf(cluster, 'n2', 'n5', 1)
+    cluster.cut(['n5'], ['n2'])
+    cluster.inside('n5', ({ hints }) => hints.add('n2', key, copyOf('n5', 1, 'old')))
+    cluster.inside('n2', ({ copies }) =>
+      copies.merge(key, { ...copyOf('n5', 2, 'new'), seen: { clock: { n5: 2 }, dots: [] } }, 'replicate'),
+    )
+    cluster.run(3 * S)
+    cluster.heal()
+    cluster.until('delivered', () => cluster.house('n5').hints.count() === 0)
+    expect(valueAt(cluster, 'n2', key)).toBe('new')
+  })
+
+  it('are served to reads while they wait, newest and siblings alike; bug hide-hints: not', () => {
+    const shown = (bug: string): string | undefined => {
+      const cluster = new Cluster(nodeIds(5), { bug })
+      return cluster.inside('n5', ({ hints }) => {
+        hints.add('n1', 'k', copyOf('n5', 1, 'a'))
+        hints.add('n2', 'k', copyOf('n4', 1, 'b'))
+        return hints
+          .mergedCopyOf('k')
+          ?.versions.map(({ value }) => value)
+          .sort()
+          .join()
+      })
+    }
+    expect(shown('none')).toBe('a,b')
+    expect(shown('hide-hints')).toBeUndefined()
+  })
+
+  it('F44: many holders of a home that comes back spread their deliveries at the rate', () => {
+    const took = (rate: string): number => {
+      const cluster = new Cluster(nodeIds(5), { settings: { ...QUIET, 'hint-rate': rate } })
+      const holders = ['n3', 'n4', 'n5']
+      const wanted = keys(3_000)
+        .filter((key) => homesOf(cluster, key).includes('n2'))
+        .slice(0, 900)
+      cluster.kill('n2')
+      wanted.forEach((key, i) => {
+        hint(cluster, holders[i % 3] ?? '', 'n2', [key])
+      })
+      cluster.run(S)
+      cluster.restart('n2')
+      return cluster.until('drained', () => holders.every((id) => cluster.house(id).hints.count() === 0)) / S
+    }
+    const [fast, slow] = [took('10000'), took('100')]
+    console.log('300 hints each from three holders took', { fast, slow })
+    expect(slow).toBeGreaterThan(2)
+    expect(fast).toBeLessThan(slow / 2)
+  })
+
+  it('a copy that the home cannot read stays, and holds up no other', () => {
+    const cluster = new Cluster(nodeIds(5), { settings: QUIET })
+    const wanted = keysOf(cluster, 'n2', 'n5', 20)
+    cluster.inside('n5', ({ hints }) => {
+      wanted.forEach((key, i) => {
+        const copy = copyOf('n5', i + 1, key)
+        hints.add('n2', key, i === 3 ? { ...copy, versions: [{ ...copy.versions[0], op: 'not a name' } as never] } : copy)
+      })
+    })
+    cluster.until('the others', () => cluster.house('n5').hints.count() === 1)
+    expect(held(cluster, 'n2', wanted)).toBe(19)
+    expect(cluster.house('n2').dropped.get('bad-copy')).toBeGreaterThan(0)
+  })
+})

@@ -1,0 +1,252 @@
+/** A leave throws nothing away: who is silent stays, who hands over is waited for, and only `remove` goes without asking. */
+import { describe, expect, it } from 'vitest'
+import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../src/protocol/machine.ts'
+import { Cluster, copyOf, keys } from '../support/background-cluster.ts'
+import { homesOf, isQuiet, mapsAgree, valueAt } from '../support/cluster-assertions.ts'
+
+const S = 1_000_000
+const ALL = keys(60)
+
+function filled(options: ConstructorParameters<typeof Cluster>[1] = {}): Cluster {
+  const cluster = new Cluster(nodeIds(5), options)
+  for (const key of ALL)
+    for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'write'))
+  cluster.run(S)
+  return cluster
+}
+
+/** A write that one home alone has, as if it had acknowledged it while nobody else could hear it. */
+function writeAlone(cluster: Cluster, node: EndpointId): string {
+  const key = ALL.find((one) => homesOf(cluster, one).includes(node)) ?? ''
+  cluster.inside(node, ({ copies }) => copies.merge(key, copyOf(node, 1, 'only here'), 'write'))
+  cluster.run(100_000)
+  return key
+}
+
+const members = (cluster: Cluster, id: EndpointId): string => cluster.house(id).membership.ring.members.join(' ')
+const rest = (node: EndpointId): readonly EndpointId[] => nodeIds(5).filter((id) => id !== node)
+
+describe('leave of a node that does not answer', () => {
+  /** What every home of the key has in the end. */
+  function cutOffAndAskedToLeave(bug?: string): {
+    readonly cluster: Cluster
+    readonly answer: unknown
+    readonly values: Set<string | null>
+  } {
+    const cluster = filled(bug === undefined ? {} : { bug })
+    cluster.cut(['n3'], rest('n3'))
+    const key = writeAlone(cluster, 'n3')
+    const asked = cluster.request('n1', { type: 'leave', node: 'n3' })
+    cluster.until('it is answered', () => cluster.answerTo(asked) !== null, 20 * S)
+    cluster.heal()
+    cluster.until('quiet', () => isQuiet(cluster, ALL))
+    return { cluster, answer: cluster.answerTo(asked), values: new Set(homesOf(cluster, key).map((home) => valueAt(cluster, home, key))) }
+  }
+
+  it('ends by naming it; it stays in the ring, and what it alone has is there when it is back', () => {
+    const { cluster, answer, values } = cutOffAndAskedToLeave()
+    expect(answer).toMatchObject({ type: 'refused', code: 'silent', maybe: true, why: expect.stringMatching(/^n3 does not answer n1/) })
+    expect(members(cluster, 'n1')).toBe('n1 n2 n3 n4 n5')
+    expect([...values]).toEqual([expect.stringContaining('only here')])
+  })
+
+  it('would lose that, were silence taken for a leave (the variant silence-removes)', () => {
+    const { cluster, values } = cutOffAndAskedToLeave('silence-removes')
+    expect(members(cluster, 'n1')).toBe('n1 n2 n4 n5')
+    expect([...values].join()).not.toContain('only here')
+  })
+
+  it('waits for one that is silent for three seconds, which then hands over all it has', () => {
+    const cluster = filled()
+    cluster.cut(['n3'], rest('n3'))
+    const key = writeAlone(cluster, 'n3')
+    const asked = cluster.request('n1', { type: 'leave', node: 'n3' })
+    cluster.run(3 * S)
+    expect(cluster.answerTo(asked)).toBeNull()
+    cluster.heal()
+    cluster.until('it is answered', () => cluster.answerTo(asked) !== null)
+    expect(cluster.answerTo(asked)).toMatchObject({ type: 'changed', node: 'n3' })
+    cluster.kill('n3')
+    cluster.until('quiet', () => isQuiet(cluster, ALL))
+    expect(valueAt(cluster, homesOf(cluster, key)[0] ?? '', key)).toContain('only here')
+  })
+})
+
+describe('a leaver is followed until nobody needs it', () => {
+  it('asked for again through a node that knows of the leave, it is not said to be gone while it hands over', () => {
+    const cluster = filled()
+    cluster.kill('n4')
+    const asked = cluster.request('n1', { type: 'leave', node: 'n5' })
+    cluster.until('n1 knows', () => !cluster.house('n1').membership.ring.members.includes('n5'))
+    const again = cluster.request('n1', { type: 'leave', node: 'n5' })
+    cluster.run(5 * S)
+    expect([asked, again].map((request) => cluster.answerTo(request))).toEqual([null, null])
+    expect(cluster.house('n5').membership.departure).toEqual({ done: false, waitsFor: ['n4'] })
+    cluster.restart('n4')
+    cluster.until('both are answered', () => [asked, again].every((request) => cluster.answerTo(request) !== null))
+    for (const request of [asked, again]) expect(cluster.answerTo(request)).toMatchObject({ type: 'changed', node: 'n5' })
+    expect(cluster.house('n5').membership.departure).toEqual({ done: true, waitsFor: [] })
+    expect(cluster.house('n5').copies.size).toBe(0)
+  })
+
+  it('killed before anybody heard of its leave, it tells them after its restart, and only then is it done', () => {
+    const cluster = new Cluster(nodeIds(5))
+    cluster.run(S)
+    cluster.cut(['n5'], rest('n5'))
+    cluster.request('n5', { type: 'leave', node: 'n5' })
+    cluster.run(S)
+    cluster.restart('n5')
+    cluster.run(S)
+    expect(cluster.house('n5').membership.departure).toEqual({ done: false, waitsFor: rest('n5') })
+    cluster.heal()
+    cluster.until('it is done', () => cluster.house('n5').membership.departure?.done === true)
+    expect(members(cluster, 'n1')).toBe('n1 n2 n3 n4')
+  })
+
+  it('takes nothing more once it has said that it is done: its process may end at any moment', () => {
+    const cluster = filled()
+    const asked = cluster.request('n5', { type: 'leave', node: 'n5' })
+    cluster.until('it is answered', () => cluster.answerTo(asked) !== null)
+    const copy = copyOf('n1', 2, 'late')
+    let answer: unknown = 'none yet'
+    cluster.inside('n1', (house) =>
+      house.call('n5', { type: 'replicate', key: 'late', copy, home: null, durable: true, cause: 'replicate' }, S, (said) => {
+        answer = said
+      }),
+    )
+    cluster.run(2 * S)
+    expect(answer).toBeNull()
+    expect(cluster.house('n5').copies.size).toBe(0)
+  })
+
+  it('that joins again while it is followed stays: nobody lets it leave twice', () => {
+    const cluster = filled()
+    cluster.kill('n4')
+    const asked = cluster.request('n1', { type: 'leave', node: 'n5' })
+    cluster.until('it leaves', () => !cluster.house('n5').membership.isMember)
+    cluster.run(S)
+    const joined = cluster.request('n5', { type: 'join', seed: 'n2' })
+    cluster.until('both are answered', () => [asked, joined].every((request) => cluster.answerTo(request) !== null))
+    expect(cluster.answerTo(asked)).toMatchObject({ type: 'refused', why: 'n5 joined again meanwhile', maybe: true })
+    expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n5' })
+    cluster.run(S)
+    expect(cluster.house('n5').membership.isMember).toBe(true)
+  })
+
+  it('that was removed and let in again, while another still asks it to leave, stays', () => {
+    const cluster = filled()
+    cluster.cut(['n5'], rest('n5'))
+    const asked = cluster.request('n1', { type: 'leave', node: 'n5' })
+    cluster.run(S)
+    const removed = cluster.request('n2', { type: 'remove', node: 'n5' })
+    cluster.run(S)
+    const { history: known } = cluster.answerTo(removed) as Record<string, unknown>
+    // n1 asks on, and hears of nothing else.
+    cluster.cut(['n1'], ['n2', 'n3', 'n4'])
+    cluster.heal()
+    cluster.cut(['n1'], ['n2', 'n3', 'n4'])
+    const joined = cluster.request('n5', { type: 'join', seed: 'n2', known })
+    cluster.until('both are answered', () => [asked, joined].every((request) => cluster.answerTo(request) !== null))
+    expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n5' })
+    cluster.heal()
+    cluster.until('quiet', () => isQuiet(cluster, ALL))
+    expect(members(cluster, 'n1')).toBe('n1 n2 n3 n4 n5')
+  })
+
+  it('that has left, and lost its disk since, is no member: nobody waits for it', () => {
+    const cluster = new Cluster(nodeIds(5))
+    cluster.run(S)
+    const left = cluster.request('n5', { type: 'leave', node: 'n5' })
+    cluster.until('it has left', () => cluster.answerTo(left) !== null)
+    cluster.run(2 * S)
+    cluster.start('n5', nodeIds(4))
+    const asked = cluster.request('n1', { type: 'leave', node: 'n5' })
+    cluster.run(S)
+    expect(cluster.answerTo(asked)).toMatchObject({ type: 'refused', code: 'no-member', why: 'n5 is not in the ring' })
+  })
+
+  it('two at once both hand over', () => {
+    const cluster = filled()
+    const asked = ['n4', 'n5'].map((node) => cluster.request('n1', { type: 'leave', node }))
+    cluster.until('both are answered', () => asked.every((request) => cluster.answerTo(request) !== null))
+    for (const node of ['n4', 'n5']) cluster.kill(node)
+    cluster.until('quiet', () => isQuiet(cluster, ALL))
+    expect(members(cluster, 'n2')).toBe('n1 n2 n3')
+    for (const key of ALL) expect(valueAt(cluster, 'n2', key)).toBe(key)
+  })
+})
+
+describe('remove', () => {
+  it.each([
+    ['n1', 'n1', 'n1 cannot remove itself: it can leave, or another can remove it'],
+    ['n1', 'n9', 'n9 is not in the ring'],
+    ['n1', undefined, 'which node is to leave?'],
+  ])('asked of %s for %s is refused: %s', (to, node, why) => {
+    const cluster = new Cluster(nodeIds(3))
+    const asked = cluster.request(to, { type: 'remove', node })
+    cluster.run(S)
+    expect(cluster.answerTo(asked)).toMatchObject({ type: 'refused', why, maybe: false })
+    expect(members(cluster, 'n1')).toBe('n1 n2 n3')
+  })
+
+  it('of a live node takes it out at once; it hears that when it is back, forgets what it has and may join', () => {
+    const cluster = filled()
+    cluster.cut(['n3'], rest('n3'))
+    writeAlone(cluster, 'n3')
+    const asked = cluster.request('n1', { type: 'remove', node: 'n3' })
+    cluster.run(S)
+    expect(cluster.answerTo(asked)).toMatchObject({ type: 'changed', node: 'n3' })
+    cluster.heal()
+    cluster.until('quiet', () => isQuiet(cluster, ALL))
+    expect(cluster.house('n3').copies.size).toBe(0)
+    expect(cluster.events).toContainEqual(expect.objectContaining({ type: 'removed', node: 'n3' }))
+    const joined = cluster.request('n3', { type: 'join', seed: 'n2' })
+    cluster.until('it is answered', () => cluster.answerTo(joined) !== null)
+    expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n3' })
+  })
+
+  it('is undone by a join whose asker says what it was told, though neither the node nor its seed has heard of it', () => {
+    const cluster = filled()
+    cluster.kill('n4')
+    cluster.cut(['n1'], rest('n1'))
+    const removed = cluster.request('n1', { type: 'remove', node: 'n4' })
+    cluster.run(S)
+    const { history: known } = cluster.answerTo(removed) as Record<string, unknown>
+    cluster.restart('n4')
+    const unaware = cluster.request('n4', { type: 'join', seed: 'n2' })
+    cluster.run(S)
+    expect(cluster.answerTo(unaware)).toMatchObject({ type: 'refused', why: 'n4 is in the ring already' })
+    const joined = cluster.request('n4', { type: 'join', seed: 'n2', known })
+    cluster.run(S)
+    expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n4' })
+    cluster.heal()
+    cluster.until('quiet', () => mapsAgree(cluster) && isQuiet(cluster, ALL))
+    expect(members(cluster, 'n1')).toBe('n1 n2 n3 n4 n5')
+  })
+})
+
+describe('all leave at once', () => {
+  it.each([
+    { count: 2, apart: false },
+    { count: 2, apart: true },
+    { count: 5, apart: true },
+  ])('of $count one has to stay, and has all that they kept; cut apart at first: $apart', ({ count, apart }) => {
+    const ids = nodeIds(count)
+    const cluster = new Cluster(ids, { settings: { n: '1', r: '1', w: '1' } })
+    for (const key of ALL)
+      for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'write'))
+    cluster.run(S)
+    if (apart) for (const node of ids) cluster.cut([node], rest(node))
+    const asked = ids.map((node) => cluster.request(node, { type: 'leave', node }))
+    cluster.run(S)
+    cluster.heal()
+    cluster.until('each is answered', () => asked.every((one) => cluster.answerTo(one) !== null), 60 * S)
+    const answers = asked.map((one) => cluster.answerTo(one))
+    expect(answers.filter((answer) => answer?.type === 'changed')).toHaveLength(count - 1)
+    const last = ids.at(-1) ?? ''
+    expect(answers.at(-1)).toMatchObject({ type: 'refused', why: `${last} is the last node of the ring` })
+    expect(members(cluster, last)).toBe(last)
+    expect(ALL.filter((key) => valueAt(cluster, last, key) === null)).toEqual([])
+  })
+})

@@ -1,0 +1,396 @@
+/** Every Dynamo invariant bites: one hand-made history each, in which exactly that promise is broken. */
+import { describe, expect, test } from 'vitest'
+import type { DynamoRecord } from '../../../../src/modes/dynamo/core/node-context.ts'
+import { formatMembershipHistory } from '../../../../src/modes/dynamo/ring/membership-history.ts'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { CausalityGraph } from '../../../../src/modes/dynamo/sim/causality-graph.ts'
+import { DynamoInvariantChecker } from '../../../../src/modes/dynamo/sim/invariants.ts'
+import { encodeDynamoRecord } from '../../../../src/modes/dynamo/storage/record-codec.ts'
+import type { KeyCopy } from '../../../../src/modes/dynamo/versions/version-types.ts'
+import { emptyOutput, type Input, type MachineEvent, type Message, type Send, type Stream } from '../../../../src/protocol/machine.ts'
+
+const KEY = 'k'
+const NODES = ['n1', 'n2', 'n3']
+const FOUNDERS = NODES.map((node) => ({ kind: 'join', node, at: 0, by: node }) as const)
+
+/** `copyOf('c1.1 n1:1', 'c2.1 n2:1')`, having seen these events and those named in `seen`. */
+function copyOf(versions: readonly string[], seen: Readonly<Record<string, number>> = {}): KeyCopy {
+  const clock: Record<string, number> = { ...seen }
+  const made = versions.map((text) => {
+    const [op = '', event = ''] = text.split(' ')
+    const [actor = '', n = ''] = event.split(':')
+    clock[actor] = Math.max(clock[actor] ?? 0, Number(n))
+    return { op, dot: { actor, n: Number(n) }, clock: {}, value: `value of ${op}`, wallMs: 0 }
+  })
+  return { seen: { clock, dots: [] }, versions: made }
+}
+
+const tombstone = (copy: KeyCopy): KeyCopy => ({ ...copy, versions: copy.versions.map((version) => ({ ...version, value: null })) })
+const record = (copy: KeyCopy): DynamoRecord => ({ kind: 'copy', key: KEY, copy })
+const hint = (home: string, copy: KeyCopy): DynamoRecord => ({ kind: 'hint', home, key: KEY, copy, sinceMs: 0 })
+
+/** Three nodes under the monitor; what they write is synced at once unless said otherwise. */
+function cluster(settings: Readonly<Record<string, string>> = {}, spares: readonly string[] = []) {
+  const graph = new CausalityGraph()
+  const monitor = new DynamoInvariantChecker({ nodes: NODES, spares, keys: [KEY] }, parseDynamoOptions({ w: '1', ...settings }), graph)
+  const hints = new Map<string, Readonly<Record<string, number>>>()
+  monitor.attach((node) => ({ mapDigest: 'm', history: formatMembershipHistory(FOUNDERS), hints: hints.get(node) ?? {} }))
+  const written = new Map<string, number>()
+  let nowUs = 0
+  /** The node takes a turn every half second. */
+  const live = (node: string, seconds: number): void => {
+    for (let i = 0; i < 2 * seconds; i++) {
+      nowUs += 500_000
+      step(node, [])
+    }
+  }
+  /** Nobody takes a turn. */
+  const sleep = (seconds: number): void => {
+    nowUs += seconds * 1_000_000
+  }
+  const step = (
+    node: string,
+    inputs: readonly Input[],
+    records: readonly DynamoRecord[] = [],
+    events: readonly MachineEvent[] = [],
+    send: readonly Send[] = [],
+  ): void => {
+    const output = emptyOutput()
+    output.send.push(...send)
+    nowUs += 1000
+    for (const one of records) {
+      const stream: Stream = one.kind.startsWith('hint') ? 'bulk' : 'log'
+      output.store.push({ stream, bytes: encodeDynamoRecord(one) })
+      written.set(`${node} ${stream}`, (written.get(`${node} ${stream}`) ?? 0) + 1)
+    }
+    output.events.push(...events)
+    monitor.onStep({ node, input: { nowUs, wallMs: 0, inputs }, output, status: null })
+  }
+  const start = (node: string, log: readonly DynamoRecord[] = [], bulk: readonly DynamoRecord[] = [], lostDisk = false): void => {
+    const input: Input = { kind: 'start', log: log.map(encodeDynamoRecord), bulk: bulk.map(encodeDynamoRecord), lostDisk, incarnation: 1 }
+    written.set(`${node} log`, log.length)
+    written.set(`${node} bulk`, bulk.length)
+    step(node, [input])
+  }
+  const write = (node: string, ...records: readonly DynamoRecord[]): void => step(node, [], records)
+  const store = (node: string, ...records: readonly DynamoRecord[]): void => {
+    write(node, ...records)
+    for (const stream of ['log', 'bulk'] as const) monitor.onDurable(node, stream, written.get(`${node} ${stream}`) ?? 0)
+  }
+  const compact = (node: string, upTo: number, stream: Stream = 'log'): void => {
+    const output = emptyOutput()
+    output.compact.push({ stream, upTo })
+    monitor.onStep({ node, input: { nowUs, wallMs: 0, inputs: [] }, output, status: null })
+  }
+  const answer = (op: string, over: readonly string[] = [], outcome: 'ok' | 'info' | 'fail' = 'ok', needed = 1): void => {
+    const made = { op, key: KEY, value: `value of ${op}`, outcome, over }
+    graph.add(made)
+    monitor.recordResult(made, { needed, era: monitor.era })
+  }
+  const down = (node: string, peer: string): void => step(node, [], [], [{ type: 'peer-down', peer }])
+  for (const node of NODES) start(node)
+  return { monitor, graph, hints, live, sleep, start, step, write, store, compact, answer, down }
+}
+
+describe('events and clocks', () => {
+  test('an event that is made twice: a node that lost its data went on under its old name (V6)', () => {
+    const { store } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    expect(() => store('n2', record(copyOf(['c2.7 n1:1'])))).toThrow(/event n1:1 of k made c1.1, and on n2 it makes c2.7/)
+  })
+
+  test('a copy that has unseen what it had seen', () => {
+    const { store } = cluster()
+    store('n1', record(copyOf(['c1.2 n1:2'], { n2: 4 })))
+    expect(() => store('n1', record(copyOf(['c1.2 n1:2'], { n2: 3 })))).toThrow(/unseen/)
+  })
+
+  test('a clock of the paper without the event it stands for (V5)', () => {
+    const { store } = cluster({ versions: 'classic' })
+    expect(() => store('n1', record(copyOf(['c1.2 n1:2'])))).toThrow(/does not hold its own event n1:2/)
+  })
+})
+
+describe('no acknowledged write lost', () => {
+  test('a copy may not lose a version that nothing in it replaced', () => {
+    const { store, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    answer('c2.1', [], 'info')
+    expect(() => store('n1', record(copyOf(['c2.1 n2:1'], { n1: 1 })))).toThrow(/n1 lost c1.1 of k, which nothing there replaced/)
+  })
+
+  test('what was in the context of a write may go', () => {
+    const { store, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    answer('c2.1', ['c1.1'], 'info')
+    expect(() => store('n1', record(copyOf(['c2.1 n2:1'], { n1: 1 })))).not.toThrow()
+  })
+
+  test('as long as a client waits, its write may have done it; when it is answered, it is known', () => {
+    const { store, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    store('n1', record(copyOf(['c2.1 n2:1'], { n1: 1 })))
+    expect(() => answer('c2.1', [])).toThrow(/n1 lost c1.1/)
+  })
+
+  test('through others counts, whatever became of them', () => {
+    const { store, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    store('n1', record(copyOf(['c3.1 n3:1'], { n1: 1, n2: 1 })))
+    answer('c3.1', ['c2.1'])
+    expect(() => answer('c2.1', ['c1.1'], 'info')).not.toThrow()
+  })
+
+  test('a holder lets its hint go before its home has it on its disk', () => {
+    const { store, write, answer, down } = cluster()
+    down('n1', 'n3')
+    store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    write('n3', record(copyOf(['c1.1 n1:1'])))
+    expect(() => store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })).toThrow(/c1.1 of k is on no disk any more/)
+  })
+
+  test('a holder may go by the word of a home that has just lost its disk, and not by that of one that lost it long ago or never had it', () => {
+    const letsGoAfter = (seconds: number, had = true): (() => void) => {
+      const { monitor, store, answer, down, live } = cluster()
+      down('n1', 'n3')
+      store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
+      answer('c1.1')
+      if (had) store('n3', record(copyOf(['c1.1 n1:1'])))
+      monitor.onWipe('n3')
+      live('n2', seconds)
+      return () => store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })
+    }
+    expect(letsGoAfter(1)).not.toThrow()
+    expect(letsGoAfter(5)).toThrow(/c1.1 of k is on no disk any more/)
+    expect(letsGoAfter(1, false)).toThrow(/c1.1 of k is on no disk any more/)
+  })
+
+  test('a stand-in that has handed its hint on counts for the write in it, if that was on its disk', () => {
+    const answered = (inHint: string, how: 'store' | 'write'): (() => void) => {
+      const nodes = cluster()
+      nodes.down('n1', 'n3')
+      nodes.store('n1', record(copyOf(['c1.1 n1:1', 'c2.1 n1:2'])))
+      nodes.answer('c1.1')
+      nodes[how]('n2', hint('n3', copyOf([inHint])))
+      nodes.store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })
+      return () => nodes.answer('c2.1', [], 'ok', 2)
+    }
+    expect(answered('c2.1 n1:2', 'store')).not.toThrow()
+    expect(answered('c2.1 n1:2', 'write')).toThrow(/only n1 had it on a disk/)
+    expect(answered('c1.1 n1:1', 'store')).toThrow(/only n1 had it on a disk/)
+  })
+
+  test('a write that no disk has is acknowledged, of a key that was deleted and reaped before', () => {
+    const { store, answer } = cluster()
+    store('n1', record(tombstone(copyOf(['c1.1 n1:1']))))
+    answer('c1.1')
+    store('n1', { kind: 'drop', key: KEY, reaped: null })
+    expect(() => answer('c2.1')).toThrow(/c2.1 of k was acknowledged for 1 nodes, but only none had it on a disk/)
+  })
+
+  test('with the only disk that had it a write may go', () => {
+    const { monitor, store, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    expect(monitor.isExcused('c1.1')).toBe(false)
+    monitor.onWipe('n1')
+    expect(monitor.isExcused('c1.1')).toBe(true)
+  })
+
+  test('so may one that was replaced there by a write whose client still waits', () => {
+    const { monitor, store, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    store('n1', record(copyOf(['c2.1 n1:2'])))
+    monitor.onWipe('n1')
+    expect(monitor.isExcused('c1.1')).toBe(true)
+  })
+
+  test('while another disk has it, it may not', () => {
+    const { monitor, store, answer } = cluster()
+    for (const node of ['n1', 'n2']) store(node, record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    monitor.onWipe('n1')
+    expect(monitor.isExcused('c1.1')).toBe(false)
+  })
+
+  test('a crash excuses what no disk had only where writes are buffered', () => {
+    for (const durability of ['buffered', 'all']) {
+      const { monitor, answer } = cluster({ durability }, [])
+      if (durability === 'all') {
+        expect(() => answer('c1.1')).toThrow(/acknowledged for 1 nodes, but only none had it on a disk/)
+        continue
+      }
+      answer('c1.1')
+      monitor.onCrash('n1')
+      expect(monitor.isExcused('c1.1')).toBe(true)
+    }
+  })
+})
+
+describe('disks', () => {
+  test('a write is acknowledged by fewer disks than it says', () => {
+    const { store, write, answer } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    write('n2', record(copyOf(['c1.1 n1:1'])))
+    expect(() => answer('c1.1', [], 'ok', 2)).toThrow(/acknowledged for 2 nodes, but only n1 had it on a disk/)
+  })
+
+  test('synced records may not be missing in the next life', () => {
+    const { store, start } = cluster()
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    expect(() => start('n1')).toThrow(/n1 found 0 log records, but 1 were synced/)
+  })
+
+  test('whatever is needed may not go with what is old', () => {
+    const copy = copyOf(['c1.1 n1:1'])
+    const made = (op: string): DynamoRecord => ({ kind: 'made', writes: [[KEY, [[op, 'n1', 1, 0, {}]]]] })
+    const needed: readonly (readonly [DynamoRecord, DynamoRecord, RegExp])[] = [
+      [record(copy), record(copy), /the copy of k/],
+      [{ kind: 'drop', key: KEY, reaped: copy }, { kind: 'reaped', key: KEY, copy }, /the delete of k that was reaped/],
+      [{ kind: 'map', history: [], arriving: [] }, { kind: 'map', history: [], arriving: [] }, /the map/],
+      [made('c1.1'), made('c1.1'), /that there was c1.1 of k/],
+    ]
+    for (const [old, again, lost] of needed) {
+      // With a spare the homes may change, so a reaped delete is not held against them.
+      const [gone, written, synced] = [cluster({}, ['n4']), cluster({}, ['n4']), cluster({}, ['n4'])]
+      for (const { store } of [gone, written, synced]) store('n1', old)
+      expect(() => gone.compact('n1', 1)).toThrow(lost)
+      written.write('n1', again)
+      expect(() => written.compact('n1', 1)).toThrow(lost)
+      synced.store('n1', again)
+      expect(() => synced.compact('n1', 1)).not.toThrow()
+    }
+  })
+
+  test('a holder forgets its hints over its restart (F3)', () => {
+    const { store, start, down, hints } = cluster()
+    down('n1', 'n3')
+    const kept = hint('n3', copyOf(['c1.1 n1:1']))
+    store('n2', kept)
+    hints.set('n2', { n3: 1 })
+    expect(() => start('n2', [], [kept])).not.toThrow()
+    hints.set('n2', {})
+    expect(() => start('n2', [], [kept])).toThrow(/n2 has 1 hints on its disk and knows of 0/)
+  })
+
+  test('the source of a transfer deletes first (F37)', () => {
+    const { store, answer } = cluster({ n: '1' }, ['n4'])
+    const history = [...NODES, 'n4'].map((node) => ({ kind: 'join', node, at: node === 'n4' ? 1 : 0, by: node }))
+    store('n1', { kind: 'map', history, arriving: [] })
+    store('n1', record(copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    expect(() => store('n1', { kind: 'drop', key: KEY, reaped: null })).toThrow(/before its home n\d had c1.1|on no disk any more/)
+  })
+
+  test('what its only home had, and lost with its disk, the source may drop; what that home never had, it may not', () => {
+    for (const had of [true, false]) {
+      const { monitor, store, answer } = cluster()
+      const history = [
+        ...NODES.map((node) => ({ kind: 'join', node, at: 0, by: node })),
+        ...['n2', 'n3'].map((node) => ({ kind: 'leave', node, at: 1, by: node })),
+      ]
+      store('n2', { kind: 'map', history, arriving: [] }, record(copyOf(['c1.1 n2:1'])))
+      if (had) store('n1', record(copyOf(['c1.1 n2:1'])))
+      answer('c1.1')
+      monitor.onWipe('n1')
+      const drop = (): void => store('n2', { kind: 'drop', key: KEY, reaped: null })
+      if (had) expect(drop).not.toThrow()
+      else expect(drop).toThrow(/c1.1 of k is on no disk any more/)
+    }
+  })
+
+  test('the word of a home that lost its disk holds for some seconds, in which the source is awake', () => {
+    const dropsAfter = (wait: (made: ReturnType<typeof cluster>) => void): (() => void) => {
+      const made = cluster()
+      const history = [
+        ...NODES.map((node) => ({ kind: 'join', node, at: 0, by: node })),
+        ...['n2', 'n3'].map((node) => ({ kind: 'leave', node, at: 1, by: node })),
+      ]
+      made.store('n2', { kind: 'map', history, arriving: [] }, record(copyOf(['c1.1 n2:1'])))
+      made.store('n1', record(copyOf(['c1.1 n2:1'])))
+      made.answer('c1.1')
+      made.monitor.onWipe('n1')
+      wait(made)
+      return () => made.store('n2', { kind: 'drop', key: KEY, reaped: null })
+    }
+    expect(dropsAfter(({ live }) => live('n2', 15))).not.toThrow()
+    expect(dropsAfter(({ sleep }) => sleep(60))).not.toThrow()
+    expect(dropsAfter(({ live }) => live('n2', 25))).toThrow('n2 dropped k before its home n1 had c1.1 on its disk')
+  })
+
+  test('a tombstone that goes is no loss', () => {
+    const { monitor, store, answer } = cluster()
+    store('n1', record(tombstone(copyOf(['c1.1 n1:1']))))
+    answer('c1.1')
+    store('n1', { kind: 'drop', key: KEY, reaped: null })
+    expect(monitor.wasPurged('c1.1')).toBe(true)
+  })
+})
+
+describe('siblings and hints', () => {
+  test('siblings of which one was in the context of the other', () => {
+    const { store, answer } = cluster()
+    answer('c1.1', [], 'info')
+    answer('c2.1', ['c1.1'], 'info')
+    expect(() => store('n1', record(copyOf(['c1.1 n1:1', 'c2.1 n2:1'])))).toThrow(/n1 keeps c1.1 of k beside c2.1, whose context held it/)
+  })
+
+  test('a retried write may have left a twin beside what replaced the first', () => {
+    const { store, answer } = cluster()
+    answer('c1.1', [], 'info')
+    answer('c2.1', ['c1.1'], 'info')
+    store('n3', record(copyOf(['c1.1 n3:1'])))
+    expect(() => store('n1', record(copyOf(['c1.1 n1:1', 'c2.1 n2:1'])))).not.toThrow()
+  })
+
+  test('a stand-in does not serve the hint it keeps', () => {
+    const { monitor, step, store, answer, down } = cluster()
+    down('n1', 'n3')
+    store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
+    answer('c1.1')
+    const ask = (id: string, copy: KeyCopy | null, ...records: readonly DynamoRecord[]): void => {
+      monitor.onSend('n1', 'n2', { type: 'read', key: KEY, id })
+      step('n2', [], records, [], [{ to: 'n1', message: { type: 'copy', copy, arriving: null, re: id } as Message }])
+    }
+    expect(() => ask('q1', copyOf(['c1.1 n1:1']))).not.toThrow()
+    expect(() => ask('q2', null)).toThrow(/n2 answered a read of k with nothing, but it keeps c1.1/)
+    // What it writes in the same step may come after the answer, which may leave long after both.
+    answer('c2.1', ['c1.1'], 'info')
+    expect(() => ask('q3', copyOf(['c1.1 n1:1']), hint('n3', copyOf(['c2.1 n1:2'])))).not.toThrow()
+  })
+
+  test('a home that answered late may have been given up before: then a hint for it is no fault', () => {
+    for (const [waitedMs, late] of [[60, true] as const, [5, false] as const]) {
+      const { monitor, step, store } = cluster()
+      monitor.onSend('n1', 'n3', { type: 'replicate', key: KEY, id: 'q1' })
+      for (let ms = 0; ms < waitedMs; ms++) step('n1', [])
+      step('n1', [{ kind: 'message', from: 'n3', message: { type: 'replicated', re: 'q1' } }])
+      const keeps = (): void => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
+      if (late) expect(keeps).not.toThrow()
+      else expect(keeps).toThrow(/for n3, whom nobody takes to be down/)
+    }
+  })
+
+  test('a hint for a home that everybody hears', () => {
+    const { store } = cluster()
+    expect(() => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/for n3, whom nobody takes to be down/)
+    expect(() => store('n3', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/a hint of k for itself/)
+  })
+})
+
+test('a tombstone is reaped only after every home had it', () => {
+  const deleted = tombstone(copyOf(['c1.1 n1:1']))
+  const reapAfter = (homes: readonly string[]) => (): void => {
+    const { store } = cluster()
+    for (const home of homes) store(home, record(deleted))
+    store('n1', { kind: 'drop', key: KEY, reaped: deleted })
+  }
+  expect(reapAfter(['n1', 'n2'])).toThrow('n1 reaped c1.1 of k, and its home n3 never had that delete')
+  expect(reapAfter(NODES)).not.toThrow()
+})

@@ -1,0 +1,60 @@
+import { describe, expect, test } from 'vitest'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { CausalityGraph } from '../../../../src/modes/dynamo/sim/causality-graph.ts'
+import { StrictReadChecker } from '../../../../src/modes/dynamo/sim/strict-read-checker.ts'
+
+const KEY = 'k'
+const STRICT = { quorum: 'strict' }
+
+/** Two acknowledged writes, the second over the first; `get` reads them with these options and must have seen both. */
+function store(
+  settings: Readonly<Record<string, string>> = STRICT,
+  put: Readonly<Record<string, string>> = {},
+  pardoned: readonly string[] = [],
+) {
+  const graph = new CausalityGraph()
+  const pardons = { isExcused: () => false, wasPurged: () => false, wasLostByReplicas: (op: string) => pardoned.includes(op) }
+  const fresh = new StrictReadChecker(parseDynamoOptions(settings), graph, pardons)
+  for (const [op, over] of [['c1.1', []] as const, ['c1.2', ['c1.1']] as const]) {
+    graph.add({ op, key: KEY, value: op, outcome: 'ok', over })
+    fresh.recordWrite(op, { f: 'put', key: KEY, value: op, options: put })
+  }
+  const get = (seen: readonly string[], options: Readonly<Record<string, string>> = {}, before = fresh.countAcknowledged(KEY)): void =>
+    fresh.checkRead({ f: 'get', key: KEY, value: null, options }, before, seen)
+  return { fresh, get }
+}
+
+describe('strict reads are fresh', () => {
+  test('what was acknowledged before the read began, or what replaced it, must be there', () => {
+    const { get, fresh } = store()
+    expect(() => get(['c1.2'])).not.toThrow()
+    expect(() => get(['c1.1'])).toThrow(/R=2 showed c1.1: it missed c1.2, acknowledged before with W=2/)
+    expect(() => get([])).toThrow(/showed nothing/)
+    expect(fresh.checkedReads).toBe(3)
+  })
+
+  test('what was acknowledged while it was under way need not be', () => {
+    const { get } = store()
+    expect(() => get(['c1.1'], {}, 1)).not.toThrow()
+    expect(() => get([], {}, 1)).toThrow(/missed c1.1/)
+  })
+
+  test('an operation may ask for more or for less than the settings do', () => {
+    expect(() => store().get([], { r: '1' })).not.toThrow()
+    expect(() => store(STRICT, { w: '3' }).get([], { r: '1' })).toThrow(/R=1 .* W=3/)
+    expect(() => store(STRICT, { w: '1' }).get([])).not.toThrow()
+    expect(() => store(STRICT, { w: '1' }).get([], { r: '3' })).toThrow(/missed/)
+  })
+
+  test('sloppy operations promise it to nobody', () => {
+    expect(() => store({}).get([])).not.toThrow()
+    expect(() => store().get([], { quorum: 'sloppy' })).not.toThrow()
+    expect(() => store(STRICT, { quorum: 'sloppy' }).get([])).not.toThrow()
+    expect(() => store({}, STRICT).get([], STRICT)).toThrow(/missed/)
+  })
+
+  test('a write that went with all the disks that homes had it on may be missed', () => {
+    expect(() => store(STRICT, {}, ['c1.2']).get(['c1.1'])).not.toThrow()
+    expect(() => store(STRICT, {}, ['c1.2']).get([])).toThrow(/missed c1.1/)
+  })
+})

@@ -1,0 +1,47 @@
+/** What the network held back while the key was deleted, and the delete forgotten. */
+import { describe, expect, it } from 'vitest'
+import { contextOf, DynamoCluster, type Letter, values } from '../support/cluster-harness.ts'
+
+/** Written through n1, deleted through n3, reaped everywhere; what `isHeld` names never arrived. */
+function reaped(
+  versions: string,
+  isHeld: (letter: Letter) => boolean,
+): { readonly cluster: DynamoCluster; readonly held: readonly Letter[] } {
+  const cluster = new DynamoCluster({ nodes: 3, settings: { versions, grace: '1s', 'anti-entropy': 'off', 'read-repair': 'off' } })
+  const held: Letter[] = []
+  cluster.fate = (letter) => {
+    if (!isHeld(letter)) return 'deliver'
+    held.push(letter)
+    return 'drop'
+  }
+  const request = { type: 'put', key: 'k', value: 'v', op: 'c0.900', context: null, map: null }
+  cluster.send('n1', request)
+  const first = cluster.put('n2', 'k', 'v', { op: 'c0.900' })
+  expect(first?.type).toBe('done')
+  const read = cluster.get('n3', 'k', { r: 3 })
+  expect(cluster.put('n3', 'k', null, { context: contextOf(read), w: 3 })?.type).toBe('done')
+  cluster.eventually('the delete is forgotten', () => cluster.ids.every((id) => cluster.status(id).keys === 0), 60_000)
+  expect(held.length).toBeGreaterThan(0)
+  return { cluster, held }
+}
+
+describe.each(['dotted', 'merged', 'classic', 'lww'])('a deleted value does not return, versions=%s', (versions) => {
+  it.each(['at once', 'after a restart'])('with a copy that comes to a home %s', (when) => {
+    const { cluster, held } = reaped(versions, ({ from, to, message }) => from === 'n1' && to === 'n2' && message.type === 'replicate')
+    if (when !== 'at once') {
+      cluster.kill('n2')
+      cluster.restart('n2')
+    }
+    for (const { to, from, message } of held) cluster.inject(to, from, message)
+    expect(values(cluster.get('n2', 'k', { r: 3 }))).toEqual([])
+    cluster.eventually('it is forgotten again', () => cluster.ids.every((id) => cluster.status(id).keys === 0), 60_000)
+  })
+
+  it('with the request of its client, answered by another node long ago', () => {
+    const { cluster, held } = reaped(versions, ({ from, to }) => from === 'c0' && to === 'n1')
+    for (const { to, from, message } of held) cluster.inject(to, from, message)
+    cluster.run(1_000)
+    expect(values(cluster.get('n2', 'k', { r: 3 }))).toEqual([])
+    cluster.eventually('it is forgotten again', () => cluster.ids.every((id) => cluster.status(id).keys === 0), 60_000)
+  })
+})

@@ -1,0 +1,93 @@
+/** A node that recovered from its disk, also after compaction, answers all later messages as the original does. */
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { DynamoCluster, type Letter } from '../support/cluster-harness.ts'
+
+const NODE = 'n1'
+const OTHERS = ['n2', 'n3', 'n4']
+const SETTINGS = { 'clean-at': '200', grace: '200ms', 'detector-timeout': '100ms', partitions: '8', 'hint-scan': '300ms' }
+
+const COMMAND = fc.record({
+  what: fc.constantFrom('put', 'put', 'put', 'blind', 'del', 'del', 'wait', 'away', 'back'),
+  key: fc.nat(2),
+  via: fc.constantFrom(NODE, 'n2', 'n3'),
+})
+type Command = typeof COMMAND extends fc.Arbitrary<infer T> ? T : never
+
+interface Played {
+  readonly cluster: DynamoCluster
+  readonly keys: readonly string[]
+  /** Every write request and every replicated copy of the run: the network may bring any of them again. */
+  readonly letters: readonly Letter[]
+}
+
+/** The node is a home of two keys, and the stand-in for n4 of the third. It is cut off in the end. */
+function play(versions: string, commands: readonly Command[], endsWithLeave: boolean): Played {
+  const cluster = new DynamoCluster({ nodes: 4, settings: { ...SETTINGS, versions } })
+  const ring = cluster.ring()
+  const names = Array.from({ length: 100 }, (_, i) => `k${i}`)
+  const isHome = (key: string): boolean => ring.replicasOf(ring.partitionOf(key)).includes(NODE)
+  const keys = [...names.filter(isHome).slice(0, 2), names.find((key) => !isHome(key)) ?? '']
+  const letters: Letter[] = []
+  cluster.onSend = (letter) => {
+    const { type, key } = letter.message
+    if (type === 'replicate' || (type === 'put' && isHome(String(key)))) letters.push(letter)
+  }
+  for (const [i, { what, key: place, via }] of commands.entries()) {
+    const key = keys[place] ?? ''
+    if (what === 'wait') cluster.run(2_000)
+    else if (what === 'away') cluster.partition(['n4'], cluster.ids)
+    else if (what === 'back') cluster.heal()
+    else {
+      const read = what === 'blind' ? null : cluster.get(via, key)
+      cluster.put(via, key, what === 'del' ? null : `${i} ${'x'.repeat(400)}`, { context: read?.type === 'done' ? read.context : null })
+    }
+  }
+  if (endsWithLeave) cluster.send('n3', { type: 'leave', node: 'n3' })
+  cluster.run(20)
+  cluster.onSend = () => undefined
+  cluster.partition([NODE], OTHERS)
+  cluster.run(300)
+  return { cluster, keys, letters }
+}
+
+/** What the node says of itself, and of each key after each late message. */
+function answers({ cluster, keys, letters }: Played, late: readonly number[]): unknown[] {
+  const { history, hints, keys: copies, siblings } = cluster.status(NODE)
+  const roots = cluster.inspect(NODE, { what: 'mode', about: 'roots', args: {} })
+  const said: unknown[] = [history, hints, copies, siblings, roots, keys.map((key) => cluster.peek(NODE, key))]
+  const chosen = late.flatMap((pick) => letters[pick % Math.max(1, letters.length)] ?? [])
+  // Copies first: a write that is minted again gets the actor name of its incarnation, so from then on only values are equal.
+  for (const [i, { message }] of chosen.entries()) {
+    if (message.type !== 'replicate') continue
+    cluster.inject(NODE, 'n2', { ...message, id: `n2.99.${i + 1}` })
+    said.push(cluster.peek(NODE, String(message.key)))
+  }
+  for (const { message } of chosen) {
+    if (message.type !== 'put') continue
+    cluster.request(NODE, { ...message, w: 1 }, { forMs: 5 })
+    said.push(cluster.peek(NODE, String(message.key)).value)
+  }
+  return said
+}
+
+test('a recovered node answers as the original does', () => {
+  const seen = { compactions: 0, reaped: 0, hints: 0 }
+  const property = fc.property(
+    fc.constantFrom('dotted', 'dotted', 'classic', 'merged', 'lww'),
+    fc.array(COMMAND, { minLength: 20, maxLength: 40 }),
+    fc.boolean(),
+    fc.array(fc.nat(1_000), { minLength: 30, maxLength: 30 }),
+    (versions, commands, endsWithLeave, late) => {
+      const [original, recovered] = [play(versions, commands, endsWithLeave), play(versions, commands, endsWithLeave)]
+      seen.compactions += recovered.cluster.counter(NODE, 'disk-cleanings')
+      seen.reaped += recovered.cluster.counter(NODE, 'reaped')
+      seen.hints += Object.keys(recovered.cluster.status(NODE).hints).length
+      recovered.cluster.powercut(NODE)
+      recovered.cluster.restart(NODE)
+      expect(answers(recovered, late)).toEqual(answers(original, late))
+    },
+  )
+  fc.assert(property, { seed: 1, numRuns: 15, endOnFailure: true })
+  for (const [what, count] of Object.entries(seen)) expect(count, what).toBeGreaterThan(0)
+})

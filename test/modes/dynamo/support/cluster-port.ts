@@ -1,0 +1,17 @@
+/** The deterministic cluster as the lab sees it. */
+import type { EndpointId } from '../../../../src/protocol/machine.ts'
+import type { ClusterInspector, NodeView, Settings } from '../../../../src/protocol/mode.ts'
+import type { DynamoCluster } from './cluster-harness.ts'
+
+export function portOf(cluster: DynamoCluster, settings: Settings = {}): ClusterInspector {
+  const isLive = (id: EndpointId): boolean => cluster.live().includes(id)
+  const nodes = (): readonly NodeView[] =>
+    cluster.ids.map((id) => ({ id, state: isLive(id) ? 'live' : 'dead', status: isLive(id) ? cluster.status(id) : null, statusAgeMs: 1 }))
+  return {
+    settings,
+    nodes,
+    refresh: async () => nodes(),
+    // As over IPC: what comes back is a copy, in plain data.
+    inspect: async (id, query) => (isLive(id) ? JSON.parse(JSON.stringify(cluster.inspect(id, query) ?? null)) : null),
+  }
+}

@@ -1,0 +1,158 @@
+import { describe, expect, it } from 'vitest'
+import { parseMembershipHistory } from '../../../../src/modes/dynamo/ring/membership-history.ts'
+import type { Ring } from '../../../../src/modes/dynamo/ring/ring.ts'
+import { buildRing } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { contextOf, DynamoCluster, values } from '../support/cluster-harness.ts'
+
+const KEYS = Array.from({ length: 120 }, (_, i) => `k${i}`)
+
+/** A sixth node joins, and what it became a home of does not come: sessions are cut off. */
+function joining(settings: Readonly<Record<string, string>> = {}): DynamoCluster {
+  const cluster = new DynamoCluster({ settings: { 'anti-entropy': 'off', 'read-repair': 'off', ...settings } })
+  for (const key of KEYS) cluster.put('n1', key, `of ${key}`, { w: 3 })
+  cluster.fate = ({ message }) => (message.type.startsWith('sync') || message.type.startsWith('hand') ? 'drop' : 'deliver')
+  cluster.boot('n6', cluster.ids)
+  cluster.ids.push('n6')
+  expect(cluster.request('n6', { type: 'join', seed: 'n1' })).toMatchObject({ type: 'changed', node: 'n6' })
+  cluster.eventually('everybody knows the newcomer', () => cluster.ids.every((id) => cluster.status(id).members.includes('n6')))
+  expect(cluster.status('n6').incoming).toBeGreaterThan(0)
+  return cluster
+}
+
+describe('a new home that has not received its partition', () => {
+  it('does not count for reads: who kept it before is asked, even with R=1 through the newcomer', () => {
+    const cluster = joining()
+    for (const key of KEYS) {
+      for (const node of ['n6', 'n2']) expect(values(cluster.get(node, key, { r: 1 })), `${key} through ${node}`).toEqual([`of ${key}`])
+    }
+    expect(cluster.status('n6').incoming).toBeGreaterThan(0)
+  })
+
+  it('F37: takes writes from the first moment, and reads of two find them beside the old values', () => {
+    const cluster = joining()
+    for (const key of KEYS.slice(0, 40)) {
+      const read = cluster.get('n6', key)
+      expect(cluster.put('n6', key, `new ${key}`, { context: contextOf(read) })?.type).toBe('done')
+      expect(values(cluster.get('n3', key))).toEqual([`new ${key}`])
+    }
+    cluster.fate = () => 'deliver'
+    cluster.eventually('all is where it belongs', () => cluster.converged(), 60_000)
+    for (const [i, key] of KEYS.entries()) expect(values(cluster.get('n4', key, { r: 3 }))).toEqual([i < 40 ? `new ${key}` : `of ${key}`])
+  })
+})
+
+describe('a home whose disk was lost', () => {
+  /** Acknowledged by n1 and n2, missed by n3; n1 lost it, and nothing has come to it yet. */
+  const wiped = (): { readonly cluster: DynamoCluster; readonly key: string } => {
+    const cluster = new DynamoCluster({ nodes: 3, settings: { 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' } })
+    const key = cluster.keyFor(['n1', 'n2', 'n3'])
+    cluster.partition(['n3'], ['n1', 'n2'])
+    expect(cluster.put('n1', key, 'v')).toMatchObject({ type: 'done', got: 2 })
+    cluster.run(2_000)
+    cluster.heal()
+    cluster.wipe('n1')
+    cluster.fate = ({ message }) => (message.type.startsWith('sync') ? 'drop' : 'deliver')
+    cluster.restart('n1')
+    cluster.run(1_000)
+    return { cluster, key }
+  }
+
+  it('does not count towards R: with it and one that missed the write a read fails, where it answered nothing', () => {
+    const { cluster, key } = wiped()
+    expect(cluster.status('n1').incoming).toBeGreaterThan(0)
+    expect(values(cluster.get('n1', key))).toEqual(['v'])
+    cluster.partition(['n2'], ['n1', 'n3'])
+    for (const node of ['n1', 'n3']) expect(cluster.get(node, key), `through ${node}`).toMatchObject({ type: 'unmet', got: 1 })
+    expect(cluster.get('n1', key, { r: 1 })).toMatchObject({ type: 'done' })
+  })
+
+  it('is not forgotten by a restart, and fills up from the other homes alone; then it counts again', () => {
+    const { cluster, key } = wiped()
+    cluster.kill('n1')
+    cluster.restart('n1')
+    expect(cluster.status('n1').incoming).toBeGreaterThan(0)
+    cluster.fate = () => 'deliver'
+    cluster.eventually('all has come', () => cluster.status('n1').incoming === 0)
+    expect(cluster.peek('n1', key).value).toBe('v')
+    expect(cluster.status('n1').repairs).toMatchObject({ transfer: 1 })
+    // What has come is written down a little later.
+    cluster.run(500)
+    cluster.kill('n1')
+    cluster.restart('n1')
+    expect(cluster.status('n1').incoming).toBe(0)
+    expect(cluster.events.filter(({ type }) => type === 'lost-disk')).toHaveLength(1)
+  })
+
+  it('knows it also when it joined later and has lost its map with its disk', () => {
+    const cluster = joining()
+    cluster.fate = () => 'deliver'
+    cluster.eventually('all is where it belongs', () => cluster.converged(), 60_000)
+    cluster.wipe('n6')
+    cluster.fate = ({ message }) => (message.type.startsWith('sync') ? 'drop' : 'deliver')
+    cluster.boot('n6', cluster.ids.slice(0, 5))
+    cluster.eventually('it hears who it is', () => cluster.status('n6').members.includes('n6'))
+    expect(cluster.status('n6').incoming).toBeGreaterThan(0)
+    cluster.fate = () => 'deliver'
+    cluster.eventually('it has everything again', () => cluster.converged(), 60_000)
+  })
+})
+
+describe('a founder whose disk was lost after others had joined', () => {
+  it.each(['at once', 'after one more restart'])(
+    'comes back with the map of the founders, and still waits for all it is a home of: %s',
+    (when) => {
+      const cluster = joining()
+      cluster.fate = () => 'deliver'
+      cluster.eventually('all is where it belongs', () => cluster.converged(), 60_000)
+      cluster.wipe('n2')
+      cluster.partition(['n2'], ['n1', 'n3', 'n4', 'n5', 'n6'])
+      cluster.boot('n2', cluster.ids.slice(0, 5))
+      if (when !== 'at once') {
+        cluster.run(500)
+        cluster.kill('n2')
+        cluster.boot('n2', cluster.ids.slice(0, 5))
+      }
+      cluster.heal()
+      cluster.eventually('it hears who is there', () => cluster.status('n2').members.includes('n6'))
+      cluster.eventually('all has come', () => cluster.status('n2').incoming === 0, 60_000)
+      for (const key of KEYS) expect(values(cluster.get('n2', key, { r: 1 })), key).toEqual([`of ${key}`])
+      expect(cluster.converged()).toBe(true)
+    },
+  )
+})
+
+describe('who kept a partition before, and has lost its disk since', () => {
+  it('does not count in place of a newcomer that waits for it', () => {
+    const cluster = joining()
+    const before = cluster.ring(cluster.ids.slice(0, 5))
+    const now = buildRing(parseMembershipHistory(cluster.status('n1').history), parseDynamoOptions({}), { distinct: true })
+    const homes = (ring: Ring, key: string): readonly string[] => ring.replicasOf(ring.partitionOf(key))
+    const moved = KEYS.filter(
+      (key) => homes(before, key).includes('n2') && !homes(now, key).includes('n2') && homes(now, key).includes('n6'),
+    )
+    expect(moved.length).toBeGreaterThan(0)
+    cluster.wipe('n2')
+    cluster.boot('n2', cluster.ids.slice(0, 5))
+    cluster.eventually('it hears who is there', () => cluster.status('n2').members.includes('n6'))
+    cluster.eventually('and is heard', () => cluster.status('n6').down.length === 0)
+    const { fate } = cluster
+    // The other homes are slow.
+    cluster.fate = (letter) => (letter.message.type === 'read' && letter.to !== 'n2' ? 'drop' : fate(letter))
+    for (const key of moved) expect(cluster.get('n6', key, { r: 1, quorum: 'strict' })?.type, key).not.toBe('done')
+  })
+})
+
+describe('F50: more than a node can do', () => {
+  it('is refused fast and for certain, and everything works again afterwards', () => {
+    const cluster = new DynamoCluster({ nodes: 3, syncMs: 50 })
+    const sent = Array.from({ length: 3_000 }, (_, i) =>
+      cluster.send('n1', { type: 'put', key: `o${i}`, value: 'v', op: `c0.${i + 1}`, context: null, map: null }),
+    )
+    cluster.eventually('each of them is answered', () => sent.every((id) => cluster.answerTo(id) !== null))
+    const refused = sent.filter((id) => cluster.answerTo(id)?.type === 'refused')
+    expect(refused.length).toBeGreaterThan(500)
+    for (const id of refused) expect(cluster.answerTo(id)).toMatchObject({ code: 'overloaded', maybe: false })
+    for (let i = 0; i < 20; i++) expect(cluster.put('n1', `later${i}`, 'v', { op: `c9.${i}` })?.type).toBe('done')
+  })
+})

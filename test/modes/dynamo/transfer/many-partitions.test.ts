@@ -1,0 +1,34 @@
+/** A ring may have thousands of partitions. Twice as many should take twice the work when an empty node fills up, not four times. */
+import { expect, it } from 'vitest'
+import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
+import { Cluster } from '../support/background-cluster.ts'
+
+/** How often a node that lost its disk looks up the homes of a partition, and opens a session, until all has come back. */
+function refill(partitions: number): { readonly lookups: number; readonly sessions: number } {
+  const cluster = new Cluster(nodeIds(5), { settings: { partitions: String(partitions), 'anti-entropy': 'off' } })
+  cluster.run(1_000_000)
+  cluster.wipe('n3')
+  cluster.restart('n3')
+  const { transfers, membership } = cluster.house('n3')
+  const { ring } = membership
+  const homes = ring.replicasOf.bind(ring)
+  let lookups = 0
+  Object.assign(ring, {
+    replicasOf: (partition: number) => {
+      lookups++
+      return homes(partition)
+    },
+  })
+  expect(transfers.incoming).toBeGreaterThan(partitions / 2)
+  const before = cluster.sent.get('sync-open') ?? 0
+  // A look at a time, since to look counts the partitions too.
+  do cluster.run(1_000_000)
+  while (transfers.incoming > 0)
+  return { lookups, sessions: (cluster.sent.get('sync-open') ?? 0) - before }
+}
+
+it('an empty home looks at each partition some fifteen times, and opens no session where nothing is stored', () => {
+  const { lookups, sessions } = refill(3_000)
+  expect(lookups / 3_000).toBeLessThan(30)
+  expect(sessions).toBe(0)
+})

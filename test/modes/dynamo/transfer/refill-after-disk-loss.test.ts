@@ -1,0 +1,212 @@
+/** A home that lost its disk must not make a strict quorum lie: it counts again only when it has met every write it may have acknowledged. */
+import { describe, expect, it } from 'vitest'
+import { DynamoCluster, values } from '../support/cluster-harness.ts'
+
+const ALONE = { 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off', quorum: 'strict' }
+
+/** `old` is on all homes; `new` was acknowledged by all of them but the `missed`. */
+function written(
+  cluster: DynamoCluster,
+  { key, homes, missed }: { readonly key: string; readonly homes: readonly string[]; readonly missed: readonly string[] },
+): void {
+  const having = homes.filter((home) => !missed.includes(home))
+  const via = having[0] ?? ''
+  const first = cluster.put(via, key, 'old', { w: homes.length })
+  expect(first).toMatchObject({ type: 'done', got: homes.length })
+  cluster.partition(
+    missed,
+    cluster.ids.filter((id) => !missed.includes(id)),
+  )
+  cluster.run(2_000)
+  const context = first?.type === 'done' ? first.context : null
+  expect(cluster.put(via, key, 'new', { w: having.length, context })).toMatchObject({ type: 'done', got: having.length })
+  cluster.heal()
+  cluster.eventually('all hear each other', () => cluster.live().every((id) => cluster.status(id).down.length === 0))
+}
+
+/** Each strict read of R, whoever answers it: those who are not asked are silent. */
+function reads(cluster: DynamoCluster, key: string, homes: readonly string[], r: number): readonly (string | undefined)[] {
+  return homes.map((silent) => {
+    const via = homes.find((home) => home !== silent) ?? ''
+    cluster.fate = ({ message, to }) => (message.type === 'read' && to === silent ? 'drop' : 'deliver')
+    const answer = cluster.get(via, key, { r })
+    cluster.fate = () => 'deliver'
+    return answer?.type === 'done' ? values(answer).join() : answer?.type
+  })
+}
+
+describe('a wiped home', () => {
+  it.each([
+    { n: 3, r: 2, missed: 1 },
+    { n: 5, r: 3, missed: 2 },
+    { n: 5, r: 4, missed: 3 },
+    { n: 4, r: 2, missed: 1 },
+  ])('N=$n R=$r: has the write again that $missed of its homes missed, though one of those comes first', ({ n, r, missed }) => {
+    const cluster = new DynamoCluster({ nodes: n, settings: { ...ALONE, n: String(n), r: String(r), w: String(n - missed) } })
+    const key = cluster.keyFor(cluster.ids)
+    const homes = cluster.ids
+    // The last of those that have it loses its disk; the homes before it in its list of sources are those that never had it.
+    written(cluster, { key, homes, missed: homes.slice(0, missed) })
+    const wiped = homes.at(-1) ?? ''
+    cluster.wipe(wiped)
+    cluster.restart(wiped)
+    cluster.eventually('all has come', () => cluster.status(wiped).incoming === 0)
+    expect(cluster.peek(wiped, key).value).toBe('new')
+    expect(reads(cluster, key, homes, r)).toEqual(homes.map(() => 'new'))
+  })
+
+  it('does not take a source for whole that lost its disk in the middle of their session', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings: { ...ALONE, r: '1', w: '3' } })
+    cluster.put('n1', 'k', 'v')
+    cluster.partition(['n1', 'n2'], ['n3'])
+    let compared = false
+    cluster.fate = ({ message, from }) => {
+      compared ||= message.type === 'sync-fetch' && from === 'n1'
+      return compared && from === 'n1' ? 'drop' : 'deliver'
+    }
+    cluster.wipe('n1')
+    cluster.restart('n1')
+    cluster.eventually('n1 asks n2 for the key', () => compared)
+    cluster.wipe('n2')
+    cluster.restart('n2')
+    cluster.fate = () => 'deliver'
+    cluster.run(2_000)
+    // n3 confirms the map, and gives no key yet.
+    cluster.fate = ({ message, to }) => (message.type === 'sync-open' && to === 'n3' ? 'drop' : 'deliver')
+    cluster.heal()
+    cluster.run(6_000)
+    cluster.partition(['n1'], ['n2', 'n3'])
+    expect(cluster.get('n1', 'k')?.type).toBe('unmet')
+    cluster.fate = () => 'deliver'
+    cluster.heal()
+    cluster.eventually('all has come', () => cluster.status('n1').incoming === 0)
+    expect(values(cluster.get('n1', 'k'))).toEqual(['v'])
+  })
+
+  it('does not count while one of two others is away, however long, and says so; when that is back it does', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings: ALONE })
+    const key = cluster.keyFor(cluster.ids)
+    written(cluster, { key, homes: cluster.ids, missed: ['n1'] })
+    cluster.kill('n2')
+    cluster.wipe('n3')
+    cluster.restart('n3')
+    cluster.run(60_000)
+    expect(cluster.status('n3')).toMatchObject({ uncounted: 64, incoming: 64 })
+    for (const via of ['n1', 'n3']) expect(cluster.get(via, key), via).toMatchObject({ type: 'unmet', got: 1 })
+    // A read of one promises less: it must see what all homes have acknowledged.
+    expect(values(cluster.get('n3', key, { r: 1 }))).toEqual(['old'])
+    cluster.restart('n2')
+    cluster.eventually('all has come', () => cluster.status('n3').incoming === 0)
+    expect(cluster.status('n3').uncounted).toBe(0)
+    expect(reads(cluster, key, cluster.ids, 2)).toEqual(['new', 'new', 'new'])
+  })
+
+  it('counts in a sloppy read once it has met one other, where nobody else is left', () => {
+    const cluster = new DynamoCluster({ nodes: 3 })
+    const key = cluster.keyFor(cluster.ids)
+    expect(cluster.put('n1', key, 'v', { w: 3 })?.type).toBe('done')
+    cluster.kill('n2')
+    cluster.wipe('n3')
+    cluster.restart('n3')
+    cluster.run(2_000)
+    for (const via of ['n1', 'n3']) expect(values(cluster.get(via, key)), via).toEqual(['v'])
+    expect(cluster.status('n3').uncounted).toBe(0)
+    expect(cluster.get('n1', key, { quorum: 'strict' })).toMatchObject({ type: 'unmet', got: 1 })
+    // One that has met nobody has nothing to say.
+    cluster.kill('n1')
+    cluster.wipe('n3')
+    cluster.restart('n3')
+    cluster.run(2_000)
+    expect(cluster.get('n3', key, { r: 1 })).toMatchObject({ type: 'unmet', got: 0 })
+    expect(cluster.status('n3').uncounted).toBe(64)
+  })
+
+  it('counts without the one that is gone for good once that is removed', () => {
+    const cluster = new DynamoCluster({ nodes: 4, settings: ALONE })
+    cluster.kill('n2')
+    cluster.wipe('n3')
+    cluster.restart('n3')
+    cluster.run(10_000)
+    expect(cluster.status('n3').uncounted).toBeGreaterThan(0)
+    let sessions = 0
+    cluster.onSend = ({ message }) => {
+      if (message.type === 'sync-open') sessions++
+    }
+    const beganUs = cluster.nowUs
+    expect(cluster.request('n1', { type: 'remove', node: 'n2' })?.type).toBe('changed')
+    cluster.eventually('every partition counts', () => ['n1', 'n3', 'n4'].every((id) => cluster.status(id).uncounted === 0))
+    // Some 60 partitions wait for homes that are not whole either, and ask those once a second.
+    expect((sessions * 1_000_000) / (cluster.nowUs - beganUs)).toBeLessThan(100)
+  })
+
+  it('is not kept waiting by one that left, and has lost its disk and its map with it: that answers, and will never have anything', () => {
+    const cluster = new DynamoCluster({ nodes: 4, settings: { ...ALONE, n: '2' } })
+    cluster.boot('n5', cluster.ids)
+    cluster.ids.push('n5')
+    expect(cluster.request('n5', { type: 'join', seed: 'n1' })?.type).toBe('changed')
+    cluster.eventually('all has come', () => cluster.converged())
+    cluster.fate = ({ message }) => (message.type.startsWith('sync') ? 'drop' : 'deliver')
+    cluster.send('n5', { type: 'leave', node: 'n5' })
+    const others = cluster.ids.slice(0, 4)
+    cluster.eventually('all know', () => others.every((id) => !cluster.status(id).members.includes('n5')))
+    expect(others.some((id) => cluster.status(id).uncounted !== 0)).toBe(true)
+    cluster.wipe('n5')
+    cluster.boot('n5', others)
+    cluster.fate = () => 'deliver'
+    cluster.eventually('nobody waits', () => others.every((id) => cluster.status(id).incoming === 0))
+  })
+
+  it('with N=5 needs three of the four others: one may be dead', () => {
+    const cluster = new DynamoCluster({ settings: { ...ALONE, n: '5', r: '3', w: '3' } })
+    const key = cluster.keyFor(cluster.ids)
+    written(cluster, { key, homes: cluster.ids, missed: ['n1', 'n2'] })
+    cluster.kill('n4')
+    cluster.wipe('n5')
+    cluster.restart('n5')
+    cluster.eventually('it counts', () => cluster.status('n5').uncounted === 0)
+    expect(values(cluster.get('n5', key))).toEqual(['new'])
+    // A read of four must see what two have acknowledged, and the dead one may be the other of those two.
+    expect(cluster.get('n1', key, { r: 4 })).toMatchObject({ type: 'unmet', got: 3 })
+  })
+})
+
+describe('several homes wiped at once', () => {
+  it.each([
+    { n: 3, wiped: 2 },
+    { n: 3, wiped: 3 },
+    { n: 5, wiped: 2 },
+    { n: 5, wiped: 4 },
+  ])('N=$n, $wiped wiped: they do not wait for each other for ever, and what one disk still has is back on all', ({ n, wiped }) => {
+    const cluster = new DynamoCluster({ nodes: n, settings: { ...ALONE, n: String(n), r: '2', w: '2' } })
+    const key = cluster.keyFor(cluster.ids)
+    expect(cluster.put('n1', key, 'v', { w: n })?.type).toBe('done')
+    const lost = cluster.ids.slice(-wiped)
+    for (const id of lost) cluster.wipe(id)
+    cluster.restart(...lost)
+    cluster.eventually('all count again', () => cluster.ids.every((id) => cluster.status(id).incoming === 0))
+    for (const via of cluster.ids) expect(values(cluster.get(via, key))).toEqual(wiped < n ? ['v'] : [])
+  })
+})
+
+describe('who leaves', () => {
+  it.each(['none', 'old-confirmation'])(
+    'keeps what a home had confirmed until that has it again: it lost its disk since (bug: %s)',
+    (bug) => {
+      const cluster = new DynamoCluster({ nodes: 3, settings: { n: '2', r: '1', w: '2' }, bug })
+      const key = cluster.keyFor(['n1', 'n2', 'n3'])
+      expect(cluster.put('n1', key, 'v')).toMatchObject({ type: 'done', got: 2 })
+      // The new home is away, so that the leaver waits; the other one has confirmed.
+      cluster.kill('n3')
+      cluster.send('n1', { type: 'leave', node: 'n1' })
+      cluster.run(20_000)
+      cluster.wipe('n2')
+      cluster.restart('n2')
+      cluster.partition(['n2'], ['n3'])
+      cluster.run(5_000)
+      cluster.restart('n3')
+      cluster.eventually('the leaver has handed over', () => cluster.peek('n1', key).value === null, 60_000)
+      expect(cluster.peek('n3', key).value).toBe('v')
+      expect(cluster.peek('n2', key).value).toBe(bug === 'none' ? 'v' : null)
+    },
+  )
+})

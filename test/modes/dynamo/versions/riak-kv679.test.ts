@@ -1,0 +1,114 @@
+/**
+ * F26: the nine steps that lose an acknowledged write even where a coordinator that finds nothing takes a new name (riak_kv issue 679, the last
+ * of its tests, kept there as an open problem): the place that was lost is filled by a repair before it coordinates again, so nothing looks lost.
+ */
+import { describe, expect, it } from 'vitest'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { ActorIdAllocator } from '../../../../src/modes/dynamo/versions/actor-ids.ts'
+import { hasDot } from '../../../../src/modes/dynamo/versions/causal-context.ts'
+import type { CausalContext, KeyCopy } from '../../../../src/modes/dynamo/versions/version-types.ts'
+import { createVersioning } from '../../../../src/modes/dynamo/versions/versioning-schemes.ts'
+import { contextOf, DynamoCluster, values } from '../support/cluster-harness.ts'
+
+const versioning = createVersioning(parseDynamoOptions({}), 'none')
+
+/** N = 2: A and B are the homes, F stands in. Steps happen to the copy of one key. */
+function nineSteps(
+  nameFor: (base: KeyCopy | null) => string,
+  minted: (dot: KeyCopy['versions'][number]['dot']) => void,
+): readonly string[] {
+  let a: KeyCopy | null = null
+  let b: KeyCopy | null = null
+  let f: KeyCopy | null = null
+  const viaA = (value: string, op: string, context: CausalContext | null): KeyCopy => {
+    const { copy } = versioning.write(a ?? versioning.empty, { context, value, op, actor: nameFor(a), wallMs: 0 })
+    const made = copy.versions.find((version) => version.op === op)
+    if (made !== undefined) minted(made.dot)
+    return copy
+  }
+  // 1. B is away: v1 goes to A and the stand-in F.
+  a = viaA('v1', 'c1.1', null)
+  f = a
+  // 2. and 3. B is back, F is away: v2 and v3 go to A and B.
+  a = viaA('v2', 'c1.2', a.seen)
+  a = viaA('v3', 'c1.3', a.seen)
+  b = a
+  // 4. B is away. A loses the key, and nobody notices.
+  a = null
+  // 5. A client reads A and F: v1, and what that has seen.
+  const { seen } = f
+  // 6. The read repairs A: a copy like any other, that A did not make.
+  a = f
+  // 7. The client writes v4 through A, which finds a copy and counts on from it. Acknowledged by A and F.
+  a = viaA('v4', 'c1.4', seen)
+  f = a
+  // 8. B is back and compares with A. 9. So does A with B.
+  b = versioning.merge(b, a)
+  a = versioning.merge(a, b)
+  return versioning
+    .merge(a, f)
+    .versions.flatMap(({ value }) => value ?? [])
+    .sort()
+}
+
+function ours(memory: () => ActorIdAllocator): readonly string[] {
+  return nineSteps(
+    (base) => memory().actorFor('k', base ?? versioning.empty, 1),
+    (dot) => memory().recordDot('k', dot),
+  )
+}
+
+describe('F26', () => {
+  it('a new name only for who finds nothing: v4 was acknowledged and is gone', () => {
+    let epoch = 0
+    expect(
+      nineSteps(
+        (base) => (base === null && ++epoch > 1 ? `A.${epoch}` : 'A'),
+        () => {},
+      ),
+    ).toEqual(['v3'])
+  })
+
+  it('ours remembers the last event it minted, not whether it found something: v4 is there', () => {
+    const minting = new ActorIdAllocator('A', (copy, dot) => hasDot(copy.seen, dot))
+    expect(ours(() => minting)).toEqual(['v3', 'v4'])
+  })
+
+  it('open: memory that is gone without a new life, as from a disk put back from a copy, loses v4 here too', () => {
+    expect(ours(() => new ActorIdAllocator('A', (copy, dot) => hasDot(copy.seen, dot)))).toEqual(['v3'])
+  })
+
+  /** The same with whole nodes: n1 loses its disk, so its next life has a name of its own. */
+  function whole(bug: string): readonly string[] {
+    const cluster = new DynamoCluster({
+      bug,
+      settings: { 'anti-entropy': 'off', gossip: '60s', 'hint-scan': '60s', n: '2', r: '2', w: '2' },
+    })
+    const key = cluster.keyFor(['n1', 'n2'])
+    const settle = (): void =>
+      cluster.eventually('all hear each other', () => cluster.live().every((id) => cluster.status(id).down.length === 0))
+    cluster.kill('n2')
+    const v1 = cluster.put('n1', key, 'v1')
+    cluster.restart('n2')
+    settle()
+    const v2 = cluster.put('n1', key, 'v2', { context: contextOf(v1) })
+    expect(cluster.put('n1', key, 'v3', { context: contextOf(v2) })).toMatchObject({ type: 'done', standIns: [] })
+    cluster.kill('n2')
+    // As if nothing had happened: else it would count towards no read until its partitions were whole again.
+    cluster.wipe('n1', { amnesiac: true })
+    cluster.restart('n1')
+    cluster.get('n1', key)
+    cluster.eventually('the read repaired n1', () => cluster.peek('n1', key).value === 'v1')
+    const old = cluster.get('n1', key)
+    expect(values(old)).toEqual(['v1'])
+    expect(cluster.put('n1', key, 'v4', { context: contextOf(old) })?.type).toBe('done')
+    cluster.restart('n2')
+    settle()
+    return values(cluster.get('n2', key))
+  }
+
+  it('whole nodes, two homes: v4 survives, and is lost where a life has no name of its own', () => {
+    expect(whole('none')).toEqual(['v3', 'v4'])
+    expect(whole('no-incarnation')).not.toContain('v4')
+  })
+})

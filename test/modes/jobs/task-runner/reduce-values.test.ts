@@ -1,0 +1,55 @@
+/** The values of a key behave as an array, also when most of them are on disk. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { groupLines, parseGroups } from '../../../../src/modes/jobs/mapreduce/map-reduce-functions.ts'
+import type { GroupLine } from '../../../../src/modes/jobs/task-runner/external-merge.ts'
+import { valuesByKey } from '../../../../src/modes/jobs/task-runner/reduce-values.ts'
+import { folderWith } from './run-job.ts'
+
+const path = join(folderWith({}), 'overflow')
+const line = (key: string, values: readonly unknown[]): GroupLine => ({ key, values, text: JSON.stringify([key, values]) })
+const numbers = (): number[] => Array.from({ length: 90 }, (_, i) => (i * 37) % 91)
+
+/** Calls `use` with the values in lines of three, of which only the first line stays in memory. */
+function paged<T>(values: readonly T[], use: (values: T[]) => unknown): unknown {
+  const lines = Array.from({ length: values.length / 3 }, (_, i) => line('é', values.slice(3 * i, 3 * i + 3)))
+  const keys = valuesByKey([...lines, line('next', [7])].values(), path, 1)
+  const first = keys.next().value as [string, T[]]
+  expect(existsSync(path)).toBe(true)
+  const result = structuredClone(use(first[1]))
+  expect([...keys]).toEqual([['next', [7]]])
+  expect(existsSync(path)).toBe(false)
+  return result
+}
+
+test.each<(values: number[]) => unknown>([
+  (values) => [values.length, Array.isArray(values), values[0], values[50], values[90], values.at(-1)],
+  (values) => [[...values], [...values]],
+  (values) => values.reduce((a, b) => a + b),
+  (values) => values.filter((n) => n > 40).map(String),
+  (values) => [values.join(), values.indexOf(5), values.slice(-4), JSON.stringify(values)],
+  (values) => [...values.sort((a, b) => a - b)],
+  (values) => [values.pop(), values.shift(), values.push(1), values.length, [...values]],
+  (values) => Object.keys(values),
+  ([first]) => first,
+])('as with a plain array: %s', (use) => {
+  expect(paged(numbers(), use)).toEqual(use(numbers()))
+})
+
+test('a change to an object on disk is never lost silently', () => {
+  const objects = (): { n: number }[] => numbers().map((n) => ({ n }))
+  const total = (values: { n: number }[]): number => values.reduce((sum, { n }) => sum + n, 0)
+  expect(paged(objects(), (values) => total(values) + total(values))).toBe(2 * total(objects()))
+  const changeAndRead = (values: { n: number }[]): number => {
+    for (const value of values) value.n++
+    return total(values)
+  }
+  expect(() => paged(objects(), changeAndRead)).toThrow('Change a copy')
+})
+
+test('the values of a frequent key take many short lines', () => {
+  const lines = [...groupLines(['the', Array.from({ length: 50_000 }, (_, i) => String(i))])]
+  expect(Math.max(...lines.map(({ length }) => length))).toBeLessThan(33_000)
+  expect(parseGroups(lines.join('')).flatMap(([, values]) => values)).toEqual(Array.from({ length: 50_000 }, (_, i) => i))
+})

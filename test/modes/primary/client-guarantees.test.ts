@@ -1,0 +1,339 @@
+/**
+ * What clients are promised, in virtual time. The names in brackets are those of the tests that others have for the same: of DSLabs, lab 2, and of
+ * Patroni. The table at the end says where the rest of them stand.
+ */
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import type { EndpointId } from '../../../src/protocol/machine.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { Cluster } from './simulated-cluster.ts'
+
+const CLIENTS: readonly EndpointId[] = ['c1', 'c2', 'c3']
+const TURNS = 15
+
+/** Each client asks one thing after the other, until all are through. */
+function allAtOnce(
+  cluster: Cluster,
+  count: number,
+  ask: (client: EndpointId, turn: number) => readonly [f: string, key: string, value: string],
+) {
+  const done = new Map(CLIENTS.map((client) => [client, 0]))
+  const asked = new Map(CLIENTS.map((client) => [client, cluster.send(client, ...ask(client, 0))]))
+  cluster.until('every client is through', () => {
+    for (const [client, id] of asked) {
+      const turn = done.get(client) ?? 0
+      if (turn >= count || cluster.resultOf(id) === null) continue
+      expect(cluster.resultOf(id)).toMatchObject({ outcome: 'ok' })
+      done.set(client, turn + 1)
+      if (turn + 1 < count) asked.set(client, cluster.send(client, ...ask(client, turn + 1)))
+    }
+    return [...done.values()].every((turns) => turns === count)
+  })
+}
+
+describe('a client and a primary', () => {
+  test('one server alone serves (single client, single server, simple operations)', () => {
+    const cluster = new Cluster({ nodes: 1 })
+    expect(cluster.sendAndWait('c1', 'put', 'foo', 'bar')).toMatchObject({ outcome: 'ok' })
+    expect(cluster.sendAndWait('c1', 'append', 'foo', 'baz')).toMatchObject({ outcome: 'ok', value: 'barbaz' })
+    expect(cluster.get('foo')).toBe('barbaz')
+    expect(cluster.get('nothing')).toBe(null)
+  })
+
+  test('a backup takes no writes, and says so in the words of the mode', () => {
+    const cluster = new Cluster()
+    const [backup = ''] = cluster.others(cluster.primary())
+    cluster.untilWhole(2)
+    const said = cluster.sendAndWait('c1', 'put', 'foo', 'bar', { via: backup, timeoutMs: 2_000 })
+    expect(said).toMatchObject({ outcome: 'fail', code: 'no-primary', why: `${backup} is not the primary; n1 is` })
+  })
+
+  test('a backup answers no reads, and blames nobody who was not asked; with reads=any it answers', () => {
+    const [closed, open] = ['primary', 'any'].map((reads) => {
+      const cluster = new Cluster({ settings: { reads } })
+      const [backup = ''] = cluster.others(cluster.primary())
+      cluster.sendAndWait('c1', 'put', 'foo', 'bar')
+      cluster.untilWhole(2)
+      return { said: cluster.sendAndWait('c1', 'get', 'foo', null, { via: backup, timeoutMs: 2_000 }), backup }
+    })
+    expect(closed?.said).toMatchObject({
+      outcome: 'fail',
+      code: 'no-primary',
+      why: `${closed?.backup} cannot answer yet; n1 is the primary`,
+    })
+    expect(open?.said).toMatchObject({ outcome: 'ok', value: 'bar' })
+  })
+
+  test('a read at a backup waits for a failover that makes it the primary', () => {
+    const cluster = new Cluster({ nodes: 2 })
+    const primary = cluster.primary()
+    const [backup = ''] = cluster.others(primary)
+    cluster.sendAndWait('c1', 'put', 'foo', 'bar')
+    cluster.untilWhole(1)
+    cluster.kill(primary)
+    expect(cluster.sendAndWait('c1', 'get', 'foo', null, { via: backup, timeoutMs: 20_000 })).toMatchObject({ outcome: 'ok', value: 'bar' })
+  })
+
+  test('clients do not ask the monitor, however much they do (count number of view server requests)', () => {
+    const cluster = new Cluster()
+    cluster.primary()
+    const asked = new Map<EndpointId, number>()
+    cluster.world.network.shouldDrop = (from, to) => {
+      if (to === 'v0') asked.set(from, (asked.get(from) ?? 0) + 1)
+      return false
+    }
+    const begunUs = cluster.world.now()
+    for (let i = 0; i < 60; i++) expect(cluster.sendAndWait('c1', 'put', `k${i}`, 'v')).toMatchObject({ outcome: 'ok' })
+    cluster.advance(1_000)
+    const pings = (cluster.world.now() - begunUs) / 100_000
+    expect([...asked.keys()].sort()).toEqual(['n1', 'n2', 'n3'])
+    expect(Math.max(...asked.values())).toBeLessThanOrEqual(pings + 1)
+  })
+
+  test('a fifth of all messages is lost, and each append counts once (at-most-once append)', () => {
+    const cluster = new Cluster()
+    cluster.primary()
+    cluster.loseSome()
+    let wanted = ''
+    for (let i = 0; i < 30; i++) {
+      wanted += `${i};`
+      expect(cluster.sendAndWait('c1', 'append', 'list', `${i};`)).toMatchObject({ outcome: 'ok', value: wanted })
+    }
+  })
+})
+
+describe('a primary dies', () => {
+  test('a backup has all that was answered (backup takes over)', () => {
+    const cluster = new Cluster({ nodes: 2 })
+    const old = cluster.primary()
+    cluster.sendAndWait('c1', 'put', 'foo1', 'bar1')
+    cluster.untilWhole(1)
+    cluster.sendAndWait('c1', 'put', 'foo2', 'bar2')
+    cluster.kill(old)
+    expect([cluster.get('foo1'), cluster.get('foo2')]).toEqual(['bar1', 'bar2'])
+    expect(cluster.status(cluster.primary())?.map).toMatchObject({ primary: cluster.others(old)[0], backups: [] })
+  })
+
+  test('a server that was away takes the place of a backup, and later of the primary (fail to new backup)', () => {
+    const cluster = new Cluster()
+    const old = cluster.primary()
+    const [second = '', third = ''] = cluster.others(old)
+    cluster.kill(third)
+    cluster.untilWhole(1)
+    for (const key of ['a', 'b', 'c']) cluster.sendAndWait('c1', 'put', key, key + key)
+    cluster.restart(third)
+    cluster.untilWhole(2)
+    cluster.kill(second)
+    cluster.sendAndWait('c1', 'put', 'a', 'aaa')
+    cluster.untilWhole(1)
+    cluster.kill(old)
+    cluster.sendAndWait('c1', 'put', 'b', 'bbb')
+    expect(cluster.primary()).toBe(third)
+    expect(['a', 'b', 'c'].map((key) => cluster.get(key))).toEqual(['aaa', 'bbb', 'cc'])
+  })
+
+  test('with all of them, and a server that has nothing answers nobody (kill all servers)', () => {
+    const cluster = new Cluster()
+    cluster.primary()
+    cluster.sendAndWait('c1', 'put', 'foo', 'bar')
+    for (const { id } of cluster.world.nodes) cluster.kill(id)
+    cluster.world.wipe(cluster.server('n3'))
+    cluster.restart('n3')
+    expect(cluster.sendAndWait('c1', 'get', 'foo', null, { timeoutMs: 10_000 }).outcome).not.toBe('ok')
+    cluster.restart('n1')
+    expect(cluster.get('foo')).toBe('bar')
+  })
+
+  test('what a backup had before it lost its disk does not count: nobody promotes it while the primary cannot hear it', () => {
+    const cluster = new Cluster()
+    const old = cluster.primary()
+    const [backup = ''] = cluster.others(old)
+    cluster.sendAndWait('c1', 'put', 'foo', 'bar')
+    cluster.untilWhole(2)
+    cluster.kill(backup)
+    cluster.world.wipe(cluster.server(backup))
+    cluster.world.network.cut(backup, old)
+    cluster.restart(backup)
+    expect(cluster.sendAndWait('c2', 'promote', backup, null, { timeoutMs: 500 }).outcome).not.toBe('ok')
+    cluster.world.network.join(backup, old)
+    expect(cluster.get('foo')).toBe('bar')
+    cluster.untilWhole(2)
+  })
+
+  describe.each([false, true])('some messages are lost: %s', (loses) => {
+    test('old and new primary show the same (concurrent puts, same keys, fail to backup)', () => {
+      const cluster = new Cluster({ nodes: 2 })
+      const old = cluster.primary()
+      if (loses) cluster.loseSome()
+      const random = seededRandom('puts')
+      allAtOnce(cluster, TURNS, (client, turn) => ['put', random.pick(['a', 'b']), `${client}.${turn}`])
+      cluster.untilWhole(1)
+      const shown = [cluster.get('a'), cluster.get('b')]
+      cluster.kill(old)
+      expect([cluster.get('a'), cluster.get('b')]).toEqual(shown)
+    })
+
+    test('every append is there once, in the order of its client (concurrent appends, same key, fail to backup)', () => {
+      const cluster = new Cluster({ nodes: 2 })
+      const old = cluster.primary()
+      if (loses) cluster.loseSome()
+      allAtOnce(cluster, TURNS, (client, turn) => ['append', 'list', `${client}.${turn};`])
+      cluster.untilWhole(1)
+      const shown = cluster.get('list')
+      const parts = shown?.split(';').slice(0, -1) ?? []
+      for (const client of CLIENTS)
+        expect(parts.filter((part) => part.startsWith(client))).toEqual(Array.from({ length: TURNS }, (_, turn) => `${client}.${turn}`))
+      cluster.kill(old)
+      expect(cluster.get('list')).toBe(shown)
+    })
+
+    test('again and again, and nobody waits long (repeated crashes)', () => {
+      const cluster = new Cluster({ seed: loses ? 2 : 3 })
+      cluster.primary()
+      if (loses) cluster.loseSome()
+      const random = seededRandom('crashes')
+      for (let round = 0; round < 5; round++) {
+        const victim = random.pick(cluster.world.nodes).id
+        cluster.kill(victim)
+        for (let turn = 0; turn < 6; turn++) {
+          const client = random.pick(CLIENTS)
+          const value = `${round}.${turn}`
+          expect(cluster.sendAndWait(client, 'put', client, value)).toMatchObject({ outcome: 'ok' })
+          expect(cluster.sendAndWait(client, 'get', client)).toMatchObject({ outcome: 'ok', value })
+          cluster.advance(200)
+        }
+        cluster.restart(victim)
+        cluster.untilWhole(2)
+      }
+      // A client that loses messages takes the cluster for a slow one, and asks less often.
+      if (!loses) expect(cluster.longestMs).toBeLessThan(5_000)
+    })
+  })
+})
+
+describe('what operators rely on', () => {
+  test('the old primary comes back, follows, and gets what was written since (basic_replication)', () => {
+    const cluster = new Cluster()
+    const old = cluster.primary()
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
+    cluster.kill(old)
+    cluster.sendAndWait('c1', 'put', 'bar', '2')
+    cluster.restart(old)
+    cluster.untilWhole(2)
+    expect(cluster.status(old)?.role).toBe('backup')
+    expect(cluster.server(old).inspect({ what: 'peek', key: 'bar' })).toMatchObject({ value: '2' })
+  })
+
+  test('a primary that starts again at once stays the primary, and has all (recovery)', () => {
+    const cluster = new Cluster()
+    const old = cluster.primary()
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
+    cluster.kill(old)
+    cluster.advance(200)
+    cluster.restart(old)
+    expect(cluster.get('foo')).toBe('1')
+    expect(cluster.primary()).toBe(old)
+  })
+
+  test('a read replica never becomes the primary, though nobody else is left (priority_failover)', () => {
+    const cluster = new Cluster({ nodes: 2, settings: { replicas: '1' } })
+    expect(cluster.primary()).toBe('n1')
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
+    cluster.kill('n1')
+    cluster.advance(10_000)
+    expect(cluster.status('n2')).toMatchObject({ role: 'replica', serves: false })
+    cluster.restart('n1')
+    expect(cluster.get('foo')).toBe('1')
+  })
+
+  test('semi: the backup that has the write takes over, whichever it is (quorum_commit)', () => {
+    for (const behind of [0, 1]) {
+      const cluster = new Cluster({ settings: { replication: 'semi' } })
+      const old = cluster.primary()
+      const others = cluster.others(old)
+      cluster.cut([old], [others[behind] ?? ''])
+      expect(cluster.sendAndWait('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
+      cluster.kill(old)
+      expect(cluster.get('foo')).toBe('1')
+      expect(cluster.primary()).toBe(others[1 - behind])
+    }
+  })
+
+  test('without the monitor a primary with a lease stops, and one without goes on (dcs_failsafe_mode)', () => {
+    const [leased, free] = ['2s', 'off'].map((lease) => new Cluster({ settings: { lease } }))
+    for (const cluster of [leased, free]) {
+      cluster?.primary()
+      cluster?.kill('v0')
+      cluster?.advance(3_000)
+    }
+    expect(free?.sendAndWait('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
+    expect(leased?.sendAndWait('c1', 'put', 'foo', '1', { timeoutMs: 5_000 })).toMatchObject({ outcome: 'fail', code: 'no-primary' })
+    leased?.restart('v0')
+    expect(leased?.sendAndWait('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
+  })
+
+  test('the monitor and the primary die; with the monitor a known backup takes over, and none that was away (dcs_failsafe_mode)', () => {
+    const cluster = new Cluster()
+    const old = cluster.primary()
+    const [away = '', known = ''] = cluster.others(old)
+    cluster.kill(away)
+    cluster.untilWhole(1)
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
+    cluster.kill('v0')
+    cluster.kill(old)
+    cluster.restart(away)
+    cluster.advance(5_000)
+    expect(cluster.others(old).map((id) => cluster.status(id)?.serves)).toEqual([false, false])
+    cluster.restart('v0')
+    expect(cluster.primary()).toBe(known)
+    expect(cluster.get('foo')).toBe('1')
+  })
+
+  test('a primary that hangs for longer than its lease answers nobody when it goes on (watchdog, frozen_patroni)', () => {
+    const cluster = new Cluster()
+    const old = cluster.primary()
+    cluster.sendAndWait('c1', 'put', 'seat', 'free')
+    cluster.world.pause(cluster.server(old))
+    expect(cluster.sendAndWait('c2', 'put', 'seat', 'Bob')).toMatchObject({ outcome: 'ok' })
+    const read = cluster.send('c1', 'get', 'seat', null, { via: old, timeoutMs: 1_000 })
+    const write = cluster.send('c3', 'put', 'seat', 'Ada', { via: old, timeoutMs: 1_000 })
+    cluster.advance(100)
+    cluster.world.resume(cluster.server(old))
+    cluster.advance(2_000)
+    expect([read, write].map((id) => cluster.resultOf(id)?.outcome)).toEqual(['fail', 'fail'])
+    expect(cluster.get('seat')).toBe('Bob')
+  })
+})
+
+/** Tests of others that have their counterpart in another file. */
+const ELSEWHERE = [
+  [
+    'startup view; primary initialized; backup initialized; primary chosen; backup is chosen',
+    'modes/primary/failover-controller.test.ts',
+    'the first one, once all have been heard',
+  ],
+  [
+    'backup pings first, initialized',
+    'modes/primary/failover-controller.test.ts',
+    'whoever is heard first, the first one becomes the primary',
+  ],
+  ['backup takes over (view server)', 'modes/primary/failover-controller.test.ts', 'a backup takes over from one that is silent'],
+  ['old primary becomes backup', 'modes/primary/failover-controller.test.ts', 'the old primary comes back as one that joins'],
+  ['idle server becomes backup', 'modes/primary/failover-controller.test.ts', 'an idle server becomes a backup'],
+  [
+    'wait for primary ACK',
+    'modes/primary/failover-controller.test.ts',
+    'nothing follows on a new primary before it has said that it knows',
+  ],
+  ['dead backup removed', 'modes/primary/failover-controller.test.ts', 'a dead backup is removed'],
+  ['uninitialized server not made primary', 'modes/primary/failover-controller.test.ts', 'nobody takes over who may miss a write'],
+  ['dead idle server not made backup', 'modes/primary/failover-controller.test.ts', 'a dead server that joins is not made a backup'],
+  ['consecutive views differ', 'modes/primary/failover-controller.test.ts', 'while nothing happens nothing changes'],
+  ['the five searches through all orders of messages', 'slow/seed-coverage.test.ts', '%s, %i seeds'],
+  ['patroni_api: switchover in the pause mode', 'modes/primary/failover-controller.test.ts', 'with failover=manual it is the only way'],
+  ['patroni_api: switchover without a candidate', 'modes/primary/failover-controller.test.ts', 'refuses, in one line, what cannot be'],
+] as const
+
+test.each(ELSEWHERE)('%s: in %s', (_name, file, title) => {
+  expect(readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8').includes(title)).toBe(true)
+})

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import { EpochHistory } from '../../../src/modes/primary/storage/epoch-history.ts'
+import { type Random, seededRandom } from '../../../src/protocol/random.ts'
+
+/** A log as the epoch of each entry. */
+function grow(log: readonly number[], random: Random, epochs: () => number): readonly number[] {
+  const more = [...log]
+  for (let i = random.between(0, 4); i > 0; i--) {
+    const epoch = epochs()
+    for (let j = random.between(1, 5); j > 0; j--) more.push(epoch)
+  }
+  return more
+}
+
+function epochsOf(log: readonly number[]): EpochHistory {
+  const epochs = new EpochHistory()
+  for (const [i, epoch] of log.entries()) epochs.append(epoch, i + 1)
+  return epochs
+}
+
+test('two logs share what they had before they parted, whatever each wrote since', () => {
+  const random = seededRandom('epochs')
+  for (let run = 0; run < 500; run++) {
+    let epoch = 0
+    // Each epoch has one writer, so no two logs get entries of the same one after they parted.
+    const next = (): number => (epoch += random.between(1, 3))
+    const before = grow([], random, next)
+    const [one, other] = [grow(before, random, next), grow(before, random, next)]
+    const [a, b] = [epochsOf(one), epochsOf(other)]
+    expect(a.commonPrefixLength(one.length, b, other.length)).toBe(before.length)
+    expect(b.commonPrefixLength(other.length, a, one.length)).toBe(before.length)
+    expect(one.map((_, i) => a.at(i + 1))).toEqual(one)
+  }
+})

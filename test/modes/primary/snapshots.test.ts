@@ -1,0 +1,21 @@
+/** A server that was away for long gets the store as a whole, in several pieces. */
+import { expect, test } from 'vitest'
+import { Cluster } from './simulated-cluster.ts'
+
+test('killed in the middle of it, a server gets all of it in its next life', () => {
+  const cluster = new Cluster({ settings: { 'keep-tail': '1' } })
+  const [late = ''] = cluster.others(cluster.primary())
+  cluster.untilWhole(2)
+  cluster.kill(late)
+  const large = 'x'.repeat(5_000)
+  for (let n = 0; n < 6; n++) expect(cluster.sendAndWait('c1', 'put', `k${n}`, large)).toMatchObject({ outcome: 'ok' })
+  cluster.restart(late)
+  const { disk } = cluster.server(late)
+  const before = disk.length('log')
+  cluster.until('the first piece is there', () => disk.length('log') > before + large.length)
+  expect(disk.length('log')).toBeLessThan(before + 2 * 6_144)
+  cluster.kill(late)
+  cluster.restart(late)
+  cluster.untilWhole(2)
+  expect(cluster.status(late)?.digest).toBe(cluster.status(cluster.primary())?.digest)
+})

@@ -1,0 +1,24 @@
+/** The shipped Raft under the one shared fault mix: honest, it survives; with any one rule broken, it is caught. */
+import { describe, expect, test } from 'vitest'
+import { raft } from '../../../../src/modes/raft/mode.ts'
+import { simulate } from '../../../../src/sim/simulate.ts'
+import { firstBreach } from '../../../sim/first-failing-seed.ts'
+
+describe('the shipped Raft', () => {
+  test('the same seed gives the same trace, byte for byte', () => {
+    for (const seed of [3, 4]) expect(simulate({ mode: raft, seed })).toEqual(simulate({ mode: raft, seed }))
+  })
+})
+
+describe('known-bad variants are caught soon; test/slow/known-bad-variants-sim.test.ts has all of them', () => {
+  test.each([
+    ['commit-old-term', /commit only the current term|leader completeness|committed immutable/],
+    ['reply-before-sync', /durable before reply|committed on a quorum of disks/],
+    ['commit-minority', /committed on a quorum of disks|state machine safety/],
+    ['forget-sessions', /equal sessions|exactly once/],
+    ['drop-vote', /compaction/],
+    ['no-agreement', /nothing lost|phantom|read safety|linearizable|exactly once/],
+  ])('%s', (bug, rule) => {
+    expect(firstBreach(raft, bug, rule)).toBeDefined()
+  })
+})

@@ -1,0 +1,339 @@
+/** A controller that lost its disk makes the map again from what the groups have, in virtual time. */
+import { describe, expect, test } from 'vitest'
+import { commands } from '../../../src/modes/sharded/commands.ts'
+import { sharded } from '../../../src/modes/sharded/mode.ts'
+import { PLACEMENTS } from '../../../src/modes/sharded/shard-map/placement.ts'
+import { KEY, ShardScene } from '../../../src/modes/sharded/sim/directed/shard-scene.ts'
+import { asShardControllerStatus } from '../../../src/modes/sharded/view.ts'
+import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../src/protocol/machine.ts'
+import type { ClusterInspector } from '../../../src/protocol/mode.ts'
+import { messagesIn } from '../../../src/sim/world/sent-messages.ts'
+
+const KEYS = ['anna', 'ben', 'city', 'dora', '7']
+
+function wipe({ world, controller }: ShardScene): void {
+  if (controller.state !== 'down') world.crash(controller, false)
+  world.wipe(controller)
+}
+
+function waitsFor({ controller }: ShardScene): readonly string[] | undefined {
+  return asShardControllerStatus(controller.inspect({ what: 'status' }))?.waitsFor
+}
+
+/** The controller dies when it sends the first order of this name; `arrives`: the group gets that order all the same. */
+function dieAt(scene: ShardScene, f: string, arrives: boolean): void {
+  const { world } = scene
+  const pass = world.transmit.bind(world)
+  let isOver = false
+  world.transmit = (from: EndpointId, to: EndpointId, bytes: Uint8Array): void => {
+    const isIt = from === 'v0' && [...messagesIn(bytes)].some((message) => (message as { f?: string }).f === f)
+    if (isIt && !isOver) {
+      isOver = true
+      world.at(world.now(), () => world.crash(scene.controller, false))
+    }
+    if (!isIt || arrives) pass(from, to, bytes)
+  }
+  scene.until(`the controller sends ${f}`, () => isOver && scene.controller.state === 'down')
+  scene.advance(1_000)
+  world.transmit = pass
+}
+
+function openIn(scene: ShardScene, part: string): readonly string[] {
+  return ['g1', 'g2'].filter((group) => scene.isOpen(group, part))
+}
+
+/** One group has the part, a client that knows nothing finds what was written, and the part can move on. */
+function mustBeWhole(scene: ShardScene, part: string, value: string): void {
+  scene.until('there is a map', () => scene.map.version > 0)
+  expect(scene.sendAndWait('c4', 'get', KEY)).toMatchObject({ outcome: 'ok', value })
+  const { group, other } = scene.locate()
+  expect(openIn(scene, part)).toEqual([group])
+  expect(scene.sendAndWait('c3', 'append', KEY, '!').outcome).toBe('ok')
+  expect(scene.sendAndWait('c5', 'move', part, other).outcome).toBe('ok')
+  expect(scene.sendAndWait('c4', 'get', KEY).value).toBe(`${value}!`)
+  expect(openIn(scene, part)).toEqual([other])
+}
+
+describe.each(PLACEMENTS)('with placement=%s', (placement) => {
+  test('keys that moved are found again, by new clients and by old ones, and the map is newer than all before', () => {
+    const scene = new ShardScene(1, { settings: { placement } })
+    for (const key of KEYS) expect(scene.sendAndWait('c1', 'put', key, `of ${key}`).outcome).toBe('ok')
+    const { part, other } = scene.locate()
+    expect(scene.sendAndWait('c2', 'move', part, other).outcome).toBe('ok')
+    const before = scene.map
+    wipe(scene)
+    expect(scene.sendAndWait('c1', 'put', 'anna', 'of anna').outcome).toBe('ok')
+    scene.world.restart(scene.controller)
+    expect(KEYS.map((key) => scene.sendAndWait('c4', 'get', key).value)).toEqual(KEYS.map((key) => `of ${key}`))
+    expect(scene.map.parts).toEqual(before.parts)
+    expect(scene.map.groups).toEqual(before.groups)
+    expect(scene.map.version).toBeGreaterThan(before.version)
+    expect(scene.sendAndWait('c4', 'put', 'new', '1').outcome).toBe('ok')
+    expect(scene.sendAndWait('c1', 'get', 'new').value).toBe('1')
+  })
+
+  test.each([
+    ['part-freeze', false],
+    ['part-freeze', true],
+    ['part-take', true],
+    ['part-give', false],
+    ['part-give', true],
+    ['part-drop', false],
+    ['part-drop', true],
+  ])('a move that was at %s is ended (that order arrived: %s)', (step, arrives) => {
+    const scene = new ShardScene(2, { settings: { placement } })
+    // Three pieces. The last one is so short that it is seen on its way: the controller dies there.
+    const long = 'x'.repeat(25_000)
+    expect(scene.sendAndWait('c1', 'put', KEY, long).outcome).toBe('ok')
+    const { part, other } = scene.locate()
+    scene.send('c2', 'move', part, other, { timeoutMs: 1_000 })
+    dieAt(scene, step, arrives)
+    wipe(scene)
+    scene.world.restart(scene.controller)
+    mustBeWhole(scene, part, long)
+  })
+})
+
+test('until a group that is dead comes back there is no map, who orders something hears why, and clients with a map go on', async () => {
+  const scene = new ShardScene(3, { nodes: nodeIds(9) })
+  scene.sendAndWait('c1', 'put', KEY, 'Oslo')
+  const { part, group, other } = scene.locate()
+  scene.sendAndWait('c1', 'move', part, other)
+  scene.sendAndWait('c1', 'get', KEY)
+  for (const node of scene.nodesOf(group)) scene.world.crash(node, false)
+  wipe(scene)
+  scene.world.restart(scene.controller)
+  scene.advance(12_000)
+  expect([scene.map.version, waitsFor(scene)]).toEqual([0, [group]])
+  const isWhole = (): boolean | undefined => sharded.hasRecoveredFromDiskLoss?.(scene.controller.inspect({ what: 'status' }))
+  expect(isWhole()).toBe(false)
+  expect(scene.sendAndWait('c1', 'append', KEY, ';Voss').outcome).toBe('ok')
+  expect(scene.sendAndWait('c4', 'get', KEY, null, { timeoutMs: 1_000 })).toMatchObject({ outcome: 'fail', code: 'no-map' })
+  const { outcome, code, why } = scene.sendAndWait('c2', 'move', part, group, { timeoutMs: 1_000 })
+  expect([outcome, code, why]).toEqual([
+    'info',
+    'no-map',
+    `the controller lost its map, and waits for an answer of ${group}: it asks each group what it has; it may still happen`,
+  ])
+  const port = { settings: {}, inspect: async () => scene.controller.inspect({ what: 'status' }) } as unknown as ClusterInspector
+  for (const name of ['shards', 'where']) {
+    const answer = await commands.find((one) => one.name === name)?.run(port, { K: KEY })
+    expect(answer).toMatchObject({ ok: false, code: 'no-map', why: expect.stringContaining(`an answer of ${group}:`) })
+  }
+  for (const node of scene.nodesOf(group)) scene.world.restart(node)
+  mustBeWhole(scene, part, 'Oslo;Voss')
+  expect(waitsFor(scene)).toEqual([])
+  expect(isWhole()).toBe(true)
+})
+
+test.each([
+  ['part-claim', false],
+  ['part-claim', true],
+  ['part-thaw', false],
+  ['part-drop', false],
+  ['part-drop', true],
+])('it may die again at its %s, and lose its disk again (the new group had all of the part: %s)', (step, hadAll) => {
+  for (const arrives of [false, true]) {
+    const scene = new ShardScene(4)
+    const long = 'x'.repeat(25_000)
+    scene.sendAndWait('c1', 'put', KEY, long)
+    const { part, other } = scene.locate()
+    scene.send('c2', 'move', part, other, { timeoutMs: 1_000 })
+    dieAt(scene, 'part-give', hadAll)
+    wipe(scene)
+    scene.world.restart(scene.controller)
+    dieAt(scene, step, arrives)
+    if (arrives) wipe(scene)
+    scene.world.restart(scene.controller)
+    mustBeWhole(scene, part, long)
+    const { version } = scene.map
+    wipe(scene)
+    scene.world.restart(scene.controller)
+    scene.until('there is a map again', () => scene.map.version > 0)
+    expect(scene.map.version).toBeGreaterThan(version)
+  }
+})
+
+test('a first map of which one group has not heard is finished', () => {
+  const scene = new ShardScene(5)
+  const members = scene.nodesOf('g2').map(({ id }) => id)
+  scene.cut(['v0'], members)
+  scene.until('one group has its parts', () => scene.isOpen('g1', 'p0'))
+  wipe(scene)
+  scene.world.network.heal()
+  scene.world.restart(scene.controller)
+  for (const key of KEYS) expect(scene.sendAndWait('c1', 'put', key, key).outcome).toBe('ok')
+  expect(scene.map.parts).toHaveLength(64)
+})
+
+describe('a part that is cut', () => {
+  test.each([false, true])('is whole, or both halves are there (the order arrived: %s)', (arrives) => {
+    const scene = new ShardScene(6, { settings: { placement: 'range' } })
+    for (const key of ['anna', 'avi']) scene.sendAndWait('c1', 'put', key, key)
+    const slow = scene.send('c2', 'split', 'p0', 'ar')
+    dieAt(scene, 'part-split', arrives)
+    wipe(scene)
+    scene.world.restart(scene.controller)
+    scene.until('the client has its answer', () => scene.hasResult(slow))
+    // Where it was done nobody knows that any more. It must not be called refused.
+    expect(scene.resultOf(slow)).toMatchObject(arrives ? { outcome: 'info', code: 'map-lost' } : { outcome: 'ok' })
+    expect(scene.map.parts).toHaveLength(27)
+    for (const part of ['p0', 'p26']) expect(scene.sendAndWait('c3', 'move', part, 'g2').outcome).toBe('ok')
+    expect(['anna', 'avi'].map((key) => scene.sendAndWait('c4', 'get', key).value)).toEqual(['anna', 'avi'])
+  })
+
+  test('stays joined after a merge', () => {
+    const scene = new ShardScene(7, { settings: { placement: 'slots' } })
+    for (const key of KEYS) scene.sendAndWait('c1', 'put', key, key)
+    expect(scene.sendAndWait('c2', 'merge', 'p0', 'p1').outcome).toBe('ok')
+    const { parts } = scene.map
+    wipe(scene)
+    scene.world.restart(scene.controller)
+    expect(KEYS.map((key) => scene.sendAndWait('c4', 'get', key).value)).toEqual(KEYS)
+    expect(scene.map.parts).toEqual(parts)
+  })
+})
+
+test('an order from before, which comes late, changes nothing', () => {
+  const scene = new ShardScene(8)
+  const { world } = scene
+  scene.sendAndWait('c1', 'put', KEY, 'Oslo')
+  const { part, group, other } = scene.locate()
+  const late: (readonly [EndpointId, EndpointId, Uint8Array])[] = []
+  const pass = world.transmit.bind(world)
+  world.transmit = (from, to, bytes) => {
+    const isDrop = from === 'v0' && [...messagesIn(bytes)].some((message) => (message as { f?: string }).f === 'part-drop')
+    if (isDrop) late.push([from, to, bytes])
+    else pass(from, to, bytes)
+  }
+  scene.send('c2', 'move', part, other, { timeoutMs: 500 })
+  scene.until('it is on its way', () => late.length > 0)
+  wipe(scene)
+  world.transmit = pass
+  world.restart(scene.controller)
+  scene.until('there is a map', () => scene.map.version > 0)
+  expect(scene.sendAndWait('c3', 'move', part, group).outcome).toBe('ok')
+  for (const [from, to, bytes] of late) pass(from, to, bytes)
+  scene.advance(1_000)
+  mustBeWhole(scene, part, 'Oslo')
+})
+
+test('a table keeps its rows', () => {
+  const scene = new ShardScene(9, { settings: { 'cut-users': 'account' } })
+  const insert = (row: string) => scene.sendAndWait('c1', 'insert', 'users', row)
+  const first = insert('103 Lebron James "Los Angeles" USA Premium 1984-12-30')
+  expect(first.outcome, first.why).toBe('ok')
+  const before = scene.sendAndWait('c2', 'table', 'users')
+  for (const { id, group } of scene.map.parts.slice(0, 3)) scene.sendAndWait('c3', 'move', id, group === 'g1' ? 'g2' : 'g1')
+  wipe(scene)
+  scene.world.restart(scene.controller)
+  expect(scene.sendAndWait('c4', 'table', 'users').value).toEqual(before.value)
+})
+
+describe('three controllers', () => {
+  test.each([1, 2, 3, 4, 5])('that all lost their disks begin anew, and ask the groups (seed %i)', (seed) => {
+    const scene = new ShardScene(seed, { settings: { controller: 'raft', placement: seed % 2 === 0 ? 'directory' : 'slots' } })
+    const { world } = scene
+    scene.sendAndWait('c1', 'put', KEY, 'Oslo')
+    const { part, other } = scene.locate()
+    expect(scene.sendAndWait('c2', 'move', part, other).outcome).toBe('ok')
+    for (const helper of world.helpers) {
+      world.crash(helper, false)
+      world.wipe(helper)
+    }
+    for (const helper of world.helpers) {
+      world.restart(helper)
+      scene.advance(seed * 100)
+    }
+    mustBeWhole(scene, part, 'Oslo')
+    const { version } = scene.map
+    // What they decided since is on their disks: after a restart of all they go on with it.
+    for (const helper of world.helpers) world.crash(helper, true)
+    for (const helper of world.helpers) world.restart(helper)
+    scene.until('they know the map', () => scene.map.version > 0)
+    expect(scene.sendAndWait('c3', 'move', part, scene.locate().other).outcome).toBe('ok')
+    expect(scene.map.version).toBe(version + 1)
+  })
+
+  test('that have just begun anew, and of which two restart before anything is decided, go on', () => {
+    for (const seed of [1, 2, 3, 4, 5, 6]) {
+      const scene = new ShardScene(seed, { settings: { controller: 'raft' } })
+      const { world } = scene
+      scene.sendAndWait('c1', 'put', KEY, 'Oslo')
+      const { part } = scene.locate()
+      for (const helper of world.helpers) {
+        world.crash(helper, false)
+        world.wipe(helper)
+      }
+      for (const helper of world.helpers) world.restart(helper)
+      scene.advance(150 + seed * 50)
+      for (const helper of world.helpers.slice(0, 2)) {
+        world.crash(helper, true)
+        world.restart(helper)
+      }
+      mustBeWhole(scene, part, 'Oslo')
+    }
+  })
+
+  test('that are cut off while they ask leave the groups to the one that leads by then', () => {
+    const scene = new ShardScene(7, { settings: { controller: 'raft' } })
+    const { world } = scene
+    const ids = world.helpers.map(({ id }) => id)
+    scene.sendAndWait('c1', 'put', KEY, 'Oslo')
+    const { part, group } = scene.locate()
+    // No map can be made: one group does not hear the question.
+    const silent = scene.nodesOf(group).map(({ id }) => id)
+    scene.cut(ids, silent)
+    for (const helper of world.helpers) {
+      world.crash(helper, false)
+      world.wipe(helper)
+      world.restart(helper)
+    }
+    const asking = (): readonly EndpointId[] =>
+      world.helpers.flatMap((one) => ((asShardControllerStatus(one.inspect({ what: 'status' }))?.waitsFor.length ?? 0) > 0 ? [one.id] : []))
+    scene.until('one of them asks', () => asking().length > 0)
+    const [old = ''] = asking()
+    scene.cut(
+      [old],
+      ids.filter((id) => id !== old),
+    )
+    scene.until('another one asks, too', () => asking().some((id) => id !== old))
+    for (const node of silent)
+      for (const id of ids)
+        for (const [a, b] of [
+          [id, node],
+          [node, id],
+        ] as const)
+          world.network.join(a, b)
+    scene.advance(3_000)
+    world.network.heal()
+    scene.advance(3_000)
+    mustBeWhole(scene, part, 'Oslo')
+  })
+
+  test('of which one or two lost their disks do not begin anew: the third one may know more', () => {
+    const scene = new ShardScene(6, { settings: { controller: 'raft' } })
+    const { world } = scene
+    scene.sendAndWait('c1', 'put', KEY, 'Oslo')
+    const [first, second, third] = world.helpers
+    const before = scene.map.version
+    const { part } = scene.locate()
+    for (const helper of [second, third]) {
+      if (helper === undefined) continue
+      world.crash(helper, false)
+      world.wipe(helper)
+      world.restart(helper)
+    }
+    scene.advance(5_000)
+    expect(world.helpers.map((one) => asShardControllerStatus(one.inspect({ what: 'status' }))?.role)).not.toContain('controller')
+    // Until that one is lost as well.
+    if (first !== undefined) {
+      world.crash(first, false)
+      world.wipe(first)
+      world.restart(first)
+    }
+    mustBeWhole(scene, part, 'Oslo')
+    expect(scene.map.version).toBeGreaterThan(before)
+  })
+})

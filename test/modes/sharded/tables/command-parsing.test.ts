@@ -1,0 +1,34 @@
+/** From the line that somebody types to the words that the table reads. */
+import { expect, test } from 'vitest'
+import { parseLine } from '../../../../src/lab/language/parser/command-parser.ts'
+import { sharded } from '../../../../src/modes/sharded/mode.ts'
+import { formatFieldValue, parseRowFields } from '../../../../src/modes/sharded/tables/rows/field-syntax.ts'
+
+function typed(line: string): unknown {
+  const result = parseLine(line, { mode: sharded })
+  return result.ok ? result.command : result.error.message
+}
+
+test('names that are no option of the command are columns, and quotes stay', () => {
+  expect(typed('select users city="Tel Aviv" show=fname,lname timeout=1s as=c2')).toMatchObject({
+    name: 'mode-data',
+    word: 'select',
+    key: 'users',
+    value: 'city="Tel Aviv" show=fname,lname',
+    options: { as: 'c2', timeoutMs: 1000 },
+  })
+  expect(typed('insert users user_id=7 fname="null" lname=null')).toMatchObject({ value: 'user_id=7 fname="null" lname=null' })
+  expect(typed('select users')).toMatchObject({ value: '' })
+  expect(typed('insert users 7 $old')).toBe('$old is a variable, not a value; as a text: "$old"')
+  expect(typed('insert users 7 a|b')).toBe('unexpected |; a text that holds it needs quotes')
+})
+
+test('a text comes out of the words as it went in', () => {
+  const values = ['Oslo', 'Tel Aviv', 'null', null, '', 'a"b', 'a=b', 'a\\b', 'line\nline', 'ş 日本', '"', '{"a":1}']
+  expect(parseRowFields(values.map(formatFieldValue).join(' ')).map(({ value }) => value)).toEqual(values)
+  expect(parseRowFields(values.map((value) => `c_1=${formatFieldValue(value)}`).join('  '))).toEqual(
+    values.map((value) => ({ name: 'c_1', value })),
+  )
+  // What nobody closes is text as well, and the reader comes to an end.
+  expect(parseRowFields('a "b c').map(({ value }) => value)).toEqual(['a', '"', 'b', 'c'])
+})

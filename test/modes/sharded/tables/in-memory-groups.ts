@@ -1,0 +1,91 @@
+/** Two groups in memory, and operations on tables that run against them: who is asked and what is stored, without network and time. */
+
+import { KvStore } from '../../../../src/models/kv-store.ts'
+import type { StoreCommand, StoreResponse } from '../../../../src/models/state-machine.ts'
+import type { ShardStateMachine } from '../../../../src/modes/sharded/group/shard-state-machine.ts'
+import { STATEMENT_RUNNERS } from '../../../../src/modes/sharded/tables/commands.ts'
+import { FragmentScanner } from '../../../../src/modes/sharded/tables/fragment-scanner.ts'
+import { shardNumberInKey } from '../../../../src/modes/sharded/tables/rows/row-keys.ts'
+import { builtInTable } from '../../../../src/modes/sharded/tables/schema/built-in-tables.ts'
+import { parseTableDefinitions } from '../../../../src/modes/sharded/tables/schema/definition-parser.ts'
+import { buildTable, type TableFragment, type TableOperation } from '../../../../src/modes/sharded/tables/schema/table-schema.ts'
+import type {
+  FragmentRequest,
+  StatementContext,
+  StatementResult,
+  StatementRun,
+} from '../../../../src/modes/sharded/tables/statements/statement-steps.ts'
+
+/** Has every part. */
+const OWNER = { interceptRead: () => null, intercept: () => null } as unknown as ShardStateMachine
+
+export class Groups {
+  readonly #keys = { g1: new KvStore(), g2: new KvStore() }
+  readonly #scene: StatementContext
+  /** Groups that do not answer. */
+  readonly silent = new Set<string>()
+  /** Every question, as `g1 cas`. */
+  readonly asked: string[] = []
+
+  /** `cut`: a word for a table that is always there, or a whole definition. */
+  constructor(name: string, cut: string, bug = 'none') {
+    const declared = parseTableDefinitions(cut)
+    const definition = typeof declared === 'string' ? builtInTable(name, cut) : declared.find((one) => one.name === name)
+    if (definition === null || definition === undefined) throw new RangeError(`${name} cannot be cut by ${cut}`)
+    this.#scene = { table: buildTable(definition, 'slots'), bug, shardOf: (fragment) => ({ id: fragment.part, group: groupOf(fragment) }) }
+  }
+
+  /** For tests that carry the questions themselves, with `answer`. */
+  begin(f: TableOperation, text = ''): StatementRun {
+    return STATEMENT_RUNNERS[f](this.#scene, text)
+  }
+
+  /** Writes a record directly, as an earlier version may have left it. */
+  store(key: string, text: string): void {
+    this.#keys[groupOf({ part: `p${shardNumberInKey(key)}` })].insertRows([[key, text]])
+  }
+
+  run(f: TableOperation, text = ''): StatementResult {
+    const work = this.begin(f, text)
+    let step = work.next([])
+    while (step.done !== true) step = work.next(step.value.map((ask) => this.answer(ask)))
+    return step.value
+  }
+
+  /** What the user reads. */
+  say(f: TableOperation, text = ''): string {
+    const { outcome, code, why, value } = this.run(f, text)
+    return outcome === 'ok' ? String(value) : `${outcome === 'fail' ? 'fail' : 'unknown'} ${code}: ${why}`
+  }
+
+  answer({ fragment, f, key, value }: FragmentRequest): StatementResult {
+    const group = groupOf(fragment)
+    this.asked.push(`${group} ${f}`)
+    if (this.silent.has(group)) return { outcome: f === 'get' ? 'fail' : 'info', code: 'timeout', why: 'no answer in time' }
+    const keys = this.#keys[group]
+    const change: StoreCommand = { client: 'c1', session: 1, f, key, value, atMs: 0 }
+    const told: StoreResponse = f === 'get' ? (new FragmentScanner(OWNER, keys).interceptRead(key) ?? keys.read(key)) : keys.apply(change)
+    if (told.status === 'ok') return { outcome: 'ok', value: told.value }
+    return { outcome: 'fail', code: told.status, why: told.why ?? told.status, was: told.value }
+  }
+}
+
+/** As in a new cluster of two groups. */
+function groupOf({ part }: Pick<TableFragment, 'part'>): 'g1' | 'g2' {
+  return Number(part.slice(1)) < 32 ? 'g1' : 'g2'
+}
+
+/** The four rows of the lecture. */
+export const USERS = [
+  '101 Rubi Boim "Tel Aviv" Israel Normal null',
+  '102 Tova Milo "Tel Aviv" Israel Premium null',
+  '103 Lebron James "Los Angeles" USA Premium 1984-12-30',
+  '104 Michael Jordan Chicago USA Normal 1963-02-17',
+] as const
+
+export function usersCutBy(cut: string, bug = 'none'): Groups {
+  const groups = new Groups('users', cut, bug)
+  for (const row of USERS) groups.run('insert', row)
+  groups.asked.length = 0
+  return groups
+}

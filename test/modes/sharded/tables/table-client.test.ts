@@ -1,0 +1,76 @@
+/** Tables on two simulated groups, with what faults do to the client that asks. */
+import { expect, test } from 'vitest'
+import { ShardScene } from '../../../../src/modes/sharded/sim/directed/shard-scene.ts'
+import type { EndpointId } from '../../../../src/protocol/machine.ts'
+import { USERS } from './in-memory-groups.ts'
+
+function say(scene: ShardScene, client: EndpointId, f: string, value: string | null, key = 'users'): string {
+  const { outcome, code, why, value: answer } = scene.sendAndWait(client, f, key, value)
+  return outcome === 'ok' ? String(answer) : `${outcome} ${code}: ${why}`
+}
+
+function sceneWith(cut: string): ShardScene {
+  const scene = new ShardScene(1, { settings: { 'cut-users': cut } })
+  for (const row of USERS) expect(say(scene, 'c1', 'insert', row)).toMatch(/^ok, asked \d of 2$/)
+  return scene
+}
+
+test('a client that is cut off from one group writes half a row, and reads half of each', () => {
+  const scene = sceneWith('columns')
+  for (const { id } of scene.nodesOf('g2')) scene.world.network.cut('c1', id)
+  expect(say(scene, 'c1', 'insert', '105 Ann Lee Haifa Israel Normal null')).toMatch(
+    /^info half-row: g1 has its part of the row; g2: no answer in time/,
+  )
+  expect(say(scene, 'c1', 'select', 'user_id=101 show=fname,city')).toBe(
+    'info partial: g2 did not answer, so this is not all; what came: Rubi ? (asked 2 of 2)',
+  )
+  expect(say(scene, 'c2', 'select', 'show=fname,city').split('\n')).toContain('Ann      ?')
+})
+
+test('a client that cannot reach the new place of a row leaves the row where it is', () => {
+  const scene = sceneWith('account')
+  for (const { id } of scene.nodesOf('g2')) scene.world.network.cut('c1', id)
+  expect(say(scene, 'c1', 'update', '101 account=Premium')).toMatch(/^(fail|info) timeout/)
+  expect(say(scene, 'c2', 'select', 'user_id=101 show=account')).toBe('account\nNormal\nasked 2 of 2')
+})
+
+test('a fragment that moves to another group takes its rows along', () => {
+  const scene = sceneWith('account')
+  scene.sendAndWait('c3', 'move', 'p16', 'g2')
+  expect(say(scene, 'c1', 'select', 'account=Normal show=fname')).toBe('fname\nRubi\nMichael\nasked 1 of 1')
+})
+
+test('a table names the part where a fragment lies now, also once parts were joined', () => {
+  const scene = sceneWith('account')
+  expect(scene.sendAndWait('c3', 'merge', 'p15', 'p16').outcome).toBe('ok')
+  expect(say(scene, 'c3', 'table', '').split('\n')[1]).toMatch(/^Normal +p15 +g1 /)
+  expect(scene.sendAndWait('c3', 'move', 'p15', 'g2').outcome).toBe('ok')
+})
+
+test('without a map nothing is asked, and a silent group is no part on its way', () => {
+  const scene = sceneWith('account')
+  scene.world.crash(scene.controller, false)
+  expect(say(scene, 'c4', 'select', '')).toBe('fail no-map: this client has no map, and no controller answers')
+  for (const node of scene.nodesOf('g1')) scene.world.crash(node, false)
+  expect(say(scene, 'c1', 'get', null, 'users@p16/101')).toBe('fail timeout: no answer in time')
+})
+
+test('the keys of rows can be read and not written, and keys that only look like them are ordinary', () => {
+  const scene = sceneWith('account')
+  const row = 'fname=Rubi lname=Boim city="Tel Aviv" country=Israel account=Premium birthdate=null'
+  expect(say(scene, 'c1', 'update', '101 account=Premium')).toMatch(/^ok, moved/)
+  expect([say(scene, 'c1', 'get', null, 'users@p48/101'), say(scene, 'c1', 'get', null, 'users@p16/101')]).toEqual([row, 'null'])
+  expect(say(scene, 'c1', 'get', null, 'users@p16/')).toMatch(/^104 fname=Michael [^\n]*$/)
+  for (const [f, value] of [
+    ['put', 'x'],
+    ['append', 'x'],
+    ['add', '1'],
+    ['del', null],
+  ] as const)
+    expect(say(scene, 'c1', f, value, 'users@p48/101')).toMatch(/^fail refused: users@p48\/101 belongs to the table users/)
+  expect(say(scene, 'c1', 'get', null, 'bob@p1/')).toMatch(/^fail refused: a key like bob@p1\/ is reserved/)
+  for (const key of ['bob@p1/x', 'users@p1/101', 'users']) {
+    expect(scene.sendAndWait('c1', 'put', key, 'a\n{"version":1}').outcome).toBe('ok')
+    expect(say(scene, 'c1', 'get', null, key)).toBe('a\n{"version":1}')
+  }
+})

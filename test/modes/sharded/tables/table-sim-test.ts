@@ -1,0 +1,133 @@
+/** Three clients write to a few rows of a table on a simulated cluster while links are slow, servers die and parts move. Then torn rows are repaired. */
+
+import { sharded } from '../../../../src/modes/sharded/mode.ts'
+import { GroupRaftInvariants } from '../../../../src/modes/sharded/sim/invariants/group-raft-invariants.ts'
+import { isTableOperation } from '../../../../src/modes/sharded/tables/schema/table-schema.ts'
+import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
+import type { EndpointId, OperationResult } from '../../../../src/protocol/machine.ts'
+import { type Random, seededRandom } from '../../../../src/protocol/random.ts'
+import { MS, SECOND } from '../../../../src/protocol/time.ts'
+import { createFaultFreeWorld } from '../../../../src/sim/directed/fault-free-world.ts'
+import type { SimEndpoint } from '../../../../src/sim/world/endpoint.ts'
+import { FAULT_FREE_NETWORK } from '../../../../src/sim/world/network.ts'
+import type { World } from '../../../../src/sim/world/world.ts'
+import { TableHistory } from './table-history.ts'
+
+const FIRST_KEY = 101
+const PATIENT_US = 8 * SECOND
+/** Enough for the steps of different clients to overtake each other. */
+const JITTER_US = 10 * MS
+
+export interface TrialOptions {
+  readonly cut: string
+  readonly timeoutUs?: number
+  readonly turns?: number
+}
+
+export class ClusterTrial {
+  readonly #random: Random
+  readonly #world: World
+  readonly #timeoutUs: number
+  readonly #history = new TableHistory()
+  readonly #open = new Map<EndpointId, { readonly id: number; hear(result: OperationResult): void }>()
+  #asked = 0
+  #nextKey = FIRST_KEY
+  /** Writes whose outcome is unknown, in the order of their answers. */
+  readonly unknown: (readonly [f: string, text: string])[] = []
+
+  constructor(seed: number, { cut, timeoutUs = PATIENT_US, turns = 60 }: TrialOptions) {
+    this.#random = seededRandom(`tables/${seed}`)
+    this.#timeoutUs = timeoutUs
+    const settings = { 'cut-users': cut, placement: this.#random.pick(['slots', 'mod', 'hash-range', 'range']) }
+    const monitor = (ids: readonly EndpointId[]): GroupRaftInvariants => new GroupRaftInvariants(ids)
+    const onResult = (client: EndpointId, result: OperationResult): void => this.#hear(client, result)
+    const network = { ...FAULT_FREE_NETWORK, jitterUs: JITTER_US }
+    this.#world = createFaultFreeWorld({
+      mode: sharded,
+      seed,
+      bug: 'none',
+      nodes: nodeIds(6),
+      settings,
+      network,
+      createChecker: monitor,
+      onResult,
+    })
+    this.#alone('insert', this.#newRow())
+    this.#run(turns)
+  }
+
+  /** The documented repair: each write whose outcome is unknown, once more. */
+  repair(): this {
+    for (const [f, text] of this.unknown.splice(0)) this.#alone(f, text)
+    return this
+  }
+
+  verdict(): string {
+    this.#alone('table', '')
+    return this.#history.verdict()
+  }
+
+  #run(turns: number): void {
+    let dead: SimEndpoint | null = null
+    for (let turn = 0; turn < turns; turn++) {
+      for (const client of ['c1', 'c2', 'c3']) if (!this.#open.has(client)) this.#write(client)
+      if (this.#random.between(0, 9) === 0 && !this.#open.has('c4'))
+        this.#ask('c4', 'move', this.#random.pick(['p0', 'p3', 'p16', 'p48', 'p63']), this.#random.pick(['g1', 'g2']))
+      if (dead !== null && this.#random.between(0, 3) === 0) {
+        this.#world.restart(dead)
+        dead = null
+      } else if (dead === null && this.#random.between(0, 19) === 0) {
+        dead = this.#random.pick(this.#world.nodes)
+        this.#world.crash(dead, false)
+      }
+      this.#world.runUntil(this.#world.now() + this.#random.between(1, 150) * MS)
+    }
+    if (dead !== null) this.#world.restart(dead)
+    this.#untilAnswered()
+  }
+
+  /** Each key once: one that is inserted twice may be in two fragments. */
+  #newRow(): string {
+    const pick = (...texts: string[]): string => this.#random.pick(texts)
+    return `${this.#nextKey++} Ann Lee Haifa Israel ${pick('Normal', 'Premium')} ${pick('null', '1960-01-01', '1980-01-01')}`
+  }
+
+  /** Updates go to the two newest rows, so that they meet. Values are unique, so that a lost one shows. */
+  #write(client: EndpointId): void {
+    const pick = (...texts: string[]): string => this.#random.pick(texts)
+    const key = Math.max(FIRST_KEY, this.#nextKey - this.#random.between(1, 2))
+    const change = `${pick('fname', 'lname', 'city', 'country')}=v${this.#asked}`
+    const move = `account=${pick('Normal', 'Premium')} birthdate=${pick('null', '1960-01-01', '1980-01-01')}`
+    const draw = this.#random.between(0, 11)
+    if (draw === 0) this.#ask(client, 'insert', 'users', this.#newRow())
+    else if (draw < 3) this.#ask(client, 'select', 'users', pick('', 'city=Haifa', 'account=Premium show=fname', `user_id=${key}`))
+    else this.#ask(client, 'update', 'users', `${key} ${pick(change, change, move, `${change} ${move}`)}`)
+  }
+
+  #alone(f: string, text: string): void {
+    this.#ask('c5', f, 'users', text, PATIENT_US)
+    this.#untilAnswered()
+  }
+
+  #ask(client: EndpointId, f: string, key: string, value: string, timeoutUs = this.#timeoutUs): void {
+    const id = ++this.#asked
+    const record = isTableOperation(f) ? this.#history.invoke(f, value) : null
+    const hear = (result: OperationResult): void => {
+      record?.(result)
+      if (result.outcome === 'info' && (f === 'insert' || f === 'update')) this.unknown.push([f, value])
+    }
+    this.#open.set(client, { id, hear })
+    this.#world.invoke(client, { id, f, key, value, timeoutUs })
+  }
+
+  #hear(client: EndpointId, result: OperationResult): void {
+    const asked = this.#open.get(client)
+    if (asked?.id !== result.id) throw new Error(`${client} was answered what it did not ask`)
+    this.#open.delete(client)
+    asked.hear(result)
+  }
+
+  #untilAnswered(): void {
+    if (!this.#world.runUntil(this.#world.now() + 60 * SECOND, () => this.#open.size === 0)) throw new Error('a client waits for ever')
+  }
+}

@@ -1,0 +1,190 @@
+/** Tables of one's own: from the text of the setting to rows in two groups. */
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { sharded } from '../../../../src/modes/sharded/mode.ts'
+import { PLACEMENTS } from '../../../../src/modes/sharded/shard-map/placement.ts'
+import { decodePrimaryKey, encodePrimaryKey } from '../../../../src/modes/sharded/tables/rows/row-keys.ts'
+import { parseTableDefinitions } from '../../../../src/modes/sharded/tables/schema/definition-parser.ts'
+import { buildTable, fragmentAccepts, type TableDefinition } from '../../../../src/modes/sharded/tables/schema/table-schema.ts'
+import { Groups } from './in-memory-groups.ts'
+
+const ORDERS = 'orders: region number=number customer total=number, key region number, rows region: Europe "Middle East" | Asia'
+
+describe('what is wrong with a definition is said in a sentence', () => {
+  test.each([
+    ['orders', 'a table begins with its name and a colon, like orders: id=number region city, rows region: Europe | Asia'],
+    ['Orders: a b, columns', 'a table has a name in small letters, like orders, not Orders'],
+    ['orders: id', 'orders: a table has two columns or more'],
+    ['orders: id id, columns', 'orders: the column id is there twice'],
+    ['orders: id=whole city, columns', 'orders: id is text, number, date, not whole'],
+    ['orders: id show, columns', 'orders: a column cannot be called show, since commands have an option of that name'],
+    ['orders: id city', 'orders: say how it is cut: either rows with a column and its values, or columns, like rows region: Europe | Asia'],
+    ['orders: id city, rows town: Oslo', 'orders: there is no column town'],
+    ['orders: id city, rows city', 'orders: after rows city come a colon and its values, like rows region: Europe | Asia'],
+    ['orders: id city, rows city: Oslo | null', 'orders: null has a place of its own already; leave it out'],
+    ['orders: id=number city, rows id: 1..9 | 5..', 'orders: id 1..9 and 5.. have values in common'],
+    ['orders: id=number city, rows id: 9..1', 'orders: 9..1 holds nothing: the lower end comes first'],
+    ['orders: id=number city, rows id: few', 'orders: id is a whole number like 101, not few'],
+    ['orders: id city total, columns city', 'orders: no fragment has the column total'],
+    ['orders: id city, columns id city', 'orders: id belongs to the key, which stands in every fragment; leave it out'],
+    ['orders: id city, key id town, columns', 'orders: there is no column town'],
+    ['orders: id city, cut columns', 'orders: after a comma comes key, rows or columns, not cut'],
+    ['orders: id city, columns; orders: id city, columns', 'orders is there twice'],
+    ['orders: id city, rows city: "Oslo', 'a quote is never closed'],
+  ])('%s', (text, why) => {
+    expect(parseTableDefinitions(text)).toBe(why)
+  })
+})
+
+const NAMES = fc.uniqueArray(fc.stringMatching(/^[a-z][a-z0-9_]{0,6}$/), { minLength: 2, maxLength: 8 }).filter((names) => {
+  return !names.some((name) => ['show', 'as', 'via', 'timeout'].includes(name))
+})
+const VALUES = fc.uniqueArray(
+  fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }).map((value) => value.normalize('NFC')),
+  { minLength: 2, maxLength: 6 },
+)
+
+test('a definition comes out as it went in, whatever its values are', () => {
+  fc.assert(
+    fc.property(NAMES, VALUES, fc.nat(), (names, values, at) => {
+      const column = names[at % names.length] ?? ''
+      const text = `t: ${names.join(' ')}, rows ${column}: ${values.map((value) => JSON.stringify(value)).join(' | ')}`
+      const [table] = parseTableDefinitions(text) as readonly TableDefinition[]
+      expect(table).toMatchObject({ name: 't', key: [names[0]], told: text, cut: { by: 'rows', column } })
+      const { fragments } = buildTable(table as TableDefinition, 'slots')
+      // Each value has one place, and so has null where the column may be null.
+      for (const value of [...values, ...(column === names[0] ? [] : [null])])
+        expect(fragments.filter((fragment) => fragmentAccepts(fragment, value))).toHaveLength(1)
+    }),
+    { seed: 1, numRuns: 200 },
+  )
+})
+
+test('any text is a table, or a sentence on one line', () => {
+  const words = fc.constantFrom(
+    't',
+    'a',
+    'b',
+    'key',
+    'rows',
+    'columns',
+    ':',
+    ',',
+    '|',
+    ';',
+    '=',
+    '"',
+    '\\',
+    '..',
+    '1..2',
+    'number',
+    'null',
+    ' ',
+    '\n',
+  )
+  fc.assert(
+    fc.property(
+      fc.oneof(
+        fc.string(),
+        fc.array(words, { maxLength: 24 }).map((all) => all.join(' ')),
+      ),
+      (text) => {
+        const read = parseTableDefinitions(text)
+        if (typeof read === 'string') expect(read).toMatch(/^\S.{3,}$/su)
+        else for (const table of read) expect(parseTableDefinitions(table.told)).toEqual([table])
+      },
+    ),
+    { seed: 2, numRuns: 1_000 },
+  )
+})
+
+test('the key of a row is one text, and comes out of it', () => {
+  fc.assert(
+    fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1, maxLength: 4 }), (values) => {
+      expect(decodePrimaryKey(encodePrimaryKey(values))).toEqual(values)
+      expect(encodePrimaryKey(values)).not.toContain('/')
+    }),
+    { seed: 3 },
+  )
+})
+
+describe('a table with a key of two columns', () => {
+  const filled = (): Groups => {
+    const orders = new Groups('orders', ORDERS)
+    expect(orders.say('insert', 'Europe 7 Ada 30')).toBe('ok, asked 1 of 2')
+    expect(orders.say('insert', 'Asia 7 Bo 5')).toBe('ok, asked 1 of 2')
+    expect(orders.say('insert', 'region="Middle East" number=12 customer=Cy')).toBe('ok, asked 1 of 2')
+    orders.asked.length = 0
+    return orders
+  }
+
+  test('cut by rows of a column in the key, a question for one row asks one group', () => {
+    const orders = filled()
+    expect(orders.say('select', 'region=Europe number=7 show=customer')).toBe('customer\nAda\nasked 1 of 2')
+    expect(orders.say('select', 'number=7 show=region,customer')).toBe('region  customer\nAsia    Bo\nEurope  Ada\nasked 2 of 2')
+    expect(orders.say('update', 'Europe 7 total=31')).toBe('ok, asked 1 of 2')
+    expect(orders.say('select', 'region=Europe number=7 show=total')).toBe('total\n31\nasked 1 of 2')
+    expect(orders.say('table')).toBe(
+      'orders is cut by region\nEurope "Middle East"  p16  g1  2 rows: Europe,7 "Middle East,12"\nAsia                  p48  g2  1 row: Asia,7\nasked 2 of 2',
+    )
+  })
+
+  test('what cannot be changes nothing', () => {
+    const orders = filled()
+    expect(orders.say('insert', 'Europe null Ada 30')).toBe('fail no-key: a row of orders needs its key, region and number')
+    expect(orders.say('insert', 'Europe 7 Eve 1')).toBe('fail exists: orders has a row Europe,7 already; it stays as it is')
+    expect(orders.say('insert', 'Africa 7 Ada 30')).toBe(
+      'fail no-range: orders is cut by region, and Africa is in none of its ranges: Europe "Middle East", Asia',
+    )
+    expect(orders.say('update', 'Europe total=3')).toBe('fail malformed: which row? update orders Oslo 101 column=value')
+    expect(orders.say('update', 'Europe 7 number=3')).toBe('fail malformed: number is in the key, which does not change')
+    expect(orders.say('select', 'city=Oslo')).toBe('fail malformed: orders has no column city; it has region number customer total')
+    expect(orders.asked).toEqual(['g1 cas'])
+  })
+
+  test('cut by columns, each fragment has the whole key', () => {
+    const orders = new Groups('orders', 'orders: region number=number customer total=number, key region number, columns customer | total')
+    expect(orders.say('insert', 'Europe 7 Ada 30')).toBe('ok, asked 2 of 2')
+    expect(orders.say('select', 'total=30 show=region,number')).toBe('region  number\nEurope  7\nasked 1 of 2')
+    expect(orders.say('select', 'region=Europe number=7')).toBe(
+      'region  number  customer  total\nEurope  7       Ada       30\nasked 2 of 2',
+    )
+  })
+})
+
+test('a bound may be a day that its month lacks, and a value may not', () => {
+  const cars = new Groups('cars', 'cars: plate built=date, rows built: ..1999-02-31 | 1999-03-01..')
+  expect(cars.say('insert', 'A1 1999-02-28')).toBe('ok, asked 1 of 2')
+  expect(cars.say('insert', 'A2 1999-02-31')).toMatch(/^fail malformed/)
+})
+
+test('null has a place of its own, and several values can be in one fragment', () => {
+  const cars = new Groups('cars', 'cars: plate built=date, rows built: ..1999-12-31 | 2000-01-01..')
+  expect(cars.say('insert', 'A1 1984-12-30')).toBe('ok, asked 1 of 2')
+  expect(cars.say('insert', 'B2 null')).toBe('ok, asked 1 of 2')
+  expect(cars.say('table').split('\n').slice(1, 4)).toEqual([
+    '..1999-12-31  p16  g1  1 row: A1',
+    '2000-01-01..  p48  g2  0 rows',
+    'null          p63  g2  1 row: B2',
+  ])
+})
+
+test('no cluster begins with tables that cannot be', () => {
+  const why = (tables: string, placement = 'slots'): string | null | undefined => sharded.validateSettings?.({ tables, placement }, 6)
+  expect(why('none')).toBe(null)
+  expect(why(ORDERS)).toBe(null)
+  expect(why('users: id city, columns')).toBe('tables: there is a table users already')
+  expect(why(ORDERS, 'directory')).toMatch(/^tables: placement=directory puts each key in a part of its own/)
+  expect(why('t: id a=number, rows a: 1 | 2 | 3 | 4 | 5 | 6 | 7', 'hash-range')).toBe(
+    'tables: t has more fragments than placement=hash-range has room for',
+  )
+  for (const placement of PLACEMENTS.filter((one) => one !== 'directory' && one !== 'round-robin'))
+    expect(why(ORDERS, placement)).toBe(null)
+})
+
+test('digits with a nought in front are a text of their own', () => {
+  const [table] = parseTableDefinitions('shops: id zip, rows zip: 007 | 8 | 1..6') as readonly TableDefinition[]
+  const { fragments } = buildTable(table as TableDefinition, 'slots')
+  const names = (value: string): readonly string[] => fragments.filter((one) => fragmentAccepts(one, value)).map(({ name }) => name)
+  expect([names('007'), names('7'), names('8'), names('5')]).toEqual([['007'], [], ['8'], ['1..6']])
+})

@@ -1,0 +1,87 @@
+/** A member of a council speaks as the decider only after a majority has confirmed that it leads, in each of its terms. */
+import { expect, test } from 'vitest'
+import type { ControllerLogicFactory } from '../../../../src/modes/shared/controller/controller.ts'
+import { ReplicatedController } from '../../../../src/modes/shared/controller/replicated-controller.ts'
+import type { EndpointId, Input } from '../../../../src/protocol/machine.ts'
+import { seededRandom } from '../../../../src/protocol/random.ts'
+import { MS } from '../../../../src/protocol/time.ts'
+
+const IDS: readonly EndpointId[] = ['v0', 'v1', 'v2']
+
+/** Answers every question as the decider. */
+const echo: ControllerLogicFactory = (keeper) => ({
+  setTime: () => undefined,
+  activate: () => undefined,
+  receive: (from) => keeper.sendWhenDurable(from, { type: 'answer' }, true),
+  decide: () => undefined,
+  deadlineUs: Number.POSITIVE_INFINITY,
+  status: 'decides',
+  standbyStatus: () => null,
+  set: () => undefined,
+})
+
+/** Messages and syncs take one round of 10 ms. */
+class Council {
+  isolated: EndpointId | null = null
+  answers = 0
+  readonly #members = IDS.map((id) => {
+    const inbox: Input[] = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }]
+    return { id, inbox, records: 0, machine: new ReplicatedController({ id, helpers: IDS, random: seededRandom(id) }, echo) }
+  })
+  #nowUs = 0
+
+  /** Among those that are not isolated. */
+  get decider(): EndpointId | null {
+    return this.#members.find(({ id, machine }) => id !== this.isolated && machine.inspect({ what: 'status' }) === 'decides')?.id ?? null
+  }
+
+  ask(id: EndpointId | null): void {
+    this.#deliver('c1', id, { type: 'question' })
+    this.run(5)
+  }
+
+  run(rounds: number): void {
+    for (let round = 0; round < rounds; round++) {
+      this.#nowUs += 10 * MS
+      for (const member of this.#members) {
+        const output = member.machine.step({ nowUs: this.#nowUs, wallMs: 0, inputs: [...member.inbox.splice(0), { kind: 'tick' }] })
+        member.records += output.store.length
+        if (output.store.length > 0) member.inbox.push({ kind: 'stored', stream: 'log', upTo: member.records })
+        for (const { to, message } of [...output.send, ...output.sendAfter]) {
+          if (message.type === 'answer') this.answers++
+          else if (member.id !== this.isolated && to !== this.isolated) this.#deliver(member.id, to, message)
+        }
+      }
+    }
+  }
+
+  #deliver(from: EndpointId, to: EndpointId | null, message: unknown): void {
+    this.#members.find(({ id }) => id === to)?.inbox.push({ kind: 'message', from, message })
+  }
+}
+
+test('a member that was deposed while a confirmation was queued still asks for confirmations in its next term', () => {
+  const council = new Council()
+  council.run(100)
+  const member = council.decider
+  council.isolated = member
+  // The first question's confirmation begins, and the second one's waits behind it.
+  council.ask(member)
+  council.ask(member)
+  council.run(250)
+  for (let election = 0; election < 20 && council.decider !== member; election++) {
+    council.isolated = null
+    council.run(30)
+    council.isolated = council.decider
+    council.run(100)
+  }
+  expect(council.decider).toBe(member)
+  council.isolated = null
+  council.run(30)
+  council.ask(member)
+  expect(council.answers).toBe(1)
+
+  council.isolated = member
+  council.ask(member)
+  expect(council.answers).toBe(1)
+})

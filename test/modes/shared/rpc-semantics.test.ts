@@ -1,0 +1,87 @@
+/** What becomes of a call without an answer, under each setting of `rpc`. Names in brackets are those of tests that courses have for the same. */
+import { describe, expect, test } from 'vitest'
+import { primary } from '../../../src/modes/primary/mode.ts'
+import { sharded } from '../../../src/modes/sharded/mode.ts'
+import type { Mode } from '../../../src/protocol/mode.ts'
+import { SECOND } from '../../../src/protocol/time.ts'
+import { Calls, LOSSY } from './lossy-rpc-harness.ts'
+
+interface Counted {
+  readonly calls: Calls
+  readonly applied: number
+  readonly confirmed: number
+  readonly unknown: number
+}
+
+/** Five clients add 1 so often each. */
+function count(rpc: string, each: number, options: { readonly mode?: Mode; readonly network?: typeof LOSSY } = {}): Counted {
+  const calls = new Calls(rpc, options)
+  for (let round = 0; round < each; round++) calls.all('add', 'n', '1', rpc === 'maybe' ? SECOND / 20 : 50 * SECOND)
+  const [confirmed, unknown] = [calls.count('ok'), calls.count('info')]
+  return { calls, applied: Number(calls.read('n')), confirmed, unknown }
+}
+
+describe('1,000 adds, 20 % lost each way', () => {
+  test('maybe: about 800 applied, 640 of them confirmed', () => {
+    const { calls, applied, confirmed, unknown } = count('maybe', 200)
+    expect(Math.abs(applied - 800)).toBeLessThan(40)
+    expect(Math.abs(confirmed - 640)).toBeLessThan(45)
+    expect(unknown).toBe(1_000 - confirmed)
+    expect(calls.judge('nothing-lost')).toMatch(/^valid/)
+    expect(calls.judge('counter')).toMatch(/^valid: .*had no number, and may have counted more than once/)
+  })
+
+  test('at-least-once: about 1,250 applied, all confirmed; that is no fault of the store, but no single copy behaves so', () => {
+    const { calls, applied, confirmed } = count('at-least-once', 200)
+    expect(Math.abs(applied - 1_250)).toBeLessThan(60)
+    expect(confirmed).toBe(1_000)
+    expect(calls.judge('nothing-lost')).toMatch(/^valid/)
+    expect(calls.judge('counter')).toMatch(/^valid/)
+    expect(calls.judge('linearizable')).toMatch(
+      /^invalid: Double write to n: .* had happened twice\. c\d's add of 1 was sent \d times and without a number: such a write counts each time that it arrives$/,
+    )
+  })
+
+  test('at-most-once: 1,000 and 1,000', () => {
+    const { calls, applied, confirmed } = count('at-most-once', 200)
+    expect([applied, confirmed]).toEqual([1_000, 1_000])
+    expect(calls.judge('linearizable')).toMatch(/^valid/)
+  })
+})
+
+test.each([
+  ['primary', primary],
+  ['sharded', sharded],
+])('the client of %s mode does the same', (_name, mode) => {
+  const maybe = count('maybe', 20, { mode })
+  expect(maybe.confirmed).toBeLessThan(maybe.applied)
+  expect(maybe.applied).toBeLessThan(100)
+  const least = count('at-least-once', 20, { mode })
+  expect(least.confirmed).toBe(100)
+  expect(least.applied).toBeGreaterThan(105)
+  expect(count('at-most-once', 20, { mode })).toMatchObject({ applied: 100, confirmed: 100 })
+})
+
+test('a copy that the network makes counts too, but not at most once', () => {
+  const network = { ...LOSSY, duplicate: 0.5 }
+  expect(count('maybe', 20, { network }).applied).toBeGreaterThan(100)
+  expect(count('at-most-once', 20, { network }).applied).toBe(100)
+})
+
+test('appends of many clients to one key are all there, each once [DSLabs lab 1: multi-client same key appends]', () => {
+  const calls = new Calls('at-most-once')
+  for (let round = 0; round < 10; round++) calls.all('append', 'list', `${round};`)
+  expect(calls.read('list')?.split(';').sort().join('')).toBe('0123456789'.replace(/\d/g, (digit) => digit.repeat(5)))
+})
+
+test('a cas that may have met its own new value is unknown, not refused [MIT 6.5840 kvsrv: a repeated conditional put answers maybe]', () => {
+  const calls = new Calls('at-least-once')
+  for (let next = 1; next <= 40; next++) calls.one('c1', 'cas', 'x', [next === 1 ? null : String(next - 1), String(next)])
+  expect(calls.count('fail')).toBe(0)
+  expect(calls.results.find(({ outcome }) => outcome === 'info')).toMatchObject({
+    code: 'conflict',
+    why: expect.stringMatching(/^the value was \d+; but an earlier copy of this request may have been carried out$/),
+  })
+  expect(calls.read('x')).toBe('40')
+  expect(calls.judge('linearizable')).toMatch(/^valid/)
+})

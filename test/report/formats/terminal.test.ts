@@ -1,0 +1,248 @@
+import { describe, expect, it } from 'vitest'
+import { githubAnnotations, githubStepSummary } from '../../../src/report/formats/github-actions.ts'
+import { toJson } from '../../../src/report/formats/json.ts'
+import { toJunit } from '../../../src/report/formats/junit.ts'
+import { repositoryRoot, withRepositoryPaths } from '../../../src/report/formats/repository-paths.ts'
+import { formatVerdictTable, progressLines } from '../../../src/report/formats/terminal.ts'
+import type { RunEvent, SuiteResult } from '../../../src/report/result.ts'
+import { block, check, failedBlock, run, suite } from '../result-fixtures.ts'
+
+const bad = suite({ cases: [block(), failedBlock, block({ heading: 'One back', status: 'skipped' })] })
+
+const eventsOf = (result: SuiteResult): readonly RunEvent[] => [
+  { type: 'suite-start', of: 1, ...result },
+  ...result.cases.map((one): RunEvent => ({ type: 'case-end', mode: result.mode, result: one })),
+  { type: 'suite-end', result },
+]
+
+const expected = [
+  '',
+  'labs/raft.md  How many crashes?  [raft]',
+  '  ✓ One crash every three seconds  1.2s',
+  '  ✗ The logs grow  1.2s',
+  '  - One back  skipped',
+  '  ✓ linearizable: valid (40 operations, 1 of unknown outcome)',
+  '  healthy 3.0s | degraded 6.1s',
+  '',
+  '  labs/raft.md:22  The logs grow  failed',
+  '    command   get city',
+  '    expected  Oslo OR Bergen',
+  '    actual    none',
+  '    the machine stalled 900 ms (lab, +1.100s)',
+  '    last events',
+  '      # +1.204s n5 became leader, term 5',
+  '    again     splitbrain run labs/raft.md --seed 7',
+]
+
+describe('a run as text', () => {
+  it('shows progress, then each failure with its place and the line that reproduces it', () => {
+    expect(eventsOf(bad).flatMap((event) => progressLines(event, 1))).toEqual(expected)
+  })
+
+  it('with several jobs a suite prints whole at its end, so that two never mix', () => {
+    const [start, ...rest] = eventsOf(bad)
+    expect(start === undefined ? null : progressLines(start, 2)).toEqual([])
+    expect(rest.flatMap((event) => progressLines(event, 2))).toEqual(expected)
+  })
+
+  it('a check that fails names the operations that show it', () => {
+    const witness = [{ process: 1, type: 'ok', f: 'get', key: 'x', value: '1', time: 5 }] as const
+    const lines = progressLines(
+      { type: 'suite-end', result: suite({ checks: [check({ verdict: 'invalid', passed: false, why: 'x was lost', witness })] }) },
+      1,
+    )
+    expect(lines).toContain('    why       x was lost')
+    expect(lines).toContain(`    ${JSON.stringify(witness[0])}`)
+  })
+
+  it('a death that nothing explains is told with how to see it again; one that the lab caused is not', () => {
+    const death = { time: 1_204_000_000, kind: 'death', text: 'n1 crashed: signal SIGSEGV', explained: null } as const
+    const lines = progressLines(
+      { type: 'suite-end', result: suite({ incidents: [death, { ...death, text: 'n2', explained: 'disk flip' }] }) },
+      1,
+    )
+    expect(lines.slice(-3)).toEqual([
+      '',
+      '  ✗ n1 crashed: signal SIGSEGV (+1.204s), and no command of the lab explains it',
+      '    again     splitbrain run labs/raft.md --seed 7',
+    ])
+    expect(githubAnnotations(run(suite({ incidents: [death] })))).toEqual([
+      '::error file=labs/raft.md,line=1,title=no node dies by itself [raft]::n1 crashed: signal SIGSEGV (+1.204s), and no command of the lab explains it%0Asplitbrain run labs/raft.md --seed 7',
+    ])
+    expect(JSON.parse(toJson(run(suite({ incidents: [death] }))))).toMatchObject({
+      exitCode: 1,
+      suites: [{ status: 'failed', incidents: [death] }],
+    })
+  })
+
+  it('what the machine lost by itself stands in text, JSON and JUnit, and is no failure', () => {
+    const lossy = suite({
+      hostLoss: [
+        { where: 'shim', datagrams: 10 },
+        { where: 'n2', datagrams: 2 },
+      ],
+    })
+    const line = 'this machine dropped 12 datagrams that no rule explains (shim 10, n2 2)'
+    expect(progressLines({ type: 'suite-end', result: lossy }, 1)).toContain(`  ${line}`)
+    expect(toJunit(run(lossy))).toContain(line)
+    expect(JSON.parse(toJson(run(lossy)))).toMatchObject({ exitCode: 0, suites: [{ hostLoss: [{ datagrams: 10 }, { where: 'n2' }] }] })
+  })
+
+  it('one operation is no operations', () => {
+    const end = progressLines({ type: 'suite-end', result: suite({ checks: [check({ operations: 1, open: 0 })] }) }, 1)
+    expect(end.join('\n')).toContain('linearizable: valid (1 operation)')
+  })
+
+  it('a violation that the lab set out to show has words beside its tick', () => {
+    const end = progressLines({ type: 'suite-end', result: suite({ checks: [check({ verdict: 'invalid', passed: true })] }) }, 1)
+    expect(end.join('\n')).toMatch(/✓ linearizable: invalid, as this lab expects/)
+  })
+
+  it('the verdict table sets the modes side by side and counts repeats', () => {
+    const other = { file: 'labs/bank.md' }
+    const lines = formatVerdictTable(
+      run(suite(), suite({ round: 2, cases: [failedBlock] }), suite({ ...other }), suite({ ...other, mode: 'dynamo', cut: 'time-limit' })),
+    )
+    expect(lines).toEqual([
+      '',
+      'lab             raft              dynamo',
+      'labs/raft.md    failed (1/2)      –',
+      'labs/bank.md    passed            time limit',
+      '  operations    40 ok, 1 unknown  40 ok, 1 unknown',
+      '  linearizable  valid             valid',
+      '',
+      '2 of 4 passed in 9.3s',
+    ])
+  })
+})
+
+describe('a lab that ran in several modes', () => {
+  const asked = [{ name: 'linearizable', verdict: 'valid' }] as const
+  const raft = suite({
+    file: 'labs/cap.md',
+    checks: [check({ name: 'nothing-lost' })],
+    verdicts: asked,
+    operations: { ok: 12, fail: 4, info: 1 },
+  })
+  const dynamo = suite({
+    file: 'labs/cap.md',
+    mode: 'dynamo',
+    checks: [check({ name: 'converged' })],
+    verdicts: [{ name: 'linearizable', verdict: 'invalid' }],
+    operations: { ok: 17, fail: 0, info: 0 },
+  })
+  const side = run(raft, dynamo, suite({ file: 'labs/one.md' }))
+
+  it('has each verdict on a row, the modes side by side, in text', () => {
+    expect(formatVerdictTable(side).slice(1, 8)).toEqual([
+      'lab             raft                      dynamo',
+      'labs/cap.md     passed                    passed',
+      '  operations    12 ok, 4 fail, 1 unknown  17 ok',
+      '  linearizable  valid                     invalid',
+      '  nothing-lost  valid                     –',
+      '  converged     –                         valid',
+      'labs/one.md     passed                    –',
+    ])
+  })
+
+  it('in JSON', () => {
+    expect(JSON.parse(toJson(side))).toMatchObject({
+      table: {
+        modes: ['raft', 'dynamo'],
+        labs: [
+          {
+            file: 'labs/cap.md',
+            result: { raft: 'passed', dynamo: 'passed' },
+            verdicts: [{}, { byMode: { raft: 'valid', dynamo: 'invalid' } }, {}, {}],
+          },
+          { file: 'labs/one.md', verdicts: [] },
+        ],
+      },
+    })
+  })
+
+  it('in JUnit, beside the suites and counted in none', () => {
+    const xml = toJunit(side)
+    expect(xml).toContain('  linearizable  valid                     invalid')
+    expect(xml.match(/<testsuite /g)).toHaveLength(4)
+    expect(toJunit(run(raft))).not.toContain('side by side')
+  })
+
+  it('in the GitHub summary, with what a cell may not hold escaped', () => {
+    expect(githubStepSummary(side)).toContain('| linearizable | valid | invalid |')
+    expect(githubStepSummary(side)).toContain('|---|---|---|\n| result | passed | passed |')
+    expect(githubStepSummary(run(raft))).not.toContain('linearizable')
+  })
+
+  it('says of several rounds what the exit code says, whichever came first', () => {
+    const unknown = suite({ checks: [check({ verdict: 'unknown', passed: false })] })
+    const rounds = run(unknown, suite({ round: 2, cases: [failedBlock] }), suite({ round: 3 }))
+    expect(formatVerdictTable(rounds)).toContain('labs/raft.md  failed (1/3)')
+  })
+
+  it('a verdict at the end stands over what was asked before, and rounds count in the result', () => {
+    const again = run(raft, suite({ ...raft, round: 2, checks: [check({ verdict: 'unknown' })] }), dynamo)
+    expect(formatVerdictTable(again)).toContain('  linearizable  unknown                   invalid')
+    expect(formatVerdictTable(again)).toContain('labs/cap.md     unknown (1/2)             passed')
+  })
+})
+
+describe('JSON', () => {
+  it('is the model with the exit code and a word for each suite', () => {
+    expect(JSON.parse(toJson(run(bad)))).toMatchObject({
+      format: 1,
+      exitCode: 1,
+      suites: [{ status: 'failed', seed: '7', cases: [{}, { status: 'failed' }, {}] }],
+    })
+  })
+})
+
+describe('GitHub', () => {
+  it('annotates the line of the command, escaped, and only the first ten', () => {
+    const odd = block({ ...failedBlock, heading: 'a: b, 100%', why: 'one\ntwo' })
+    expect(githubAnnotations(run(suite({ cases: [odd] })))).toEqual([
+      '::error file=labs/raft.md,line=22,title=a%3A b%2C 100%25 [raft]::one%0Atwo%0Asplitbrain run labs/raft.md --seed 7',
+    ])
+    expect(githubAnnotations(run(...Array.from({ length: 14 }, () => bad)))).toHaveLength(10)
+  })
+
+  it('knows a file by its path in the repository, wherever the command was given; of others it marks no line', () => {
+    const at = (file: string, here: string): string | undefined => {
+      const one = run(suite({ file, cases: [{ ...failedBlock, file }] }))
+      return githubAnnotations(
+        withRepositoryPaths(one, repositoryRoot({ GITHUB_WORKSPACE: '/home/runner/work/course' }), here),
+      )[0]?.replace(/title=.*/, '')
+    }
+    expect(at('raft.md', '/home/runner/work/course/labs')).toBe('::error file=labs/raft.md,line=22,')
+    expect(at('/home/runner/work/course/labs/raft.md', '/home/runner/work/course/tools')).toBe('::error file=labs/raft.md,line=22,')
+    expect(at('/usr/lib/node_modules/splitbrain/labs/smoke.md', '/home/runner/work/course')).toBe('::error ')
+    expect(at('-', '/home/runner/work/course')).toBe('::error ')
+    expect(withRepositoryPaths(run(bad), null)).toEqual(run(bad))
+  })
+
+  it('annotates the command that decided, not one in the background that stands before it and failed later', () => {
+    const failed = { passed: false, expected: null, lateMs: 0, ms: 1 }
+    const commands = [
+      { ...failed, line: 13, command: 'put city Bergen &', actual: 'unknown timeout: no answer in 5s' },
+      { ...failed, line: 14, command: 'expect healthy', actual: 'fail expected: it is not' },
+    ]
+    const odd = block({ status: 'failed', why: 'expect healthy: fail expected: it is not', commands })
+    expect(githubAnnotations(run(suite({ cases: [odd] })))[0]).toContain('line=14,')
+    expect(toJunit(run(suite({ cases: [odd] })))).toContain('command   expect healthy')
+  })
+
+  it('annotates a lab that reached its time limit, though all that it came to had passed', () => {
+    expect(githubAnnotations(run(suite({ cut: 'time-limit' })))).toEqual([
+      '::error file=labs/raft.md,line=1,title=within the time limit [raft]::the lab reached its time limit%0Asplitbrain run labs/raft.md --seed 7',
+    ])
+  })
+
+  it('the summary has a row for each suite, and stays under the size that is dropped', () => {
+    expect(githubStepSummary(run(suite({ title: 'a | b' })))).toContain(
+      '| a \\| b | raft | passed | 9.1s | healthy 3.0s \\| degraded 6.1s |',
+    )
+    const many = githubStepSummary(run(...Array.from({ length: 4000 }, () => suite({ title: 'x'.repeat(500) }))))
+    expect(many.length).toBeLessThan(1_000_000)
+    expect(many).toMatch(/and \d+ more/)
+  })
+})

@@ -1,0 +1,56 @@
+import {
+  closeSync,
+  constants,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { writePageFile } from '../../../src/report/page/atomic-write.ts'
+import { run } from '../../start.ts'
+
+let folder = ''
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'splitbrain-put-'))
+})
+afterEach(() => rmSync(folder, { recursive: true, force: true }))
+
+test('a page replaces the one before, and leaves nothing beside it', () => {
+  const file = join(folder, 'a.html')
+  writePageFile(file, 'old')
+  writePageFile(file, 'new')
+  expect([readFileSync(file, 'utf8'), readdirSync(folder)]).toEqual(['new', ['a.html']])
+})
+
+test('a link stays a link, and what it points to has the page, there before or not', () => {
+  const there = join(folder, 'there')
+  mkdirSync(there)
+  writeFileSync(join(there, 'old.html'), 'old')
+  for (const name of ['old.html', 'none.html']) {
+    const link = join(folder, name)
+    symlinkSync(join('there', name), link)
+    writePageFile(link, 'new')
+    expect([lstatSync(link).isSymbolicLink(), readFileSync(join(there, name), 'utf8')]).toEqual([true, 'new'])
+  }
+})
+
+test('whoever reads a pipe gets the page, and the pipe is still one', () => {
+  const pipe = join(folder, 'pipe')
+  run('mkfifo', [pipe])
+  // Open at both ends, so that neither waits for the other.
+  const reader = openSync(pipe, constants.O_RDWR)
+  writePageFile(pipe, 'new')
+  const read = Buffer.alloc(3)
+  if (lstatSync(pipe).isFIFO()) readSync(reader, read)
+  closeSync(reader)
+  expect(read.toString()).toBe('new')
+})

@@ -1,0 +1,61 @@
+/** A lesson on its page: what the lab did, what the student did for it, and what the student did besides. */
+import { expect, test } from 'vitest'
+import { renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { block, suite } from '../result-fixtures.ts'
+import { type Line, runFolder, seconds, started } from '../run-folder-builder.ts'
+
+const LAB =
+  '---\nmode: raft\n---\n# A lesson\n```lab\n> put city Oslo\n```\n```lab todo cart\n```\n```lab check cart\n> expect faults <= 3\n```\n'
+
+const command = (atS: number, text: string, scripted = false): readonly Line[] => {
+  const common = { author: 'person', ...(scripted ? { scripted } : {}) }
+  return [
+    { ...common, time: seconds(atS), type: 'command', text },
+    { ...common, time: seconds(atS + 0.1), type: 'answer', command: text, sinceNs: seconds(atS), answer: { status: 'ok', ms: 1 } },
+  ]
+}
+const mark = (atS: number, line: number, status: string): Line => ({ time: seconds(atS), type: 'block', line, heading: 'A lesson', status })
+
+const events = [
+  started(),
+  mark(1, 5, 'begun'),
+  ...command(1.1, 'put city Oslo', true),
+  mark(2, 5, 'passed'),
+  ...command(2.5, 'links'),
+  mark(3, 8, 'begun'),
+  ...command(3.1, 'put cart eggs'),
+  mark(4, 8, 'passed'),
+  mark(5, 10, 'begun'),
+  ...command(5.1, 'expect faults <= 3', true),
+  mark(6, 10, 'passed'),
+  ...command(7, 'status'),
+]
+const asked = (line: number, text: string) => ({ line, command: text, passed: true, expected: null, actual: 'ok', lateMs: 0, ms: 1 })
+const result = {
+  status: 'passed',
+  ...suite({
+    cases: [
+      block({ line: 5, commands: [asked(6, 'put city Oslo')] }),
+      block({ line: 8, commands: [] }),
+      block({ line: 10, commands: [asked(11, 'expect faults <= 3')] }),
+    ],
+  }),
+}
+
+/** The commands of each block, and those that stand below the lab. */
+async function typedOn(folder: string): Promise<readonly (readonly string[])[]> {
+  const page = await renderPageWithinLimit(folder)
+  const lab = page.slice(page.indexOf('<section id="lab"'), page.indexOf('<section id="facts"'))
+  const parts = lab.split(/<div class="block |<h3>What was typed besides/).slice(1)
+  return parts.map((part) => [...part.matchAll(/class="typed">([^<]*)</g)].map(([, text = '']) => text))
+}
+
+const whole = [['put city Oslo'], ['put cart eggs'], ['expect faults &lt;= 3'], ['links', 'status']]
+
+test('what a student did in a todo stands in it, and what was typed besides below the lab', async () => {
+  expect(await typedOn(runFolder({ events, lab: LAB, result }))).toEqual(whole)
+})
+
+test('a lesson that has no result yet shows the same: what was typed between two blocks is no part of the first', async () => {
+  expect(await typedOn(runFolder({ events, lab: LAB }))).toEqual(whole)
+})

@@ -1,0 +1,204 @@
+import { beforeAll, describe, expect, it } from 'vitest'
+import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { LAB, wholeRun } from '../complete-run-fixture.ts'
+import { chaosRun, longRun, wideViolation } from '../long-run-fixture.ts'
+import { failedBlock, suite } from '../result-fixtures.ts'
+import { operation, runFolder, seconds, started } from '../run-folder-builder.ts'
+import { type Element, parseXml } from '../xml-validator.ts'
+
+/** As a reader of XML sees it: scripts and styles are not markup. */
+function parsed(page: string): Element {
+  return parseXml(page.replace('<!doctype html>\n', '').replace(/(<(script|style)[^>]*>)[\s\S]*?<\/\2>/g, '$1</$2>'))
+}
+
+function* elements(element: Element): Generator<Element> {
+  yield element
+  for (const child of element.children) yield* elements(child)
+}
+
+let folder = ''
+let page = ''
+beforeAll(async () => {
+  folder = wholeRun()
+  page = await renderPageWithinLimit(folder)
+})
+
+describe('the page of a run', () => {
+  it('is well formed, each id once, each jump to a place that is there', () => {
+    const all = [...elements(parsed(page))]
+    const ids = all.flatMap(({ attributes }) => attributes.id ?? [])
+    expect(ids.filter((id, i) => ids.indexOf(id) !== i)).toEqual([])
+    const jumps = all.flatMap(({ attributes }) => (attributes.href?.startsWith('#') === true ? attributes.href.slice(1) : []))
+    expect(jumps.length).toBeGreaterThan(6)
+    expect(jumps.filter((jump) => !ids.includes(jump))).toEqual([])
+  })
+
+  it('keeps a key that looks like a script as text', () => {
+    expect(page.match(/<script/g)).toHaveLength(2)
+    expect(page).not.toContain('alert(1)</script>')
+    expect(page).toContain('&lt;/script&gt;&lt;script&gt;alert(1)')
+    expect(page).toContain('\\u003c/script>')
+  })
+
+  it('fetches nothing: no source, no style sheet, no font, no import, no frame', () => {
+    const outside = [...elements(parsed(page))].filter(
+      ({ name, attributes }) =>
+        ['link', 'img', 'iframe', 'object', 'embed', 'image', 'use', 'base', 'form'].includes(name) ||
+        ['src', 'srcset', 'action', 'data', 'poster'].some((one) => one in attributes),
+    )
+    expect(outside).toEqual([])
+    expect(page.replace(/xmlns="[^"]*"/g, '')).not.toMatch(/https?:|@import|url\((?!#)|fetch\(|import\(/)
+  })
+
+  it('is the same, byte for byte, from the same folder', async () => {
+    expect(await renderPageWithinLimit(folder)).toBe(page)
+  })
+
+  it('says with words what colours say: outcome, health, roles, results of operations', () => {
+    for (const words of ['✗</span> failed', '>healthy<', '>leader<', 'n1 leader from', '(ok; asked at', 'dropped: cut', 'read old'])
+      expect(page).toContain(words)
+  })
+
+  it('lights the operations of a violation up, in the lanes and in the window', () => {
+    const ids = [...elements(parsed(page))].filter(({ attributes }) => attributes.class === 'lit').map(({ attributes }) => attributes.id)
+    expect(ids).toEqual(['near-linearizable-A1', 'near-linearizable-A2', 'op-A1', 'op-A2', 'moment-2-A1', 'moment-2-A2'])
+  })
+
+  it('tells the lab with what came of each block, and which were for another mode', () => {
+    for (const words of [
+      'A lesson',
+      '<em>prose</em>',
+      'What?',
+      '<strong>yes</strong>',
+      '<code class="typed">put city Oslo</code>',
+      'for dynamo',
+    ])
+      expect(page).toContain(words)
+  })
+
+  it('every picture has a name, and what scrolls can be reached by key', () => {
+    const all = [...elements(parsed(page))]
+    const pictures = all.filter(({ name, attributes }) => name === 'svg' && attributes['aria-hidden'] !== 'true')
+    expect(pictures.length).toBeGreaterThan(4)
+    expect(pictures.filter(({ attributes }) => attributes['aria-label'] === undefined)).toEqual([])
+    expect(all.filter(({ attributes }) => attributes.class === 'scroll' && attributes.tabindex !== '0')).toEqual([])
+  })
+})
+
+describe('runs that are not whole', () => {
+  it('a killed run has a page that says so, with the lab and what its blocks came to until then', async () => {
+    const killed = runFolder({
+      events: [
+        started(),
+        { time: seconds(1), type: 'block', file: 'a.md', line: 12, heading: 'A lesson', status: 'begun' },
+        { time: seconds(1.1), type: 'command', text: 'put city Oslo', author: 'person' },
+        {
+          time: seconds(1.2),
+          type: 'answer',
+          command: 'put city Oslo',
+          sinceNs: seconds(1.1),
+          author: 'person',
+          answer: { status: 'ok', text: 'stored' },
+        },
+      ],
+      lab: LAB,
+      torn: '{"ti',
+    })
+    const text = await renderPageWithinLimit(killed)
+    expect(() => parsed(text)).not.toThrow()
+    for (const words of [
+      'the run had not ended, or was killed',
+      'splitbrain --mode raft --nodes 3 --seed 7',
+      'ok stored',
+      '1 line of its files was torn',
+    ])
+      expect(text).toContain(words)
+  })
+
+  it('an empty folder still gives a page', async () => {
+    expect(() => parsed('')).toThrow()
+    const text = await renderPageWithinLimit(runFolder({}))
+    expect(() => parsed(text)).not.toThrow()
+  })
+
+  it('counts of one stand with one thing', async () => {
+    const result = { status: 'passed', ...suite({ operations: { ok: 1, fail: 0, info: 0 } }) }
+    const events = [started({ nodes: 1 }), { time: seconds(1), type: 'fault', text: 'kill n1' }]
+    const text = await renderPageWithinLimit(runFolder({ events, history: operation(0, 1), result }))
+    expect(text).toMatch(/1 second, \d nodes?, 1 client, 1 fault;/)
+    expect(text).toContain('1 operation answered')
+    expect(text).not.toMatch(/\b1 (?:more |older )?(?:seconds|nodes|clients|faults|operations|messages|moments|commands|lines|verdicts)\b/)
+  })
+
+  it('a failed command shows what was expected', async () => {
+    const text = await renderPageWithinLimit(
+      runFolder({ events: [started()], result: { status: 'failed', ...suite({ cases: [{ ...failedBlock, line: 12 }] }) }, lab: LAB }),
+    )
+    expect(text).toContain('Oslo OR Bergen')
+  })
+})
+
+describe('a run under load', () => {
+  const minutes = longRun(2)
+
+  it('fits into a megabyte, with the whole violation and a word on what is not drawn', async () => {
+    const text = await renderPageWithinLimit(minutes)
+    expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
+    expect(text).toMatch(/Drawn: \d+ of \d+ messages/)
+    expect(text).toMatch(/\d+ more operations were asked in this time/)
+    expect(text).toMatch(/Not shown: \d+ more moments/)
+    for (const id of ['op-A1', 'op-A2']) expect(text).toContain(`id="${id}"`)
+    expect(text.match(/class="lit" id="moment-/g)).toHaveLength(2)
+  })
+
+  it('many clients that each asked little have bands where their operations do not fit one by one', async () => {
+    const history = Array.from({ length: 24 * 240 }, (_, i) =>
+      operation(i / 10, i / 10 + 0.05, { client: `l${1 + (i % 24)}`, process: i, key: `k${i % 10}`, value: `v${i}` }),
+    )
+    const text = await renderPageWithinLimit(runFolder({ events: [started()], history: history.flat() }), 300_000)
+    expect(Buffer.byteLength(text)).toBeLessThan(300_000)
+    expect(text).toContain('are drawn as one band')
+  })
+
+  it('what would be too large is drawn with less, never with less of the violation', async () => {
+    const text = await renderPageWithinLimit(minutes, 300_000)
+    expect(Buffer.byteLength(text)).toBeLessThan(300_000)
+    expect(text.match(/class="lit" id="moment-/g)).toHaveLength(2)
+  })
+})
+
+/** In the picture of the whole run, in seconds. */
+function drawnAs(state: string, page: string): number {
+  const [picture = ''] = /<section id="timeline"[\s\S]*?<\/svg>/.exec(page) ?? []
+  const spans = [...picture.matchAll(new RegExp(`<title>${state} from \\S+ s for (\\S+) (m?)s`, 'g'))]
+  return spans.reduce((sum, [, length, milli]) => sum + Number(length) / (milli === 'm' ? 1_000 : 1), 0)
+}
+
+describe('no page is too large in silence', () => {
+  it('an hour of chaos fits, is degraded for as long as it was, and says what is not drawn', async () => {
+    const text = await renderPageWithinLimit(chaosRun())
+    expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
+    for (const state of ['healthy', 'degraded']) expect(Math.abs(drawnAs(state, text) - 1_800)).toBeLessThan(5)
+    expect(text).toMatch(/1800 faults, 1800 undone; the newest \d+ of 3600/)
+    expect(text).toMatch(/Not drawn: \d+ more changes of health and of nodes/)
+    expect(text).toMatch(/Not shown: \d+ older lines/)
+  })
+
+  it('a violation of 400 operations fits, and says how many of them are not shown', async () => {
+    const text = await renderPageWithinLimit(wideViolation(400))
+    expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
+    expect(text).toMatch(/Not shown: \d+ later operations that belong to it/)
+    expect(text).toMatch(/more moments, \d+ of them of a violation/)
+  })
+
+  it('where nothing more can be left out, it says how large it is', async () => {
+    expect(await renderPageWithinLimit(folder, 5_000)).toMatch(/This page has 0\.\d MB, more than a page should have/)
+  })
+})
+
+it('a page made while the session goes on leads with what was checked by then', async () => {
+  const verdict = { verdict: 'valid', why: '2 writes, all there', witness: [], operations: 2, open: 0 }
+  const checked = { time: 1e9, type: 'check', name: 'nothing-lost', verdict }
+  expect(await renderPageWithinLimit(runFolder({ events: [started(), checked] }))).toContain('session that had not ended, every check held')
+  expect(await renderPageWithinLimit(runFolder({ events: [started()] }))).toContain('no result: the run had not ended, or was killed')
+})

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest'
+import { ClockOffsetProbe, type OffsetSample } from '../../../src/runtime/node/clock-offset-probe.ts'
+
+/** One question and its answer; `aheadMs`: how far the clock that is asked is ahead in truth. */
+function asked(thereMs: number, backMs: number, aheadMs: number): OffsetSample | undefined {
+  const [n1, n2] = [new ClockOffsetProbe(), new ClockOffsetProbe()]
+  n1.sample('n2', true)
+  for (const { payload } of n1.turn(1_000)) n2.receive('n1', payload)
+  for (const { payload } of n2.turn(1_000 + thereMs + aheadMs)) n1.receive('n2', payload)
+  n1.turn(1_000 + thereMs + backMs)
+  return n1.sample('n2', false)[0]
+}
+
+it('is wrong by half the difference between the two ways, and never by more than half of both', () => {
+  expect(asked(20, 20, 1_000)).toEqual({ offsetMs: 1_000, delayMs: 40 })
+  expect(asked(35, 5, 0)).toEqual({ offsetMs: 15, delayMs: 40 })
+  expect(asked(5, 35, 1_000)).toEqual({ offsetMs: 985, delayMs: 40 })
+})
+
+it('an answer to an earlier round does not count, nor does what is no question', () => {
+  const [n1, n2] = [new ClockOffsetProbe(), new ClockOffsetProbe()]
+  n1.sample('n2', true)
+  for (const { payload } of n1.turn(0)) n2.receive('n1', payload)
+  const late = n2.turn(5)
+  n1.sample('n2', true)
+  for (const { payload } of late) n1.receive('n2', payload)
+  n1.receive('n2', new Uint8Array(3))
+  n1.turn(10)
+  expect(n1.sample('n2', false)).toEqual([])
+})

@@ -1,0 +1,5 @@
+import type { NodeConfig } from '../../../../src/runtime/process/ipc-messages.ts'
+import { NodeProgram } from '../../../../src/runtime/process/node-program.ts'
+import { toyMode } from './toy-mode.ts'
+
+await new NodeProgram(JSON.parse(process.argv[2] ?? '') as NodeConfig).start(toyMode)

@@ -1,0 +1,65 @@
+/** A recorded run can be done again, and a failing one made small. */
+import { describe, expect, test } from 'vitest'
+import { dynamo } from '../../../src/modes/dynamo/mode.ts'
+import { raft } from '../../../src/modes/raft/mode.ts'
+import type { SimRecording } from '../../../src/sim/shrinking/recording.ts'
+import { shrinkSeed } from '../../../src/sim/shrinking/shrinker.ts'
+import { type SimResult, simulate } from '../../../src/sim/simulate.ts'
+
+const bug = 'commit-minority'
+
+function firstCaught(onRecording: (recording: SimRecording) => void): SimResult {
+  for (let seed = 1; seed < 60; seed++) {
+    const result = simulate({ mode: raft, seed, bug, onRecording })
+    if (result.verdict === 'invalid') return result
+  }
+  throw new Error(`no seed catches ${bug}`)
+}
+
+describe('a run that broke a rule', () => {
+  const recordings: SimRecording[] = []
+  const found = firstCaught((recording) => recordings.push(recording))
+  const recorded = recordings.at(-1)
+
+  test('breaks it again in the same millisecond when its faults and questions are repeated, and not drawn', () => {
+    expect(recorded?.requests.length).toBeGreaterThan(0)
+    const again = simulate({ mode: raft, seed: found.seed, bug, ...(recorded && { recorded }) })
+    const brokenBy = ({ violation }: SimResult): unknown => [violation?.invariant, violation?.why]
+    expect(brokenBy(again)).toEqual(brokenBy(found))
+    // What happens at one moment may change places, and then something is a microsecond earlier.
+    expect(Math.abs((again.violation?.atUs ?? 0) - (found.violation?.atUs ?? 0))).toBeLessThan(1_000)
+  })
+
+  test('is made smaller, breaks the same rule still, and is no trouble for the honest store', () => {
+    const small = shrinkSeed({ mode: raft, seed: found.seed, bug, maxRuns: 60 })
+    expect(small?.result.violation?.invariant).toBe(found.violation?.invariant)
+    expect((small?.after.faults ?? 0) + (small?.after.asks ?? 0)).toBeLessThan((small?.before.faults ?? 0) + (small?.before.asks ?? 0))
+    const honest = simulate({ mode: raft, seed: found.seed, ...(small && { recorded: small.recorded, changes: small.changes }) })
+    expect(honest.violation).toBeUndefined()
+  })
+
+  test('is all there is to make small', () => {
+    expect(shrinkSeed({ mode: raft, seed: 3 })).toBeNull()
+  })
+})
+
+test('every setting that is said to be as usual is so in what is left', () => {
+  const small = shrinkSeed({ mode: raft, seed: firstCaught(() => {}).seed, bug })
+  const said = small?.simplifications.filter((words) => words.includes('=')) ?? []
+  expect(said.length).toBeGreaterThan(1)
+  expect(Object.entries(small?.changes.settings ?? {}).map((setting) => setting.join('='))).toEqual(expect.arrayContaining(said))
+})
+
+test('faults that went on until enough was done are all done again before peace', () => {
+  // In one second no seed does enough.
+  const changes = { faultPhaseUs: 1_000_000 }
+  const recordings: SimRecording[] = []
+  const onRecording = (recording: SimRecording): number => recordings.push(recording)
+  const first = simulate({ mode: dynamo, seed: 12, changes, onRecording })
+  const [recorded] = recordings
+  if (recorded === undefined) throw new Error('no recording')
+  expect(first.verdict).toBe('valid')
+  expect(recorded.recoveryAtUs).toBeGreaterThan(2 * changes.faultPhaseUs)
+  expect(simulate({ mode: dynamo, seed: 12, changes, recorded, onRecording }).verdict).toBe('valid')
+  expect(recordings[1]?.recoveryAtUs).toBe(recorded.recoveryAtUs)
+})

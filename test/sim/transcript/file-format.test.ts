@@ -1,0 +1,72 @@
+/** Transcripts as people save them, and what the command says of wrong ones. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import { seededRandom } from '../../../src/protocol/random.ts'
+import { runTranscriptCommand } from '../../../src/sim/cli/transcript-command.ts'
+import { readTranscript, writeTranscript } from '../../../src/sim/transcript/file-format.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'splitbrain-transcript-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+function played(text: string): { readonly code: number; readonly lines: readonly string[] } {
+  const file = join(folder, 'one.txt')
+  writeFileSync(file, text)
+  const lines: string[] = []
+  const code = runTranscriptCommand(file, (line) => lines.push(line))
+  return { code, lines: lines.map((line) => line.replaceAll(file, 'one.txt')) }
+}
+
+describe('the file', () => {
+  test('is the same after it was read and written, whatever stands in it', () => {
+    const random = seededRandom('transcripts')
+    const parts = ['# a remark', '', 'wait 1ms', 'log\n----\nn1  1.1 noop', 'status\n----', '# two\n# lines']
+    for (let round = 0; round < 300; round++) {
+      const text = writeTranscript(readTranscript(Array.from({ length: random.between(1, 8) }, () => random.pick(parts)).join('\n\n')))
+      expect(writeTranscript(readTranscript(text))).toBe(text)
+    }
+  })
+
+  test('reads the same with the line ends and the mark of Windows', () => {
+    const text = '# a remark\n\ncluster nodes=3\n----\nrow\n'
+    expect(readTranscript(`\uFEFF${text.replaceAll('\n', '\r\n')}`)).toEqual(readTranscript(text))
+  })
+})
+
+describe('the command', () => {
+  const good = 'cluster nodes=1\nwait 300ms\n----\nn1 asked for votes in term 1\nn1 became leader, term 1\n'
+
+  test('prints what happens, and is content when the file says so', () => {
+    expect(played(good)).toEqual({ code: 0, lines: [good.trimEnd()] })
+  })
+
+  test('a file of an earlier version says it in other words', () => {
+    expect(played(good.replace('asked for votes', 'campaigns')).code).toBe(0)
+  })
+
+  test('shows a message that is too large for one datagram', () => {
+    const { lines } = played(`cluster nodes=3\nelect n1\nwait 100ms\nmessages on\nput big ${'x'.repeat(20_000)}\n`)
+    expect(lines.join('\n')).toMatch(/^n1 > n2 {2}append .*entries=1$/m)
+  })
+
+  test('names the first row that is wrong', () => {
+    const { code, lines } = played(good.replace('became leader', 'becomes king'))
+    expect(code).toBe(1)
+    expect(lines.at(-1)).toBe(
+      '\none.txt:1 says something else than what happens: "n1 becomes king, term 1" there, "n1 became leader, term 1" here',
+    )
+  })
+
+  test.each([
+    ['wait 3\n', 'one.txt: line 1: a transcript begins with "cluster", not with "wait"'],
+    ['cluster nodes=3\ndance n1\n', 'one.txt: line 2: there is no command dance'],
+    ['cluster nodes=3\n\nkill n7\n', 'one.txt: line 3: there is no server n7'],
+    ['cluster nodes=many\n', 'one.txt: line 1: nodes=many: a transcript has 1 to 9 servers'],
+    ['cluster mode=paxos\n', 'one.txt: line 1: there is no mode paxos'],
+    ['cluster speed=9\n', 'one.txt: line 1: raft has no setting speed'],
+    ['cluster heartbeat=soon\n', /^one.txt: line 1: heartbeat/],
+  ])('says what is wrong with %j', (text, why) => {
+    expect(played(text)).toEqual({ code: 2, lines: [typeof why === 'string' ? why : expect.stringMatching(why)] })
+  })
+})

@@ -1,0 +1,74 @@
+/**
+ * Lessons played to their end on a real terminal of two sizes, by a student who answers wrongly at first: one of each theme, since all of them take
+ * an hour. `LESSONS=.` plays them all, `LESSONS=election/ SIZE=80x24` some. `SCREENS=FOLDER` keeps what the student saw, a file for each lesson and size,
+ * and with `READS=20` the student reads for 20 seconds before each step.
+ */
+import { appendFileSync, mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { lessonNames } from '../../src/course/lessons/catalogue.ts'
+import { chooseRun } from '../../src/course/lessons/lesson.ts'
+import { progressFolder, readProgress } from '../../src/course/lessons/progress-store.ts'
+import { readLabs } from '../../src/lab/suites/lab-loader.ts'
+import { stateFolder } from '../../src/util/io/state-folder.ts'
+import { freshFolder } from '../e2e/built-cli-runner.ts'
+import { loadPty, openSession, processesOf, type Session } from '../e2e/pseudo-terminal.ts'
+import { playThrough } from '../e2e/scripted-student.ts'
+
+const spawner = await loadPty()
+const SIZES = ['80x24', '120x40'].filter((size) => (process.env.SIZE ?? size) === size)
+const { LESSONS, SCREENS, READS = '0' } = process.env
+/** A screen is kept when it has stood so long. */
+const KEPT_AFTER_MS = 500
+/** What a student solves alone has marks of its own, and `soak` only runs long. */
+const all = lessonNames().filter((name) => !/^(?:exercises|soak)\//.test(name))
+const themeOf = (name: string): string => name.slice(0, name.indexOf('/'))
+const names = all.filter((name, i) =>
+  LESSONS === undefined ? all.findIndex((other) => themeOf(other) === themeOf(name)) === i : new RegExp(LESSONS).test(name),
+)
+const cases = SIZES.flatMap((size) => names.map((name) => [name, size] as const))
+
+describe.skipIf(spawner === null)('played to its end', () => {
+  test.concurrent.each(cases)('%s at %s', play)
+})
+
+async function play(name: string, size: string): Promise<void> {
+  if (spawner === null) return
+  const [columns = 80, rows = 24] = size.split('x').map(Number)
+  const [source] = readLabs({ paths: [name], stdin: null, tags: [] })
+  if (source === undefined) throw new Error(`no lab ${name}`)
+  const folder = freshFolder()
+  const session = openSession(spawner, folder, ['play', name, '--patience', '4'], { columns, rows })
+  const keptAll = SCREENS === undefined ? () => {} : keepScreens(session, join(SCREENS, `${name.replace('/', '-')}-${size}.txt`))
+  try {
+    await playThrough(session, chooseRun(source, null).parts, Number(READS) * 1000).finally(keptAll)
+    session.type('\x04')
+    await session.sees(/left 0/)
+    const played = readProgress(progressFolder(stateFolder({ HOME: folder, XDG_STATE_HOME: folder }))).get(name)
+    expect(played).toMatchObject({ steps: played?.of, learnt: played?.asked, finishedAt: expect.any(String) })
+    if (played !== undefined && played.asked > 0) expect(played.right).toBeLessThan(played.asked)
+    expect(processesOf(folder)).toEqual([])
+  } finally {
+    session.end()
+  }
+}
+
+/** One for each new row of keys, since that is where the lesson goes on, and the last one. Answers how to end. */
+function keepScreens(session: Session, file: string): () => void {
+  mkdirSync(dirname(file), { recursive: true })
+  const keep = (): void => appendFileSync(file, `${session.screen().join('\n')}\n${'='.repeat(80)}\n`)
+  let keys = ''
+  let kept = ''
+  const timer = setInterval(() => {
+    const now = session.screen().at(-1) ?? ''
+    if (now === keys && now !== kept) {
+      keep()
+      kept = now
+    }
+    keys = now
+  }, KEPT_AFTER_MS)
+  return () => {
+    clearInterval(timer)
+    keep()
+  }
+}

@@ -1,0 +1,11 @@
+/** Every shipped exercise with all its solutions, as a teacher would mark a class. */
+import { test } from 'vitest'
+import { exercises } from '../course/marking/exercise-fixtures.ts'
+import { markExercise } from '../e2e/exercise-marking-helpers.ts'
+
+test.each(exercises())(
+  '$name: all points for the right solution, none for the wrong one, the empty one and the trick',
+  async (exercise) => {
+    await markExercise(exercise, ['right', 'wrong', 'empty', 'trick'])
+  },
+)

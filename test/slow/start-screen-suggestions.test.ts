@@ -1,0 +1,13 @@
+/** What the start screen proposes works as it stands, one after the other, in each mode. */
+import { expect, test } from 'vitest'
+import { modes } from '../../src/modes/registry.ts'
+import { answers, runBuilt } from '../e2e/built-cli-runner.ts'
+
+test.each([...modes.values()])('$name', async ({ name, banner }) => {
+  const tries = banner?.tries ?? []
+  expect(tries).not.toEqual([])
+  const ran = await runBuilt(['--mode', name], tries.join('\n'))
+  expect(ran.code, ran.out).toBe(0)
+  expect(answers(ran.out).filter((line) => /^fail|refused/.test(line))).toEqual([])
+  expect(answers(ran.out)).toHaveLength(tries.length)
+})

@@ -1,0 +1,403 @@
+import { describe, expect, it } from 'vitest'
+import { withoutStartup } from '../../../src/events/health-intervals.ts'
+import { emptyScene, type NodeScene, type Scene } from '../../../src/events/scene/scene.ts'
+import { headerRows } from '../../../src/tui/panes/header.ts'
+import { healthTimelineRows } from '../../../src/tui/panes/health-timeline.ts'
+import { helpRows } from '../../../src/tui/panes/help-pane.ts'
+import { logStripRow, stripWindow } from '../../../src/tui/panes/log-strip.ts'
+import { nodeRows } from '../../../src/tui/panes/node-table.ts'
+import { sidebarRows } from '../../../src/tui/panes/sidebar.ts'
+import { rowWidth, type StyledRow } from '../../../src/tui/style/styled-text.ts'
+import { views } from '../../../src/tui/views/registry.ts'
+import { healthyScene, liveNode } from '../fake-lab.ts'
+
+const style = { colour: true, ascii: false }
+const moreBy = 'Esc ↑↓'
+const ascii = { colour: false, ascii: true }
+const text = (row: StyledRow | undefined): string =>
+  (row ?? [])
+    .map((one) => one.text)
+    .join('')
+    .trimEnd()
+const texts = (rows: readonly StyledRow[]): readonly string[] => rows.map(text)
+
+const point = { ms: 1000, ok: 190, fail: 0, info: 8, p50Ms: 1.24, p99Ms: 18.3, sent: {} }
+const busy: Scene = {
+  ...healthyScene,
+  nowNs: 20e9,
+  observed: { state: 'degraded', why: 'leader does not hear n3', sinceNs: 12e9 },
+  tempo: [{ atNs: 19e9, ...point }],
+  faults: ['n3 dead', 'n2 cut off'],
+  ribbon: [
+    { state: 'unhealthy', fromNs: 0 },
+    { state: 'healthy', fromNs: 2e9 },
+    { state: 'degraded', fromNs: 12e9 },
+  ],
+  marks: [
+    { atNs: 12e9, kind: 'fault', text: 'kill n3' },
+    { atNs: 19e9, kind: 'undone', text: 'restart n3' },
+  ],
+}
+
+describe('the header', () => {
+  const header = (scene: Scene, columns = 100, heldSeconds: number | null = null) =>
+    texts(headerRows({ scene, heldSeconds }, columns, style))
+
+  it('says how it is, why, and what the cluster does', () => {
+    expect(header(busy)).toEqual([
+      expect.stringMatching(/^ ◐ degraded {2}leader does not hear n3; it should get better +raft · 5 nodes · f=2$/),
+      expect.stringMatching(/^ leader n4 {2}term 1 {2}│ {2}200 ops\/s .*│ {2}p50 1\.2 {2}p99 18 ms .*│ {2}▲ n3 dead/),
+    ])
+  })
+
+  it('says why it will be worse in a moment, and not why it was well', () => {
+    const predicted = { state: 'degraded', uncertain: false, spare: 1, why: '1 of 5 down; can lose 1 more' } as const
+    expect(header({ ...healthyScene, predicted })[0]).toMatch(/^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +raft/)
+    const over = { state: 'unhealthy', uncertain: false, spare: 0, why: '0 of 5 up, 3 needed' } as const
+    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(/^ … was healthy {2}0 of 5 up, 3 needed +raft/)
+    expect(header({ ...healthyScene, nowNs: 60e9, predicted: over })[0]).toMatch(/^ ● healthy {2}so far, but 0 of 5 up/)
+  })
+
+  it('says no prediction that says the same, and that it starts while nobody has answered', () => {
+    expect(header(healthyScene)[0]).toMatch(/^ ● healthy {2}all 5 nodes answer +raft/)
+    expect(header(emptyScene('raft', ['n1']))[0]).toMatch(/^ ◌ starting +raft · 1 node$/)
+    const silent: Scene = {
+      ...healthyScene,
+      observed: { state: 'unhealthy', why: 'no answer yet', sinceNs: 0 },
+      ribbon: [{ state: 'unhealthy', fromNs: 0 }],
+    }
+    expect(header(silent)[0]).toMatch(/^ ◌ starting/)
+    expect(header({ ...silent, nowNs: 3e9, marks: [{ atNs: 0, kind: 'fault', text: 'kill n1 n2 n3' }] })[0]).toMatch(
+      /^ ✗ unhealthy {2}no answer yet/,
+    )
+  })
+
+  it('tells what is seen and what is to come where they differ; for want of room what is seen comes first', () => {
+    const observed = { state: 'degraded', why: 'nodes stand in for each other', sinceNs: 0 } as const
+    const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '7 of 64 partitions without data' } as const
+    const cut = { ...busy, observed, predicted }
+    expect(header(cut, 120)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other; 7 of 64 partitions without data +raft · 5 nodes/)
+    expect(header(cut, 60)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other +raft/)
+  })
+
+  it('never leaves out that something is broken, and cuts no figure: curves go first, then delays, then the words', () => {
+    const row = (columns: number, faults = busy.faults) => header({ ...busy, faults }, columns)[1] ?? ''
+    expect(row(87)).toMatch(/^ leader n4 {2}term 1 {2}│ {2}200 ops\/s {2}│ {2}p50 1\.2 {2}p99 18 ms {2}│ {2}▲ n3 dead · n2 cut off$/)
+    expect(row(75)).toMatch(/200 ops\/s {2}│ {2}▲ n3 dead · n2 cut off$/)
+    const many = ['n1 dead', 'n2 dead', 'n3 asleep', 'n4 n5 cut from all others, one way']
+    expect(row(80, many)).toMatch(/p50 1\.2 {2}p99 18 ms {2}│ {2}▲ 4 faults$/)
+    for (let columns = 12; columns < 100; columns++) {
+      expect(row(columns, many)).toContain('▲ 4 fault')
+      if (columns >= 35) expect(row(columns, many)).not.toContain('…')
+    }
+  })
+
+  it('says as much of faults and of throughput in a second without an operation', () => {
+    const idle = { ...busy, tempo: [{ atNs: 19e9, ...point, p50Ms: null, p99Ms: null }] }
+    const told = (scene: Scene, columns: number) => (header(scene, columns)[1] ?? '').replace(/p50 .*? ms.*?│ {2}/, '')
+    for (let columns = 40; columns < 160; columns++) expect(told(idle, columns)).toBe(told(busy, columns))
+  })
+
+  it('a held picture says so and how far it is behind', () => {
+    expect(header(busy, 100, 12)[0]).toMatch(/ frozen, 12 s behind; Space goes on$/)
+  })
+
+  it('names the known-bad variant in force', () => {
+    expect(header({ ...healthyScene, bug: 'double-vote' })[0]).toContain('bug=double-vote · raft')
+  })
+
+  it('never is wider than the screen, and never colour alone', () => {
+    for (const columns of [20, 40, 80, 110, 300])
+      for (const row of headerRows({ scene: busy, heldSeconds: null }, columns, style)) expect(rowWidth(row)).toBeLessThanOrEqual(columns)
+    expect(texts(headerRows({ scene: busy, heldSeconds: null }, 100, ascii))[0]).toMatch(/^ ! degraded/)
+  })
+
+  it('shows the facts of a mode that has no leader', () => {
+    const facts = [
+      { name: 'hints', value: '3', warn: true as const },
+      { name: 'maps', value: '1' },
+    ]
+    expect(header({ ...healthyScene, facts, leader: null, term: null })[1]).toMatch(/^ hints 3 {2}maps 1/)
+  })
+})
+
+describe('the reason for health', () => {
+  const why = 'no replica of the keys in 12 of 64 partitions'
+  const row = (columns: number, bug = 'none') =>
+    texts(
+      headerRows(
+        { scene: { ...busy, bug, observed: { state: 'unhealthy', why, sinceNs: 0 }, predicted: null }, heldSeconds: null },
+        columns,
+        style,
+      ),
+    )[0]
+
+  it('is whole as long as there is room, and the number of nodes gives way to it', () => {
+    expect(row(95)).toMatch(new RegExp(`${why} .*raft · 5 nodes · f=2$`))
+    expect(row(73)).toMatch(new RegExp(`^ ✗ unhealthy {2}${why} {2,}raft$`))
+    expect(row(80, 'ack-early')).toMatch(new RegExp(`${why} +bug=ack-early · raft$`))
+    expect(row(60, 'ack-early')).toMatch(/ no replica of the key.*… +bug=ack-early · raft$/)
+  })
+})
+
+describe('the node rows', () => {
+  const dead: NodeScene = { ...liveNode('n3'), state: 'dead', role: null, weight: 'none', facts: [], strip: null }
+  const nodes = [liveNode('n1', { leads: true, last: 5, commit: 4 }), liveNode('n2', { last: 4 }), dead]
+
+  it('name the columns, then each node, its log aligned with the others', () => {
+    expect(texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 90, rows: 4 }, style))).toEqual([
+      '     node state role          term last commit applied lag memory  log',
+      '   ★ n1   live  leader           1    5      4       4   0  48 MB  1■■■□',
+      '   ● n2   live  follower         1    4      4       4   0  48 MB  1■■■',
+      '   ✗ n3   dead                                              48 MB',
+    ])
+  })
+
+  it('beside a lesson the log stays in sight: memory goes first, then figures that the log shows', () => {
+    const [head, first] = texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 65, rows: 4 }, style))
+    expect(head).toMatch(/ term last commit {2}log$/)
+    expect(first).toMatch(/1■■■□$/)
+    const slow = nodes.map((node) => ({ ...node, disk: node.id === 'n2' ? 'slow 200 ms' : null }))
+    const rows = texts(nodeRows({ scene: { nodes: slow, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 65, rows: 4 }, style))
+    expect(rows[0]).toMatch(/ disk, clock +log$/)
+  })
+
+  it('how many nodes are not seen takes no figure away: it stands above the logs', () => {
+    const many = Array.from({ length: 12 }, (_, at) => liveNode(`n${at + 1}`))
+    const head = (rows: number): string | undefined =>
+      texts(nodeRows({ scene: { nodes: many, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 110, rows }, style))[0]
+    expect(head(8)).toContain('commit applied lag')
+    expect(head(13)).toContain('commit applied lag')
+  })
+
+  it('an election moves no column', () => {
+    const voting = nodes.map((node) => ({ ...node, role: node.id === 'n2' ? 'pre-candidate' : node.role }))
+    for (const columns of [80, 120]) {
+      const place = { columns, rows: 4 }
+      const [before] = texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, place, style))
+      const [during, , second] = texts(nodeRows({ scene: { nodes: voting, ring: null, nowNs: 0 }, chosen: null, moreBy }, place, style))
+      expect(during).toBe(before)
+      expect(second).toContain('pre-candidate')
+      expect(during).toMatch(/ log$/)
+    }
+  })
+
+  it('disk and clock have a column only while they are bent', () => {
+    const bent = [{ ...liveNode('n1'), disk: 'slow 200 ms', clock: '+60 s' }, liveNode('n2')]
+    const [head, first] = texts(
+      nodeRows({ scene: { nodes: bent, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 120, rows: 3 }, style),
+    )
+    expect(head).toContain('disk, clock')
+    expect(first).toContain('disk slow 200 ms, clock +…')
+  })
+
+  it('more nodes than rows scroll around the chosen one', () => {
+    const many = Array.from({ length: 100 }, (_, at) => liveNode(`n${at + 1}`))
+    const rows = texts(nodeRows({ scene: { nodes: many, ring: null, nowNs: 0 }, chosen: 'n50', moreBy }, { columns: 100, rows: 11 }, style))
+    expect(rows).toHaveLength(11)
+    expect(rows[0]).toContain('45-54 of 100')
+    expect(rows.find((row) => row.startsWith(' ▸'))).toContain('n50')
+  })
+
+  it('while nobody chooses, the leader is among the nodes in sight, and how many are not is said at every width', () => {
+    const five = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => liveNode(id, { leads: id === 'n5' }))
+    for (const columns of [60, 80, 109]) {
+      const rows = texts(nodeRows({ scene: { nodes: five, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns, rows: 4 }, style))
+      expect(rows[0]).toMatch(/3-5 of 5, more: Esc ↑↓$/)
+      expect(rows.at(-1)).toContain('★ n5')
+    }
+  })
+
+  it('in a ring, what a node owns takes the place of its log', () => {
+    const members = ['n1', 'n2'].map((id) => ({ ...liveNode(id), strip: null }))
+    const ring = { nodes: ['n1', 'n2'], owners: [0, 0, 1, 1, 0, 1, 0, 1] }
+    const rows = texts(nodeRows({ scene: { nodes: members, ring, nowNs: 0 }, chosen: null, moreBy }, { columns: 100, rows: 3 }, style))
+    expect(rows[0]).toMatch(/share of the ring$/)
+    expect(rows[1]).toMatch(/ {2}██··█·█·$/)
+    expect(rows[2]).toMatch(/ {2}··██·█·█$/)
+  })
+
+  it('where a cell stands for several parts of the ring, it is as high as the share that the node has of them', () => {
+    const nodes = ['n1', 'n2', 'n3', 'n4'].map((id) => ({ ...liveNode(id), strip: null, facts: [] }))
+    const ring = { nodes: nodes.map(({ id }) => id), owners: Array.from({ length: 256 }, (_, i) => i % 4) }
+    const rows = texts(nodeRows({ scene: { nodes, ring, nowNs: 0 }, chosen: null, moreBy }, { columns: 103, rows: 5 }, style))
+    const cells = [...(rows[1]?.split('  ').at(-1) ?? '')]
+    const filled = cells.reduce((sum, cell) => sum + '·▁▂▃▄▅▆▇█'.indexOf(cell) / 8, 0) / cells.length
+    expect(filled).toBeCloseTo(0.25, 1)
+  })
+
+  it('the words over disks and clocks are whole, however short what stands below', () => {
+    const ill = [{ ...liveNode('n1'), disk: 'full' }, liveNode('n2')]
+    const [head] = texts(nodeRows({ scene: { nodes: ill, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 120, rows: 3 }, style))
+    expect(head).toMatch(/ disk, clock( |$)/)
+  })
+
+  it('leaves a column out rather than half of it, whatever stands in it, from the last on', () => {
+    const ring = { nodes: ['n1'], owners: [0] }
+    for (const moving of ['0 in 0 out', '128 in 64 out']) {
+      const values = { keys: '12', hints: '3', siblings: '1', down: 'n2,n3', moving, repairs: 'read 12 sync 30' }
+      const facts = Object.entries(values).map(([name, value]) => ({ name, value }))
+      const members = ['n1', 'n2'].map((id) => ({ ...liveNode(id), role: 'member', strip: null, facts }))
+      for (let columns = 30; columns <= 120; columns++) {
+        const [head = '', first = ''] = texts(
+          nodeRows({ scene: { nodes: members, ring, nowNs: 0 }, chosen: null, moreBy }, { columns, rows: 3 }, style),
+        )
+        expect(head + first).not.toContain('…')
+        const named = Object.keys(values).filter((name) => head.split(/ +/).includes(name))
+        expect(named).toEqual(Object.keys(values).slice(0, named.length))
+        for (const name of named) expect(first).toContain(values[name as keyof typeof values])
+        expect(first.includes('48 MB')).toBe(head.includes('memory'))
+      }
+    }
+  })
+
+  it('at every width no row is wider than its place', () => {
+    for (const columns of [20, 40, 60, 80, 120, 300])
+      for (const row of nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: 'n2', moreBy }, { columns, rows: 4 }, style))
+        expect(rowWidth(row)).toBeLessThanOrEqual(columns)
+  })
+})
+
+describe('the log strip', () => {
+  it('of several logs shows each from its own end', () => {
+    const log = (name: string, last: number) => ({
+      from: Math.max(1, last - 60),
+      runs: [[1, Math.min(last, 61)]] as const,
+      last,
+      commit: last,
+      name,
+    })
+    const logs = [log('g1', 500), log('g2', 5)]
+    const nodes = logs.map((strip, i): NodeScene => ({ ...liveNode(`n${i + 1}`), strip }))
+    const rows = texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 120, rows: 3 }, style))
+    expect(rows[0]).toMatch(/ log$/)
+    expect(rows[2]).toMatch(/ 1■■■■$/)
+  })
+
+  it('an entry that was overwritten is a cross for a moment', () => {
+    const node = { ...liveNode('n1', { last: 6, commit: 3 }), overwritten: { atNs: 10e9, from: 5, to: 7 } }
+    const window = stripWindow([node], 20)
+    expect(text(logStripRow(node, window, 11e9, style))).toBe('1■■□×××')
+    expect(text(logStripRow(node, window, 20e9, style))).toBe('1■■□□□')
+  })
+
+  it('each term has its number, where it fits, and its own tone; a log shorter than the window starts in its column', () => {
+    const node: NodeScene = {
+      ...liveNode('n1'),
+      strip: {
+        from: 1,
+        runs: [
+          [1, 3],
+          [2, 2],
+          [12, 1],
+          [15, 3],
+        ],
+        last: 9,
+        commit: 9,
+      },
+    }
+    const row = logStripRow(node, stripWindow([node], 20), 0, style)
+    expect(text(row)).toBe('1■■2■■15■')
+    expect(new Set(row.map((one) => one.tone.replace('-badge', ''))).size).toBe(4)
+    // A committed entry is a filled square, also where a number stands in it.
+    expect(row.filter((one) => one.tone.endsWith('-badge')).map((one) => one.text)).toEqual(['1', '2', '15'])
+    const late: NodeScene = { ...liveNode('n2'), strip: { from: 4, runs: [[2, 2]], last: 5, commit: 4 } }
+    expect(text(logStripRow(late, stripWindow([node, late], 20), 0, style))).toBe('···2□')
+  })
+})
+
+describe('the ribbon', () => {
+  it('shows each state in a height of its own, and under it what was done', () => {
+    const [band, marks] = texts(healthTimelineRows({ ...busy, ribbon: withoutStartup(busy) }, 72, style))
+    expect(band).toBe(` -30 s  ${' '.repeat(24)}${'▂'.repeat(20)}${'▅'.repeat(16)} now`)
+    expect(marks).toBe(`${' '.repeat(52)}▲kill n3${' '.repeat(6)}△`)
+  })
+
+  it('a mark at the right edge has its words before it', () => {
+    const scene = { ...busy, marks: [{ atNs: 19.9e9, kind: 'fault' as const, text: 'partition halves' }] }
+    expect(texts(healthTimelineRows(scene, 72, style))[1]).toMatch(/partition halves▲$/)
+  })
+
+  it('spans the last two minutes of a long run', () => {
+    expect(texts(healthTimelineRows({ ...busy, nowNs: 900e9 }, 72, style))[0]).toMatch(/^ -2 min /)
+  })
+})
+
+describe('the ribbon of a long run', () => {
+  it('looks the same whatever was before what it shows', () => {
+    const states = ['healthy', 'degraded', 'unhealthy'] as const
+    const ribbon = Array.from({ length: 9_000 }, (_, i) => ({ state: states[i % 3] ?? 'healthy', fromNs: i * 2e9 }))
+    const late = { nowNs: 18_000e9, marks: [] }
+    const rows = healthTimelineRows({ ...late, ribbon }, 100, style)
+    expect(new Set(texts(rows)[0]?.match(/[▂▅█]/g))).toEqual(new Set('▂▅█'))
+    expect(healthTimelineRows({ ...late, ribbon: ribbon.slice(-100) }, 100, style)).toEqual(rows)
+  })
+})
+
+describe('the side', () => {
+  const tempo = Array.from({ length: 10 }, (_, i) => ({ atNs: (10 + i) * 1e9, ...point }))
+
+  it('has who stands together, curves while clients are busy, what is broken, and the rules', () => {
+    const invariants = [
+      { name: 'at most one leader in each term', holds: true, why: '' },
+      { name: 'log matching', holds: false, why: 'n1 and n2 differ at 3' },
+    ]
+    const at = (scene: Scene) => texts(sidebarRows({ ...scene, invariants }, { columns: 40, rows: 24 }, style))
+    const rows = at({ ...busy, tempo })
+    expect(rows[0]).toMatch(/^cluster/)
+    expect(rows[1]).toContain('● n1  ● n2  ● n3  ★ n4  ● n5')
+    expect(rows).toContainEqual(expect.stringMatching(/^throughput 200 ops\/s +highest 200$/))
+    expect(rows).toContain('▲ n3 dead')
+    expect(rows).toContain('✓ at most one leader in each term')
+    expect(rows).toContain('✗ log matching')
+    expect(rows.length).toBeLessThanOrEqual(24)
+    // One command is no curve.
+    expect(at(busy).join()).not.toContain('throughput')
+  })
+
+  it('gives the rules the room of the charts, and counts what still does not fit', () => {
+    const invariants = Array.from({ length: 8 }, (_, i) => ({ name: `rule ${i + 1}`, holds: true, why: '' }))
+    const scene = { ...busy, tempo, faults: ['n1 dead', 'n2 dead', 'n3 dead'], invariants }
+    expect(texts(sidebarRows(scene, { columns: 40, rows: 17 }, style))).toContain('✓ rule 8')
+    const rows = texts(sidebarRows(scene, { columns: 40, rows: 14 }, style))
+    expect(rows.length).toBe(14)
+    expect(rows.at(-1)).toMatch(/^ {2}and \d more$/)
+  })
+})
+
+describe('help', () => {
+  it('turns its pages round and names every view', () => {
+    const names = (topic: number) =>
+      texts(
+        helpRows({ topic, views, banner: healthyScene.banner, led: healthyScene.led, dashboard: null }, { columns: 100, rows: 20 }, style),
+      )
+    expect(names(0)).toEqual(names(5))
+    expect(names(-1).join('\n')).toContain('2 messages')
+  })
+
+  it('speaks of the mode that runs, which brings all it takes as data', () => {
+    const banner = { claim: 'count', tries: ['add n 1', 'kill n2', 'get n'], keeps: { word: 'tally', means: 'the counts' } }
+    const said = (topic: number) =>
+      texts(helpRows({ topic, views, banner, led: null, dashboard: null }, { columns: 100, rows: 20 }, style)).join('\n')
+    for (const line of banner.tries) expect(said(0)).toContain(`  ${line} `)
+    expect(said(4)).toMatch(/4 tally +the counts/)
+    const all = [0, 1, 2, 3, 4].map(said).join('\n')
+    expect(all).not.toMatch(/leader|leads|follow|\blog\b|Oslo|Raft|Dynamo/)
+  })
+
+  it('explains the numbers of the top row', () => {
+    const input = { topic: 3, views, banner: healthyScene.banner, led: healthyScene.led, dashboard: null }
+    expect(texts(helpRows(input, { columns: 80, rows: 19 }, style)).join('\n')).toMatch(
+      /f=2 +in the top row[\s\S]*p50 3 +p99 9 ms +half of/,
+    )
+  })
+
+  it('says all of it on a small screen, and starts what has no room beside its word below itself', () => {
+    const area = { columns: 80, rows: 19 }
+    for (const topic of [0, 1, 2, 3, 4]) {
+      const rows = texts(helpRows({ topic, views, banner: healthyScene.banner, led: healthyScene.led, dashboard: null }, area, style))
+      expect(rows.join('\n')).not.toContain('…')
+      expect(rows.length).toBeLessThan(area.rows)
+    }
+  })
+})

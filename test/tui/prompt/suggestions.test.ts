@@ -1,0 +1,136 @@
+import { describe, expect, it } from 'vitest'
+import { initialEditorState } from '../../../src/tui/prompt/line-editor.ts'
+import { bannerLines, ghostText, nextTourStep, tipText, tourSteps } from '../../../src/tui/prompt/suggestions.ts'
+import type { TourProgress } from '../../../src/tui/prompt/tour-tracker.ts'
+import { healthyScene } from '../fake-lab.ts'
+
+const fresh: TourProgress = { tried: new Set(), checked: false, verdict: null, lesson: null }
+const broken = { ...healthyScene, faultCount: 1, faults: ['n4 dead'] }
+
+describe('the banner', () => {
+  it('names three things to try until the first fault', () => {
+    expect(bannerLines(healthyScene, 120)).toEqual([
+      'Five servers agree on one store. Try: put city Oslo · kill leader · get city. New to this? learn',
+    ])
+    expect(bannerLines(broken, 120)).toEqual([])
+  })
+})
+
+describe('the next step', () => {
+  it('is the next of the three, then what mends, then the verdict', () => {
+    expect(nextTourStep(healthyScene, fresh)).toBe('put city Oslo')
+    expect(nextTourStep(broken, { ...fresh, tried: new Set(['put city Oslo', 'kill leader']) })).toBe('get city')
+    const all = { ...fresh, tried: new Set(['put city Oslo', 'kill leader', 'get city']) }
+    expect(nextTourStep({ ...broken, observed: { state: 'unhealthy', why: '', sinceNs: 0 } }, all)).toBe('recover')
+    expect(nextTourStep({ ...broken, faults: [] }, all)).toBe('check')
+    expect(nextTourStep({ ...broken, faults: [] }, { ...all, checked: true })).toBe('partition halves')
+  })
+
+  it('is a cut once the three are done, which the picture shows, then its end, and then nothing more', () => {
+    const cut = { from: 'n1', to: 'n2', cut: true, words: 'cut' }
+    const bent = ['n1', 'n2', 'n3'].flatMap((a) =>
+      ['n4', 'n5'].flatMap((b) => [
+        { ...cut, from: a, to: b },
+        { ...cut, from: b, to: a },
+      ]),
+    )
+    const done = ['put city Oslo', 'kill leader', 'get city', 'partition halves']
+    const halves = {
+      ...broken,
+      faults: ['partition n1 n2 n3 | n4 n5'],
+      bent,
+      observed: { state: 'degraded', why: '', sinceNs: 0 },
+    } as const
+    expect(nextTourStep(halves, { ...fresh, tried: new Set(done) })).toBe('heal')
+    expect(tipText(halves, fresh)).toMatch(/^each frame shows what a client gets/)
+    const healed = { ...broken, faults: [] }
+    expect(nextTourStep(healed, { ...fresh, tried: new Set([...done, 'heal']) })).toBe('check')
+    expect(nextTourStep(healed, { ...fresh, checked: true, tried: new Set([...done, 'heal']) })).toBeNull()
+  })
+
+  it('is the verdict as soon as nothing is broken any more, also before the tour is through', () => {
+    expect(nextTourStep({ ...broken, faults: [] }, fresh)).toBe('check')
+  })
+
+  it('is the next lesson right after learn', () => {
+    expect(nextTourStep(healthyScene, { ...fresh, lesson: 'election/split-vote' })).toBe('play election/split-vote')
+  })
+
+  it('is recover where too few are left for anything else to be answered', () => {
+    const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '2 of 5 up' } as const
+    expect(nextTourStep({ ...broken, predicted }, fresh)).toBe('recover')
+  })
+
+  it('shows what a cut does where both sides go on: two people write, and one reads when they have met', () => {
+    const banner = { claim: 'keep each key on three of them', tries: [], partsApart: true } as const
+    const cut = (from: string, to: string) => ({ from, to, cut: true, words: 'cut' })
+    const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '8 of 64 partitions without data' } as const
+    const sides = ['n1', 'n2'].flatMap((a) => ['n3', 'n4', 'n5'].flatMap((b) => [cut(a, b), cut(b, a)]))
+    const apart = { ...broken, banner, predicted, bent: sides }
+    const steps: (string | null)[] = []
+    const tried = new Set<string>()
+    for (let scene = apart; steps.length < 5; ) {
+      const step = nextTourStep(scene, { ...fresh, tried })
+      steps.push(step)
+      if (step !== null && tourSteps(scene).includes(step)) tried.add(step)
+      if (step === 'heal') scene = { ...apart, bent: [], faults: [], predicted: { ...predicted, state: 'unhealthy' } }
+    }
+    expect(steps).toEqual(['put trip Rome as=c1 via=n1', 'put trip Oslo as=c2 via=n3', 'heal', 'get trip', 'check'])
+    expect(tipText(apart, fresh)).toMatch(/^each side goes on alone/)
+    const oneLink = { ...apart, bent: [cut('n1', 'n4'), cut('n4', 'n1')] }
+    expect([nextTourStep(oneLink, fresh), tipText(oneLink, fresh)], 'the others still talk with both').toEqual([
+      'recover',
+      expect.not.stringContaining('each side'),
+    ])
+  })
+
+  it('is nothing while it starts', () => {
+    expect(nextTourStep({ ...healthyScene, observed: null }, fresh)).toBeNull()
+  })
+})
+
+describe('ghost text', () => {
+  const editor = initialEditorState(['put city Oslo', 'get city', 'put city Bergen'])
+
+  it('is the offer on an empty line, the newest line that begins so on another', () => {
+    expect(ghostText(editor, 'kill leader')).toBe('kill leader')
+    expect(ghostText({ ...editor, line: 'put', cursor: 3 }, 'kill leader')).toBe('put city Bergen')
+    expect(ghostText({ ...editor, line: 'put', cursor: 1 }, null)).toBeNull()
+    expect(ghostText({ ...editor, line: 'zzz', cursor: 3 }, null)).toBeNull()
+  })
+})
+
+describe('the tip', () => {
+  it('counts what may still fail, and says what mends and what judges', () => {
+    expect(tipText({ ...broken, observed: { state: 'degraded', why: '', sinceNs: 0 } }, fresh)).toBe(
+      'it can lose 2 more · recover undoes everything',
+    )
+    const lost = { ...healthyScene, ...broken, predicted: { state: 'unhealthy', uncertain: false, spare: 0, why: '2 of 5 up' } } as const
+    for (const state of ['degraded', 'healthy'] as const)
+      expect(tipText({ ...lost, observed: { state, why: '', sinceNs: 0 } }, fresh)).toBe(
+        'too few are left to go on · recover undoes everything',
+      )
+    expect(tipText({ ...broken, faults: [] }, fresh)).toContain('check says')
+    expect(tipText(healthyScene, fresh)).toBe('')
+  })
+
+  it('says in plain words what the verdicts come to', () => {
+    const tip = (verdict: TourProgress['verdict']): string => tipText({ ...broken, faults: [] }, { ...fresh, checked: true, verdict })
+    expect(tip('valid')).toMatch(/^the store kept its promises ·/)
+    expect(tip('invalid')).toMatch(/^the store broke a promise/)
+    expect(tip('unknown')).toMatch(/^nobody can say/)
+    expect(tip(null)).toBe('')
+  })
+
+  it('does not say that all stops where only some keys would, or have', () => {
+    const observed = { state: 'degraded', why: '', sinceNs: 0 } as const
+    const predicted = { state: 'degraded', uncertain: false, spare: 0, why: 'g1: 0 of 3 up, 2 needed' } as const
+    expect(tipText({ ...broken, observed, predicted }, fresh)).toBe('it can lose no more · recover undoes everything')
+  })
+
+  it('fits on 80 columns behind its margin', () => {
+    const mended = { ...broken, faults: [] }
+    const judged = (['valid', 'invalid', 'unknown'] as const).map((verdict) => tipText(mended, { ...fresh, checked: true, verdict }))
+    for (const tip of [tipText(mended, fresh), ...judged]) expect(tip.length).toBeLessThanOrEqual(78)
+  })
+})

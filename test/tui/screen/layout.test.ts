@@ -1,0 +1,103 @@
+import { describe, expect, it } from 'vitest'
+import { screenLayout } from '../../../src/tui/screen/layout.ts'
+
+const sizes = [20, 40, 80, 109, 110, 120, 200, 300].flatMap((columns) =>
+  [1, 2, 5, 8, 12, 20, 24, 40, 80].map((rows) => ({ columns, rows })),
+)
+const cases = sizes.flatMap((size) =>
+  [0, 1, 3, 5, 9, 25, 100].flatMap((nodes) =>
+    [0, 2].flatMap((banner) => [false, true].map((guided) => ({ ...size, nodes, banner, guided }))),
+  ),
+)
+
+describe('the layout', () => {
+  it('gives away exactly the rows there are, at every size', () => {
+    for (const input of cases) {
+      const { header, picture, nodes, ribbon, banner, gaps, transcript, bottom, guide, beside, view, tail, body } = screenLayout(input)
+      const above = guide !== null && !beside ? guide.rows : 0
+      const sum = above + header + picture + nodes + ribbon + banner + gaps + transcript.rows + bottom.length
+      expect({ input, sum }).toEqual({ input, sum: input.rows })
+      expect(body.rows).toBe(input.rows - above - header - bottom.length)
+      expect(view.rows + tail.rows + (tail.rows > 0 ? 1 : 0)).toBe(body.rows)
+      for (const part of [header, picture, nodes, ribbon, banner, transcript.rows, transcript.columns])
+        expect(part).toBeGreaterThanOrEqual(0)
+    }
+  })
+
+  it('stands panes side by side from 110 columns on, and never wider than the screen', () => {
+    for (const input of cases) {
+      const { side, picture, transcript, guide, beside, columns } = screenLayout(input)
+      if (side !== null) expect(transcript.columns + 3 + side.columns).toBe(columns)
+      // The picture has one place.
+      if (side !== null) expect(picture).toBe(0)
+      if (beside) expect((guide?.columns ?? 0) + 3 + columns).toBe(input.columns)
+      if (input.columns < 110) expect([side, beside]).toEqual([null, false])
+    }
+  })
+
+  it('80 by 24 has header, the picture, five nodes, ribbon, the banner, five rows of transcript and more, prompt, hint and keys', () => {
+    expect(screenLayout({ columns: 80, rows: 24, nodes: 5, banner: 2, guided: false })).toMatchObject({
+      header: 2,
+      picture: 2,
+      nodes: 6,
+      ribbon: 2,
+      banner: 2,
+      transcript: { columns: 80, rows: 6 },
+      bottom: ['prompt', 'hint', 'keys'],
+    })
+  })
+
+  it('few rows keep the prompt, then the transcript, then the nodes', () => {
+    const of = (rows: number) => screenLayout({ columns: 80, rows, nodes: 5, banner: 2, guided: false })
+    expect(of(1)).toMatchObject({ bottom: ['prompt'], header: 0, nodes: 0, ribbon: 0 })
+    expect(of(10)).toMatchObject({ bottom: ['prompt', 'hint'], header: 2, nodes: 0, ribbon: 0 })
+    expect(of(20).transcript.rows).toBeGreaterThanOrEqual(5)
+  })
+
+  it('a hundred nodes leave the transcript its five rows', () => {
+    const { nodes, transcript } = screenLayout({ columns: 120, rows: 40, nodes: 100, banner: 0, guided: false })
+    expect(nodes).toBeGreaterThan(20)
+    expect(transcript.rows).toBeGreaterThanOrEqual(5)
+  })
+
+  it('a guide takes the left on a wide screen and the upper two fifths on a narrow one', () => {
+    expect(screenLayout({ columns: 120, rows: 40, nodes: 5, banner: 0, guided: true })).toMatchObject({
+      beside: true,
+      guide: { columns: 52, rows: 37 },
+    })
+    expect(screenLayout({ columns: 80, rows: 40, nodes: 5, banner: 0, guided: true })).toMatchObject({
+      beside: false,
+      guide: { columns: 80, rows: 16 },
+    })
+  })
+
+  it('a view leaves rows for the answer to what is typed below it, also beside a lesson on a small screen', () => {
+    const of = (rows: number, guided: boolean) => screenLayout({ columns: 80, rows, nodes: 5, banner: 0, guided })
+    expect(of(24, true).tail.rows).toBe(2)
+    expect(of(16, false).tail.rows).toBe(2)
+    expect(of(50, false).tail.rows).toBe(4)
+  })
+
+  it('a lesson on a small screen has the picture as soon as a cut keeps servers apart', () => {
+    const of = (apart: boolean) => screenLayout({ columns: 80, rows: 24, nodes: 5, banner: 0, guided: true, apart })
+    expect(of(false)).toMatchObject({ picture: 0, nodes: 6 })
+    expect(of(true)).toMatchObject({ picture: 2, nodes: 6, transcript: { rows: 2 } })
+  })
+
+  it('a lesson leaves all five nodes in sight on small screens: transcript, ribbon and its own rows give way first', () => {
+    for (const size of [
+      { columns: 80, rows: 24 },
+      { columns: 60, rows: 18 },
+      { columns: 100, rows: 30 },
+    ])
+      expect(screenLayout({ ...size, nodes: 5, banner: 0, guided: true }).nodes).toBe(6)
+    expect(screenLayout({ columns: 60, rows: 18, nodes: 5, banner: 0, guided: true })).toMatchObject({
+      guide: { rows: 6 },
+      transcript: { rows: 1 },
+    })
+    expect(screenLayout({ columns: 80, rows: 24, nodes: 5, banner: 0, guided: true })).toMatchObject({
+      guide: { rows: 9 },
+      transcript: { rows: 4 },
+    })
+  })
+})

@@ -1,0 +1,234 @@
+import { describe, expect, it } from 'vitest'
+import { LinkFaultSampler } from '../../../src/lab/sampling/link-fault-sampler.ts'
+import { NetworkPlan } from '../../../src/network/fault-plan.ts'
+import { takeEffects } from '../../../src/tui/prompt/line-editor.ts'
+import {
+  commitHotkey,
+  initialScreenState,
+  type KeyContext,
+  reduceScreen,
+  type ScreenState,
+  viewState,
+} from '../../../src/tui/screen/screen-state.ts'
+import { KeyParser } from '../../../src/tui/terminal/key-parser.ts'
+import { healthyScene } from '../fake-lab.ts'
+
+const COMMANDS = ['get', 'heal', 'isolate', 'kill', 'partition', 'promote', 'put', 'restart', 'sleep', 'status']
+
+const world: KeyContext = {
+  complete: (line, cursor) => ({
+    from: 0,
+    candidates: COMMANDS.filter((word) => word.startsWith(line.slice(0, cursor))),
+  }),
+  wrongSoFar: (line, cursor) => (line.slice(0, cursor).startsWith('kil ') ? 'unknown command kil' : null),
+  nodes: healthyScene.nodes,
+  bent: [],
+  digits: ['1', '2', '3'],
+  ghost: null,
+  page: 10,
+  scrollRange: () => ({ begins: 'bottom', extent: 25 }),
+}
+
+/** Types bytes as they come from a terminal. */
+function type(bytes: string, state: ScreenState = initialScreenState(['put city Oslo']), more: Partial<KeyContext> = {}): ScreenState {
+  const reader = new KeyParser()
+  const keys = [...reader.feed(new TextEncoder().encode(bytes)), ...reader.flush()]
+  return keys.reduce((now, key) => reduceScreen(now, key, { ...world, ...more }), state)
+}
+
+const submitted = (state: ScreenState): readonly string[] =>
+  takeEffects(state.editor)[1].flatMap((effect) => (effect.type === 'submit' ? [effect.line] : []))
+
+describe('letters', () => {
+  it('type, whatever they would do elsewhere', () => {
+    expect(type('kill n3').editor.line).toBe('kill n3')
+    expect(type('put 12 ? / 3').editor.line).toBe('put 12 ? / 3')
+  })
+
+  it('a burst of digits, then a command, is taken apart', () => {
+    const state = type('23get x\r')
+    expect([state.view, submitted(state)]).toEqual(['3', ['get x']])
+  })
+
+  it('a paste is never a hot key', () => {
+    const state = type('\x1b[200~2 ?\x1b[201~')
+    expect([state.view, state.help, state.editor.line]).toEqual(['1', null, '2 ?'])
+  })
+})
+
+describe('a word that cannot be right', () => {
+  it('is named below the line from the blank behind it until it is mended or the line is gone', () => {
+    expect(type('kil').hint).toBeNull()
+    for (const keys of ['kil ', 'kil n3', 'kil n3 n4']) expect(type(keys).hint).toEqual({ text: 'unknown command kil', tone: 'bad' })
+    expect(type('> kil n3').hint).toEqual({ text: 'unknown command kil', tone: 'bad' })
+    for (const line of ['quit # kil ', '> exit ']) expect(type(line, undefined, { wrongSoFar: () => 'no' }).hint).toBeNull()
+    for (const keys of ['kil \x7f', 'kil n3\x01', 'kil n3\r', 'kil n3\x03']) expect(type(keys).hint).toBeNull()
+  })
+})
+
+describe('an empty line', () => {
+  it('digits choose views that there are', () => {
+    expect(type('2').view).toBe('2')
+    expect(type('9').editor.line).toBe('9')
+  })
+
+  it('Space holds the picture and lets it go', () => {
+    expect(type(' ').frozen).toBe(true)
+    expect(type('  ').frozen).toBe(false)
+  })
+
+  it('? opens help; arrows turn its pages; a letter closes it and types', () => {
+    expect(type('?').help).toBe(0)
+    expect(type('?\x1b[C\x1b[C\x1b[D').help).toBe(1)
+    expect(type('??').help).toBeNull()
+    const typed = type('?get')
+    expect([typed.help, typed.editor.line]).toEqual([null, 'get'])
+  })
+
+  it('/ filters the view, Enter keeps the filter, Esc drops it', () => {
+    const filtering = type('2/n3 !heartbeat')
+    expect([filtering.focus, viewState(filtering).filter]).toEqual(['filter', 'n3 !heartbeat'])
+    const kept = type('\r', filtering)
+    expect([kept.focus, viewState(kept).filter]).toEqual(['prompt', 'n3 !heartbeat'])
+    expect(viewState(type('1', kept)).filter).toBe('')
+    expect(viewState(type('\x1b', filtering)).filter).toBe('')
+  })
+
+  it('End comes back from scrolling before it takes what is offered', () => {
+    const ghost = 'put city Oslo'
+    const back = type('\x1b[5~\x1b[F', undefined, { ghost })
+    expect([viewState(back).scroll, back.editor.line]).toEqual([0, ''])
+    expect(type('\x1b[F', back, { ghost }).editor.line).toBe(ghost)
+  })
+
+  it('right arrow and Tab take what is offered', () => {
+    expect(type('\r', undefined, { ghost: 'kill leader' }).hint?.text).toMatch(/^the right arrow accepts the grey suggestion/)
+    for (const key of ['\x1b[C', '\t']) expect(type(key, undefined, { ghost: 'kill leader' }).editor.line).toBe('kill leader')
+    expect(type('p\t', undefined, { ghost: 'put city Oslo' }).editor.choice?.candidates).toEqual(['partition', 'promote', 'put'])
+    expect(type('p\x1b[C', undefined, { ghost: 'put city Oslo' }).editor.line).toBe('put city Oslo')
+  })
+})
+
+describe('Esc', () => {
+  it('leaves the prompt for the nodes, the leader first; i, Enter and : return', () => {
+    const nodes = type('\x1b')
+    expect([nodes.focus, nodes.node]).toEqual(['nodes', 'n4'])
+    for (const key of ['i', '\r', ':']) expect(type(key, nodes).focus).toBe('prompt')
+  })
+
+  it('keeps the half-typed line', () => {
+    expect(type('i', type('half\x1b')).editor.line).toBe('half')
+  })
+
+  it('arrows choose a node and stop at the ends', () => {
+    const nodes = type('\x1b')
+    expect(type('\x1b[A', nodes).node).toBe('n3')
+    expect(type('\x1b[B\x1b[B\x1b[B', nodes).node).toBe('n5')
+  })
+
+  it.each([
+    ['k', ['kill n4']],
+    ['r', ['restart n4']],
+    ['s', ['sleep n4']],
+    ['p', ['isolate n4']],
+    ['h', ['heal']],
+  ])('%s stands for a command once nothing follows it', (keys, lines) => {
+    const pressed = type(keys, type('\x1b'))
+    expect([submitted(pressed), pressed.hint?.text]).toEqual([[], `${lines.join()}; Esc takes it back`])
+    expect(submitted(commitHotkey(pressed))).toEqual(lines)
+    expect(submitted(commitHotkey(type('\x1b', pressed)))).toEqual([])
+    expect(submitted(type('\x1b[A', pressed))).toEqual(lines)
+  })
+
+  it.each(COMMANDS)('%s typed letter by letter is a line at the prompt, however slowly the hand goes', (command) => {
+    let state = type('\x1b')
+    for (const [at, char] of [...`${command} n1`].entries()) {
+      state = type(char, state, { nowMs: at * 300 })
+      expect(submitted(state)).toEqual([])
+    }
+    expect([state.focus, state.editor.line]).toEqual(['prompt', `${command} n1`])
+  })
+
+  it.each(['ksill n1', 'klil n1', 'rsetart n1', 'sdleep n1', 'ptu x 1', 'hael'])(
+    '%s, mistyped, is a line too and hits no server',
+    (line) => {
+      let state = type('\x1b')
+      for (const [at, char] of [...line].entries()) state = type(char, state, { nowMs: at * 300 })
+      expect([submitted(state), state.editor.line]).toEqual([[], line])
+    },
+  )
+
+  it('a command with a capital is a line too, and loses no letter', () => {
+    let state = type('\x1b')
+    for (const [at, char] of [...'Kill n2'].entries()) state = type(char, state, { nowMs: at * 300 })
+    expect([submitted(state), state.editor.line]).toEqual([[], 'Kill n2'])
+  })
+
+  it('i returns to the prompt, also before a command that could go on from it', () => {
+    let state = type('\x1b')
+    for (const [at, char] of [...'istatus'].entries()) state = type(char, state, { nowMs: at * 300 })
+    expect(state.editor.line).toBe('status')
+  })
+
+  it('what comes faster than a hand is a line, whatever it spells', () => {
+    expect(type('kx n1', type('\x1b')).editor.line).toBe('kx n1')
+    const burst = type('x', type('k', type('\x1b'), { nowMs: 100 }), { nowMs: 105 })
+    expect([submitted(burst), burst.editor.line]).toEqual([[], 'kx'])
+    const byHand = type('r', type('k', type('\x1b'), { nowMs: 100 }), { nowMs: 400 })
+    expect([submitted(byHand), byHand.letter?.command]).toEqual([['kill n4'], 'restart n4'])
+  })
+
+  it('s wakes a sleeper', () => {
+    const asleep = healthyScene.nodes.map((node) => ({ ...node, state: node.id === 'n4' ? ('asleep' as const) : node.state }))
+    expect(submitted(commitHotkey(type('s', type('\x1b'), { nodes: asleep })))).toEqual(['wake n4'])
+  })
+
+  it('p heals the node that is cut off, and isolates another beside it', () => {
+    const plan = new NetworkPlan()
+    for (const { id } of healthyScene.nodes) plan.addEndpoint(id)
+    plan.isolate(['n4'])
+    const bent = new LinkFaultSampler().sample(plan)?.bent ?? []
+    expect(submitted(commitHotkey(type('p', type('\x1b'), { bent })))).toEqual(['heal'])
+    expect(submitted(commitHotkey(type('p', type('\x1b\x1b[A'), { bent })))).toEqual(['isolate n3'])
+  })
+
+  it('a letter without a meaning says so and does nothing', () => {
+    const state = type('x', type('\x1b'))
+    expect([state.hint?.text, submitted(state)]).toEqual(['x does nothing here; i returns to the prompt, ? helps', []])
+  })
+
+  it('i and the command after it in one burst', () => {
+    expect(submitted(type('iget x\r', type('\x1b')))).toEqual(['get x'])
+  })
+
+  it('in a view it first comes back to the lab', () => {
+    const state = type('\x1b', type('2\x1b'))
+    expect([state.view, state.focus]).toEqual(['1', 'nodes'])
+  })
+})
+
+describe('scrolling', () => {
+  it('goes back as far as there is, and End on an empty line comes to now', () => {
+    const back = type('\x1b[5~\x1b[5~\x1b[5~\x1b[5~')
+    expect(viewState(back).scroll).toBe(25)
+    expect(viewState(type('\x1b[6~', back)).scroll).toBe(15)
+    expect(viewState(type('\x1b[F', back)).scroll).toBe(0)
+  })
+
+  it('a view that begins at its top is moved down', () => {
+    const reach = (): ReturnType<KeyContext['scrollRange']> => ({ begins: 'top', extent: 12 })
+    expect(viewState(type('2\x1b[6~\x1b[6~', undefined, { scrollRange: reach })).scroll).toBe(12)
+    expect(viewState(type('2\x1b[5~', undefined, { scrollRange: reach })).scroll).toBe(0)
+  })
+
+  it('what is run is seen', () => {
+    expect(viewState(type('get x\r', type('\x1b[5~'))).scroll).toBe(0)
+  })
+})
+
+describe('keys that mean the same everywhere', () => {
+  it.each(['', '\x1b', '?', '2/abc'])('ctrl-c after %j interrupts', (before) => {
+    const [, effects] = takeEffects(type('\x03', type(before)).editor)
+    expect(effects.map((effect) => effect.type)).toEqual(['interrupt'])
+  })
+})

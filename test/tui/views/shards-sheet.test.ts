@@ -1,0 +1,34 @@
+import { describe, expect, it } from 'vitest'
+import { ascii, drawn, raft, withLogs } from './scene-fixtures.ts'
+
+describe('the parts of the keys', () => {
+  const log = (name: string, last: number) => ({ from: 1, runs: [[1, last]] as const, last, commit: last, name })
+  const scene = {
+    ...withLogs(raft(4), [log('g1', 12), log('g1', 12), log('g2', 5), log('g2', 5)]),
+    parts: {
+      groups: [
+        { name: 'g1', nodes: ['n1', 'n2'] },
+        { name: 'g2', nodes: ['n3', 'n4'] },
+      ],
+      owners: [0, 0, 0, 1],
+      moving: [[1, 1]] as const,
+    },
+  }
+
+  it('show by group, and what has still to move', () => {
+    expect(drawn('ring or log', scene, { columns: 70, rows: 12 })).toMatchInlineSnapshot(`
+      [
+        " parts  4 in 2 groups · » has still to move: 1",
+        " 1───»───1───2───",
+        "",
+        " group share       parts  leader    entries  servers",
+        " g1    ██████████      3  none           12  n1 n2",
+        " g2    ███▍            1  none            5  n3 n4",
+      ]
+    `)
+  })
+
+  it('need no colours', () => {
+    expect(drawn('ring or log', scene, { columns: 70, rows: 3 }, {}, ascii).join('\n')).toContain('>')
+  })
+})

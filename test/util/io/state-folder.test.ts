@@ -1,0 +1,15 @@
+import { expect, it, vi } from 'vitest'
+import { stateFolder } from '../../../src/util/io/state-folder.ts'
+
+// As for a number without a name, which a container may run as.
+vi.mock(import('node:os'), async (original) => ({
+  ...(await original()),
+  homedir: () => {
+    throw new Error('A system error occurred: uv_os_homedir returned ENOENT (no such file or directory)')
+  },
+}))
+
+it('a user without a home has a state folder that is named, though perhaps not writable', () => {
+  expect(stateFolder({})).toBe('/.local/state/splitbrain')
+  expect(stateFolder({ XDG_STATE_HOME: '/state' })).toBe('/state/splitbrain')
+})

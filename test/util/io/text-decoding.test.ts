@@ -1,0 +1,115 @@
+import { gzipSync } from 'node:zlib'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { decodeStream, decodeText, encodeText, type StreamOptions, TextDecodingError } from '../../../src/util/io/text-decoding.ts'
+
+const le = (text: string): Buffer => Buffer.from(text, 'utf16le')
+const utf32 = (text: string): Buffer => Buffer.from(Uint32Array.from(text, (sign) => sign.codePointAt(0) ?? 0).buffer)
+const ENCODINGS: readonly [string, (text: string) => Buffer][] = [
+  ['UTF-8', (text) => Buffer.from(text)],
+  ['UTF-8 with a mark', (text) => Buffer.from(`\ufeff${text}`)],
+  ['UTF-16LE', le],
+  ['UTF-16BE', (text) => le(text).swap16()],
+  ['UTF-16LE with a mark', (text) => le(`\ufeff${text}`)],
+  ['UTF-16BE with a mark', (text) => le(`\ufeff${text}`).swap16()],
+]
+
+async function* chunksOf(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
+}
+
+async function streamed(bytes: Buffer, size = 1 << 16, options: StreamOptions = {}): Promise<string> {
+  let text = ''
+  for await (const piece of decodeStream(chunksOf(bytes, size), options)) text += piece
+  return text
+}
+
+describe.each(ENCODINGS)('%s', (_, encode) => {
+  it.each(['', 'a', 'Tromsø café\r\n', 'Привет, мир\nкак дела\n', '東京 大阪 京都\n一二三四五六七八九十\n', 'ok 😀😀\n'])(
+    'reads %j',
+    async (text) => {
+      const decoded = decodeText(encode(text), 'refuse')
+      expect(decoded.text).toBe(text)
+      expect(encodeText(decoded)).toEqual(encode(text))
+      expect(await streamed(gzipSync(encode(text)), 1)).toBe(text)
+    },
+  )
+
+  it('gives the same text wherever the chunks end', async () => {
+    const start = 'plain text\n'.repeat(400)
+    const property = fc.asyncProperty(fc.string({ unit: 'binary' }), fc.integer({ min: 1, max: 9 }), async (end, size) => {
+      expect(await streamed(encode(start + end), size)).toBe(start + end)
+    })
+    await fc.assert(property, { seed: 1, numRuns: 8 })
+  })
+})
+
+describe('what is no text', () => {
+  it.each<[string, Buffer, string]>([
+    ['Latin-1', Buffer.from('a\nb\r\nc\rcaf\xe9 au lait\n', 'latin1'), 'line 4: not UTF-8'],
+    ['Latin-1 in the last byte', Buffer.from('a\ncaf\xe9', 'latin1'), 'line 2: not UTF-8'],
+    ['Latin-1 far down', Buffer.from(`${'line\r\n'.repeat(2000)}\xf8 \n`, 'latin1'), 'line 2001: not UTF-8'],
+    ['an unpaired surrogate', le('\ufeffa\nb\ud800c\n'), 'line 2: not valid UTF-16'],
+    ['half a UTF-16 character', le('\ufeffa\nbc').subarray(0, -1), 'line 2: not valid UTF-16'],
+    ['UTF-32LE with a mark', utf32('\ufeffabc'), 'is UTF-32'],
+    ['UTF-32LE', utf32('abc 😀\n'), 'is UTF-32'],
+    ['UTF-32BE', utf32('abc 😀\n').swap32(), 'is UTF-32'],
+    ['a zip archive', Buffer.from('PK\x03\x04\x14\0'), 'is a zip archive'],
+    ['a picture', Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0', 'latin1'), 'is binary data'],
+    ['zeros', Buffer.alloc(100), 'is binary data'],
+  ])('%s is refused', async (_, bytes, why) => {
+    expect(() => decodeText(bytes, 'refuse')).toThrow(why)
+    await expect(streamed(bytes, 5)).rejects.toThrow(why)
+  })
+
+  it('gzip is refused if it is damaged, packed twice, or read whole', async () => {
+    const packed = gzipSync('some words\n'.repeat(1000))
+    await expect(streamed(packed.subarray(0, -9), 7)).rejects.toThrow('damaged or incomplete gzip')
+    await expect(streamed(gzipSync(packed))).rejects.toThrow('is compressed')
+    expect(() => decodeText(packed, 'windows-1252')).toThrow('is compressed')
+  })
+
+  it('any bytes either throw BadText or are written back as they were', () => {
+    const property = fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
+      try {
+        expect(encodeText(decodeText(bytes, 'windows-1252'))).toEqual(Buffer.from(bytes))
+      } catch (error) {
+        if (!(error instanceof TextDecodingError)) throw error
+      }
+    })
+    fc.assert(property, { seed: 1, numRuns: 500 })
+  })
+})
+
+it('falls back to Windows-1252 only when asked', () => {
+  expect(decodeText(Buffer.from('\x93caf\xe9\x94', 'latin1'), 'windows-1252')).toEqual({
+    text: '“café”',
+    encoding: 'windows-1252',
+    bom: false,
+  })
+})
+
+it('a log stays UTF-8 with a stray zero, zeros at its end, or a cut last character', async () => {
+  for (const text of [`${'some words\n'.repeat(10)}a \0\n`, `${'some words\n'.repeat(10)} \0\n`, `some words\n${'\0'.repeat(200)}`])
+    expect(await streamed(Buffer.from(text))).toBe(text)
+  expect(await streamed(Buffer.from('aø').subarray(0, -1), 1, { mayBeTruncated: true })).toBe('a\ufffd')
+})
+
+it.each([false, true])('closes its source when the reader stops early (gzip: %s)', async (packed) => {
+  const block = Buffer.from('some words\n'.repeat(1000))
+  await new Promise<void>((closed, failed) => {
+    async function* endless(): AsyncGenerator<Buffer> {
+      try {
+        for (;;) yield packed ? gzipSync(block) : block
+      } finally {
+        closed()
+      }
+    }
+    const pieces = decodeStream(endless())
+    pieces
+      .next()
+      .then(({ value }) => expect(value).toMatch(/^some words/))
+      .then(() => pieces.return())
+      .catch(failed)
+  })
+})
