@@ -1,6 +1,6 @@
 /** Explains violations caused by writes without a sequence number. Servers cannot deduplicate them, so each retry is applied again. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { sentCopiesOf } from '../../modes/shared/rpc-semantics.ts'
+import { sentCopiesOf } from '../../protocol/rpc-semantics.ts'
 import type { KvOperation } from '../linearizability/register-model.ts'
 import { describeOperation } from './violation-phrases.ts'
 

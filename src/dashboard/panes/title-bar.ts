@@ -1,13 +1,13 @@
 /** The dashboard's three title rows (lab, health, active faults) and its row of key help. */
 
 import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protocol.ts'
-import { formatFaultTolerance } from '../../modes/shared/fault-tolerance-label.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import { healthBadge } from '../../tui/panes/health-badge.ts'
 import { glyphFor } from '../../tui/style/glyphs.ts'
 import { justifyRow, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
+import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { printable } from '../../util/text-width.ts'
 
 const LONG_HELP_COLUMNS = 110

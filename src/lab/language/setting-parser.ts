@@ -1,8 +1,8 @@
 /** Validates and normalizes settings. Front matter, `--flags`, `reset` and `set` all use the same kebab-case names. */
 
-import { MAX_SETTING_VALUE } from '../../modes/shared/setting-parsers.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { SettingSpec } from '../../protocol/mode.ts'
+import { MAX_SETTING_VALUE } from '../../protocol/setting-parsers.ts'
 import {
   formatDuration,
   formatDurationRange,

@@ -4,8 +4,8 @@
  */
 
 import type { SampleEvent } from '../../events/event-types.ts'
-import { LiveInvariant } from '../../modes/shared/live-invariant.ts'
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
+import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
 import type { LabEvent } from '../answer-types.ts'

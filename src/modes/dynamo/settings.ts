@@ -1,14 +1,14 @@
 /** The settings of Dynamo mode: their specs, presets, parsing and validation. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
-import { fixedRpcSetting } from '../shared/rpc-semantics.ts'
+import { fixedRpcSetting } from '../../protocol/rpc-semantics.ts'
 import {
   parseChoiceSetting,
   parseCountSetting,
   parseDurationSetting,
   parseSizeSetting,
   parseSwitchSetting,
-} from '../shared/setting-parsers.ts'
+} from '../../protocol/setting-parsers.ts'
 
 export const settings: readonly SettingSpec[] = [
   { name: 'n', kind: 'count', defaultValue: '3', live: false, fixedOnResume: true, help: 'N: how many nodes keep each key' },

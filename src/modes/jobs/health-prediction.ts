@@ -1,7 +1,7 @@
 /** Predicts the health of a jobs cluster from the active faults. */
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import type { FaultView, PredictedHealth } from '../../protocol/mode.ts'
-import { formatFaultTolerance } from '../shared/fault-tolerance-label.ts'
+import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { balancerIds } from './balancer/balancer-ids.ts'
 import { coordinatorIds } from './mapreduce/coordinator/coordinator-ids.ts'
 import { parseJobsOptions } from './settings.ts'

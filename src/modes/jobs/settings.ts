@@ -1,7 +1,7 @@
 /** The settings of jobs mode and their parsed form. Times are in microseconds. */
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
-import { fixedRpcSetting } from '../shared/rpc-semantics.ts'
-import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../shared/setting-parsers.ts'
+import { fixedRpcSetting } from '../../protocol/rpc-semantics.ts'
+import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../../protocol/setting-parsers.ts'
 
 export const POLICIES = ['round-robin', 'random', 'weighted', 'least', 'two-choices', 'ewma', 'pull'] as const
 export type PolicyName = (typeof POLICIES)[number]

@@ -3,7 +3,7 @@
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, PredictedHealth } from '../../protocol/mode.ts'
-import { formatFaultTolerance } from '../shared/fault-tolerance-label.ts'
+import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { monitorIds } from './failover/monitor-ids.ts'
 import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
 import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'

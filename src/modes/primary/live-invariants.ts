@@ -1,10 +1,10 @@
 /** Invariants of primary mode that are checked on a live cluster, from the servers' statuses and events. */
 
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
+import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import { BoundedMap } from '../../util/bounded-map.ts'
-import { LiveInvariant } from '../shared/live-invariant.ts'
 import type { PrimaryNodeStatus } from './inspect.ts'
 import { nodesWithFreshStatus } from './view.ts'
 

@@ -1,7 +1,7 @@
 /** The settings of primary mode and their parsed form. Times are in microseconds. */
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
-import { rpcSetting } from '../shared/rpc-semantics.ts'
-import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../shared/setting-parsers.ts'
+import { rpcSetting } from '../../protocol/rpc-semantics.ts'
+import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../../protocol/setting-parsers.ts'
 
 const REPLICATION_MODES = ['sync', 'semi', 'async'] as const
 const LEASE_CHECKS = ['both', 'request', 'timer'] as const

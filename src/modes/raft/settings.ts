@@ -1,6 +1,6 @@
 /** The settings and presets of Raft mode, and their parser. */
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
-import { rpcSetting } from '../shared/rpc-semantics.ts'
+import { rpcSetting } from '../../protocol/rpc-semantics.ts'
 import {
   parseChoiceSetting,
   parseCountSetting,
@@ -8,7 +8,7 @@ import {
   parseRangeSetting,
   parseSizeSetting,
   parseSwitchSetting,
-} from '../shared/setting-parsers.ts'
+} from '../../protocol/setting-parsers.ts'
 
 /** An append is sent in one burst and must fit the socket buffer, or it is lost on every retry. */
 const MAX_BATCH_BYTES = 128 * 1_024

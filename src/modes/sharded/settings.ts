@@ -1,8 +1,8 @@
 /** The settings of sharded mode: its own, and those of the Raft groups. */
 
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
+import { parseChoiceSetting, parseCountSetting } from '../../protocol/setting-parsers.ts'
 import { settings as raftSettings } from '../raft/settings.ts'
-import { parseChoiceSetting, parseCountSetting } from '../shared/setting-parsers.ts'
 import { PLACEMENTS, type Placement } from './shard-map/placement.ts'
 import { tableSettings } from './tables/settings.ts'
 

@@ -2,8 +2,8 @@
 
 import { networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
-import { formatFaultTolerance } from '../../modes/shared/fault-tolerance-label.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
+import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { wrapWords } from '../../util/text-width.ts'
 import type { EditorState } from './line-editor.ts'
 import type { TourProgress } from './tour-tracker.ts'

@@ -1,7 +1,7 @@
 /** Each answer of promote is true, and a refusal names the command that helps. So does the dead end that recover reports. */
 import { expect, test } from 'vitest'
 import { deadEnd } from '../../../src/modes/primary/view.ts'
-import { controllerDeadEnd } from '../../../src/modes/shared/controller/majority-loss.ts'
+import { controllerDeadEnd } from '../../../src/protocol/controller-majority-loss.ts'
 import type { NodeView } from '../../../src/protocol/mode.ts'
 import { Cluster } from './simulated-cluster.ts'
 

@@ -1,6 +1,6 @@
 /** Executes `recover`: undoes all faults, waits for health, and reports what it did. */
 
-import { controllerDeadEnd } from '../../../modes/shared/controller/majority-loss.ts'
+import { controllerDeadEnd } from '../../../protocol/controller-majority-loss.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { DeadEnd, FaultView, NodeView } from '../../../protocol/mode.ts'
 import { NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'

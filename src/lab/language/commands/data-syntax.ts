@@ -1,7 +1,7 @@
 /** Syntax and help of the data commands (`put`, `get`, `cas` and others), and of the options that modes add to them. */
 
-import { MAX_SETTING_VALUE } from '../../../modes/shared/setting-parsers.ts'
 import type { DataCommandSpec, DataOptionSpec } from '../../../protocol/mode.ts'
+import { MAX_SETTING_VALUE } from '../../../protocol/setting-parsers.ts'
 import { formatDuration } from '../../../util/units.ts'
 import type { DataOptions } from '../command-ast.ts'
 import type { ModeSyntax } from '../language-context.ts'

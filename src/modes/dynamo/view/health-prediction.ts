@@ -10,7 +10,7 @@
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView, HealthState, PredictedHealth } from '../../../protocol/mode.ts'
-import { formatFaultTolerance } from '../../shared/fault-tolerance-label.ts'
+import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { LOAD_BALANCER_ID } from '../client/request-router.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
 import { affectedQuorumLabel, asDynamoStatus } from './node-status.ts'

@@ -3,7 +3,7 @@
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView, PredictedHealth } from '../../../protocol/mode.ts'
-import { formatFaultTolerance } from '../../shared/fault-tolerance-label.ts'
+import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { Membership } from '../membership/membership.ts'
 import { parseRaftOptions } from '../settings.ts'
 import { clusterMembershipOf } from './cluster-view.ts'

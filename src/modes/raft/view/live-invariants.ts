@@ -4,10 +4,10 @@
  */
 
 import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
+import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'
-import { LiveInvariant } from '../../shared/live-invariant.ts'
 import { raftStatusOf } from './cluster-view.ts'
 import type { RaftStatus } from './inspect.ts'
 

@@ -4,10 +4,10 @@
 import type { EndpointId, Message, OperationResult } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
+import { AT_MOST_ONCE_SETTINGS } from '../../../protocol/rpc-semantics.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { RaftClient } from '../../raft/client.ts'
 import { EmbeddedClient } from '../../shared/client/embedded-client.ts'
-import { AT_MOST_ONCE_SETTINGS } from '../../shared/rpc-semantics.ts'
 import type { ShardCommand } from '../group/shard-state-machine.ts'
 
 const COMMAND_TIMEOUT_US = 5 * SECOND

@@ -1,6 +1,6 @@
 /** The settings that define user tables and choose the fragmentation of the built-in ones. */
 import type { SettingSpec, Settings } from '../../../protocol/mode.ts'
-import { parseChoiceSetting } from '../../shared/setting-parsers.ts'
+import { parseChoiceSetting } from '../../../protocol/setting-parsers.ts'
 import { BUILT_IN_TABLE_NAMES, fragmentationsOf } from './schema/built-in-tables.ts'
 
 export const TABLES_SETTING = 'tables'

@@ -14,8 +14,8 @@ import {
   type StepInput,
 } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
+import { AT_MOST_ONCE_SETTINGS } from '../../../protocol/rpc-semantics.ts'
 import { EmbeddedClient } from '../../shared/client/embedded-client.ts'
-import { AT_MOST_ONCE_SETTINGS } from '../../shared/rpc-semantics.ts'
 import { ShardClient } from '../client.ts'
 import { MAP_CHANGE_OPERATIONS, parseControllerReply } from '../messages.ts'
 import { parseShardOptions } from '../settings.ts'

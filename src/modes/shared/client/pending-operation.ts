@@ -1,6 +1,6 @@
 /** The client's state for one operation in flight: its attempts, which were refused, and how that maps to an outcome (ok, fail or info). */
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
-import type { RpcSemantics } from '../rpc-semantics.ts'
+import type { RpcSemantics } from '../../../protocol/rpc-semantics.ts'
 import type { ClientProfile } from './client-profile.ts'
 import type { NodeReply } from './messages.ts'
 

@@ -3,6 +3,8 @@
  * has stored it. Messages that only the active controller may send, such as a primary's lease, wait until a majority has confirmed its
  * leadership. One replica may fail, and two are never active at once.
  */
+
+import type { WipedControllerStatus } from '../../../protocol/controller-majority-loss.ts'
 import {
   type Control,
   type EndpointId,
@@ -24,7 +26,6 @@ import { presets } from '../../raft/settings.ts'
 import type { RaftStatus } from '../../raft/view/inspect.ts'
 import type { NodeReply } from '../client/messages.ts'
 import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './controller.ts'
-import type { WipedControllerStatus } from './majority-loss.ts'
 import { parseDiskLossNotice, Rebootstrap } from './rebootstrap.ts'
 import { controllerSituations } from './situations.ts'
 

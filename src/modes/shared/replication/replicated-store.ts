@@ -9,8 +9,8 @@ import { decodeSections, encodeSections } from '../../../models/snapshot-encodin
 import type { SnapshotRow, StoreCommand, StoreResponse } from '../../../models/state-machine.ts'
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
+import { NO_SERIAL } from '../../../protocol/rpc-semantics.ts'
 import { RecencyMap } from '../../../util/recency-map.ts'
-import { NO_SERIAL } from '../rpc-semantics.ts'
 import type { ClientCommand } from './client-command.ts'
 import { formatLane } from './hash-chain.ts'
 

@@ -1,6 +1,6 @@
 /** Detects that a replicated controller has permanently lost its majority through disk loss. */
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { DeadEnd, NodeView } from '../../../protocol/mode.ts'
+import type { EndpointId } from './machine.ts'
+import type { DeadEnd, NodeView } from './mode.ts'
 
 /** Extra status reported by a controller replica that lost its disk and has not been readmitted. */
 export interface WipedControllerStatus {

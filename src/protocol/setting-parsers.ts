@@ -1,5 +1,5 @@
 /** Parsers for the text values of settings. Durations become microseconds. Each throws a RangeError that names the setting. */
-import * as units from '../../util/units.ts'
+import * as units from '../util/units.ts'
 
 /** The maximum of a count or size: beyond any practical need, yet small enough for exact arithmetic in every mode. */
 export const MAX_SETTING_VALUE = 1_000_000_000

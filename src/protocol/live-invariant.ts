@@ -1,5 +1,5 @@
 /** The state of an invariant that is checked while a cluster runs: not yet checked, held so far, or permanently violated. */
-import type { InvariantRow } from '../../protocol/display-types.ts'
+import type { InvariantRow } from './display-types.ts'
 
 export class LiveInvariant {
   readonly #name: string

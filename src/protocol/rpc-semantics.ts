@@ -2,8 +2,8 @@
  * The `rpc` setting: how a client retries a write that gets no response (call semantics, after Birrell and Nelson). Servers deduplicate a
  * request with a serial number; one without is executed each time it arrives.
  */
-import type { ResultFacts } from '../../protocol/machine.ts'
-import type { SettingSpec, Settings } from '../../protocol/mode.ts'
+import type { ResultFacts } from './machine.ts'
+import type { SettingSpec, Settings } from './mode.ts'
 import { parseChoiceSetting } from './setting-parsers.ts'
 
 const RPC_SEMANTICS = ['at-most-once', 'at-least-once', 'maybe'] as const

@@ -1,6 +1,6 @@
 /** Adds the known-bad variants of the Lamport clock to a mode. The node runtime implements them, so a mode's machines never see them. */
-import { type ClockBug, clockBugOf } from '../../protocol/logical-clock-bugs.ts'
-import type { BugSpec, Mode } from '../../protocol/mode.ts'
+import { type ClockBug, clockBugOf } from './logical-clock-bugs.ts'
+import type { BugSpec, Mode } from './mode.ts'
 
 const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   {
