@@ -1,7 +1,7 @@
 import type { HistoryOperation } from '../history/operation-pairing.ts'
 import { groupBy } from '../util/group-by.ts'
+import { plural } from '../util/plural.ts'
 import type { Checker, Verdict } from './checker.ts'
-import { plural } from './explain/value-format.ts'
 import { describeClient } from './explain/violation-phrases.ts'
 import { dataOperations, witnessOf } from './operation-helpers.ts'
 

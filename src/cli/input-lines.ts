@@ -1,35 +1,30 @@
 /** Splits standard input into lines lazily, with backpressure, so that a long script is never held in memory. */
+
 import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
 import { UsageError } from '../lab/usage-error.ts'
+import { LineSplitter } from '../util/io/line-splitter.ts'
 import { ChunkDecoder, detectFormat, requireTextFormat, SAVE_AS_UTF8, TextDecodingError } from '../util/io/text-decoding.ts'
 import { fromWindows1252 } from '../util/io/windows-1252.ts'
 
 /** Far above any valid command, whose value is at most 64 kB. */
 const MAX_LINE_BYTES = 1_000_000
-const LF = 0x0a
-const CR = 0x0d
 
 /** Accepts LF, CRLF and CR, and an unterminated last line. Throws UsageError for a command that is not valid UTF-8. */
 export async function* readLines(input: Readable): AsyncGenerator<string> {
-  let rest: Uint8Array = new Uint8Array()
   let number = 0
+  const decode = (bytes: Buffer): string => decodeLine(bytes, ++number)
+  const lines = new LineSplitter({ maxLength: MAX_LINE_BYTES, universalNewlines: true, decode })
   for await (const bytes of transcodeUtf16(input)) {
-    const buffer: Uint8Array = rest.length === 0 ? bytes : Buffer.concat([rest, bytes])
-    let start = 0
-    for (let at = rest.length === 0 ? 0 : Math.max(0, rest.length - 1); at < buffer.length; at++) {
-      if (buffer[at] !== LF && buffer[at] !== CR) continue
-      // A CR at the end of the chunk may be half of a CRLF: wait for the next chunk.
-      if (buffer[at] === CR && at + 1 === buffer.length) break
-      yield decodeLine(buffer.subarray(start, at), ++number)
-      if (buffer[at] === CR && buffer[at + 1] === LF) at += 1
-      start = at + 1
-    }
-    rest = buffer.subarray(start)
-    if (rest.length > MAX_LINE_BYTES) throw new UsageError(`a line of more than ${MAX_LINE_BYTES} bytes`)
+    for (const { text } of lines.feed(Buffer.from(bytes))) yield text ?? refuseOverlongLine()
+    if (lines.isOverlong) refuseOverlongLine()
   }
-  if (rest.at(-1) === CR) yield decodeLine(rest.subarray(0, -1), ++number)
-  else if (rest.length > 0) yield decodeLine(rest, ++number)
+  const last = lines.rest()
+  if (last !== null) yield last.text ?? refuseOverlongLine()
+}
+
+function refuseOverlongLine(): never {
+  throw new UsageError(`a line of more than ${MAX_LINE_BYTES} bytes`)
 }
 
 /**
@@ -56,8 +51,7 @@ async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
 }
 
 /** Decodes a line as UTF-8. Only comment lines may use another encoding. */
-function decodeLine(line: Uint8Array, number: number): string {
-  const bytes = Buffer.from(line)
+function decodeLine(bytes: Buffer, number: number): string {
   if (isUtf8(bytes)) return number === 1 ? bytes.toString().replace(/^\ufeff/, '') : bytes.toString()
   const decoded = fromWindows1252(bytes)
   if (decoded.trimStart().startsWith('#')) return decoded

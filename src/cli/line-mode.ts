@@ -11,6 +11,7 @@ import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../tui/p
 import { exitSummaryOf, newSessionCounts } from '../tui/session/exit-summary.ts'
 import { isUsageError, type LabPort } from '../tui/session/lab-port.ts'
 import { answerText, eventText, isBackgroundCommand, isCommandEcho } from '../tui/transcript/answer-text.ts'
+import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/errors.ts'
 import { printable } from '../util/text-width.ts'
 import { type CliContext, fitToTerminal, printLine, printLines } from './context.ts'
@@ -158,7 +159,7 @@ class LineSession {
     this.#exitCodes.push(exitOfError(error))
     if (this.#hasReportedError) return
     this.#hasReportedError = true
-    printLine(this.#options.context.stderr, `splitbrain: ${error instanceof Error ? error.message : String(error)}`)
+    printLine(this.#options.context.stderr, `splitbrain: ${messageOf(error)}`)
   }
 
   async #run(text: string, number: number): Promise<void> {

@@ -5,6 +5,7 @@ import { type Command, CommanderError } from 'commander'
 import { UsageError } from '../lab/usage-error.ts'
 import { packageVersion } from '../package.ts'
 import { exit, exitOfError } from '../report/exit-codes.ts'
+import { messageOf } from '../util/error-message.ts'
 import { commandHint } from '../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../util/io/errors.ts'
 import { printable } from '../util/text-width.ts'
@@ -25,7 +26,7 @@ export async function main(argv: readonly string[], baseContext: CliContext): Pr
     return await dispatch(normaliseDashes(argv), context)
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exit.passed : exit.usage
-    const message = error instanceof Error ? error.message : String(error)
+    const message = messageOf(error)
     // A multi-line message lists one problem per line, each with its own location, so it gets no prefix.
     printLine(context.stderr, message.includes('\n') ? message : `splitbrain: ${message}`)
     if (context.env.SPLITBRAIN_DEBUG !== undefined && error instanceof Error) printLine(context.stderr, error.stack ?? '')

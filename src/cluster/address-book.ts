@@ -2,7 +2,8 @@
 
 import type { Shim } from '../network/types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
-import { EnvironmentFailure, messageOf } from '../util/io/errors.ts'
+import { messageOf } from '../util/error-message.ts'
+import { EnvironmentFailure } from '../util/io/errors.ts'
 
 export class AddressBook {
   readonly #shim: Shim

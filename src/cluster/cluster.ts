@@ -7,8 +7,8 @@ import type { EndpointId } from '../protocol/machine.ts'
 import { type Random, seededRandom } from '../protocol/random.ts'
 import type { ClockFault, DiskFault } from '../runtime/process/ipc-messages.ts'
 import type { Addresses } from '../runtime/process/udp-endpoint.ts'
-import { limitConcurrency } from '../util/concurrency-limit.ts'
 import { NodeDidNotStart } from '../util/io/errors.ts'
+import { Semaphore } from '../util/io/semaphore.ts'
 import { settleAll } from '../util/settle-all.ts'
 import { AddressBook } from './address-book.ts'
 import { AddressBroadcaster, type AddressListener } from './address-broadcaster.ts'
@@ -37,8 +37,8 @@ export class Cluster extends ReadOnlyCluster {
   readonly #launcher: Launcher
   readonly #priorities: NodePriorities
   /** A spawn blocks this thread, so spawn one process per event-loop turn and let other work run in between. */
-  readonly #spawnLimit = limitConcurrency(1)
-  readonly #startLimit = limitConcurrency(MAX_CONCURRENT_STARTS)
+  readonly #spawnLimit = new Semaphore(1)
+  readonly #startLimit = new Semaphore(MAX_CONCURRENT_STARTS)
   #diskFaultCount = 0
   #closing: Promise<void> | null = null
   #start: StartReport = { boundMs: 0, readyMs: 0 }
@@ -243,10 +243,10 @@ export class Cluster extends ReadOnlyCluster {
         boundMs = since()
       }
       const launch = async (): Promise<NodeProcess> => {
-        await this.#spawnLimit(nextTurn)
+        await this.#spawnLimit.run(nextTurn)
         return this.#launcher.launch(member, onBound)
       }
-      return { member, life: await this.#startLimit(launch) }
+      return { member, life: await this.#startLimit.run(launch) }
     })
     const started = this.#options.before === undefined ? launches : await withoutHalted(launches)
     // Wait for every launch even if one fails, so that `close` finds all processes.
@@ -275,8 +275,8 @@ export class Cluster extends ReadOnlyCluster {
   }
 
   async #startMember(member: Member): Promise<void> {
-    const nodeProcess = await this.#startLimit(async () => {
-      await this.#spawnLimit(nextTurn)
+    const nodeProcess = await this.#startLimit.run(async () => {
+      await this.#spawnLimit.run(nextTurn)
       if (this.#closing !== null) throw new NodeDidNotStart(member.id, 'the cluster is closing')
       return this.#launcher.launch(member)
     })

@@ -1,11 +1,13 @@
 /** Disk faults applied to a node's files from outside: power failure, bit flip and wipe. */
+
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
 import { assert } from '../protocol/assert.ts'
 import type { EndpointId, Stream } from '../protocol/machine.ts'
 import type { Random } from '../protocol/random.ts'
 import { decodeSyncMark, readBatch } from '../runtime/node/wal/format.ts'
 import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../runtime/process/disk/segment-files.ts'
-import { EnvironmentFailure, messageOf } from '../util/io/errors.ts'
+import { messageOf } from '../util/error-message.ts'
+import { EnvironmentFailure } from '../util/io/errors.ts'
 import { makeFolder } from '../util/io/make-folder.ts'
 import { crc32 } from '../util/io/native-crc32.ts'
 

@@ -2,11 +2,12 @@
  * The per-process metadata in a run folder (`nodes/n3.json`). A resumed cluster continues from it, so that incarnation numbers are never
  * reused.
  */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'
+import { messageOf } from '../util/error-message.ts'
 import { writeFileAtomically } from '../util/io/atomic-write.ts'
-import { messageOf } from '../util/io/errors.ts'
 
 export interface IncarnationRecord {
   /** The latest incarnation number, from 1. */

@@ -1,10 +1,12 @@
 /** The state of a cluster member that outlives its process: its folder, incarnation number, and disk and clock faults. */
+
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../runtime/process/ipc-messages.ts'
-import { EnvironmentFailure, messageOf } from '../util/io/errors.ts'
+import { messageOf } from '../util/error-message.ts'
+import { EnvironmentFailure } from '../util/io/errors.ts'
 import { makeFolder } from '../util/io/make-folder.ts'
 import { type IncarnationRecord, saveIncarnationRecord } from './incarnation-record.ts'
 import type { NodeExit } from './process/node-exit.ts'

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs'
 import { BadHistory, unreadableHistoryError } from './bad-history-error.ts'
 import { parseEventFields, parseFaultEvent } from './event-parser.ts'
 import type { FaultEvent, HistoryEvent } from './event-types.ts'
-import { HistoryLineSplitter } from './formats/syntax/line-splitter.ts'
+import { lineParser } from './formats/chunk-parser.ts'
 import { decodeHistoryText } from './formats/text-decoding.ts'
 
 export interface LoadedHistory {
@@ -23,7 +23,7 @@ export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY
   const events: HistoryEvent[] = []
   const faults: FaultEvent[] = []
   const lines: number[] = []
-  const splitter = new HistoryLineSplitter(path, (text, line) => {
+  const splitter = lineParser(path, (text, line) => {
     if (line > MAX_LINES) throw new BadHistory(line, `more than ${MAX_LINES} lines`, path)
     const entry = parseHistoryLine(text, line, path)
     if (entry === null) return

@@ -2,6 +2,7 @@
  * The `Lab` class: executes the command language against one running cluster. The prompt, piped input, lab files and TypeScript tests all
  * go through it.
  */
+
 import { performance } from 'node:perf_hooks'
 import type { Verdict } from '../checkers/checker.ts'
 import { checkers } from '../checkers/registry.ts'
@@ -11,8 +12,9 @@ import { modes } from '../modes/registry.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../protocol/leader-labels.ts'
 import { CleanupStack } from '../util/cleanup-stack.ts'
-import { AsyncMutex } from '../util/io/async-mutex.ts'
+import { messageOf } from '../util/error-message.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
+import { Semaphore } from '../util/io/semaphore.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
 import { type DashboardEndpoint, openDashboardEndpoint } from './attach/dashboard-endpoint.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
@@ -62,7 +64,7 @@ export class Lab {
   /** The run whose events are forwarded to the listeners; null during a reset. */
   #subscribedRun: Run | null = null
   #closing: Promise<void> | null = null
-  readonly #resets = new AsyncMutex()
+  readonly #resets = new Semaphore()
   /** The empty scene that is shown during a reset. */
   #placeholderScene: Scene | null = null
 
@@ -73,7 +75,7 @@ export class Lab {
 
   static async open(options: RunOptions, startedAt?: bigint): Promise<Lab> {
     const lab = new Lab(await Run.open(options, startedAt))
-    if (options.resumeFrom !== undefined) void lab.#resets.runExclusive(() => lab.run.resume())
+    if (options.resumeFrom !== undefined) void lab.#resets.run(() => lab.run.resume())
     if (options.attach !== false) lab.#dashboard = await openDashboardEndpoint(lab)
     return lab
   }
@@ -204,7 +206,7 @@ export class Lab {
       const answer = await this.execute(this.parse(line), { author })
       return { ok: answer.status === 'ok', text: answer.text ?? answer.status }
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error)
+      const text = messageOf(error)
       this.#run.events.emit('note', `${author}: ${line}: ${text}`)
       return { ok: false, text }
     }
@@ -274,7 +276,7 @@ export class Lab {
    * `names` says whether numeric variables and `always` rules are kept. If the new cluster fails to open, the lab closes.
    */
   reset(options: () => RunOptions, names: 'kept' | 'forgotten' = 'kept'): Promise<void> {
-    return this.#resets.runExclusive(() => this.#reset(options(), names))
+    return this.#resets.run(() => this.#reset(options(), names))
   }
 
   async #reset(options: RunOptions, names: 'kept' | 'forgotten'): Promise<void> {

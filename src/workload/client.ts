@@ -5,6 +5,7 @@ import type { RunClock } from '../history/run-clock.ts'
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import { seededRandom } from '../protocol/random.ts'
+import { messageOf } from '../util/error-message.ts'
 import { ClientEndpoint, type ClientEndpointOptions } from './client-endpoint.ts'
 import type { Client } from './types.ts'
 
@@ -52,7 +53,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     ...(incarnation === undefined ? {} : { incarnation }),
     machine: mode.createClient({ id, nodes, settings, random, bug }),
     onResult: (result) => queue.finish(result),
-    onFailure: (error) => queue.stop(`the client broke: ${error instanceof Error ? error.message : String(error)}`),
+    onFailure: (error) => queue.stop(`the client broke: ${messageOf(error)}`),
   })
   queue.start(endpoint)
   return {

@@ -8,7 +8,7 @@ import { attachToLab } from '../../src/dashboard/connection/lab-connection.ts'
 import { type LabTarget, parseLabTarget } from '../../src/dashboard/connection/lab-discovery.ts'
 import { LabWatcher } from '../../src/dashboard/connection/lab-watcher.ts'
 import { AttachServer } from '../../src/lab/attach/attach-server.ts'
-import { BoundedLineSplitter } from '../../src/util/io/bounded-line-splitter.ts'
+import { LineSplitter } from '../../src/util/io/line-splitter.ts'
 import { scene } from './scene-fixtures.ts'
 
 const SEEN_WITHIN = { timeout: 10_000, interval: 10 }
@@ -175,9 +175,10 @@ describe('lines', () => {
   it('come whole, however the stream is cut', () => {
     const text = 'one\ntwo\n\nthree\nfour'
     for (let size = 1; size <= text.length; size++) {
-      const splitter = new BoundedLineSplitter(100)
-      const lines: string[] = []
-      for (let at = 0; at < text.length; at += size) lines.push(...splitter.feed(text.slice(at, at + size)))
+      const splitter = new LineSplitter({ maxLength: 100 })
+      const lines: (string | null)[] = []
+      for (let at = 0; at < text.length; at += size)
+        lines.push(...Array.from(splitter.feed(text.slice(at, at + size)), (line) => line.text))
       expect(lines).toEqual(['one', 'two', '', 'three'])
     }
   })

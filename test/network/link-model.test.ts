@@ -3,7 +3,7 @@ import { Link, type LinkDatagram, MAX_HELD, MAX_IN_FLIGHT, RATE_QUEUE_BYTES, REO
 import { type LinkRules, OPEN_LINK } from '../../src/network/types.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
 import { createEnvelope } from '../../src/runtime/node/wire/envelope.ts'
-import { DeadlineQueue } from '../../src/util/deadline-queue.ts'
+import { Heap } from '../../src/util/heap.ts'
 
 function linkWith(rules: Partial<LinkRules>, seed: string | number = 1): Link {
   const link = new Link('n1', 'n2', seededRandom(seed))
@@ -21,7 +21,7 @@ const fates = (passages: readonly LinkDatagram[]): string[] => passages.map((pas
 
 /** Sends `count` datagrams `everyMs` apart and lets each leave when it is due, as a relay does: what passed, in order, with the time. */
 function run(link: Link, count: number, everyMs = 0): { passed: { label: number; atMs: number }[] } {
-  const queue = new DeadlineQueue<{ passage: LinkDatagram }>()
+  const queue = new Heap<{ passage: LinkDatagram }>()
   const passed: { label: number; atMs: number }[] = []
   const take = (out: readonly LinkDatagram[], atMs: number): void => {
     for (const passage of out) {
@@ -31,7 +31,7 @@ function run(link: Link, count: number, everyMs = 0): { passed: { label: number;
   }
   const pump = (untilMs: number): void => {
     for (;;) {
-      const atMs = Math.min(queue.nextMs, link.deferredUntilMs)
+      const atMs = Math.min(queue.nextAt, link.deferredUntilMs)
       if (atMs > untilMs) return
       const due = link.deferredUntilMs === atMs ? undefined : queue.popDue(atMs)
       take(due === undefined ? link.expire(atMs) : link.leave(due.passage, atMs), atMs)

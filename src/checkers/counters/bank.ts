@@ -1,8 +1,8 @@
 import Big from 'big.js'
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { plural } from '../../util/plural.ts'
 import type { Checker } from '../checker.ts'
-import { plural } from '../explain/value-format.ts'
 import { describeClientAndTime } from '../explain/violation-phrases.ts'
 import { completionLine, dataOperations, parseBig, witnessOf } from '../operation-helpers.ts'
 

@@ -1,6 +1,6 @@
 import Big from 'big.js'
 import { parseDecimal } from '../../util/decimal.ts'
-import { plural } from '../explain/value-format.ts'
+import { plural } from '../../util/plural.ts'
 import { describeOperation, describeResult, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
 import type { KvOperation } from '../linearizability/register-model.ts'
 import type { KeyViolation } from '../linearizability/write-clusters.ts'

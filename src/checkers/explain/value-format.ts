@@ -58,10 +58,6 @@ export function nameOfOperation({ f, invoke }: HistoryOperation): string {
   return `${clientNameOf(invoke)}'s ${f}${wrote}`
 }
 
-export function plural(count: number, singular: string, pluralForm = `${singular}s`): string {
-  return `${count} ${count === 1 ? singular : pluralForm}`
-}
-
 /** Returns text such as `3 of 812 (0.4 %)`. */
 export function formatCountAndPercent(part: number, whole: number): string {
   return `${part} of ${whole} (${formatPercentOf(part, whole)})`

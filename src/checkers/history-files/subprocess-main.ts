@@ -1,5 +1,7 @@
 /** Entry point of the subprocess that checks a history on its standard input. The arguments are the model and the history's name. */
+
 import { BadHistory } from '../../history/bad-history-error.ts'
+import { messageOf } from '../../util/error-message.ts'
 import type { Verdict } from '../checker.ts'
 import { checkHistoryBytes } from './check-file.ts'
 
@@ -16,7 +18,7 @@ async function runCheck(): Promise<CheckSubprocessResult> {
     return { verdict: await checkHistoryBytes(process.stdin, name, model) }
   } catch (error) {
     if (error instanceof BadHistory) return { badHistory: { line: error.line, why: error.why, file: error.file } }
-    return { error: error instanceof Error ? error.message : String(error) }
+    return { error: messageOf(error) }
   }
 }
 

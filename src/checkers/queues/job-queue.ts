@@ -1,7 +1,8 @@
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { parseReceipt } from '../../models/operations.ts'
+import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
-import { formatHistoryValue, plural } from '../explain/value-format.ts'
+import { formatHistoryValue } from '../explain/value-format.ts'
 import { describeClient } from '../explain/violation-phrases.ts'
 import { dataOperations, witnessOf } from '../operation-helpers.ts'
 

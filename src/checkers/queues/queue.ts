@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
-import { plural } from '../explain/value-format.ts'
 import { checkSubhistory, storeOfOperation } from '../history-filter.ts'
 import { perKey } from '../independent-keys.ts'
 import { dataOperations, elementOf, formatElementList, witnessOf } from '../operation-helpers.ts'

@@ -2,8 +2,9 @@
 
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
-import { formatPercentOf, plural } from '../explain/value-format.ts'
+import { formatPercentOf } from '../explain/value-format.ts'
 import { clientOperations } from '../operation-helpers.ts'
 import { withLogIndexLineage } from '../versions/log-index-lineage.ts'
 import {

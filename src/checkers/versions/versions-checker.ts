@@ -2,8 +2,9 @@
 
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
-import { describeUnreadKeys, eventsOfOperations, formatPercentOf, nameOfOperation, plural } from '../explain/value-format.ts'
+import { describeUnreadKeys, eventsOfOperations, formatPercentOf, nameOfOperation } from '../explain/value-format.ts'
 import { describeOperation, describeRead, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import {

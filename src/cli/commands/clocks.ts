@@ -1,4 +1,5 @@
 /** `splitbrain clocks [RUN] A B`: which of two events of a recorded run happened before the other; `--shiviz FILE` writes them all for ShiViz. */
+
 import { join, relative } from 'node:path'
 import { explainCausalOrder } from '../../events/causality/happened-before.ts'
 import { type StampedEvent, StampedEventIndex } from '../../events/causality/stamped-events.ts'
@@ -7,9 +8,10 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { parseEventName } from '../../protocol/event-stamps.ts'
 import { exit } from '../../report/exit-codes.ts'
 import { SHIVIZ_REGEX, shivizLog } from '../../report/formats/shiviz.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import { EnvironmentFailure, messageOf } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { readJsonLines } from '../../util/io/json-lines.ts'
 import { type CliContext, printLine, requireModule } from '../context.ts'
 

@@ -1,4 +1,5 @@
 /** `splitbrain replay [RUN]`: replays a recorded run in the TUI, where the arrow keys move through time, or prints one frame as text. */
+
 import { basename, join } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit } from '../../report/exit-codes.ts'
@@ -9,6 +10,7 @@ import type { Area } from '../../tui/screen/types.ts'
 import { withoutEscapes } from '../../tui/style/styled-text.ts'
 import { styleFromEnvironment, TerminalTheme, withTheme } from '../../tui/style/theme.ts'
 import { views } from '../../tui/views/registry.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, requireModule } from '../context.ts'
@@ -96,7 +98,7 @@ async function openWithProgress({ stderr, terminal }: CliContext, path: string):
       stderr.write(`\rreading the run: ${Math.floor((bytes / totalBytes) * 100)} % of ${Math.round(totalBytes / 1e6)} MB `)
     })
   } catch (error) {
-    throw new EnvironmentFailure(`${path} cannot be read: ${error instanceof Error ? error.message : String(error)}`)
+    throw new EnvironmentFailure(`${path} cannot be read: ${messageOf(error)}`)
   } finally {
     if (showedProgress) stderr.write('\r\x1b[K')
   }

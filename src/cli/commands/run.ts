@@ -1,4 +1,5 @@
 /** `splitbrain run PATHS…`: runs lab files non-interactively, for scripts and CI. */
+
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
@@ -11,7 +12,7 @@ import { repositoryRoot, withRepositoryPaths } from '../../report/formats/reposi
 import { formatVerdictTable, progressLines } from '../../report/formats/terminal.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
-import { messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, requireModule, type TextOutput, withStopSignal } from '../context.ts'
 import { baseDirOption } from '../flags/folder-flag.ts'
 import type { RunFlags } from '../flags/run-flags.ts'

@@ -1,4 +1,5 @@
 /** Writes marks incrementally to standard output or to a CSV file. An existing file is continued, not replaced. */
+
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
@@ -6,7 +7,7 @@ import type { MarkRow } from '../../course/marking/mark-row.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit } from '../../report/exit-codes.ts'
 import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
-import { messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { decodeText, TextDecodingError, withBom } from '../../util/io/text-decoding.ts'
 import { type CliContext, printLine } from '../context.ts'
 import { writeOutput } from './output-files.ts'

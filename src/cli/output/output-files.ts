@@ -1,7 +1,9 @@
 /** Writes a command's output files, and checks that they are writable before the work starts. */
+
 import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { EnvironmentFailure, messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 
 export function writeOutput(file: string, text: string): void {

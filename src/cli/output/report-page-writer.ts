@@ -2,10 +2,11 @@
  * Writes the HTML pages of `splitbrain run --report DIR`: one per suite, and one per cluster that `reset` replaced. A page is rendered as
  * soon as its suite ends, and the run folder is protected from cleanup until then.
  */
+
 import { basename, dirname, join } from 'node:path'
 import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
-import { messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
 import type { CliModules } from '../module-interfaces.ts'
 import { writeOutput } from './output-files.ts'
 

@@ -6,6 +6,7 @@
 import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { ClientEndpoint, type ClientEndpointOptions } from '../../workload/client-endpoint.ts'
 import { MIN_PROBE_INTERVAL_MS, type MonitoredCluster, proxyHelpers } from './health-rules.ts'
 import { ProbeMachine } from './probe-machine.ts'
@@ -84,7 +85,7 @@ export class HealthProbe {
       connect,
       machine: this.#machine,
       onResult: (result) => this.#onResult(result),
-      onFailure: (error) => this.#listener.onFailure(error instanceof Error ? error.message : String(error)),
+      onFailure: (error) => this.#listener.onFailure(messageOf(error)),
     })
     for (const id of this.#watched.slice(0, MAX_PROBE_BURST)) this.#sendProbe(id)
     this.#restartTimer()

@@ -2,13 +2,15 @@
  * One incarnation of a node: a process from spawn to exit. A restart creates a new NodeProcess, so late messages from a dead process cannot
  * be attributed to its successor.
  */
+
 import { closeSync, existsSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { EndpointId, MachineEvent, ProcessQuery } from '../../protocol/machine.ts'
 import type { FromChild, HostStatus, NodeConfig, ToChild, WatchedKey } from '../../runtime/process/ipc-messages.ts'
 import { type Deferred, deferred } from '../../util/deferred.ts'
-import { EnvironmentFailure, messageOf, NodeDidNotStart, systemReasonOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/errors.ts'
 import { processStat } from '../../util/io/procfs.ts'
 import { CommandMailbox } from './command-mailbox.ts'
 import { crashExit, findErrorLine, HALT_CODE, type NodeExit } from './node-exit.ts'

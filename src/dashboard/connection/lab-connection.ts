@@ -1,4 +1,5 @@
 /** The dashboard's socket connection to one lab: a hello message, then snapshots until the lab ends. */
+
 import { connect, type Socket } from 'node:net'
 import {
   ATTACH_PROTOCOL_VERSION,
@@ -9,7 +10,8 @@ import {
   parseAttachMessage,
 } from '../../lab/attach/attach-protocol.ts'
 import { removeSocket, socketAddressOf } from '../../lab/attach/socket-registry.ts'
-import { BoundedLineSplitter } from '../../util/io/bounded-line-splitter.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { LineSplitter } from '../../util/io/line-splitter.ts'
 
 /** A peer that sends no hello within this time is paused, or is not a lab. */
 const HELLO_TIMEOUT_MS = 2_000
@@ -38,7 +40,7 @@ export function attachToLab(path: string, listener: LabListener, timeoutMs = HEL
     try {
       new LabConnection(path, listener, resolve).startHelloTimeout(timeoutMs)
     } catch (error) {
-      resolve({ kind: 'refused', why: error instanceof Error ? error.message : String(error) })
+      resolve({ kind: 'refused', why: messageOf(error) })
     }
   })
 }
@@ -47,7 +49,7 @@ class LabConnection {
   readonly #socket: Socket
   readonly #listener: LabListener
   readonly #resolve: (outcome: AttachedLab | AttachRefusal) => void
-  readonly #lines = new BoundedLineSplitter(MAX_LINE_BYTES)
+  readonly #lines = new LineSplitter({ maxLength: MAX_LINE_BYTES })
   #timer: NodeJS.Timeout | null = null
   #state: 'asking' | 'attached' | 'over' = 'asking'
 
@@ -73,9 +75,11 @@ class LabConnection {
 
   #onData(text: string): void {
     try {
-      for (const line of this.#lines.feed(text)) this.#onLine(parseAttachMessage(line))
+      const lines = Array.from(this.#lines.feed(text), (line) => line.text)
+      if (this.#lines.isOverlong || lines.includes(null)) throw new Error(`a line of more than ${MAX_LINE_BYTES} characters`)
+      for (const line of lines) this.#onLine(parseAttachMessage(line ?? ''))
     } catch (error) {
-      this.#finish('lost', error instanceof Error ? error.message : String(error))
+      this.#finish('lost', messageOf(error))
     }
   }
 

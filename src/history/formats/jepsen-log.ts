@@ -1,15 +1,15 @@
 import { BadHistory } from '../bad-history-error.ts'
 import type { ChunkParser } from './chunk-parser.ts'
+import { lineParser } from './chunk-parser.ts'
 import type { HistoryBuilder } from './history-builder.ts'
 import { type JepsenLogOperation, parseJepsenLine } from './syntax/jepsen-log-line.ts'
 import { BadForm, Unfinished } from './syntax/json-edn-reader.ts'
-import { HistoryLineSplitter } from './syntax/line-splitter.ts'
 
 const MAX_QUOTED_CHARS = 40
 
 /** Parses Jepsen's history.txt, where every line is an operation, or its log, where other lines are skipped. */
 export class JepsenLogParser implements ChunkParser {
-  readonly #lines: HistoryLineSplitter
+  readonly #lines: ChunkParser
   readonly #builder: HistoryBuilder
   readonly #file: string
   #firstOtherLine: { readonly line: number; readonly text: string } | null = null
@@ -20,7 +20,7 @@ export class JepsenLogParser implements ChunkParser {
   constructor(builder: HistoryBuilder, file: string) {
     this.#builder = builder
     this.#file = file
-    this.#lines = new HistoryLineSplitter(file, (text, line, ended) => this.#parseLine(text, line, ended))
+    this.#lines = lineParser(file, (text, line, ended) => this.#parseLine(text, line, ended))
   }
 
   push(chunk: string): void {

@@ -1,13 +1,13 @@
 import { BadHistory } from '../bad-history-error.ts'
 import type { ChunkParser } from './chunk-parser.ts'
+import { lineParser } from './chunk-parser.ts'
 import type { HistoryBuilder } from './history-builder.ts'
 import { mayHoldLongNumber } from './syntax/exact-number.ts'
 import { BadForm, JsonEdnReader, MAX_NESTING_DEPTH, Unfinished } from './syntax/json-edn-reader.ts'
-import { HistoryLineSplitter } from './syntax/line-splitter.ts'
 
 /** Returns a parser for JSON Lines, with one entry per line. */
 export function jsonLinesParser(builder: HistoryBuilder, file: string): ChunkParser {
-  return new HistoryLineSplitter(file, (text, line, ended) => {
+  return lineParser(file, (text, line, ended) => {
     if (text.trim() === '') return
     let value: unknown
     try {

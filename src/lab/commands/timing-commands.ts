@@ -1,5 +1,6 @@
 /** Executes the scheduling commands `wait`, `at`, `after`, `every` and `await`. */
 
+import { messageOf } from '../../util/error-message.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
@@ -88,6 +89,6 @@ async function runAndReport(
     const answer = formatAnswer({ ...done, ms: 0 }, command.name).join('\n')
     run.events.emit('scheduled', `${command.text}: ${answer}`, { status: done.status })
   } catch (error) {
-    run.events.emit('note', `${command.text}: ${error instanceof Error ? error.message : String(error)}`)
+    run.events.emit('note', `${command.text}: ${messageOf(error)}`)
   }
 }

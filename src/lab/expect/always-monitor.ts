@@ -2,8 +2,10 @@
  * Monitors the rules armed by `always`, polling them until the lab ends. Rules about a checker's verdict are evaluated only at the end,
  * because they cover the whole history.
  */
+
 import type { Verdict } from '../../checkers/checker.ts'
 import type { CheckResult } from '../../report/result.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-scope.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
@@ -167,7 +169,7 @@ export class AlwaysMonitor {
       rule.evaluate ??= await createEvaluator(scope, rule.expectation)
       return await rule.evaluate()
     } catch (error) {
-      return { holds: false, undecided: true, actual: error instanceof Error ? error.message : String(error) }
+      return { holds: false, undecided: true, actual: messageOf(error) }
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Loads from a run folder everything that is needed to restart its cluster on the same data. */
+
 import { createReadStream, existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { type IncarnationRecord, readIncarnationRecords } from '../../cluster/incarnation-record.ts'
@@ -6,8 +7,8 @@ import { isHelper, isNode, nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import { findRun } from '../../report/run-lookup.ts'
-import { ByteLineSplitter } from '../../util/io/byte-line-splitter.ts'
-import { messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { LineSplitter } from '../../util/io/line-splitter.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { type IncarnationCounters, readClientIncarnations } from '../run/clients/client-incarnations.ts'
 import { isRunOpen } from '../run/recording/run-folder.ts'
@@ -90,7 +91,7 @@ async function readEvents(file: string): Promise<EventLogSummary> {
   const lostDisk = new Set<EndpointId>()
   const changed: Record<string, string> = {}
   let deeds = 1
-  const lines = new ByteLineSplitter()
+  const lines = new LineSplitter()
   for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
     for (const { text } of lines.feed(chunk)) {
       const event = text === null ? null : parseEvent(text)

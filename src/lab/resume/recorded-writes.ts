@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs'
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { parseHistoryLine } from '../../history/history-loader.ts'
-import { ByteLineSplitter } from '../../util/io/byte-line-splitter.ts'
+import { LineSplitter } from '../../util/io/line-splitter.ts'
 
 export interface RecordedWrite {
   readonly invoke: HistoryEvent
@@ -18,7 +18,7 @@ const WRITES: ReadonlySet<string> = new Set(['put', 'del', 'cas', 'add', 'mul', 
 /** Yields every write that took effect or may have, in completion order, with pending ones last. Partial lines are skipped. */
 export async function* recordedWrites(file: string): AsyncGenerator<RecordedWrite, void> {
   const pending = new Map<number, RecordedWrite>()
-  const lines = new ByteLineSplitter()
+  const lines = new LineSplitter()
   for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
     for (const { text } of lines.feed(chunk)) {
       const event = text === null ? null : parseEvent(text)

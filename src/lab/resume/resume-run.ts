@@ -2,9 +2,10 @@
  * Resumes a cluster: seeds the new history with the store's current contents, so that verdicts cover only this run, and reports
  * acknowledged writes of the earlier run that are missing.
  */
+
 import { existsSync, rmSync } from 'node:fs'
 import type { OperationResult } from '../../protocol/machine.ts'
-import { messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'
 import type { Run } from '../run/run.ts'
 import { earlierHistoryPath } from './data-copy.ts'

@@ -20,6 +20,7 @@ import type { ClusterSummary, Mode, NodeView, Settings } from '../../protocol/mo
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { CleanupStack } from '../../util/cleanup-stack.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/errors.ts'
+import { KeyedMutex } from '../../util/io/semaphore.ts'
 import type { Client, LoadPlan } from '../../workload/types.ts'
 import type { ChaosRunner } from '../commands/chaos/chaos-runner.ts'
 import type { TimedVerdict } from '../expect/checks/verdict-coverage.ts'
@@ -33,7 +34,6 @@ import { ElectionExplainer } from './host/election-explainer.ts'
 import { formatStall, type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { LeaveTracker } from './membership/leave-tracker.ts'
 import { MembershipClient } from './membership/membership-client.ts'
-import { NodeLocks } from './node-locks.ts'
 import { emitClusterEvent, emitHealthEvent, startedFields } from './recording/event-emitters.ts'
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
@@ -64,7 +64,7 @@ export class Run {
   /** Set once a lesson has written its result, so that the session result does not overwrite it. */
   judged = false
   chaos: ChaosRunner | null = null
-  readonly turns = new NodeLocks()
+  readonly turns = new KeyedMutex()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
   /** The clock skew or disk delay that chaos injected on each node, and the value that it replaced. */

@@ -2,9 +2,11 @@
  * Reruns a checker on the growing history during a run, in the checker thread. A violation is permanent; a valid verdict states how many
  * operations it covers. Once the history is too long, the verdict stays limited to a prefix.
  */
+
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
 import type { CheckRequest } from '../../checkers/checker-worker.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { checkInThread } from '../expect/checks/checker-thread.ts'
 
 /** The part of the history that is certain to be in its file. */
@@ -72,7 +74,7 @@ export class IncrementalChecker {
       }
       this.#applyVerdict(await this.#check(request, onStart))
     } catch (error) {
-      this.#setRow(null, `the checker broke: ${error instanceof Error ? error.message : String(error)}`)
+      this.#setRow(null, `the checker broke: ${messageOf(error)}`)
     }
     const nowMs = this.#nowMs()
     this.#nextMs = nowMs + Math.max(MIN_INTERVAL_MS, IDLE_FACTOR * (nowMs - fromMs))

@@ -1,6 +1,7 @@
 /** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
 
 import type { CaseResult, CommandResult } from '../../report/result.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Lab } from '../lab.ts'
@@ -134,5 +135,5 @@ export function emitBlockStatus(
 
 /** Fails the block with an error that a command threw. */
 export function failBlockWithError(block: BlockState | undefined, error: unknown): void {
-  block?.fail(error instanceof EnvironmentFailure ? 'environment' : 'failed', error instanceof Error ? error.message : String(error))
+  block?.fail(error instanceof EnvironmentFailure ? 'environment' : 'failed', messageOf(error))
 }

@@ -1,11 +1,12 @@
 /** The engine of `splitbrain run`: runs many labs, optionally in parallel and repeatedly. */
+
 import { resolve } from 'node:path'
 import { findMode } from '../../modes/registry.ts'
 import { packageVersion } from '../../package.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { type CiSlice, ciSliceOf, formatCiSlice } from '../../util/ci-slice.ts'
-import { messageOf } from '../../util/io/errors.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-matching.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'

@@ -2,6 +2,7 @@
 
 import { RunClock } from '../../history/run-clock.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/errors.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { Lab } from '../lab.ts'
@@ -97,7 +98,7 @@ class SuiteRunner {
     try {
       return await Lab.open(this.#options.run)
     } catch (error) {
-      this.#blocks[0]?.fail('environment', error instanceof Error ? error.message : String(error))
+      this.#blocks[0]?.fail('environment', messageOf(error))
       return null
     }
   }

@@ -1,7 +1,9 @@
 /** The Dynamo node's state machine. It builds the components, replays the disk into them, and dispatches each input. */
+
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { serveReplica } from './coordinator/replica-handlers.ts'
 import { serveClientRequests } from './coordinator/request-dispatcher.ts'
 import { defaultComponents } from './core/default-components.ts'
@@ -143,7 +145,7 @@ export class DynamoNode implements Machine {
       kernel.options = options
       this.#settings = changed
     } catch (error) {
-      refuseSetting(error instanceof Error ? error.message : String(error))
+      refuseSetting(messageOf(error))
     }
   }
 }

@@ -5,6 +5,7 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
 import { reached } from '../../protocol/situations.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { monitorIds } from './failover/monitor-ids.ts'
 import { inspect } from './inspect.ts'
 import { type PrimaryPeerMessage, parsePrimaryMessage } from './messages.ts'
@@ -188,7 +189,7 @@ export class PrimaryNode implements Machine {
       state.options = parsePrimaryOptions(changed)
       this.#settings = changed
     } catch (error) {
-      state.emit('setting-refused', { name: control.name, why: error instanceof Error ? error.message : String(error) })
+      state.emit('setting-refused', { name: control.name, why: messageOf(error) })
     }
   }
 

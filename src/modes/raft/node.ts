@@ -5,6 +5,7 @@ import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
 import { reached } from '../../protocol/situations.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { campaign, countOwnVote, requestVotes } from './election/election.ts'
 import { advanceTransfer } from './election/leadership-transfer.ts'
 import { becomeFollower, canCampaign, checkQuorumDeadlineUs, resetElectionTimer } from './election/role-transitions.ts'
@@ -197,7 +198,7 @@ export class RaftNode implements Machine {
       this.currentSettings = changed
       this.clampElectionDeadline()
     } catch (error) {
-      raft.emit('setting-refused', { name: control.name, why: error instanceof Error ? error.message : String(error) })
+      raft.emit('setting-refused', { name: control.name, why: messageOf(error) })
     }
   }
 

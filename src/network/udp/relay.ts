@@ -5,7 +5,7 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import { seededRandom } from '../../protocol/random.ts'
-import { DeadlineQueue } from '../../util/deadline-queue.ts'
+import { Heap } from '../../util/heap.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import { type DelaySample, DelaySampler } from '../delay-sampler.ts'
 import { Link, type LinkDatagram } from '../link-model.ts'
@@ -32,7 +32,7 @@ export class Relay {
   readonly #endpoints = new Map<EndpointId, RelayEndpoint>()
   readonly #byRealPort = new Map<number, RelayEndpoint>()
   readonly #wires = new Map<string, RelayLink>()
-  readonly #queue = new DeadlineQueue<ScheduledItem>()
+  readonly #queue = new Heap<ScheduledItem>()
   readonly #timer: PreciseTimer
   readonly #trace = new TraceRing()
   readonly #egress = new Egress(this.#trace)
@@ -192,7 +192,7 @@ export class Relay {
   #onDatagram(from: EndpointId, to: RelayEndpoint, bytes: Uint8Array): void {
     const nowMs = this.#nowMs()
     // Release due datagrams first, or one without delay would overtake one whose delay has expired.
-    if (this.#queue.nextMs <= nowMs) this.#releaseDue(nowMs)
+    if (this.#queue.nextAt <= nowMs) this.#releaseDue(nowMs)
     const wire = to.inbound.get(from) ?? this.#getWire(from, to.id)
     for (const passage of wire.link.admit(bytes, nowMs)) {
       if (passage.fate === 'travels') this.#queue.push(passage.releaseAtMs, { wire, passage })
@@ -203,7 +203,7 @@ export class Relay {
   }
 
   #setTimer(): void {
-    this.#timer.set(Math.min(this.#queue.nextMs, this.#egress.nextMs))
+    this.#timer.set(Math.min(this.#queue.nextAt, this.#egress.nextMs))
   }
 
   #releaseDue(nowMs: number): void {

@@ -1,5 +1,7 @@
 /** The network shim: starts the relay's worker thread and forwards requests to it. */
+
 import { Worker } from 'node:worker_threads'
+import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import type { Shim } from '../types.ts'
 import { unpackTrace } from './datagram-trace.ts'
@@ -104,7 +106,7 @@ class RelayThread {
 
   #fail(cause: unknown): void {
     if (this.#ended !== null) return
-    const why = cause instanceof Error ? cause.message : String(cause)
+    const why = messageOf(cause)
     const failure = new ShimError('failed', `the network shim died: ${why}`, { cause })
     this.#end(failure)
     for (const listener of this.#listeners) listener(failure)

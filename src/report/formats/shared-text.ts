@@ -1,6 +1,8 @@
 /** Text fragments shared by the reporters: durations, stalls, incidents and failure details. */
-import { formatHistoryTime, plural } from '../../checkers/explain/value-format.ts'
+
+import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { LabEvent } from '../../history/event-types.ts'
+import { plural } from '../../util/plural.ts'
 import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
 
 /** A shorter host stall cannot explain a failure, because election and operation timeouts are longer. */

@@ -1,8 +1,9 @@
 /** The terminal reporter: live progress, failure details after each suite, and a final verdict table. */
-import { plural } from '../../checkers/explain/value-format.ts'
+
 import { unreachable } from '../../protocol/assert.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
+import { plural } from '../../util/plural.ts'
 import { exit, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { tableCells, verdictTableOf } from '../verdict-table.ts'

@@ -1,5 +1,5 @@
 /** Renders the index page of a multi-lab report, with one row and link per suite. */
-import { plural } from '../../checkers/explain/value-format.ts'
+import { plural } from '../../util/plural.ts'
 import { exitCodeLabel, exitOfRun, exitOfSuite } from '../exit-codes.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/shared-text.ts'
 import type { RunResult, SuiteResult } from '../result.ts'

@@ -1,4 +1,5 @@
 /** A node as an OS process: wires a machine to its UDP endpoint, its disk and the IPC channel to the lab. */
+
 import { writeSync } from 'node:fs'
 import type { HostTaskHandler } from '../../modes/jobs/task-runner/host-task-handler.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
@@ -6,6 +7,7 @@ import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { EndpointId, HostTask, Machine } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { incarnationSeed, seededRandom } from '../../protocol/random.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { crc32 } from '../../util/io/native-crc32.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
@@ -253,7 +255,7 @@ export class NodeProgram {
     this.#disk?.stop()
     this.#endpoint?.close()
     if (this.#statusTimer !== null) clearInterval(this.#statusTimer)
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     writeStderr(`${this.#config.id} halts: ${error instanceof Error ? (error.stack ?? reason) : reason}\n`)
     this.#parent.sendHalt(reason, () => process.exit(HALT_CODE))
     setTimeout(() => process.exit(HALT_CODE), HALT_TIMEOUT_MS)

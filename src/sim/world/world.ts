@@ -5,7 +5,7 @@ import type { EndpointId, Machine, Operation, OperationResult, Stream } from '..
 import type { Mode, NodeView, SettingSpec } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
-import { EventHeap } from '../../util/event-heap.ts'
+import { Heap } from '../../util/heap.ts'
 import type { InvariantChecker, SimNodeView } from '../invariants/invariant-checker.ts'
 import type { FaultInjector } from '../nemesis/fault-injector.ts'
 import type { MemberChange, Scenario } from '../runner/scenario.ts'
@@ -16,6 +16,9 @@ import { ObservedMachine } from './observed-machine.ts'
 import { SentMessages } from './sent-messages.ts'
 import type { SimTrace } from './trace.ts'
 import { TraceWriter } from './trace-writer.ts'
+
+/** No correct run has this many pending events, so exceeding it indicates a leak. */
+const MAX_PENDING_EVENTS = 200_000
 
 export interface WorldOptions {
   readonly mode: Mode
@@ -58,7 +61,7 @@ export class World implements SimEnvironment, FaultInjector {
   running: SimEndpoint | null = null
   readonly #options: WorldOptions
   readonly #traceWriter: TraceWriter
-  readonly #heap = new EventHeap()
+  readonly #heap = new Heap<() => void>()
   readonly #sent = new SentMessages()
   readonly #random: Random
   readonly #endpoints = new Map<EndpointId, SimEndpoint>()
@@ -89,18 +92,21 @@ export class World implements SimEnvironment, FaultInjector {
   }
 
   at(atUs: number, run: () => void): void {
-    this.#heap.push(Math.max(atUs, this.#nowUs), run)
+    const dueUs = Math.max(atUs, this.#nowUs)
+    assert(Number.isFinite(dueUs), 'an event has a finite time')
+    assert(this.#heap.size < MAX_PENDING_EVENTS, 'the event heap is bounded')
+    this.#heap.push(dueUs, run)
   }
 
   /** Runs all events up to this time, and advances the clock to it. Returns true early as soon as `done` holds. */
   runUntil(untilUs: number, done: () => boolean = () => false): boolean {
-    while (this.#heap.nextAtUs <= untilUs) {
+    while (this.#heap.nextAt <= untilUs) {
       if (done()) return true
       const event = this.#heap.pop()
-      assert(event !== null, 'an event is there')
+      assert(event !== undefined, 'an event is there')
       assert(++this.#events < MAX_EVENTS, `a run has fewer than ${MAX_EVENTS} events`)
-      this.#nowUs = event.atUs
-      event.run()
+      this.#nowUs = event.at
+      event.item()
     }
     this.#nowUs = untilUs
     return done()

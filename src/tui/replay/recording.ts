@@ -5,7 +5,7 @@
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
 import { emptyScene, reduceScene, type Scene, startingNode } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../history/event-types.ts'
-import { ByteLineSplitter } from '../../util/io/byte-line-splitter.ts'
+import { LineSplitter } from '../../util/io/line-splitter.ts'
 import type { SceneSource } from '../screen/types.ts'
 import { parseEventLine } from './event-parser.ts'
 import { type Landmark, landmarksOf, MAX_LANDMARKS } from './landmarks.ts'
@@ -146,7 +146,7 @@ export class Recording implements SceneSource {
     const { places, size } = this.#index
     const from = places[place]?.offset ?? size
     const buffer = Buffer.alloc((places[place + 1]?.offset ?? size) - from)
-    const lines = new ByteLineSplitter(from)
+    const lines = new LineSplitter({ offset: from })
     const segmentLines = [...lines.feed(buffer.subarray(0, readSync(this.#file, buffer, 0, buffer.length, from))), lines.rest()]
     const events = segmentLines.map((line) => (line?.text ? parseEventLine(line.text) : null)).filter((event) => event !== null)
     const oldest = this.#segments.size >= CACHED_SEGMENTS ? this.#segments.keys().next().value : undefined
@@ -184,7 +184,7 @@ async function buildIndex(
   limits: RecordingLimits,
 ): Promise<RecordingIndex> {
   const builder = new IndexBuilder(limits)
-  const lines = new ByteLineSplitter()
+  const lines = new LineSplitter()
   if (size > 0) {
     let bytes = 0
     for await (const chunk of createReadStream(path, { end: size - 1, highWaterMark: 256 * 1024 })) {

@@ -6,6 +6,7 @@ import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.t
 import { baseOfRun, folderFlagFor, runArgumentFor } from '../../lab/run/recording/run-folder.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
+import { plural } from '../../util/plural.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import type { LabPort, LabSetup } from './lab-port.ts'
 
@@ -130,10 +131,6 @@ function rerunLine({ mode, nodes, seed, settings }: LabSetup): string {
   ])
   for (const { name, value } of settings) flags.set(name, value)
   return ['splitbrain', ...[...flags].map(([name, value]) => `--${name} ${value}`)].join(' ')
-}
-
-function plural(count: number, word: string): string {
-  return `${count} ${word}${count === 1 ? '' : 's'}`
 }
 
 function formatMinutes(ms: number): string {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { ReadStream, WriteStream } from 'node:tty'
 import type { Scene } from '../../events/scene/scene.ts'
 import { exitOfError } from '../../report/exit-codes.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { printable } from '../../util/text-width.ts'
 import { appendCommandHistory, readCommandHistory } from '../prompt/command-history-file.ts'
@@ -78,7 +79,7 @@ export async function runInteractiveSession(
   const detach = installTerminalExitHandlers(screen, terminal, fail)
   try {
     const code = await screen.run()
-    for (const error of errors) terminal.write(`splitbrain: ${printable(error instanceof Error ? error.message : String(error))}\n`)
+    for (const error of errors) terminal.write(`splitbrain: ${printable(messageOf(error))}\n`)
     if (screen.wasOpenAtExit)
       terminal.write(
         `${wrapShellCommands([...exitSummaryOf(lab, screen.tally, screen.lastScene), ...(guide?.summary() ?? [])].map(printable), terminal.size.columns).join('\n')}\n`,

@@ -1,6 +1,7 @@
 /** Formats command results, errors and plain text as screen rows. */
 
 import type { Answer } from '../../lab/answer-types.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { chopToWidth, printable, textWidth, wrapLine } from '../../util/text-width.ts'
 import { isUsageError } from '../session/lab-port.ts'
 import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
@@ -29,5 +30,5 @@ export function labelCommand(label: string, command: string, columns: number): r
 /** A usage error is shown as it is; any other error is reported as a failure of the lab. */
 export function commandErrorText(error: unknown): string {
   if (isUsageError(error)) return error.beside ?? error.message
-  return `the lab failed: ${error instanceof Error ? error.message : String(error)}`
+  return `the lab failed: ${messageOf(error)}`
 }

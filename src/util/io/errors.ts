@@ -1,5 +1,7 @@
 /** Errors caused by the environment, and helpers that turn an error into text. */
+
 import { getSystemErrorMap } from 'node:util'
+import { messageOf } from '../error-message.ts'
 
 /**
  * The operating system denied something: spawning a process, writing a folder or binding a port. This is no verdict on the store; the run
@@ -33,8 +35,4 @@ export function systemReasonOf(error: unknown): string {
   if (!(error instanceof Error) || !('code' in error)) return messageOf(error)
   const description = 'errno' in error && typeof error.errno === 'number' ? getSystemErrorMap().get(error.errno)?.[1] : undefined
   return description === undefined ? String(error.code) : `${error.code} (${description})`
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

@@ -1,6 +1,6 @@
 /** Streams a JSON Lines file one object at a time, and narrows untyped JSON values. */
 import { open } from 'node:fs/promises'
-import { type ByteLine, ByteLineSplitter } from './byte-line-splitter.ts'
+import { type Line, LineSplitter } from './line-splitter.ts'
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
@@ -16,8 +16,8 @@ const TAIL_BYTES = 1_000_000
 export async function* readJsonLines(path: string, skipped: SkippedLines): AsyncGenerator<JsonObject, undefined> {
   const file = await open(path, 'r').catch(() => null)
   if (file === null) return undefined
-  const lines = new ByteLineSplitter()
-  const read = function* (batch: Iterable<ByteLine>): Generator<JsonObject, undefined> {
+  const lines = new LineSplitter()
+  const read = function* (batch: Iterable<Line>): Generator<JsonObject, undefined> {
     for (const { text } of batch) {
       if (text?.trim() === '') continue
       const fields = text === null ? null : parseJsonObject(text)

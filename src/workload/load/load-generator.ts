@@ -1,9 +1,11 @@
 /** Starts and controls the load generator's worker thread. */
+
 import { Worker } from 'node:worker_threads'
 import type { RunClock } from '../../history/run-clock.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import type { ClientEndpointOptions } from '../client-endpoint.ts'
 import type { LoadPlan, LoadReport } from '../types.ts'
@@ -115,7 +117,7 @@ class LoadThread {
       const onAddresses = (addresses: Addresses): void => this.post({ type: 'addresses', id, addresses })
       this.post({ type: 'connected', id, addresses: await this.#options.connect(id, port, onAddresses) })
     } catch (error) {
-      this.post({ type: 'refused', id, why: error instanceof Error ? error.message : String(error) })
+      this.post({ type: 'refused', id, why: messageOf(error) })
     }
   }
 

@@ -1,15 +1,16 @@
 /** Orders of sharded mode that are refused before a server is started or asked. */
+
 import { expect, test } from 'vitest'
 import type { CommandScope } from '../../../src/lab/commands/command-scope.ts'
 import { executeClusterCommand } from '../../../src/lab/commands/membership/mode-cluster-command.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
-import { NodeLocks } from '../../../src/lab/run/node-locks.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
+import { KeyedMutex } from '../../../src/util/io/semaphore.ts'
 
 /** The cluster has no processes and no clients, so a command that gets past its guards throws. */
 function order(nodes: number, word: string, ...about: string[]): Promise<unknown> {
-  const run = { mode: sharded, settings: {}, turns: new NodeLocks(), cluster: { ids: nodeIds(nodes) } }
+  const run = { mode: sharded, settings: {}, turns: new KeyedMutex(), cluster: { ids: nodeIds(nodes) } }
   return executeClusterCommand({ run } as unknown as CommandScope, { name: 'mode-cluster', word, about, options: {} })
 }
 

@@ -1,9 +1,10 @@
 /** Nodes that were asked to leave: what is told of them, and when their process ends. Time is the test's own. */
+
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { LeaveTracker } from '../../../src/lab/run/membership/leave-tracker.ts'
-import { NodeLocks } from '../../../src/lab/run/node-locks.ts'
 import type { Run } from '../../../src/lab/run/run.ts'
 import type { LeaveProgress, NodeView } from '../../../src/protocol/mode.ts'
+import { KeyedMutex } from '../../../src/util/io/semaphore.ts'
 
 interface Stand {
   readonly leaving: LeaveTracker
@@ -22,7 +23,7 @@ function stand(): Stand {
     options: { patience: 1 },
     ending: new AbortController().signal,
     events: { emit: (_type: string, text: string) => told?.push(text) },
-    turns: new NodeLocks(),
+    turns: new KeyedMutex(),
     last: [],
     damaged: new Map(),
     plan: { removeEndpoint: () => undefined },

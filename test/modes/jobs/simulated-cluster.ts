@@ -5,7 +5,7 @@ import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, OperationResult, Output } from '../../../src/protocol/machine.ts'
 import type { Settings } from '../../../src/protocol/mode.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
-import { EventHeap } from '../../../src/util/event-heap.ts'
+import { Heap } from '../../../src/util/heap.ts'
 
 const LINK_US = 100
 
@@ -17,7 +17,7 @@ export class Stage {
   nowUs = 1
   readonly answers: Answer[] = []
   readonly #machines = new Map<EndpointId, Machine>()
-  readonly #heap = new EventHeap()
+  readonly #heap = new Heap<() => void>()
   readonly #askedUs = new Map<number, number>()
   readonly #dead = new Set<EndpointId>()
   readonly #wokenUs = new Map<EndpointId, number>()
@@ -51,11 +51,11 @@ export class Stage {
 
   run(ms: number): void {
     const untilUs = this.nowUs + ms * 1_000
-    while (this.#heap.nextAtUs <= untilUs) {
+    while (this.#heap.nextAt <= untilUs) {
       const event = this.#heap.pop()
-      if (event === null) break
-      this.nowUs = event.atUs
-      event.run()
+      if (event === undefined) break
+      this.nowUs = event.at
+      event.item()
     }
     this.nowUs = untilUs
   }

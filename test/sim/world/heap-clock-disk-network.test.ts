@@ -4,16 +4,16 @@ import { ImpureCall, withPureGlobals } from '../../../src/sim/invariants/determi
 import { SimClock } from '../../../src/sim/world/clock.ts'
 import { SimDisk } from '../../../src/sim/world/disk.ts'
 import { FAULT_FREE_NETWORK, SimNetwork } from '../../../src/sim/world/network.ts'
-import { EventHeap } from '../../../src/util/event-heap.ts'
+import { Heap } from '../../../src/util/heap.ts'
 
 describe('the event heap', () => {
   test('runs in order of time, and at a tie in order of scheduling', () => {
-    const heap = new EventHeap()
+    const heap = new Heap<() => void>()
     const random = seededRandom('heap')
     const times = Array.from({ length: 500 }, () => random.between(0, 40))
     const ran: [number, number][] = []
     for (const [order, at] of times.entries()) heap.push(at, () => ran.push([at, order]))
-    for (let event = heap.pop(); event !== null; event = heap.pop()) event.run()
+    for (let event = heap.pop(); event !== undefined; event = heap.pop()) event.item()
     expect(ran).toEqual(
       [...times.entries()].map(([order, at]) => [at, order]).sort((a, b) => (a[0] ?? 0) - (b[0] ?? 0) || (a[1] ?? 0) - (b[1] ?? 0)),
     )

@@ -4,14 +4,14 @@ import type { Message } from '../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { SimClock } from '../../../src/sim/world/clock.ts'
 import { SimEndpoint, type SimEnvironment } from '../../../src/sim/world/endpoint.ts'
-import { EventHeap } from '../../../src/util/event-heap.ts'
+import { Heap } from '../../../src/util/heap.ts'
 import { datagramsOf, RUN, Scripted } from '../../runtime/node/support.ts'
 
 const LARGE: Message & { readonly text: string } = { type: 'copy', text: 'x'.repeat(400_000) }
 
 /** `n1` says it all in its first step; a datagram takes a tenth of a millisecond. */
 function twoEndpoints() {
-  const heap = new EventHeap()
+  const heap = new Heap<() => void>()
   let nowUs = 0
   const ends = new Map<string, SimEndpoint>()
   const world: SimEnvironment = {
@@ -42,9 +42,9 @@ function twoEndpoints() {
     ends.get(id)?.boot()
   }
   const run = (): void => {
-    for (let event = heap.pop(); event !== null; event = heap.pop()) {
-      nowUs = event.atUs
-      event.run()
+    for (let event = heap.pop(); event !== undefined; event = heap.pop()) {
+      nowUs = event.at
+      event.item()
     }
   }
   return { run, heard: machines.n2, receiver: ends.get('n2') }

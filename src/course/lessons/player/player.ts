@@ -1,4 +1,5 @@
 /** Plays a lesson on a running lab: executes the reducer's effects one at a time and feeds their results back as inputs. Never rejects. */
+
 import { RunClock } from '../../../history/run-clock.ts'
 import type { LabEvent } from '../../../lab/answer-types.ts'
 import { abortableDelay } from '../../../lab/commands/command-scope.ts'
@@ -11,7 +12,7 @@ import { BlockState } from '../../../lab/suites/block-state.ts'
 import type { IncidentCollector } from '../../../lab/suites/incident-collector.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
-import { messageOf } from '../../../util/io/errors.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import { createLesson, progressOf } from '../lesson.ts'
 import type { LessonProgress } from '../progress-store.ts'
 import { isWriteCommand, StudentChangeTracker } from '../student-changes/change-tracker.ts'

@@ -1,4 +1,5 @@
 /** Runs one submission under one seed in every mode of the answer key, saves the run for the teacher, and detects host interference. */
+
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { LabRun, ParsedLab as LabText } from '../../../lab/language/lab-file/lab-file-types.ts'
@@ -10,7 +11,7 @@ import type { SuiteOutcome } from '../../../lab/suites/suite-runner.ts'
 import { exit, exitOfSuite, unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { failureSummary, hostLossLine, incidentLine, significantStalls, stallLine } from '../../../report/formats/shared-text.ts'
 import type { Stall, SuiteResult } from '../../../report/result.ts'
-import { messageOf } from '../../../util/io/errors.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import { withSourceLocations } from '../scoring/block-scores.ts'
 import type { ExtractedLab } from '../submissions/block-extraction.ts'

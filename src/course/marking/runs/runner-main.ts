@@ -1,5 +1,5 @@
 /** Entry point of a marking child process, which runs one submission at a time for `runner-pool.ts`. */
-import { messageOf } from '../../../util/io/errors.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import { runSubmission, type SubmissionRunRequest, type SubmissionRunResult } from './single-run.ts'
 
 /** The `stop` message aborts the current run. */

@@ -2,6 +2,7 @@
 
 import { exit, unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { incidentLine } from '../../../report/formats/shared-text.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import type { MarkRequest, StudentMarked } from '../mark-labs.ts'
 import type { MarkRow } from '../mark-row.ts'
@@ -108,7 +109,7 @@ export class SubmissionGroup {
     try {
       if (this.#sampler !== null) await work(this.#sampler)
     } catch (error) {
-      this.#internalError = error instanceof Error ? error.message : String(error)
+      this.#internalError = messageOf(error)
     }
     this.#ms += performance.now() - startedMs
   }

@@ -1,9 +1,10 @@
 /** Prepares a submission for marking: extracts its blocks, chooses its seeds, and groups identical submissions. */
+
 import { createHash } from 'node:crypto'
 import { basename } from 'node:path'
 import { stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
-import { messageOf } from '../../../util/io/errors.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import type { MarkRequest } from '../mark-labs.ts'
 import { DEFAULT_SEED_COUNT } from '../runs/seed-sampler.ts'

@@ -2,10 +2,12 @@
  * Persistent counters for client incarnations and load epochs. Dynamo clients derive write ids from them, and writes with the same id count
  * as one, so a resumed run must continue the numbering.
  */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { messageOf } from '../../../util/error-message.ts'
 import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
-import { EnvironmentFailure, messageOf } from '../../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../../util/io/errors.ts'
 
 export interface IncarnationCounters {
   readonly clients: number

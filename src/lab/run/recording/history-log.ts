@@ -1,8 +1,10 @@
 /** The operation history of a run: kept in memory for `expect`, and written to history.jsonl for checkers and reports. */
+
 import { appendFileSync, closeSync, openSync } from 'node:fs'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import { HistoryRecorder, type RecorderOptions } from '../../../history/recorder.ts'
-import { EnvironmentFailure, messageOf } from '../../../util/io/errors.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import { EnvironmentFailure } from '../../../util/io/errors.ts'
 
 const WRITE_EVERY_MS = 200
 

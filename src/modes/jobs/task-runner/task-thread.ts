@@ -1,9 +1,11 @@
 /** The worker thread that runs a job's functions, one task at a time. Any error in user code becomes a task failure. */
+
 import { writeSync } from 'node:fs'
 import { register } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { format } from 'node:util'
 import { parentPort } from 'node:worker_threads'
+import { messageOf } from '../../../util/error-message.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
@@ -47,7 +49,7 @@ async function runTask(task: FileTask): Promise<TaskOutcome> {
     return { output: await Promise.race([aborted, executeTask(task)]), failure: null }
   } catch (error) {
     const { kind, number } = task.order
-    const why = error instanceof Error ? error.message : String(error)
+    const why = messageOf(error)
     // Only map and reduce tasks run user code, so only their errors name the task.
     return { output: null, failure: kind === 'map' || kind === 'reduce' ? `${kind} ${number}: ${why}` : why }
   }

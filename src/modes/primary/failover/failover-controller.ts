@@ -10,6 +10,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { DeadEnd, HelperMachineOptions, Settings } from '../../../protocol/mode.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import type { ChangeProgress, ClientMessage, NodeReply } from '../../shared/client/messages.ts'
 import type { ControllerHost, ControllerLogic } from '../../shared/controller/controller.ts'
 import { type PrimaryBug, parsePrimaryBug } from '../bugs.ts'
@@ -172,7 +173,7 @@ export class FailoverController implements ControllerLogic {
       this.#options = parsePrimaryOptions(changed)
       this.#settings = changed
     } catch (error) {
-      this.#host.emit('setting-refused', { name, why: error instanceof Error ? error.message : String(error) })
+      this.#host.emit('setting-refused', { name, why: messageOf(error) })
     }
   }
 

@@ -1,7 +1,7 @@
 /**
  * Report section with the lab text, each block's result and each command's answer. For an interactive session it shows the typed commands.
  */
-import { plural } from '../../../checkers/explain/value-format.ts'
+import { plural } from '../../../util/plural.ts'
 import { formatReportDuration } from '../../formats/shared-text.ts'
 import { type BlockResults, collectBlockResults, type ShownCase } from '../../recording/block-results.ts'
 import type { LabText, RecordedCommand, ReportData } from '../../recording/model.ts'

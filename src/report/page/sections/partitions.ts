@@ -1,7 +1,8 @@
 /** Report section on network partitions: one frame per side, as in the TUI. */
-import { plural } from '../../../checkers/explain/value-format.ts'
+
 import type { ReplicaValueList } from '../../../events/partition-availability.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
+import { plural } from '../../../util/plural.ts'
 import type { ReportData } from '../../recording/model.ts'
 import type { PartitionPeriod, PartitionSide } from '../../recording/partition-periods.ts'
 import { formatRunTime } from '../charts/time-axis.ts'

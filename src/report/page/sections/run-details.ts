@@ -1,5 +1,5 @@
 /** Report section with the run's settings, event log and program version. */
-import { plural } from '../../../checkers/explain/value-format.ts'
+import { plural } from '../../../util/plural.ts'
 import type { ReportData } from '../../recording/model.ts'
 import { formatRunTime } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'

@@ -1,8 +1,9 @@
 /** Report section with space-time diagrams: a lane per client and node, and a line per message from send to arrival. */
-import { plural } from '../../../checkers/explain/value-format.ts'
+
 import type { MessageRecord } from '../../../events/event-types.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { eventNameOf } from '../../../protocol/event-stamps.ts'
+import { plural } from '../../../util/plural.ts'
 import type { LogEvent, ReportData, WindowDetail } from '../../recording/model.ts'
 import { operationIdentity } from '../../recording/operation-pairing.ts'
 import { isDropped, recordKind } from '../../recording/window-details.ts'

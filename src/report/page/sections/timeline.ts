@@ -1,5 +1,5 @@
 /** Report section with one chart of the whole run: health, faults, lab blocks, nodes and clients. */
-import { plural } from '../../../checkers/explain/value-format.ts'
+import { plural } from '../../../util/plural.ts'
 import type { BlockMark, ClientTrack, EventSummary, ReportData } from '../../recording/model.ts'
 import { clientRow, type Highlights } from '../charts/client-row.ts'
 import { healthRow } from '../charts/health-row.ts'

@@ -1,5 +1,5 @@
 /** Report section with the checkers' verdicts, incidents and host problems. */
-import { plural } from '../../../checkers/explain/value-format.ts'
+import { plural } from '../../../util/plural.ts'
 import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
 import { formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/shared-text.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'

@@ -1,5 +1,5 @@
 /** Report section that explains each violation: the checker's reason, and the witness operations as a chart and a table. */
-import { plural } from '../../../checkers/explain/value-format.ts'
+import { plural } from '../../../util/plural.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, ShownOperation } from '../../recording/model.ts'
 import { operationIdentity } from '../../recording/operation-pairing.ts'

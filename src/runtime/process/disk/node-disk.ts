@@ -1,6 +1,8 @@
 /** A node's real disk: writes and fsyncs both write-ahead log streams according to the sync mode, and injects disk faults. */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Stream } from '../../../protocol/machine.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import { syncFolder } from '../../../util/io/fsync-folder.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../node/host-interface.ts'
 import type { DiskFault, SyncMode } from '../ipc-messages.ts'
@@ -228,7 +230,7 @@ export class NodeDisk {
   #fail(stream: Stream, error: unknown): void {
     if (this.#failed) return
     this.stop()
-    const why = error instanceof Error ? error.message : String(error)
+    const why = messageOf(error)
     this.#options.onFailure(new DiskFailure(`the disk failed (${stream}): ${why}`, { cause: error }))
   }
 }

@@ -2,13 +2,14 @@
  * Marks each message as before, after or concurrent with an event selected by a filter such as `/n1:42`. Selecting two events compares
  * them.
  */
-import { plural } from '../../../checkers/explain/value-format.ts'
+
 import { explainCausalOrder } from '../../../events/causality/happened-before.ts'
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import { type StampedEvent, stampedEventOfMessage, stampedEventsOf } from '../../../events/causality/stamped-events.ts'
 import type { MessageRecord } from '../../../events/event-types.ts'
 import type { Scene } from '../../../events/scene/scene.ts'
 import { type CausalOrder, causalOrderOf, parseEventName } from '../../../protocol/event-stamps.ts'
+import { plural } from '../../../util/plural.ts'
 import type { Style, Tone } from '../../style/styled-text.ts'
 import type { LegendEntry } from '../sheet.ts'
 import type { MessageGroup } from './message-groups.ts'

@@ -5,7 +5,7 @@ import type { KeyCopy } from '../../../../src/modes/dynamo/versions/version-type
 import { decode, encode } from '../../../../src/protocol/codec.ts'
 import type { EndpointId, MachineEvent, Message, Output, Stream } from '../../../../src/protocol/machine.ts'
 import { type Random, seededRandom } from '../../../../src/protocol/random.ts'
-import { EventHeap } from '../../../../src/util/event-heap.ts'
+import { Heap } from '../../../../src/util/heap.ts'
 import { BackgroundNode } from './background-node.ts'
 
 export interface ClusterOptions {
@@ -35,7 +35,7 @@ const SYNC_US = 3_000
 
 export class Cluster {
   readonly random: Random
-  readonly #heap = new EventHeap()
+  readonly #heap = new Heap<() => void>()
   readonly events: (MachineEvent & { readonly node: EndpointId })[] = []
   readonly #options: ClusterOptions
   readonly #places = new Map<EndpointId, Place>()
@@ -160,7 +160,7 @@ export class Cluster {
 
   run(us: number): void {
     const end = this.nowUs + us
-    while (this.#heap.nextAtUs <= end) this.#next()
+    while (this.#heap.nextAt <= end) this.#next()
     this.nowUs = end
   }
 
@@ -178,9 +178,9 @@ export class Cluster {
 
   #next(): void {
     const event = this.#heap.pop()
-    if (event === null) return
-    this.nowUs = event.atUs
-    event.run()
+    if (event === undefined) return
+    this.nowUs = event.at
+    event.item()
   }
 
   #step(place: Place, life: Life, inputs: Parameters<BackgroundNode['step']>[0]['inputs']): void {

@@ -28,7 +28,7 @@ import type {
   Stream,
 } from '../../../../src/protocol/machine.ts'
 import { type Random, seededRandom } from '../../../../src/protocol/random.ts'
-import { EventHeap } from '../../../../src/util/event-heap.ts'
+import { Heap } from '../../../../src/util/heap.ts'
 
 const MS = 1_000
 const STREAMS: readonly Stream[] = ['log', 'bulk']
@@ -93,7 +93,7 @@ export class DynamoCluster {
   readonly #random: Random
   readonly #seats = new Map<EndpointId, Seat>()
   readonly #cuts = new Set<string>()
-  readonly #heap = new EventHeap()
+  readonly #heap = new Heap<() => void>()
   readonly #answers = new Map<string, { readonly atUs: number; readonly answer: DynamoReply }>()
   #lossy = true
   #asked = 0
@@ -347,13 +347,13 @@ export class DynamoCluster {
     if (holds()) return true
     for (let turn = 0; turn < 3_000_000; turn++) {
       const due = this.#nextDeadline()
-      const atUs = Math.min(this.#heap.nextAtUs, due?.atUs ?? Number.POSITIVE_INFINITY)
+      const atUs = Math.min(this.#heap.nextAt, due?.atUs ?? Number.POSITIVE_INFINITY)
       if (atUs > untilUs) {
         this.nowUs = untilUs
         return holds()
       }
       this.nowUs = Math.max(this.nowUs, atUs)
-      if (this.#heap.nextAtUs <= this.nowUs) this.#heap.pop()?.run()
+      if (this.#heap.nextAt <= this.nowUs) this.#heap.pop()?.item()
       else if (due !== null) this.#feed(due.id, [{ kind: 'tick' }])
       if (holds()) return true
     }

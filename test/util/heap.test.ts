@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { seededRandom } from '../../src/protocol/random.ts'
-import { DeadlineQueue } from '../../src/util/deadline-queue.ts'
+import { Heap } from '../../src/util/heap.ts'
 
 it('gives out what is due by time, first come first at ties, under random pushes and pops', () => {
   const random = seededRandom('queue')
-  const queue = new DeadlineQueue<number>()
+  const queue = new Heap<number>()
   const model: { atMs: number; id: number }[] = []
   for (let id = 0; id < 5_000; id++) {
     const atMs = random.between(0, 50)
@@ -20,13 +20,13 @@ it('gives out what is due by time, first come first at ties, under random pushes
   }
   model.sort((a, b) => a.atMs - b.atMs || a.id - b.id)
   expect(Array.from(model, () => queue.popDue(100))).toEqual(model.map(({ id }) => id))
-  expect(queue.nextMs).toBe(Number.POSITIVE_INFINITY)
+  expect(queue.nextAt).toBe(Number.POSITIVE_INFINITY)
 })
 
 it('gives out nothing before its time', () => {
-  const queue = new DeadlineQueue<string>()
+  const queue = new Heap<string>()
   queue.push(10, 'a')
   expect(queue.popDue(9.999)).toBeUndefined()
-  expect(queue.nextMs).toBe(10)
+  expect(queue.nextAt).toBe(10)
   expect(queue.popDue(10)).toBe('a')
 })
