@@ -17,7 +17,7 @@ import {
   text,
   tuple,
   upTo,
-} from '../util/type-predicates.ts'
+} from '../util/schema.ts'
 import { isNotice, isSample, type NoticeType, type SampleType } from './event-types.ts'
 
 /** Upper bounds on counts in an event, so that a corrupt number cannot make a view render forever. */

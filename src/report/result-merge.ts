@@ -1,7 +1,7 @@
 /** Merges the run results of several machines, each of which ran one CI slice (`--shard`). */
 
 import { parseJsonObject } from '../util/io/json-lines.ts'
-import { fields, list, number, optional, text } from '../util/type-predicates.ts'
+import { fields, list, number, optional, text } from '../util/schema.ts'
 import { isSavedResult } from './recording/saved-result-schema.ts'
 import type { RunResult } from './result.ts'
 

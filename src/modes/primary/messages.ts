@@ -1,17 +1,8 @@
 /** Messages between the servers and the monitor, and their parser. Any datagram may be lost, delayed, duplicated or reordered. */
 import type { EndpointId } from '../../protocol/machine.ts'
+import { boolean, bytesField, isCount, list, type MessageSchema, messageParser, optional, type TypePredicate } from '../../util/schema.ts'
 import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage } from '../shared/client/messages.ts'
-import {
-  booleanField,
-  bytesField,
-  type FieldValidator,
-  isCount,
-  listOf,
-  type MessageSchema,
-  messageParser,
-  nodeIdField,
-  optional,
-} from '../shared/message-schema.ts'
+import { nodeIdField } from '../shared/protocol-fields.ts'
 import { isRoleMap, type RoleMap } from './role-map.ts'
 import { isSnapshotMetadata, type SnapshotMetadata } from './storage/wal-records.ts'
 
@@ -104,7 +95,7 @@ export const MAX_SHIPPED_BYTES = 48 * 1_024
 const MAX_ENTRIES = 20_000
 const MAX_SERVERS = 1_000
 
-const isServerIncarnation: FieldValidator = (value) =>
+const isServerIncarnation: TypePredicate = (value) =>
   Array.isArray(value) && value.length === 2 && nodeIdField(value[0]) && isCount(value[1])
 
 const SCHEMAS: Readonly<Record<PrimaryPeerMessage['type'], MessageSchema>> = {
@@ -112,24 +103,24 @@ const SCHEMAS: Readonly<Record<PrimaryPeerMessage['type'], MessageSchema>> = {
     epoch: isCount,
     last: isCount,
     lastEpoch: isCount,
-    lost: booleanField,
+    lost: boolean,
     promised: isCount,
     life: isCount,
     sentUs: isCount,
-    whole: listOf(nodeIdField, MAX_SERVERS),
-    near: listOf(nodeIdField, MAX_SERVERS),
-    lives: listOf(isServerIncarnation, MAX_SERVERS),
-    silent: listOf(nodeIdField, MAX_SERVERS),
+    whole: list(nodeIdField, MAX_SERVERS),
+    near: list(nodeIdField, MAX_SERVERS),
+    lives: list(isServerIncarnation, MAX_SERVERS),
+    silent: list(nodeIdField, MAX_SERVERS),
   },
-  map: { map: isRoleMap, confirms: booleanField, leaseUs: isCount, sentUs: isCount, life: isCount },
+  map: { map: isRoleMap, confirms: boolean, leaseUs: isCount, sentUs: isCount, life: isCount },
   ship: {
     epoch: isCount,
     round: isCount,
     prevIndex: isCount,
     prevEpoch: isCount,
-    entries: listOf(bytesField, MAX_ENTRIES),
+    entries: list(bytesField, MAX_ENTRIES),
     map: optional(isRoleMap),
-    serves: optional(booleanField),
+    serves: optional(boolean),
   },
   shipped: { epoch: isCount, round: isCount, last: isCount, lastEpoch: isCount, life: isCount },
   deposed: { map: isRoleMap },
@@ -146,7 +137,7 @@ const SCHEMAS: Readonly<Record<PrimaryPeerMessage['type'], MessageSchema>> = {
     epoch: isCount,
     hash: (value) => typeof value === 'string' && value.length === 16,
     next: isCount,
-    missing: booleanField,
+    missing: boolean,
   },
 }
 

@@ -5,7 +5,7 @@
 
 import { compareIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { isCount } from '../shared/message-schema.ts'
+import { isCount } from '../../util/schema.ts'
 
 export interface RoleMap {
   /** Increases with every change; 0 means that there is no map yet. */

@@ -1,9 +1,11 @@
 /** A server's role changes when it learns a new role map. */
 import { reached } from '../../protocol/situations.ts'
+import { FollowerProgress } from './replication/follower-progress.ts'
 import type { RoleMap } from './role-map.ts'
+import { followersIn } from './role-map.ts'
 import type { ServerState } from './server-state.ts'
 import { refuseClient } from './serving/client-replies.ts'
-import { updatePrimaryState } from './serving/primary-state.ts'
+import { PrimaryState } from './serving/primary-state.ts'
 import { situations } from './situations.ts'
 
 /** Adopts a role map if it is newer than the current one. */
@@ -37,4 +39,29 @@ function stepDown(state: ServerState): void {
   for (const { client, reply, attempt, isWrite } of primaryState.pending) {
     refuseClient(state, { client, request: reply.request, attempt }, isWrite ? 'stepped-down' : 'no-leader', !isWrite)
   }
+}
+
+/** Creates or updates the primary's state after a new role map, if the map names this server as the primary. */
+export function updatePrimaryState(state: ServerState): void {
+  const { map, log, id } = state
+  if (map.primary !== id || map.life !== state.incarnation || state.lost) return
+  const primaryState = state.primaryState ?? new PrimaryState()
+  if (state.primaryState === null) {
+    state.promised = log.last
+    state.emit('became-primary', { epoch: map.epoch, last: log.last })
+  }
+  state.primaryState = primaryState
+  primaryState.epochStartIndex = log.last
+  const followerIds = followersIn(map)
+  for (const follower of primaryState.followers.keys()) if (!followerIds.includes(follower)) primaryState.followers.delete(follower)
+  for (const follower of followerIds) {
+    const existing = primaryState.followers.get(follower)
+    const isBackup = map.backups.includes(follower)
+    // Reset the progress of a removed backup, which may have lost its disk.
+    if (existing === undefined || (existing.isBackup && !isBackup))
+      primaryState.followers.set(follower, new FollowerProgress(follower, log.last + 1, state.nowUs, isBackup))
+    else existing.isBackup = isBackup
+  }
+  // Announce the new role map to the followers at once.
+  primaryState.nextRoundUs = state.nowUs
 }

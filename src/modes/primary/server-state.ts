@@ -13,7 +13,7 @@ import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
 import type { PrimaryState } from './serving/primary-state.ts'
 import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
 import { ServerLog } from './storage/server-log.ts'
-import type { IncomingSnapshot, PrimarySnapshot, SnapshotWrite } from './storage/snapshots.ts'
+import type { IncomingSnapshot, PrimarySnapshot, SnapshotWrite } from './storage/snapshot-state.ts'
 import { encodeEntry, encodeRoleMapRecord, type PrimaryLogEntry } from './storage/wal-records.ts'
 
 export class ServerState {

@@ -2,19 +2,10 @@
  * Raft's messages and their schemas. Each is a one-way datagram that may be lost, delayed, duplicated or reordered, so replies repeat what
  * they respond to.
  */
+
+import { boolean, bytesField, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../util/schema.ts'
 import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../shared/client/messages.ts'
-import {
-  booleanField,
-  bytesField,
-  isCount,
-  listOf,
-  type MessageSchema,
-  messageParser,
-  nameField,
-  nullable,
-  oneOf,
-  optional,
-} from '../shared/message-schema.ts'
+import { nameField } from '../shared/protocol-fields.ts'
 import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot/snapshot-format.ts'
 
 /**
@@ -102,28 +93,30 @@ const MAX_ENTRIES = 65_536
 
 const SCHEMAS: Readonly<Record<RaftMessage['type'], MessageSchema>> = {
   'pre-vote': { term: isCount, lastIndex: isCount, lastTerm: isCount },
-  'pre-vote-reply': { term: isCount, granted: booleanField },
-  vote: { term: isCount, lastIndex: isCount, lastTerm: isCount, handed: optional(booleanField) },
-  'vote-reply': { term: isCount, granted: booleanField },
-  append: { term: isCount, prevIndex: isCount, prevTerm: isCount, commit: isCount, entries: listOf(bytesField, MAX_ENTRIES) },
+  'pre-vote-reply': { term: isCount, granted: boolean },
+  vote: { term: isCount, lastIndex: isCount, lastTerm: isCount, handed: optional(boolean) },
+  'vote-reply': { term: isCount, granted: boolean },
+  append: { term: isCount, prevIndex: isCount, prevTerm: isCount, commit: isCount, entries: list(bytesField, MAX_ENTRIES) },
   'append-reply': {
     term: isCount,
-    ok: booleanField,
+    ok: boolean,
     index: isCount,
     hintIndex: isCount,
     hintTerm: isCount,
     life: isCount,
-    lost: booleanField,
+    lost: boolean,
   },
   heartbeat: { term: isCount, commit: isCount, round: isCount, promiseUs: optional(isCount) },
-  'heartbeat-reply': { term: isCount, round: isCount, life: isCount, lost: booleanField, promiseUs: optional(isCount) },
+  'heartbeat-reply': { term: isCount, round: isCount, life: isCount, lost: boolean, promiseUs: optional(isCount) },
   snapshot: { term: isCount, about: (value) => parseSnapshotMetadata(value) !== null, number: isCount, bytes: bytesField },
-  'snapshot-reply': { term: isCount, index: isCount, next: isCount, missing: booleanField, life: isCount, lost: booleanField },
+  'snapshot-reply': { term: isCount, index: isCount, next: isCount, missing: boolean, life: isCount, lost: boolean },
   'read-index': { id: nameField },
   'read-index-reply': { id: nameField, index: nullable(isCount) },
   'timeout-now': { term: isCount, index: isCount, indexTerm: isCount },
   ...CLIENT_MESSAGE_SCHEMAS,
-  change: { ...CLIENT_MESSAGE_SCHEMAS.change, f: oneOf(MEMBERSHIP_OPERATIONS) },
+  change: { ...CLIENT_MESSAGE_SCHEMAS.change, f: oneOf(...MEMBERSHIP_OPERATIONS) },
 }
 
 export const parseRaftMessage = messageParser<RaftMessage>(SCHEMAS)
+
+export type MessageOf<T extends RaftMessage['type']> = Extract<RaftMessage, { type: T }>

@@ -22,11 +22,10 @@ import { AttemptTracker } from '../shared/replication/attempt-tracker.ts'
 import { RefusedClients } from '../shared/replication/refused-clients.ts'
 import { ReplicatedStore } from '../shared/replication/replicated-store.ts'
 import { parseRaftBug, type RaftBug } from './bugs.ts'
-import type { LeadershipTransfer } from './election/leadership-transfer.ts'
 import type { LearnerCatchUp } from './membership/learner-catch-up.ts'
 import { Membership } from './membership/membership.ts'
 import type { RaftMessage, RaftPeerMessage } from './messages.ts'
-import type { LeaderLease } from './reads/leader-lease.ts'
+import type { LeaderLease } from './reads/lease-rounds.ts'
 import { FollowerReadQueue, type LeaderReadQueue } from './reads/read-queues.ts'
 import type { ReadRounds } from './reads/read-rounds.ts'
 import type { FollowerProgress } from './replication/follower-progress.ts'
@@ -57,6 +56,18 @@ export interface WaitingClient {
   readonly attempt: number
   /** The first attempt that arrived, if this one is a retry. */
   readonly heard?: number
+}
+
+export interface LeadershipTransfer {
+  readonly to: EndpointId
+  /** Id of the client request that started the transfer. */
+  readonly request: string
+  /** When the leader abandons the transfer and accepts writes again. */
+  readonly untilUs: number
+  /** An abandoned transfer is kept as `given-up`, so that the polling client learns the outcome. */
+  state: 'under-way' | 'given-up'
+  /** When TimeoutNow was last sent. It is resent, since datagrams may be lost. */
+  timeoutNowSentUs: number
 }
 
 export interface LeaderState {
@@ -307,4 +318,9 @@ export class RaftState {
     this.awaitingSync = []
     return output
   }
+}
+
+/** Whether a leadership transfer is in progress, during which writes are refused. */
+export function isTransferring({ leadership }: RaftState): boolean {
+  return leadership?.transfer?.state === 'under-way'
 }

@@ -1,7 +1,7 @@
 /** The commands of sharded mode, which show or change the shard map. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterCommandSpec, ClusterInspector, Settings, ViewCommandResult, ViewCommandSpec } from '../../protocol/mode.ts'
-import { nameField as isName } from '../shared/message-schema.ts'
+import { nameField as isName } from '../shared/protocol-fields.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import { formatRecoveryWait } from './controller/map-recovery.ts'
 import type { ShardControllerStatus } from './controller/shard-controller.ts'

@@ -3,7 +3,7 @@
  * that differs. Peers are visited in shuffled cycles, so every pair meets once per cycle.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readList, readText } from '../../shared/schema-readers.ts'
+import { readList, readText } from '../../../util/schema.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import { PartitionNames } from '../ring/partition-names.ts'

@@ -3,7 +3,8 @@
  * state behind.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readFlag, readKey, readList, readText } from '../../shared/schema-readers.ts'
+import { readFlag, readList, readText } from '../../../util/schema.ts'
+import { readKey } from '../../shared/protocol-fields.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { PartitionNames } from '../ring/partition-names.ts'
 import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, takeBatch } from '../rpc/copy-batches.ts'

@@ -5,7 +5,8 @@
 
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { readCount, readEndpoint, readFlag, readList, readNullable } from '../../shared/schema-readers.ts'
+import { readCount, readFlag, readList, readNullable } from '../../../util/schema.ts'
+import { readEndpoint } from '../../shared/protocol-fields.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { DynamoReply } from '../rpc/client-messages.ts'
 import { situations } from '../situations.ts'

@@ -3,7 +3,8 @@
  * responder with a different map reports its own replica list, and only nodes on both lists count.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readCount, readEndpoint, readList } from '../../shared/schema-readers.ts'
+import { readCount, readList } from '../../../util/schema.ts'
+import { readEndpoint } from '../../shared/protocol-fields.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
 /** The extra fields in the reply of a node whose membership map differs from the coordinator's. */

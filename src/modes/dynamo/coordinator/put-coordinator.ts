@@ -5,7 +5,7 @@
 
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { readCount } from '../../shared/schema-readers.ts'
+import { readCount } from '../../../util/schema.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { DynamoReply } from '../rpc/client-messages.ts'
 import { MAX_COPY_BYTES, roughWireSizeOf, wireSizeOf } from '../rpc/copy-batches.ts'

@@ -1,6 +1,7 @@
 /** The replica's side of reads and writes: storing a copy for a coordinator, and returning the local one. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readEndpoint, readKey, readNullable } from '../../shared/schema-readers.ts'
+import { readNullable } from '../../../util/schema.ts'
+import { readEndpoint, readKey } from '../../shared/protocol-fields.ts'
 import type { MessageBody, NodeContext, Respond, UpdateCause } from '../core/node-context.ts'
 import { servePeers, servePeerWrites } from '../rpc/peer-handlers.ts'
 import { parseCopy } from '../versions/version-parsers.ts'

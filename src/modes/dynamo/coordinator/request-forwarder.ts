@@ -6,7 +6,7 @@
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { readFields, readList, readText } from '../../shared/schema-readers.ts'
+import { readFields, readList, readText } from '../../../util/schema.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
 import type { DynamoReply } from '../rpc/client-messages.ts'
 import { situations } from '../situations.ts'

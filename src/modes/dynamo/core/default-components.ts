@@ -2,8 +2,8 @@
 
 import { createAntiEntropy } from '../anti-entropy/anti-entropy-scheduler.ts'
 import { XorMerkleTree } from '../anti-entropy/xor-merkle-tree.ts'
-import { createHintStore } from '../handoff/hint-store.ts'
-import { createMembership } from '../membership/membership-map.ts'
+import { createHintStore } from '../handoff/hint-delivery.ts'
+import { createMembership } from '../membership/membership-component.ts'
 import { createTombstoneCollector } from '../storage/tombstone-collector.ts'
 import { createTransfers } from '../transfer/partition-transfers.ts'
 import { createAdmissionControl } from './admission-control.ts'

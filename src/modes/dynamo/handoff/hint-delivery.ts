@@ -5,12 +5,13 @@
 
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { readEndpoint, readFields, readList } from '../../shared/schema-readers.ts'
+import { readFields, readList } from '../../../util/schema.ts'
+import { readEndpoint } from '../../shared/protocol-fields.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { type CopyItem, parseCopyItems, parseRefusedIndexes, takeBatch } from '../rpc/copy-batches.ts'
 import { servePeerWrites } from '../rpc/peer-handlers.ts'
 import { situations } from '../situations.ts'
-import type { Hint, HintStore } from './hint-store.ts'
+import { type Hint, HintStore } from './hint-store.ts'
 
 const TIMEOUT_US = 1_000_000
 /** A batch holds 100 ms worth of `hint-rate`, up to this many hints. */
@@ -19,7 +20,13 @@ const MAX_SLEEP_US = 1_000_000
 /** Jitter as a fraction of the pause between batches and of the scan interval. */
 const JITTER = 0.5
 
-export class HintDelivery {
+export function createHintStore(ctx: NodeContext): HintStore {
+  const store: HintStore = new HintStore(ctx, () => delivery.begin())
+  const delivery = new HintDelivery(ctx, store)
+  return store
+}
+
+class HintDelivery {
   readonly #ctx: NodeContext
   readonly #store: HintStore
   #isDelivering = false

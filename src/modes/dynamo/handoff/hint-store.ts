@@ -10,7 +10,6 @@ import type { DynamoRecord, HintStorage, NodeContext } from '../core/node-contex
 import { situations } from '../situations.ts'
 import type { RecordSubject } from '../storage/live-records.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
-import { HintDelivery } from './hint-delivery.ts'
 
 /** A fallback node refuses further hints, to protect itself from overload. */
 const MAX_HINTS = 200_000
@@ -25,13 +24,9 @@ export interface Hint {
   readonly position: number
 }
 
-export function createHintStore(ctx: NodeContext): HintStorage & NodeComponent {
-  return new HintStore(ctx)
-}
-
 export class HintStore implements HintStorage, NodeComponent {
   readonly #ctx: NodeContext
-  readonly #delivery: HintDelivery
+  readonly #onBegin: () => void
   /** Hints by intended replica and key, oldest first. */
   readonly #byReplica = new Map<EndpointId, Map<string, Hint>>()
   /** Number of hints delivered to each replica since its queue was last empty. */
@@ -39,9 +34,10 @@ export class HintStore implements HintStorage, NodeComponent {
   #size = 0
   #clearedPosition = 0
 
-  constructor(ctx: NodeContext) {
+  /** `onBegin` runs once the hints are recovered. */
+  constructor(ctx: NodeContext, onBegin: () => void) {
     this.#ctx = ctx
-    this.#delivery = new HintDelivery(ctx, this)
+    this.#onBegin = onBegin
   }
 
   recover(record: DynamoRecord): void {
@@ -66,7 +62,7 @@ export class HintStore implements HintStorage, NodeComponent {
     for (const [replica, hints] of this.#byReplica)
       this.#byReplica.set(replica, new Map([...hints].sort(([, a], [, b]) => a.sinceMs - b.sinceMs)))
     if (this.#size > 0) reached(situations.hintRecovered)
-    this.#delivery.begin()
+    this.#onBegin()
   }
 
   accepts(replica: EndpointId): boolean {

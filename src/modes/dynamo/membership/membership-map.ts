@@ -13,20 +13,10 @@ import type { RingChange } from '../ring/ring.ts'
 import { buildRing, type PartitionedRing } from '../ring/ring-builder.ts'
 import { situations } from '../situations.ts'
 import type { RecordSubject } from '../storage/live-records.ts'
-import { Gossip } from './gossip.ts'
 import { initialHistoryOf, MAX_MEMBERSHIP_CHANGES, mergeHistories, nextLamportTime, parseMembershipChanges } from './history-merge.ts'
-import { serveMembershipRequests } from './membership-requests.ts'
 
 /** Number of previous rings to consider. Transfers finish long before this many further changes. */
 const REMEMBERED_RINGS = 4
-
-export function createMembership(ctx: NodeContext, founders: readonly EndpointId[]): RingMembership & NodeComponent {
-  const map = new MembershipMap(ctx, founders)
-  const gossip = new Gossip(ctx, map, founders)
-  map.compareWith = (peer) => gossip.exchangeWith(peer)
-  serveMembershipRequests(ctx, map, gossip)
-  return map
-}
 
 /** The mutable membership state, shared by gossip and the join and leave handlers. */
 export class MembershipMap implements RingMembership, NodeComponent {

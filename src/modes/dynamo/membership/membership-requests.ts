@@ -3,7 +3,7 @@
  * carries the changes that the caller knows, which this node may not have learned yet.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readCount } from '../../shared/schema-readers.ts'
+import { readCount } from '../../../util/schema.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { refuseChange } from './change-refusals.ts'
 import type { Gossip } from './gossip.ts'

@@ -1,6 +1,7 @@
 /** Size-limited batches of (key, copy) pairs, as sent by hinted handoff, anti-entropy and partition transfers. */
 import { utf8Length } from '../../../protocol/size-limits.ts'
-import { readCount, readKey, readList, readPair } from '../../shared/schema-readers.ts'
+import { readCount, readList, readPair } from '../../../util/schema.ts'
+import { readKey } from '../../shared/protocol-fields.ts'
 import { parseCopy } from '../versions/version-parsers.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 

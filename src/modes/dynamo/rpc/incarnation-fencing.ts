@@ -3,7 +3,7 @@
  * So each write names its target's incarnation, and any other incarnation rejects it and reports its own number.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readCount } from '../../shared/schema-readers.ts'
+import { readCount } from '../../../util/schema.ts'
 import type { MessageBody } from '../core/node-context.ts'
 
 type CallFunction = (to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void) => void

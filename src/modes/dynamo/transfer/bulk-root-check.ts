@@ -3,7 +3,7 @@
  * empty or equal, and need no session.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readList, readText } from '../../shared/schema-readers.ts'
+import { readList, readText } from '../../../util/schema.ts'
 import { MAX_ROOTS_PER_REQUEST } from '../anti-entropy/sync-server.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import { PartitionNames } from '../ring/partition-names.ts'

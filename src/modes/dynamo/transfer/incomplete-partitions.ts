@@ -7,7 +7,8 @@
  * a single one may be the replica that missed the write. See also map-witnesses.ts.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { readCount, readEndpoint, readList, readPair, readText } from '../../shared/schema-readers.ts'
+import { readCount, readList, readPair, readText } from '../../../util/schema.ts'
+import { readEndpoint } from '../../shared/protocol-fields.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 
 /** A partition of which this node may lack data. */

@@ -5,7 +5,8 @@
 
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { readKey, readList, readPair } from '../../shared/schema-readers.ts'
+import { readList, readPair } from '../../../util/schema.ts'
+import { readKey } from '../../shared/protocol-fields.ts'
 import { situations } from '../situations.ts'
 import { hasDot, isSameDot } from './causal-context.ts'
 import { parseVersion } from './version-parsers.ts'

@@ -3,18 +3,18 @@
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import {
-  booleanField,
+  boolean,
   bytesField,
-  type FieldValidator,
+  fields,
   isCount,
-  listOf,
+  list,
   type MessageSchema,
   messageParser,
-  nameField,
   nullable,
   oneOf,
-  textField,
-} from '../../shared/message-schema.ts'
+  type TypePredicate,
+} from '../../../util/schema.ts'
+import { nameField, textField } from '../../shared/protocol-fields.ts'
 import { type JobSpec, TASK_KINDS, type TaskKind } from './coordinator/task-table.ts'
 
 /** Maximum number of map tasks; more would not fit in the coordinator's task table. */
@@ -99,31 +99,24 @@ export interface JobStatusReply {
   readonly counts: Readonly<Record<string, number>>
 }
 
-function object(schema: MessageSchema): FieldValidator {
-  return (value) =>
-    typeof value === 'object' &&
-    value !== null &&
-    Object.entries(schema).every(([field, holds]) => holds((value as Readonly<Record<string, unknown>>)[field]))
-}
-
-const node: FieldValidator = (value) => typeof value === 'string' && isNode(value)
-const source: FieldValidator = (value) => Array.isArray(value) && value.length === 2 && isCount(value[0]) && node(value[1])
-const isReducers: FieldValidator = (value) => isCount(value) && value >= 1 && value <= MAX_REDUCERS
+const node: TypePredicate = (value) => typeof value === 'string' && isNode(value)
+const source: TypePredicate = (value) => Array.isArray(value) && value.length === 2 && isCount(value[0]) && node(value[1])
+const isReducers: TypePredicate = (value) => isCount(value) && value >= 1 && value <= MAX_REDUCERS
 const JOB_CONFIG_SCHEMA: MessageSchema = {
   request: nameField,
   functions: textField,
   reducers: isReducers,
-  combine: booleanField,
+  combine: boolean,
   files: nullable(textField),
   out: nullable(textField),
 }
 const ASSIGNMENT_SCHEMA: MessageSchema = {
   attempt: isCount,
-  kind: oneOf(TASK_KINDS),
+  kind: oneOf(...TASK_KINDS),
   number: isCount,
   before: isCount,
   lines: nullable(textField),
-  sources: listOf(nullable(source), MAX_MAPS),
+  sources: list(nullable(source), MAX_MAPS),
 }
 
 export const parseCoordinatorMessage = messageParser<MessageToCoordinator>({
@@ -131,22 +124,22 @@ export const parseCoordinatorMessage = messageParser<MessageToCoordinator>({
     request: nameField,
     attempt: isCount,
     f: nameField,
-    spec: object({ ...JOB_CONFIG_SCHEMA, lines: nullable(listOf(textField, MAX_MAPS)) }),
+    spec: fields({ ...JOB_CONFIG_SCHEMA, lines: nullable(list(textField, MAX_MAPS)) }),
   },
   'drop-job': { request: nameField },
   report: {
     life: isCount,
     execution: nullable(nameField),
-    ended: listOf(object({ attempt: isCount, output: nullable(textField), failure: nullable(textField) }), 64),
-    missing: listOf(isCount, MAX_MAPS),
+    ended: list(fields({ attempt: isCount, output: nullable(textField), failure: nullable(textField) }), 64),
+    missing: list(isCount, MAX_MAPS),
   },
 })
 
 export const parseWorkerMessage = messageParser<MessageToWorker>({
   orders: {
-    terms: nullable(object(JOB_CONFIG_SCHEMA)),
-    tasks: listOf(object(ASSIGNMENT_SCHEMA), 64),
-    over: listOf(isCount, 1_000),
+    terms: nullable(fields(JOB_CONFIG_SCHEMA)),
+    tasks: list(fields(ASSIGNMENT_SCHEMA), 64),
+    over: list(isCount, 1_000),
     retired: nullable(nameField),
   },
   fetch: { execution: nameField, attempt: isCount, piece: isCount, at: isCount },
@@ -157,9 +150,9 @@ export const parseJobStatusReply = messageParser<JobStatusReply>({
   'job-told': {
     request: nameField,
     execution: nullable(nameField),
-    state: oneOf(['waiting', 'done', 'failed']),
+    state: oneOf('waiting', 'done', 'failed'),
     why: textField,
     value: textField,
-    counts: object({}),
+    counts: fields({}),
   },
 })

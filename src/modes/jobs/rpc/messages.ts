@@ -1,7 +1,8 @@
 /** Messages between clients, balancers and servers. A balancer has the same RPC interface as a server. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { MAX_KEY_BYTES } from '../../../protocol/size-limits.ts'
-import { readCount, readEndpoint, readFields, readOneOf, readText } from '../../shared/schema-readers.ts'
+import { readCount, readFields, readOneOf, readText } from '../../../util/schema.ts'
+import { readEndpoint } from '../../shared/protocol-fields.ts'
 
 /** An RPC message. `RpcCaller` adds the request's `id`, and `JobInbox` echoes it in the reply as `re`. */
 export interface RpcBody {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { JobConfig } from '../mapreduce/messages.ts'
+import type { JobConfig, TaskAssignment } from '../mapreduce/messages.ts'
 
 export interface JobFolders {
   /** The worker's local folder, which is lost when the worker restarts. */
@@ -62,4 +62,10 @@ export function planFile({ shared }: JobFolders, request: string): string {
 /** The output of a reduce task (numbered from 1). */
 export function reduceOutputFile({ shared }: JobFolders, request: string, number: number): string {
   return join(shared, `${requestHash(request)}-result-${number}`)
+}
+
+export interface FileTask {
+  readonly terms: JobConfig
+  readonly order: TaskAssignment
+  readonly folders: JobFolders
 }

@@ -1,21 +1,15 @@
 /** Executes one task of a job over files: split (`cut`), map, reduce or final merge (`join`). */
 import { mkdirSync, rmSync } from 'node:fs'
-import type { JobConfig, TaskAssignment } from '../mapreduce/messages.ts'
 import { encodeResult, formatResultLine } from '../mapreduce/value-encoding.ts'
 import { mergeSortedFiles } from './external-merge.ts'
 import { splitInput } from './input/input-splits.ts'
-import { fetchedPartitionFile, type JobFolders, outputDraft, overflowFile, reduceOutputFile } from './job-files.ts'
+import type { FileTask } from './job-files.ts'
+import { fetchedPartitionFile, outputDraft, overflowFile, reduceOutputFile } from './job-files.ts'
 import { writeLinesAtomically } from './line-files.ts'
 import { runMapTask } from './map-task.ts'
 import { valuesByKey } from './reduce-values.ts'
 import { reduceKey } from './user-function-calls.ts'
 import { loadFunctions, type UserFunctions } from './user-function-loader.ts'
-
-export interface FileTask {
-  readonly terms: JobConfig
-  readonly order: TaskAssignment
-  readonly folders: JobFolders
-}
 
 /** Returns the task's output for the coordinator's task table. Throws an Error that says why the task failed. */
 export async function executeTask(task: FileTask, load = loadFunctions): Promise<string | null> {

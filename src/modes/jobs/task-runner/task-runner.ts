@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { systemReasonOf } from '../../../util/io/errors.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
-import type { FileTask } from './task-execution.ts'
+import type { FileTask } from './job-files.ts'
 
 export const HEAP_LIMITS = { maxOldGenerationSizeMb: 320, maxYoungGenerationSizeMb: 48 } as const
 export const OUT_OF_MEMORY_EXIT_CODE = 70

@@ -10,7 +10,8 @@ import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
 import { findThrowSite, formatUserError } from './error-location.ts'
-import { executeTask, type FileTask } from './task-execution.ts'
+import type { FileTask } from './job-files.ts'
+import { executeTask } from './task-execution.ts'
 import { displayPath } from './user-file-errors.ts'
 
 let hasHooks = false

@@ -1,7 +1,7 @@
 /** The primary's view of one follower's replication progress, with a flow-control window. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ChunkWindow } from '../../shared/replication/chunk-window.ts'
-import type { PrimarySnapshot } from '../storage/snapshots.ts'
+import type { PrimarySnapshot } from '../storage/snapshot-state.ts'
 
 interface InFlightBatch {
   readonly last: number

@@ -1,9 +1,7 @@
 /** The volatile state of a server while it is the primary: follower progress, pending replies and the commit index. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeReply } from '../../shared/client/messages.ts'
-import { FollowerProgress } from '../replication/follower-progress.ts'
-import { followersIn } from '../role-map.ts'
-import type { ServerState } from '../server-state.ts'
+import type { FollowerProgress } from '../replication/follower-progress.ts'
 
 /** A client reply that is held until the log is committed up to `index`. */
 export interface PendingReply {
@@ -37,29 +35,4 @@ export class PrimaryState {
   /** With `replication=semi`, since when an entry has been waiting for a backup. */
   waitingSinceUs: number | null = null
   isSemiSyncDegraded = false
-}
-
-/** Creates or updates the primary's state after a new role map, if the map names this server as the primary. */
-export function updatePrimaryState(state: ServerState): void {
-  const { map, log, id } = state
-  if (map.primary !== id || map.life !== state.incarnation || state.lost) return
-  const primaryState = state.primaryState ?? new PrimaryState()
-  if (state.primaryState === null) {
-    state.promised = log.last
-    state.emit('became-primary', { epoch: map.epoch, last: log.last })
-  }
-  state.primaryState = primaryState
-  primaryState.epochStartIndex = log.last
-  const followerIds = followersIn(map)
-  for (const follower of primaryState.followers.keys()) if (!followerIds.includes(follower)) primaryState.followers.delete(follower)
-  for (const follower of followerIds) {
-    const existing = primaryState.followers.get(follower)
-    const isBackup = map.backups.includes(follower)
-    // Reset the progress of a removed backup, which may have lost its disk.
-    if (existing === undefined || (existing.isBackup && !isBackup))
-      primaryState.followers.set(follower, new FollowerProgress(follower, log.last + 1, state.nowUs, isBackup))
-    else existing.isBackup = isBackup
-  }
-  // Announce the new role map to the followers at once.
-  primaryState.nextRoundUs = state.nowUs
 }

@@ -7,14 +7,16 @@ import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { ChunkWindow } from '../../shared/replication/chunk-window.ts'
-import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
 import { joinChunks, splitIntoChunks } from '../../shared/replication/snapshot-chunks.ts'
 import type { PrimaryPeerMessage } from '../messages.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'
 import type { ServerState } from '../server-state.ts'
 import { situations } from '../situations.ts'
 import { EpochHistory } from './epoch-history.ts'
-import { encodeChunk, encodeSnapshotCommit, type SnapshotMetadata } from './wal-records.ts'
+import type { PrimarySnapshot, SnapshotWrite } from './snapshot-state.ts'
+import { IncomingSnapshot } from './snapshot-state.ts'
+import { encodeChunk, encodeSnapshotCommit } from './wal-records.ts'
 
 /** A chunk and its message header must fit in one datagram of 7.8 kB. */
 const CHUNK_BYTES = 6 * 1_024
@@ -22,35 +24,6 @@ const CHUNK_BYTES = 6 * 1_024
 const BYTES_PER_STEP = 64 * 1_024
 /** A snapshot is due when the log has grown by this many bytes, or by the size of the last snapshot if that is larger. */
 const SNAPSHOT_THRESHOLD_BYTES = 1_024 * 1_024
-
-export interface PrimarySnapshot {
-  readonly about: SnapshotMetadata
-  readonly chunks: readonly Uint8Array[]
-}
-
-export interface SnapshotWrite {
-  readonly about: Pick<SnapshotMetadata, 'index' | 'epochs' | 'digest'>
-  readonly source: Generator<Uint8Array>
-  readonly series: number
-  /** The WAL position of the snapshot's first chunk. */
-  readonly firstAt: number
-  readonly chunks: Uint8Array[]
-  hash: Digest
-}
-
-export class IncomingSnapshot {
-  readonly about: SnapshotMetadata
-  readonly series: number
-  readonly firstAt: number
-  readonly chunks: Uint8Array[] = []
-  hash: Digest = EMPTY_DIGEST
-
-  constructor(about: SnapshotMetadata, series: number, firstAt: number) {
-    this.about = about
-    this.series = series
-    this.firstAt = firstAt
-  }
-}
 
 /** Starts a snapshot if one is due, and writes its next batch of chunks. Called at the end of a step. */
 export function advanceSnapshotWrite(state: ServerState): void {

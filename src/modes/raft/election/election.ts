@@ -3,7 +3,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { quorumSize } from '../membership/quorum.ts'
-import type { RaftPeerMessage } from '../messages.ts'
+import type { MessageOf } from '../messages.ts'
 import type { RaftState } from '../node-state.ts'
 import { hasActivePromise } from '../reads/leader-lease.ts'
 import { situations } from '../situations.ts'
@@ -16,8 +16,6 @@ import {
   hasActiveLeader,
   resetElectionTimer,
 } from './role-transitions.ts'
-
-type MessageOf<T extends RaftPeerMessage['type']> = Extract<RaftPeerMessage, { type: T }>
 
 /** Starts a pre-vote or an election after the election timeout has elapsed. */
 export function campaign(raft: RaftState): void {

@@ -12,29 +12,12 @@ import type { FollowerProgress } from '../replication/follower-progress.ts'
 import { situations } from '../situations.ts'
 import { campaignForTransfer } from './election.ts'
 
-export interface LeadershipTransfer {
-  readonly to: EndpointId
-  /** Id of the client request that started the transfer. */
-  readonly request: string
-  /** When the leader abandons the transfer and accepts writes again. */
-  readonly untilUs: number
-  /** An abandoned transfer is kept as `given-up`, so that the polling client learns the outcome. */
-  state: 'under-way' | 'given-up'
-  /** When TimeoutNow was last sent. It is resent, since datagrams may be lost. */
-  timeoutNowSentUs: number
-}
-
 export function beginTransfer(raft: RaftState, to: EndpointId, request: string): void {
   if (raft.leadership === null) return
   const untilUs = raft.nowUs + raft.options.electionMaxUs
   raft.leadership.transfer = { to, request, untilUs, state: 'under-way', timeoutNowSentUs: Number.NEGATIVE_INFINITY }
   reached(situations.transferBegun)
   raft.emit('transfer-began', { to, term: raft.term })
-}
-
-/** Whether a leadership transfer is in progress, during which writes are refused. */
-export function isTransferring({ leadership }: RaftState): boolean {
-  return leadership?.transfer?.state === 'under-way'
 }
 
 /** Called at the end of each step. Sends TimeoutNow once the target has caught up, or abandons the transfer at its deadline. */

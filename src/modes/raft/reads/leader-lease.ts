@@ -12,33 +12,6 @@
 import type { RaftState } from '../node-state.ts'
 import { quorumProgress } from '../replication/quorum-progress.ts'
 
-interface HeartbeatRound {
-  readonly number: number
-  readonly sentUs: number
-}
-
-/** The leader's record of the heartbeat rounds on which its lease is based. */
-export class LeaderLease {
-  /** Set once TimeoutNow is sent, which overrides the promises. It stays set for the term, since the message may arrive late. */
-  isRevoked = false
-  /** Heartbeat rounds that requested a promise and have not expired, oldest first. */
-  #rounds: readonly HeartbeatRound[] = []
-  #lengthUs = 0
-
-  recordRound(round: number, nowUs: number, lengthUs: number): void {
-    // If the lease length changed, discard earlier rounds: their promises may be shorter.
-    const valid = lengthUs === this.#lengthUs ? this.#rounds : []
-    this.#rounds = [...valid.filter(({ sentUs }) => nowUs - sentUs < lengthUs), { number: round, sentUs: nowUs }]
-    this.#lengthUs = lengthUs
-  }
-
-  /** Returns the end of the lease, given that a quorum has promised in this round or a later one. */
-  expiryUs(round: number): number {
-    const found = this.#rounds.find(({ number }) => number === round)
-    return found === undefined ? Number.NEGATIVE_INFINITY : found.sentUs + this.#lengthUs
-  }
-}
-
 /** Called by the leader at the start of a heartbeat round. Returns the promise duration to request, or 0 if lease reads are off. */
 export function requestLeasePromise(raft: RaftState): number {
   const { leadership, options, nowUs } = raft

@@ -3,11 +3,21 @@
  * the fastest followers of the last round, and falls back to all if they are slow.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { RaftState } from '../node-state.ts'
+import type { Membership } from '../membership/membership.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'
+import type { RaftOptions } from '../settings.ts'
 
 /** A shorter delay would trigger the fallback whenever a process has to wait for the CPU. */
 const MIN_FALLBACK_DELAY_US = 2_000
+
+/** The part of a node's state that the choice depends on. */
+interface LeaderView {
+  readonly id: EndpointId
+  readonly nowUs: number
+  readonly options: RaftOptions
+  readonly membership: Membership
+  readonly leadership: { readonly progress: ReadonlyMap<EndpointId, FollowerProgress> } | null
+}
 
 export class ReadRounds {
   /** Followers that form a quorum with the leader. If empty, all followers are contacted. */
@@ -18,7 +28,7 @@ export class ReadRounds {
   broadcastAtUs = Number.POSITIVE_INFINITY
 
   /** Starts a read round and returns the followers to contact. */
-  begin(raft: RaftState): readonly FollowerProgress[] {
+  begin(raft: LeaderView): readonly FollowerProgress[] {
     const all = [...(raft.leadership?.progress.values() ?? [])]
     const fastest = all.filter(({ id }) => this.fastestPeers.includes(id))
     const counted = [raft.id, ...fastest.filter(({ lost }) => !lost).map(({ id }) => id)]
@@ -30,7 +40,7 @@ export class ReadRounds {
   }
 
   /** Remembers which followers acknowledged the round first, and how long the quorum took. */
-  recordConfirmed(raft: RaftState, round: number): void {
+  recordConfirmed(raft: LeaderView, round: number): void {
     const first = [...(raft.leadership?.progress.values() ?? [])].filter((peer) => peer.round >= round && raft.membership.isVoter(peer.id))
     this.fastestPeers = first.map(({ id }) => id)
     this.lastRoundUs = raft.nowUs - this.startedUs

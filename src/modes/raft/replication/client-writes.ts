@@ -6,17 +6,16 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { NO_SERIAL } from '../../../protocol/rpc-semantics.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { isTooLarge } from '../../../protocol/size-limits.ts'
-import type { ClientMessage, RefusalCode } from '../../shared/client/messages.ts'
+import type { RefusalCode } from '../../shared/client/messages.ts'
 import type { ClientCommand } from '../../shared/replication/client-command.ts'
 import { type ApplyResult, isDuplicate, NO_RESULT, type StoreResult } from '../../shared/replication/replicated-store.ts'
-import { isTransferring } from '../election/leadership-transfer.ts'
+import type { MessageOf } from '../messages.ts'
 import type { RaftState, WaitingClient } from '../node-state.ts'
+import { isTransferring } from '../node-state.ts'
 import { situations } from '../situations.ts'
 import { startSnapshotIfDue } from '../snapshot/snapshot-writer.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 import { refuseClient } from './client-refusals.ts'
-
-type MessageOf<T extends ClientMessage['type']> = Extract<ClientMessage, { type: T }>
 
 export function handleOpen(raft: RaftState, client: EndpointId, message: MessageOf<'open'>): void {
   const waiter: WaitingClient = { client, request: message.request, attempt: message.attempt }

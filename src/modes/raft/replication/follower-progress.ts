@@ -6,7 +6,7 @@
  */
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { OutgoingSnapshot } from '../snapshot/snapshot-sender.ts'
+import type { OutgoingSnapshot } from '../snapshot/snapshot-state.ts'
 
 interface InFlight {
   readonly last: number

@@ -4,7 +4,7 @@ import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { highestReachedBy } from '../membership/quorum.ts'
-import type { RaftPeerMessage } from '../messages.ts'
+import type { MessageOf } from '../messages.ts'
 import type { RaftState } from '../node-state.ts'
 import { grantLeasePromise, requestLeasePromise } from '../reads/leader-lease.ts'
 import { situations } from '../situations.ts'
@@ -14,8 +14,6 @@ import { commitDueUs, releaseEntries } from './append-batching.ts'
 import type { FollowerProgress } from './follower-progress.ts'
 import { quorumProgress } from './quorum-progress.ts'
 import { reportLateCommits, reportOverwritten } from './write-outcome-events.ts'
-
-type MessageOf<T extends RaftPeerMessage['type']> = Extract<RaftPeerMessage, { type: T }>
 
 /** The appends built in this step. Followers at the same index share one object, so that it is encoded only once. */
 type AppendCache = MessageOf<'append'>[]

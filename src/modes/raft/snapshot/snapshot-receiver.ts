@@ -6,13 +6,13 @@
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
 import { joinChunks } from '../../shared/replication/snapshot-chunks.ts'
-import type { RaftPeerMessage } from '../messages.ts'
+import type { MessageOf } from '../messages.ts'
 import type { RaftState } from '../node-state.ts'
 import { acknowledgeAppend } from '../replication/log-replication.ts'
 import { situations } from '../situations.ts'
 import { decodeRaftRecord } from '../storage/wal-records.ts'
+import { activateSnapshot } from './snapshot-activation.ts'
 import {
   encodeChunkRecord,
   encodeIncomingRecord,
@@ -21,41 +21,8 @@ import {
   snapshotMembershipOf,
   snapshotPointOf,
 } from './snapshot-format.ts'
-import { activateSnapshot } from './snapshot-state.ts'
+import { IncomingSnapshot } from './snapshot-state.ts'
 import { abortLocalSnapshot } from './snapshot-writer.ts'
-
-type MessageOf<T extends RaftPeerMessage['type']> = Extract<RaftPeerMessage, { type: T }>
-
-export class IncomingSnapshot {
-  readonly about: SnapshotMetadata
-  readonly series: number
-  /** Position of the snapshot's first record in the `bulk` stream. */
-  readonly firstAt: number
-  readonly chunks: Uint8Array[] = []
-  /** Term of the leader that sent the latest chunk; null until a chunk arrives in this incarnation. */
-  term: number | null = null
-  private hash: Digest = EMPTY_DIGEST
-
-  constructor(about: SnapshotMetadata, series: number, firstAt: number) {
-    this.about = about
-    this.series = series
-    this.firstAt = firstAt
-  }
-
-  addChunk(chunk: Uint8Array): void {
-    this.chunks.push(chunk)
-    this.hash = extendDigest(this.hash, chunk)
-  }
-
-  get isComplete(): boolean {
-    return this.chunks.length === this.about.chunks
-  }
-
-  /** Whether all chunks have arrived but their hash differs from the leader's. */
-  get isCorrupt(): boolean {
-    return this.isComplete && formatDigest(this.hash) !== this.about.hash
-  }
-}
 
 /** Handles a snapshot chunk. The caller has already adopted the term and the leader. */
 export function handleSnapshot(raft: RaftState, from: EndpointId, message: MessageOf<'snapshot'>): void {

@@ -3,28 +3,10 @@
  * and other followers are not delayed.
  */
 import { assert } from '../../../protocol/assert.ts'
-import { ChunkWindow } from '../../shared/replication/chunk-window.ts'
 import type { RaftPeerMessage } from '../messages.ts'
 import type { RaftState } from '../node-state.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'
-import type { RaftSnapshot } from './snapshot-format.ts'
-
-export class OutgoingSnapshot extends ChunkWindow {
-  readonly snapshot: RaftSnapshot
-  readonly appliedBytesAtStart: number
-
-  constructor(snapshot: RaftSnapshot, { nowUs, snapshots }: RaftState) {
-    super(snapshot.chunks.length, nowUs)
-    this.snapshot = snapshot
-    this.appliedBytesAtStart = snapshots.appliedBytes
-  }
-
-  /** The number of chunks that the follower has acknowledged, out of the total. */
-  get progress(): { readonly index: number; readonly chunks: number; readonly of: number } {
-    const { index, chunks } = this.snapshot.about
-    return { index, chunks: this.requested ?? 0, of: chunks }
-  }
-}
+import { OutgoingSnapshot } from './snapshot-state.ts'
 
 /** Sends the snapshot chunks that are due to a follower whose next entry was compacted. */
 export function sendSnapshot(raft: RaftState, peer: FollowerProgress): void {
@@ -32,7 +14,10 @@ export function sendSnapshot(raft: RaftState, peer: FollowerProgress): void {
   assert(newest !== null, `a snapshot holds what came before entry ${raft.log.first}`)
   // Switch to the newest snapshot if the entries that follow the current one have been compacted too.
   const isUsable = peer.snapshotTransfer !== null && peer.snapshotTransfer.snapshot.about.index >= raft.log.before.index
-  const transfer = peer.snapshotTransfer !== null && isUsable ? peer.snapshotTransfer : new OutgoingSnapshot(newest, raft)
+  const transfer =
+    peer.snapshotTransfer !== null && isUsable
+      ? peer.snapshotTransfer
+      : new OutgoingSnapshot(newest, raft.nowUs, raft.snapshots.appliedBytes)
   peer.snapshotTransfer = transfer
   // Retransmit only after a heartbeat reply has shown that the follower is alive.
   if (peer.forceAppend && raft.nowUs - transfer.lastActivityUs >= raft.options.heartbeatUs) transfer.rewind()

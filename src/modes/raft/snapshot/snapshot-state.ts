@@ -1,12 +1,9 @@
-/**
- * A node's snapshots: the active one, the one being written and the one being received. A snapshot becomes active with its marker in the
- * `log` stream, and the log is compacted only once that marker is durable.
- */
-import type { LogPoint } from '../../shared/replication/hash-chain.ts'
-import type { RaftState } from '../node-state.ts'
-import { encodeSnapshotMarker, type RaftSnapshot } from './snapshot-format.ts'
-import type { IncomingSnapshot } from './snapshot-receiver.ts'
-import type { SnapshotInProgress } from './snapshot-writer.ts'
+/** A node's snapshots: the active one, and those being written, sent or received. */
+
+import { ChunkWindow } from '../../shared/replication/chunk-window.ts'
+import type { Digest, LogPoint } from '../../shared/replication/hash-chain.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
+import type { RaftSnapshot, SnapshotMetadata } from './snapshot-format.ts'
 
 /** The compaction to perform once the active snapshot's marker is durable. */
 interface PendingCompaction {
@@ -31,28 +28,62 @@ export class SnapshotState {
   coveredBytes = 0
 }
 
-/** The location of a snapshot's chunks in the `bulk` stream. */
-export interface ChunkLocation {
+export interface SnapshotInProgress {
+  /** The last entry that the snapshot covers. */
+  readonly point: LogPoint
+  readonly membership: readonly unknown[]
+  readonly source: Generator<Uint8Array>
   readonly series: number
   readonly firstAt: number
+  readonly chunks: Uint8Array[]
+  bytes: number
+  hash: Digest
 }
 
-/** Writes the marker that makes the snapshot active. Its chunks must be durable. */
-export function activateSnapshot(raft: RaftState, snapshot: RaftSnapshot, { series, firstAt }: ChunkLocation, before: LogPoint): void {
-  const hardStateAt = raft.bug === 'drop-vote' ? raft.position + 1 : raft.rewriteHardState()
-  const logFrom = Math.min(hardStateAt, raft.log.positionAt(before.index + 1) ?? hardStateAt)
-  const recordAt = raft.storeRecord(encodeSnapshotMarker({ about: snapshot.about, series, last: raft.log.last, before }))
-  raft.snapshots.newest = snapshot
-  raft.snapshots.pendingCompaction = { recordAt, before, logFrom, bulkFrom: firstAt }
+export class OutgoingSnapshot extends ChunkWindow {
+  readonly snapshot: RaftSnapshot
+  readonly appliedBytesAtStart: number
+
+  constructor(snapshot: RaftSnapshot, nowUs: number, appliedBytes: number) {
+    super(snapshot.chunks.length, nowUs)
+    this.snapshot = snapshot
+    this.appliedBytesAtStart = appliedBytes
+  }
+
+  /** The number of chunks that the follower has acknowledged, out of the total. */
+  get progress(): { readonly index: number; readonly chunks: number; readonly of: number } {
+    const { index, chunks } = this.snapshot.about
+    return { index, chunks: this.requested ?? 0, of: chunks }
+  }
 }
 
-/** Compacts the log and the WAL up to the active snapshot, once its marker is durable. */
-export function compactIfDurable(raft: RaftState): void {
-  const { log, snapshots } = raft
-  const { pendingCompaction } = snapshots
-  if (pendingCompaction === null || (raft.durable < pendingCompaction.recordAt && raft.bug !== 'drop-log-early')) return
-  snapshots.pendingCompaction = null
-  log.compactTo(pendingCompaction.before.index)
-  raft.compact('log', pendingCompaction.logFrom - 1)
-  raft.compact('bulk', pendingCompaction.bulkFrom - 1)
+export class IncomingSnapshot {
+  readonly about: SnapshotMetadata
+  readonly series: number
+  /** Position of the snapshot's first record in the `bulk` stream. */
+  readonly firstAt: number
+  readonly chunks: Uint8Array[] = []
+  /** Term of the leader that sent the latest chunk; null until a chunk arrives in this incarnation. */
+  term: number | null = null
+  private hash: Digest = EMPTY_DIGEST
+
+  constructor(about: SnapshotMetadata, series: number, firstAt: number) {
+    this.about = about
+    this.series = series
+    this.firstAt = firstAt
+  }
+
+  addChunk(chunk: Uint8Array): void {
+    this.chunks.push(chunk)
+    this.hash = extendDigest(this.hash, chunk)
+  }
+
+  get isComplete(): boolean {
+    return this.chunks.length === this.about.chunks
+  }
+
+  /** Whether all chunks have arrived but their hash differs from the leader's. */
+  get isCorrupt(): boolean {
+    return this.isComplete && formatDigest(this.hash) !== this.about.hash
+  }
 }

@@ -3,28 +3,17 @@
  * one is durable, so that votes, heartbeats and appends can interleave.
  */
 import { reached } from '../../../protocol/situations.ts'
-import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest, type LogPoint } from '../../shared/replication/hash-chain.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest, type LogPoint } from '../../shared/replication/hash-chain.ts'
 import { splitIntoChunks } from '../../shared/replication/snapshot-chunks.ts'
 import type { RaftState } from '../node-state.ts'
 import { situations } from '../situations.ts'
+import { activateSnapshot } from './snapshot-activation.ts'
 import { encodeChunkRecord, MAX_CHUNK_BYTES } from './snapshot-format.ts'
 import { compactionLimit } from './snapshot-sender.ts'
-import { activateSnapshot } from './snapshot-state.ts'
+import type { SnapshotInProgress } from './snapshot-state.ts'
 
 /** Bytes written per step: about a millisecond of work. */
 const WRITE_BATCH_BYTES = 64 * 1_024
-
-export interface SnapshotInProgress {
-  /** The last entry that the snapshot covers. */
-  readonly point: LogPoint
-  readonly membership: readonly unknown[]
-  readonly source: Generator<Uint8Array>
-  readonly series: number
-  readonly firstAt: number
-  readonly chunks: Uint8Array[]
-  bytes: number
-  hash: Digest
-}
 
 /** Called after each applied entry, so that all nodes snapshot at the same indexes and one leader can resume another's transfer. */
 export function startSnapshotIfDue(raft: RaftState, index: number): void {

@@ -15,7 +15,7 @@ import {
   type SnapshotMetadata,
   snapshotMembershipOf,
 } from '../snapshot/snapshot-format.ts'
-import { IncomingSnapshot } from '../snapshot/snapshot-receiver.ts'
+import { IncomingSnapshot } from '../snapshot/snapshot-state.ts'
 import { type DecodedEntry, decodeRaftRecord } from './wal-records.ts'
 
 /** The consecutively written chunks of one snapshot. */

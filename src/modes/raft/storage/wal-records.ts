@@ -5,7 +5,7 @@
  */
 import { decodeList, encode, encodeTransient } from '../../../protocol/codec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { isCount } from '../../shared/message-schema.ts'
+import { isCount } from '../../../util/schema.ts'
 import { type ClientCommand, decodeClientCommand, encodeCommandFields } from '../../shared/replication/client-command.ts'
 import { Membership } from '../membership/membership.ts'
 import { parseSnapshotMarker, type SnapshotMarker } from '../snapshot/snapshot-format.ts'

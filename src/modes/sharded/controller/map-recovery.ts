@@ -14,15 +14,12 @@
  * 4. Only then persist the map. After a crash the next controller restarts at step 1, and again finds one of the cases above.
  */
 
-import type { ShardCommand, ShardState } from '../group/shard-state-machine.ts'
+import type { ClaimReply, ShardCommand, ShardState } from '../group/shard-state-machine.ts'
 import { findShard, isDirectoryPlacement } from '../shard-map/placement.ts'
 import { type AssignedShard, initialShardMap } from '../shard-map/shard-map.ts'
 import type { ClusterLayout } from './change-planner.ts'
 import type { GroupCommandSender } from './group-command-sender.ts'
-import { decodeShard, EMPTY_CONTROLLER_STATE, type EncodedShard, type ShardControllerState } from './persistent-state.ts'
-
-/** A group's reply to a claim: its shards by state or, if the claim is too old, the newest version that it knows. */
-export type ClaimReply = { readonly [standing in ShardState]: readonly EncodedShard[] } | { readonly newest: number }
+import { decodeShard, EMPTY_CONTROLLER_STATE, type ShardControllerState } from './persistent-state.ts'
 
 /**
  * A claim uses the next multiple of this as its version. Adding 1 would not be enough: clients may know map versions that no group has

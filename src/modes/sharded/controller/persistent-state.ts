@@ -1,5 +1,5 @@
 /** The shard controller's persistent state and its encoding, which is compact because a large directory is rewritten on every change. */
-import { isCount } from '../../shared/message-schema.ts'
+import { isCount } from '../../../util/schema.ts'
 import { type AssignedShard, EMPTY_SHARD_MAP, isShardMap, type ShardMap } from '../shard-map/shard-map.ts'
 
 export type ShardMove = readonly [shard: string, group: string]

@@ -10,7 +10,7 @@ import type { KvStore } from '../../../models/kv-store.ts'
 import type { ShardOwner, SnapshotRow, StoreCommand, StoreResponse } from '../../../models/state-machine.ts'
 import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { ResultFacts } from '../../../protocol/machine.ts'
-import type { ClaimReply } from '../controller/map-recovery.ts'
+import type { EncodedShard } from '../controller/persistent-state.ts'
 import { encodeShard } from '../controller/persistent-state.ts'
 import { findShard, keyPosition, type Placement, type Shard, shardContains } from '../shard-map/placement.ts'
 import { type CompletedOperation, DeduplicationTable } from './deduplication-table.ts'
@@ -291,3 +291,6 @@ export class ShardStateMachine implements ShardOwner {
     }
   }
 }
+
+/** A group's reply to a claim: its shards by state or, if the claim is too old, the newest version that it knows. */
+export type ClaimReply = { readonly [standing in ShardState]: readonly EncodedShard[] } | { readonly newest: number }

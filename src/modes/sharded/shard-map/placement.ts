@@ -3,7 +3,6 @@
  * positions.
  */
 import { RING_SIZE, ringPositionOf } from '../../shared/ring-hash.ts'
-import { shardNumberInKey } from '../tables/rows/row-keys.ts'
 
 export const PLACEMENTS = ['slots', 'mod', 'hash-range', 'range', 'directory', 'round-robin'] as const
 export type Placement = (typeof PLACEMENTS)[number]
@@ -134,4 +133,13 @@ function balanceWithMinimalMoves(owners: readonly (string | null)[], groups: rea
   const extra = groups.filter((group) => !capacity.has(`${group}+`)).slice(0, remainder)
   const open = [...free, ...extra]
   return stays.map((group) => group ?? open.shift() ?? groups[0] ?? '')
+}
+
+/** Matches a row key, such as `users@p16/101` or `orders@p16/Europe,7`. */
+const ROW_KEY = /^[a-z][a-z0-9_-]*@p(\d{1,3})\/[^/]*$/
+
+/** Returns the number of the shard that a row key names, or null for any other key. */
+export function shardNumberInKey(key: string): number | null {
+  const part = ROW_KEY.exec(key)?.[1]
+  return part === undefined ? null : Number(part)
 }

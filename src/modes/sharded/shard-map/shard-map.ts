@@ -1,6 +1,6 @@
 /** The shard map: a versioned assignment of shards to replica groups. The controller owns it, and clients cache it. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { isCount } from '../../shared/message-schema.ts'
+import { isCount } from '../../../util/schema.ts'
 import { assignShards, findShard, initialShards, type Placement, type Shard } from './placement.ts'
 
 export interface AssignedShard extends Shard {

@@ -2,8 +2,8 @@
 import type { Operation } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { parseShardOptions } from '../settings.ts'
-import { isDirectoryPlacement } from '../shard-map/placement.ts'
-import { fragmentScanKey, isFragmentScanKey, shardNumberInKey } from './rows/row-keys.ts'
+import { isDirectoryPlacement, shardNumberInKey } from '../shard-map/placement.ts'
+import { fragmentScanKey, isFragmentScanKey } from './rows/row-keys.ts'
 import { findTable } from './schema/catalog.ts'
 
 /** Returns the table that stores a row under this key, or null for an ordinary key, even one like `bob@p1/x`. */

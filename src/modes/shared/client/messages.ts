@@ -4,19 +4,8 @@
  */
 import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
 import type { OperationValue } from '../../../protocol/size-limits.ts'
-import {
-  booleanField,
-  isCount,
-  listOf,
-  type MessageSchema,
-  messageParser,
-  nameField,
-  nodeIdField,
-  nullable,
-  oneOf,
-  optional,
-  textField,
-} from '../message-schema.ts'
+import { boolean, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../../util/schema.ts'
+import { nameField, nodeIdField, textField } from '../protocol-fields.ts'
 
 export type ClientMessage =
   | { readonly type: 'open'; readonly request: string; readonly attempt: number }
@@ -154,7 +143,7 @@ export const CLIENT_MESSAGE_SCHEMAS: Readonly<Record<(ClientMessage | NodeReply)
     op: optional(nameField),
   },
   read: { request: nameField, attempt: isCount, key: textField, seen: optional(isSeenPosition) },
-  change: { request: nameField, attempt: isCount, f: nameField, node: nodeIdField, standby: booleanField, term: isCount, index: isCount },
+  change: { request: nameField, attempt: isCount, f: nameField, node: nodeIdField, standby: boolean, term: isCount, index: isCount },
   reply: {
     request: nameField,
     heard: isCount,
@@ -171,21 +160,21 @@ export const CLIENT_MESSAGE_SCHEMAS: Readonly<Record<(ClientMessage | NodeReply)
   refusal: {
     request: nameField,
     attempt: isCount,
-    code: oneOf(REFUSAL_CODES),
-    definite: booleanField,
+    code: oneOf(...REFUSAL_CODES),
+    definite: boolean,
     term: isCount,
     leader: nullable(nameField),
     life: isCount,
-    nodes: optional(listOf(nodeIdField, MAX_NODES)),
+    nodes: optional(list(nodeIdField, MAX_NODES)),
   },
   'change-reply': {
     request: nameField,
     attempt: isCount,
-    state: oneOf(CHANGE_STATES),
+    state: oneOf(...CHANGE_STATES),
     why: textField,
     term: isCount,
     index: isCount,
-    neverBegun: optional(booleanField),
+    neverBegun: optional(boolean),
   },
 }
 

@@ -3,7 +3,7 @@
 import { isOperand } from '../../../models/operations.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { OperationValue } from '../../../protocol/size-limits.ts'
-import { isCount } from '../message-schema.ts'
+import { isCount } from '../../../util/schema.ts'
 
 export type ClientCommand =
   /**

@@ -12,8 +12,9 @@ import {
   parseWriteId,
 } from '../../../../src/modes/dynamo/versions/version-parsers.ts'
 import type { CausalContext, KeyCopy } from '../../../../src/modes/dynamo/versions/version-types.ts'
-import { readKey, readList, readValue } from '../../../../src/modes/shared/schema-readers.ts'
+import { readKey, readValue } from '../../../../src/modes/shared/protocol-fields.ts'
 import { decode, encode } from '../../../../src/protocol/codec.ts'
+import { readList } from '../../../../src/util/schema.ts'
 import { KINDS, make, Replicas } from '../support/version-replicas.ts'
 
 const dots = fc.array(fc.record({ actor: fc.constantFrom('n1', 'n4.2', 'n12.1.3'), n: fc.integer({ min: 1, max: 9 }) }), { maxLength: 12 })

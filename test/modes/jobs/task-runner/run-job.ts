@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { JobConfig, TaskAssignment } from '../../../../src/modes/jobs/mapreduce/messages.ts'
 import { splitInput } from '../../../../src/modes/jobs/task-runner/input/input-splits.ts'
+import type { FileTask } from '../../../../src/modes/jobs/task-runner/job-files.ts'
 import { fetchedPartitionFile, type JobFolders, mapOutputFile } from '../../../../src/modes/jobs/task-runner/job-files.ts'
-import { executeTask, type FileTask } from '../../../../src/modes/jobs/task-runner/task-execution.ts'
+import { executeTask } from '../../../../src/modes/jobs/task-runner/task-execution.ts'
 import { loadFunctions, type UserFunctions } from '../../../../src/modes/jobs/task-runner/user-function-loader.ts'
 
 export type Files = Readonly<Record<string, string | Uint8Array>>

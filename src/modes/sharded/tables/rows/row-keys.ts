@@ -1,8 +1,7 @@
 /** The store keys of table rows. A row's key names its shard, so that all rows of a fragment are in one group. */
-import { type FragmentedTable, isValueLess, type TableFragment } from '../schema/table-schema.ts'
 
-/** Matches a row key, such as `users@p16/101` or `orders@p16/Europe,7`. */
-const ROW_KEY = /^[a-z][a-z0-9_-]*@p(\d{1,3})\/[^/]*$/
+import { shardNumberInKey } from '../../shard-map/placement.ts'
+import { type FragmentedTable, isValueLess, type TableFragment } from '../schema/table-schema.ts'
 
 /** `row` is the primary key as encoded by `encodePrimaryKey`. */
 export function rowKey({ name }: Pick<FragmentedTable, 'name'>, { part }: Pick<TableFragment, 'part'>, row: string): string {
@@ -12,12 +11,6 @@ export function rowKey({ name }: Pick<FragmentedTable, 'name'>, { part }: Pick<T
 /** The special key whose read returns all rows of the fragment. */
 export function fragmentScanKey(table: Pick<FragmentedTable, 'name'>, fragment: Pick<TableFragment, 'part'>): string {
   return rowKey(table, fragment, '')
-}
-
-/** Returns the number of the shard that a row key names, or null for any other key. */
-export function shardNumberInKey(key: string): number | null {
-  const part = ROW_KEY.exec(key)?.[1]
-  return part === undefined ? null : Number(part)
 }
 
 export function isFragmentScanKey(key: string): boolean {
