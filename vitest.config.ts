@@ -1,6 +1,8 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 
-/** Tests of code that starts no lab: files of one worker share what they load, which takes half the time. */
+/** Tests of code that starts no lab. They are CPU-bound, and run apart from the tests with real processes. */
 const pure = [
   'protocol',
   'models',
@@ -16,6 +18,15 @@ const pure = [
   'sim',
 ].map((folder) => `test/${folder}/**/*.test.{ts,tsx}`)
 
+/** Calls that change a module or the process for all later files of the same worker. */
+const CHANGES_SHARED_STATE = /\bvi\.(mock|doMock|stub\w+|spyOn|useFakeTimers)\(|\bprocess\.(chdir\(|env\S+ = )/
+
+/** Files that get a fresh worker. All others share their worker's imports, which saves about a second a file. */
+const isolated = readdirSync(join(import.meta.dirname, 'test'), { recursive: true, encoding: 'utf8' })
+  .map((file) => `test/${file}`)
+  .filter((file) => /\.test\.tsx?$/.test(file) && !file.startsWith('test/slow/'))
+  .filter((file) => CHANGES_SHARED_STATE.test(readFileSync(join(import.meta.dirname, file), 'utf8')))
+
 export default defineConfig({
   test: {
     globalSetup: 'test/scratch.ts',
@@ -24,8 +35,12 @@ export default defineConfig({
     // Real clusters mostly wait: three at once keep two cores busy.
     maxWorkers: 3,
     projects: [
-      { extends: true, test: { name: 'pure', include: pure, isolate: false } },
-      { extends: true, test: { name: 'real', include: ['test/**/*.test.{ts,tsx}'], exclude: ['test/slow/**', ...pure] } },
+      { extends: true, test: { name: 'pure', include: pure, exclude: isolated, isolate: false } },
+      {
+        extends: true,
+        test: { name: 'real', include: ['test/**/*.test.{ts,tsx}'], exclude: ['test/slow/**', ...pure, ...isolated], isolate: false },
+      },
+      { extends: true, test: { name: 'isolated', include: isolated } },
     ],
   },
 })

@@ -1,106 +1,126 @@
 // The project's test command. `npm test` is the short round (six minutes at most on two cores), `npm run test:full` the long one.
-// Every step runs even if an earlier one failed; the last line counts them all.
+// Every step runs even if an earlier one failed; the last line counts them all. test/README.md explains the schedule.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { constants, setPriority, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
 import { execa } from 'execa'
 
-const full = process.argv.includes('--full')
+/**
+ * Random seeds of each mode. The full round runs them with --coverage, which fails if a rare situation never occurred.
+ * The rarest situation of a mode occurs in about one seed of 15.
+ */
+const SEEDS = {
+  raft: { short: 60, full: 500 },
+  dynamo: { short: 40, full: 300 },
+  primary: { short: 60, full: 500 },
+  sharded: { short: 12, full: 300 },
+  jobs: { short: 25, full: 500 },
+}
+/** The summary lists the test files that took at least this long. */
+const SLOW_FILE_MS = 10_000
+const SPLITBRAIN = [process.execPath, 'bin/splitbrain.js']
+/** A prefix for CPU-bound commands, so that they take only the time that real clusters leave. */
+const LOWEST_PRIORITY = ['nice', '-n', '19']
+
+const round = process.argv.includes('--full') ? 'full' : 'short'
 const scratch = mkdtempSync(join(tmpdir(), 'splitbrain-test-'))
-const started = Date.now()
-let passed = 0
-let failed = 0
+const startedMs = Date.now()
+const steps = []
+const files = []
 
-async function run(command, args, env = {}, priority = constants.priority.PRIORITY_NORMAL) {
-  const child = execa(command, args, { stdio: 'inherit', env, reject: false })
-  if (priority !== constants.priority.PRIORITY_NORMAL && child.pid !== undefined) setPriority(child.pid, priority)
-  const { exitCode, cause } = await child
-  if (cause !== undefined) console.log(`cannot run ${command}: ${cause.message}`)
-  return exitCode ?? 1
+const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`
+
+/**
+ * Runs a command and records its result. Its output is printed in one piece when it ends, unless it is `live`.
+ * `count` returns the passed and failed tests of the command; without it, the command is one check.
+ */
+async function step(name, [program, ...args], { count, live = false } = {}) {
+  const atMs = Date.now()
+  console.log(`── ${name}: started`)
+  const { exitCode, cause, all } = await execa(program, args, {
+    reject: false,
+    ...(live ? { stdio: 'inherit' } : { stdin: 'ignore', all: true }),
+  })
+  const counted = count?.() ?? { passed: exitCode === 0 && count === undefined ? 1 : 0, failed: 0 }
+  // An error outside any test (an unhandled rejection, a file that does not load) fails the command without failing a test.
+  const failed = counted.failed === 0 && (exitCode !== 0 || counted.passed === 0) ? 1 : counted.failed
+  const ms = Date.now() - atMs
+  const outcome = failed === 0 ? 'passed' : 'FAILED'
+  steps.push({ name, atMs, ms, outcome, passed: counted.passed, failed })
+  if (all) console.log(`\n── ${name}\n${all}`)
+  if (cause !== undefined) console.log(`cannot run ${program}: ${cause.message}`)
+  console.log(`── ${name}: ${outcome} in ${seconds(ms)}`)
 }
 
-async function step(name, count) {
-  const at = Date.now()
-  console.log(`\n── ${name}`)
-  const [good, bad] = await count()
-  passed += good
-  failed += bad
-  console.log(`── ${name}: ${bad === 0 ? 'passed' : 'FAILED'} in ${((Date.now() - at) / 1000).toFixed(1)} s`)
+/** Returns the path for a step's JSON report, and a `count` that applies `countReport` to it. */
+function reportOf(name, countReport) {
+  const path = join(scratch, `${name}.json`)
+  return { path, count: () => (existsSync(path) ? countReport(JSON.parse(readFileSync(path, 'utf8'))) : undefined) }
 }
 
-/** A step that is one check. */
-const single = (command, args, env) => async () => ((await run(command, args, env)) === 0 ? [1, 0] : [0, 1])
+function vitest(name, args, { prefix = [], live } = {}) {
+  const { path, count } = reportOf(name, ({ testResults, numPassedTests, numFailedTests }) => {
+    files.push(...testResults.map((file) => ({ name: relative('.', file.name), ms: file.endTime - file.startTime })))
+    return { passed: numPassedTests, failed: numFailedTests }
+  })
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${path}`]
+  return step(name, [...prefix, 'npx', 'vitest', 'run', ...reporters, ...args], { count, live })
+}
 
-function vitest(name, args) {
-  return async () => {
-    const report = join(scratch, `${name}.json`)
-    const code = await run('npx', ['vitest', 'run', '--reporter=default', '--reporter=json', `--outputFile=${report}`, ...args])
-    if (!existsSync(report)) return [0, 1]
-    const counted = JSON.parse(readFileSync(report, 'utf8'))
-    // An error outside any test (an unhandled rejection, a file that does not load) fails the run without failing a test.
-    const unaccounted = code !== 0 && counted.numFailedTests === 0 ? 1 : 0
-    return [counted.numPassedTests, counted.numFailedTests + unaccounted]
+const slowTests = (project, options) =>
+  vitest(`slow tests (${project})`, ['--config', 'test/slow/vitest.config.ts', '--project', project], options)
+
+function labs(name, paths) {
+  const { path, count } = reportOf(name, ({ suites }) => {
+    const cases = suites.flatMap((suite) => suite.cases)
+    const passed = cases.filter(({ status }) => status === 'passed').length
+    return { passed, failed: cases.length - passed }
+  })
+  return step(name, [...SPLITBRAIN, 'run', ...paths, '--json', path, '--jobs', '2'], { count })
+}
+
+/** The soak labs come first, because they take longest. */
+function allLabs() {
+  const themes = new Set(['soak', ...readdirSync('labs').filter((name) => name !== 'README.md')])
+  return [...themes].map((name) => join('labs', name))
+}
+
+async function staticChecksAndSeeds() {
+  await step('types', [...LOWEST_PRIORITY, 'npx', 'tsc', '--noEmit'])
+  await step('lint', [...LOWEST_PRIORITY, 'npx', 'biome', 'check', '.'])
+  for (const [mode, { [round]: count }] of Object.entries(SEEDS)) {
+    const args = ['sim', '--mode', mode, '--seeds', `1..${count}`, ...(round === 'full' ? ['--coverage'] : [])]
+    await step(`${mode} in the simulator, ${count} seeds`, [...LOWEST_PRIORITY, ...SPLITBRAIN, ...args])
   }
 }
 
-function labs(name, paths, options = []) {
-  return async () => {
-    const report = join(scratch, `${name}.json`)
-    const code = await run(process.execPath, ['bin/splitbrain.js', 'run', ...paths, '--json', report, ...options])
-    if (!existsSync(report)) return [0, 1]
-    const cases = JSON.parse(readFileSync(report, 'utf8')).suites.flatMap((suite) => suite.cases)
-    const bad = cases.filter((each) => each.status !== 'passed').length
-    return [cases.length - bad, bad === 0 && code !== 0 ? 1 : bad]
-  }
+async function slowClusterTests() {
+  await Promise.all([labs('all labs', allLabs()), slowTests('soaks'), slowTests('clusters')])
+  await slowTests('timing')
 }
 
-/** They give way to whatever runs beside them. */
-const seeds = (mode, range) => async () => {
-  const args = ['bin/splitbrain.js', 'sim', '--mode', mode, '--seeds', range]
-  return (await run(process.execPath, args, {}, constants.priority.PRIORITY_LOW)) === 0 ? [1, 0] : [0, 1]
+async function tests() {
+  await vitest('unit and end-to-end tests', [], { live: true })
+  if (round === 'short') await labs('smoke labs', ['labs/smoke.md', 'labs/dynamo/cap.md'])
+  else await Promise.all([slowClusterTests(), slowTests('compute', { prefix: LOWEST_PRIORITY })])
 }
 
-await step('build', single(process.execPath, ['src/build/build.mjs']))
-await step('types', single('npx', ['tsc', '--noEmit']))
-await step('lint', single('npx', ['biome', 'check', '.']))
-await step('unit and end-to-end tests', vitest('unit', []))
-async function simulator() {
-  await step(full ? 'Raft in the simulator, 3,000 seeds' : 'Raft in the simulator, 60 seeds', seeds('raft', full ? '1..3000' : '1..60'))
-  await step(full ? 'Dynamo in the simulator, 500 seeds' : 'Dynamo in the simulator, 40 seeds', seeds('dynamo', full ? '1..500' : '1..40'))
-  await step(
-    full ? 'Primary in the simulator, 2,000 seeds' : 'Primary in the simulator, 60 seeds',
-    seeds('primary', full ? '1..2000' : '1..60'),
-  )
-  await step(
-    full ? 'Sharded in the simulator, 500 seeds' : 'Sharded in the simulator, 12 seeds',
-    seeds('sharded', full ? '1..500' : '1..12'),
-  )
-  await step(full ? 'Jobs in the simulator, 1,000 seeds' : 'Jobs in the simulator, 25 seeds', seeds('jobs', full ? '1..1000' : '1..25'))
+/** Prints the durations and the totals, and returns the number of failures. */
+function summarize() {
+  const column = (ms) => seconds(ms).padStart(9)
+  console.log('\n     took  file')
+  for (const { name, ms } of files.filter((file) => file.ms >= SLOW_FILE_MS).sort((a, b) => b.ms - a.ms))
+    console.log(`${column(ms)}  ${name}`)
+  console.log('\n    began      took  step')
+  for (const { name, atMs, ms, outcome } of steps.sort((a, b) => a.atMs - b.atMs))
+    console.log(`${column(atMs - startedMs)} ${column(ms)}  ${name}: ${outcome}`)
+  const total = (field) => steps.reduce((sum, each) => sum + each[field], 0)
+  console.log(`\n${round} round in ${((Date.now() - startedMs) / 1000).toFixed(0)} s`)
+  console.log(`${total('passed')} passed, ${total('failed')} failed`)
+  return total('failed')
 }
 
-async function shippedLabs() {
-  await step('smoke labs', labs('smoke', ['labs/smoke.md', 'labs/dynamo/cap.md'], ['--jobs', '2']))
-  if (!full) return
-  const themes = readdirSync('labs').filter((name) => name !== 'README.md' && name !== 'smoke.md')
-  await step(
-    'all labs',
-    labs(
-      'labs',
-      themes.map((name) => join('labs', name)),
-      ['--jobs', '2'],
-    ),
-  )
-}
-
-const SLOW = ['--config', 'test/slow/vitest.config.ts']
-const slowTests = () => step('slow tests', vitest('slow', [...SLOW, '--exclude', '**/*soak.test.ts']))
-/** They take twenty minutes on any machine, so they follow the labs, which end long before the slow tests do. */
-const soaks = () => step('soaks', vitest('soaks', [...SLOW, 'soak.test.ts']))
-
-// Real clusters mostly wait, and the simulator never does.
-await Promise.all([simulator(), shippedLabs().then(() => full && soaks()), full && slowTests()])
-
+await step('build', [process.execPath, 'src/build/build.mjs'])
+await Promise.all([tests(), staticChecksAndSeeds()])
 rmSync(scratch, { recursive: true, force: true })
-console.log(`\n${full ? 'full' : 'short'} round in ${((Date.now() - started) / 1000).toFixed(0)} s`)
-console.log(`${passed} passed, ${failed} failed`)
-process.exit(failed === 0 ? 0 : 1)
+process.exitCode = summarize() === 0 ? 0 : 1

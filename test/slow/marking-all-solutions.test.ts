@@ -9,3 +9,7 @@ test.each(exercises())(
     await markExercise(exercise, ['right', 'wrong', 'empty', 'trick'])
   },
 )
+
+test.each(exercises().filter(({ name }) => name === 'two-carts'))('$name: one seed gives the same marks', async (exercise) => {
+  await markExercise(exercise, ['right', 'wrong', 'empty'], '--seeds', '1')
+})

@@ -1,14 +1,57 @@
+/** The slow tests, in four projects by what they need from the machine. test/all.mjs decides which projects run side by side. */
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
+
+const files = (...names: readonly string[]): string[] => names.map((name) => `test/slow/${name}.test.ts`)
+
+/** CPU-bound tests that read no real clock, so they can run at the lowest priority. */
+const compute = files(
+  'checker-fuzz',
+  'directed-variants',
+  'dynamo-digest',
+  'dynamo-node-integration',
+  '*-seeds',
+  'known-bad-variants-sim',
+  'power-cuts',
+  'report-size',
+  'ring-efficiency',
+  'seed-coverage',
+  'sharded-course-conformance',
+  'sim-runner',
+)
+/** Tests that run for a fixed number of minutes on any machine. */
+const soaks = files('*soak', 'raft-bounded-growth')
+/** Tests that judge real time, or that saturate the machine. They run one at a time, with no other cluster beside them. */
+const timing = files('bench-*', 'hostile-network', 'mapreduce-large-job', 'orphan-*', 'real-health', 'tui-output-volume')
+
+/** These start first in their projects, so that no worker is left with a long file at the end. */
+const LONGEST = files('dynamo-soak', 'raft-soak', 'marking-all-solutions', 'known-bad-variants-real', 'lesson-playthrough')
+
+class LongestFirst extends BaseSequencer {
+  override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => {
+      const index = LONGEST.findIndex((file) => moduleId.endsWith(file))
+      return index < 0 ? LONGEST.length : index
+    }
+    return (await super.sort(specifications)).sort((a, b) => rank(a) - rank(b))
+  }
+}
+
+const projects = [
+  { name: 'compute', include: compute, maxWorkers: 2, isolate: false },
+  { name: 'clusters', include: files('**/*'), exclude: [...compute, ...soaks, ...timing], maxWorkers: 2 },
+  { name: 'soaks', include: soaks, maxWorkers: 2 },
+  { name: 'timing', include: timing, maxWorkers: 1 },
+]
 
 export default defineConfig({
   test: {
     globalSetup: 'test/scratch.ts',
-    include: ['test/slow/**/*.test.ts'],
     testTimeout: 1_800_000,
     hookTimeout: 120_000,
-    maxWorkers: 1,
-    // Of the tests that say so: most of a lesson is waiting.
+    // Applies to `test.concurrent`: most of a lesson is waiting.
     maxConcurrency: 4,
-    fileParallelism: false,
+    sequence: { sequencer: LongestFirst },
+    projects: projects.map((project, groupOrder) => ({ extends: true, test: { ...project, sequence: { groupOrder } } })),
   },
 })
