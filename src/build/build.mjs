@@ -1,12 +1,16 @@
-// Bundles the product with esbuild, one file per entry point, so that a node process loads only the code that it runs.
+// Bundles the product with esbuild. Entry points share their code as chunks, and each loads only the chunks that it needs.
+// `--dev` makes a build for debugging: not minified, and with source maps.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { build } from 'esbuild'
+import { build, transform } from 'esbuild'
+import { toCommonJs } from './commonjs-chunks.mjs'
 import { mendInk } from './ink-patches.mjs'
 import { draftFolder, publish } from './install-build.mjs'
 
 // All paths below are relative to the project root.
 process.chdir(join(import.meta.dirname, '../..'))
+
+const dev = process.argv.includes('--dev')
 
 /**
  * Patches for the dashboard's old dependencies: a dynamic require in blessed, the deprecated `new Buffer`, and lodash, of which only `max`
@@ -40,26 +44,38 @@ const plainSigns = {
   },
 }
 
+/** Minifies the identifiers of large dependencies that do not read their own function or class names. */
+const shortNames = {
+  name: 'short-names',
+  setup({ onLoad }) {
+    const filter = /node_modules.(?:sucrase|react-reconciler|@observablehq|d3-\w+|yaml|blessed|gl-matrix|markdown-it)[/\\].*\.m?js$/
+    onLoad({ filter }, async ({ path }) => ({ contents: (await transform(readFileSync(path), { minifyIdentifiers: true })).code }))
+  },
+}
+
 const common = {
   absWorkingDir: process.cwd(),
   bundle: true,
   platform: 'node',
   target: 'node20',
   format: 'esm',
-  // Identifiers are not minified, to keep stack traces readable. Minifying with `keepNames` would slow down every closure creation, by a
-  // third of a node's CPU time in total.
-  minifyWhitespace: true,
-  minifySyntax: true,
+  // Our identifiers are not minified, to keep stack traces readable. Minifying with `keepNames` would slow down every closure creation,
+  // by a third of a node's CPU time in total.
+  minifyWhitespace: !dev,
+  minifySyntax: !dev,
+  sourcemap: dev,
   metafile: true,
   legalComments: 'none',
   jsx: 'automatic',
-  plugins: [mendInk, plainSigns],
+  plugins: [mendInk, plainSigns, shortNames],
   define: { 'process.env.NODE_ENV': '"production"' },
   banner: { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" },
   logLevel: 'warning',
 }
 
 const programs = {
+  cli: 'src/cli/main.ts',
+  api: 'src/api.ts',
   load: 'src/workload/load/worker.ts',
   check: 'src/checkers/checker-worker.ts',
   'check-file': 'src/checkers/history-files/subprocess-main.ts',
@@ -101,18 +117,22 @@ function licenceOf({ name, author, license }) {
 const inParts = {
   splitting: true,
   chunkNames: 'chunk-[hash]',
-  // For a .js file Node searches each parent folder for a package.json. For the 58 chunks of the first frame that costs 9 ms of CPU.
+  // For a .js file Node searches each parent folder for a package.json. For 58 chunks that costs 9 ms of CPU.
   outExtension: { '.js': '.mjs' },
 }
 
-/** The bundles on the critical path of a lab's start. */
-const awaited = {
-  shim: 'src/network/udp/relay-worker.ts',
-  ...Object.fromEntries(
-    readdirSync('src/modes').flatMap((mode) =>
-      existsSync(`src/modes/${mode}/process-main.ts`) ? [[`node-${mode}`, `src/modes/${mode}/process-main.ts`]] : [],
-    ),
+const nodePrograms = Object.fromEntries(
+  readdirSync('src/modes').flatMap((mode) =>
+    existsSync(`src/modes/${mode}/process-main.ts`) ? [[`node-${mode}`, `src/modes/${mode}/process-main.ts`]] : [],
   ),
+)
+
+/** Leaves out the simulator code that each mode imports dynamically, since a node process never loads it. */
+const withoutSimulator = {
+  name: 'without-simulator',
+  setup({ onResolve }) {
+    onResolve({ filter: /\/sim\// }, ({ kind }) => (kind === 'dynamic-import' ? { path: 'simulator-not-bundled', external: true } : null))
+  },
 }
 
 /** Marks Node's built-in modules as free of side effects, so that unused imports of them are dropped. */
@@ -124,27 +144,30 @@ const usedBuiltins = {
 }
 
 /**
- * Options for bundles that must start fast: one CommonJS file each. With custom V8 flags Node 20 recompiles every built-in module that it
- * loads, so these bundles use few built-ins and avoid the ES module loader.
+ * Builds programs on the critical path of a lab's start, as CommonJS. With custom V8 flags Node 20 recompiles every built-in module that it
+ * loads, so these programs use few built-ins and avoid the ES module loader.
  */
-const quickStart = {
-  format: 'cjs',
-  outExtension: { '.js': '.cjs' },
-  plugins: [usedBuiltins],
-  define: { ...common.define, 'import.meta.url': '__url' },
-  banner: { js: "'use strict';const __url=require('node:url').pathToFileURL(__filename).href;" },
+async function buildQuickStart(entryPoints, outdir) {
+  const result = await build({
+    ...common,
+    ...inParts,
+    entryPoints,
+    outdir,
+    outExtension: { '.js': '.cjs' },
+    plugins: [usedBuiltins, withoutSimulator],
+    define: { ...common.define, 'import.meta.url': '__url' },
+    banner: { js: "'use strict';const __url=require('node:url').pathToFileURL(__filename).href;" },
+  })
+  for (const file of Object.keys(result.metafile.outputs))
+    if (file.endsWith('.cjs')) writeFileSync(file, toCommonJs(readFileSync(file, 'utf8'), file))
+  return result
 }
 
 const draft = draftFolder('dist')
 const results = await Promise.all([
-  ...Object.entries(programs).map(([name, entry]) => build({ ...common, entryPoints: { [name]: entry }, outdir: draft })),
-  build({
-    ...common,
-    ...inParts,
-    entryPoints: { cli: 'src/cli/main.ts', api: 'src/api.ts' },
-    outdir: draft,
-  }),
-  build({ ...common, ...quickStart, entryPoints: awaited, outdir: draft }),
+  build({ ...common, ...inParts, entryPoints: programs, outdir: draft }),
+  buildQuickStart(nodePrograms, draft),
+  buildQuickStart({ shim: 'src/network/udp/relay-worker.ts' }, draft),
   build({
     ...common,
     entryPoints: { top: 'src/dashboard/main.ts' },
@@ -152,7 +175,7 @@ const results = await Promise.all([
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
     banner: {},
-    plugins: [mendBlessed],
+    plugins: [mendBlessed, shortNames],
     external: ['term.js', 'pty.js'],
   }),
 ])
@@ -166,11 +189,12 @@ publish({
   dist: 'dist',
   draft,
   entries: [
-    'cli.mjs',
-    'api.mjs',
+    ...Object.keys(programs).map((name) => `${name}.mjs`),
+    ...Object.keys(nodePrograms).map((name) => `${name}.cjs`),
+    'shim.cjs',
     'top/top.cjs',
-    ...Object.keys(awaited).map((name) => `${name}.cjs`),
-    ...Object.keys(programs).map((name) => `${name}.js`),
   ],
   copies: ['api.d.ts', 'THIRD-PARTY.txt'],
+  // Rebuilding on every save would fill the disk within a day.
+  keptMs: dev ? 15 * 60_000 : undefined,
 })

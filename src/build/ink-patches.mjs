@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The stub for React DevTools, which users never start. */
+/** The stub for React DevTools and its WebSocket client, which users never start. */
 const EMPTY = 'export default {}'
 
 /**
@@ -65,7 +65,7 @@ export const mendInk = {
       /ink[/\\]build[/\\]renderer\.js$/.test(importer) ? { path: own('fast-ink-output.ts') } : null,
     )
     onLoad({ filter: /ink[/\\]build[/\\]utils\.js$/ }, ({ path }) => replaced(path, [["process.env['DEV'] === 'true'", 'false']]))
-    onResolve({ filter: /^react-devtools-core$/ }, ({ path }) => ({ path, namespace: 'empty' }))
+    onResolve({ filter: /^(?:react-devtools-core|ws)$/ }, ({ path }) => ({ path, namespace: 'empty' }))
     onLoad({ filter: /.*/, namespace: 'empty' }, () => ({ contents: EMPTY, loader: 'js' }))
   },
 }

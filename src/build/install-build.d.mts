@@ -6,4 +6,5 @@ export function publish(request: {
   readonly entries: readonly string[]
   readonly copies?: readonly string[]
   readonly nowMs?: number
+  readonly keptMs?: number | undefined
 }): string

@@ -21,7 +21,7 @@ export function draftFolder(dist) {
  * Installs the draft and returns the build's folder. `entries` get a pointer file in `dist/` (`cli.js` for `cli.mjs`); `copies` are copied
  * there.
  */
-export function publish({ dist, draft, entries: built, copies = [], nowMs = Date.now() }) {
+export function publish({ dist, draft, entries: built, copies = [], nowMs = Date.now(), keptMs = KEPT_MS }) {
   const entries = built.map(nameInDist)
   const name = `build-${fingerprint(draft)}`
   const folder = join(dist, name)
@@ -40,7 +40,7 @@ export function publish({ dist, draft, entries: built, copies = [], nowMs = Date
   // Make `npm pack` include only the newest build and its pointer files.
   const packed = [...entries, ...copies].map((file) => file.split('/')[0])
   replace(join(dist, '.npmignore'), ['/*', ...new Set(packed), name].map((line, at) => (at === 0 ? line : `!/${line}`)).join('\n'))
-  clear(dist, new Set([...packed, name, '.npmignore']), nowMs - KEPT_MS)
+  clear(dist, new Set([...packed, name, '.npmignore']), nowMs - keptMs)
   return folder
 }
 

@@ -26,6 +26,7 @@ export type BundleName =
  * runner, falls back to `dist/`, which the tests build first.
  */
 export function bundlePath(name: BundleName): string {
-  const sibling = fileURLToPath(new URL(name, import.meta.url))
+  // Inside a build's folder, ES modules have the extension `.mjs`.
+  const sibling = fileURLToPath(new URL(name.replace(/\.js$/, '.mjs'), import.meta.url))
   return existsSync(sibling) ? sibling : packagePath(`dist/${name}`)
 }

@@ -1,0 +1,24 @@
+import { runInNewContext } from 'node:vm'
+import { expect, it } from 'vitest'
+import { toCommonJs } from '../../src/build/commonjs-chunks.mjs'
+
+it('keeps the meaning of imports and exports, and every line in its place', async () => {
+  const source =
+    'import{a as b,c}from"./x.cjs";import {\n  d\n} from "./x.cjs";import"./y.cjs";const e=b+c+d,f=import("./x.cjs");export{e as sum,f};'
+  const converted = toCommonJs(source, 'chunk.cjs')
+  const loaded: string[] = []
+  const module = { exports: { sum: 0, f: Promise.resolve({}) } }
+  const require = (path: string): object => {
+    loaded.push(path)
+    return { a: 1, c: 2, d: 4 }
+  }
+  runInNewContext(converted, { module, require })
+  expect(module.exports.sum).toBe(7)
+  expect(loaded).toEqual(['./x.cjs', './x.cjs', './y.cjs'])
+  expect(await module.exports.f).toEqual({ a: 1, c: 2, d: 4 })
+  expect(converted.split('\n')).toHaveLength(3)
+})
+
+it('refuses module syntax that it does not convert', () => {
+  expect(() => toCommonJs('export * from "./x.cjs";', 'chunk.cjs')).toThrow(/export/)
+})
