@@ -2,7 +2,7 @@
  * Validates events read from a file, which may be damaged or come from an older version. Unknown event types and fields that no view uses
  * are not checked.
  */
-import type { LabEvent } from '../history/event-types.ts'
+
 import {
   anything,
   boolean,
@@ -18,7 +18,7 @@ import {
   tuple,
   upTo,
 } from '../util/schema.ts'
-import { isNotice, isSample, type NoticeType, type SampleType } from './event-types.ts'
+import { isNotice, isSample, type LabEvent, type NoticeType, type SampleType } from './event-types.ts'
 
 /** Upper bounds on counts in an event, so that a corrupt number cannot make a view render forever. */
 const MAX_NODES = 1_000

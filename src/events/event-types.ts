@@ -8,6 +8,16 @@ import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
 
+/** One line of events.jsonl. `time` is in nanoseconds since the run began. */
+export interface LabEvent {
+  readonly time: number
+  /** The event type, such as `command answer fault node health finding stall note check`. The set is open. */
+  readonly type: string
+  /** A line of text for display; absent if the event is only for programs. */
+  readonly text?: string
+  readonly [field: string]: unknown
+}
+
 /** A node's status row: its protocol state from the mode, and its process state from the lab. */
 export interface SampledStatusRow extends NodeStatusRow {
   readonly id: EndpointId

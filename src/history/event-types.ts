@@ -1,4 +1,4 @@
-/** The record types of history.jsonl and events.jsonl. Histories follow Jepsen's format. */
+/** The record types of history.jsonl, which follows Jepsen's format. */
 import type { EndpointId, ResultFacts, VersionLineage } from '../protocol/machine.ts'
 
 /** An operation for a client to perform. */
@@ -44,14 +44,4 @@ export interface FaultEvent {
   readonly type: 'fault'
   readonly time: number
   readonly text: string
-}
-
-/** One line of events.jsonl. `time` is in nanoseconds since the run began. */
-export interface LabEvent {
-  readonly time: number
-  /** The event type, such as `command answer fault node health finding stall note check`. The set is open. */
-  readonly type: string
-  /** A line of text for display; absent if the event is only for programs. */
-  readonly text?: string
-  readonly [field: string]: unknown
 }

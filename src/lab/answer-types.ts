@@ -1,7 +1,7 @@
 /** The types that a lab exposes to its callers: command answers and events. */
 import type { ResultFacts } from '../protocol/machine.ts'
 
-export type { LabEvent } from '../history/event-types.ts'
+export type { LabEvent } from '../events/event-types.ts'
 
 export interface Answer {
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'

@@ -1,11 +1,12 @@
 /** The picture as a function of the events: what each does to it, what it leaves as it was, and that nothing in it grows without end. */
+
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { HealthTimeline } from '../../src/cluster/health/health-timeline.ts'
 import { validateEvent } from '../../src/events/event-schema.ts'
-import type { SampledStatusRow } from '../../src/events/event-types.ts'
-import { emptyScene, reduceScene, type Scene } from '../../src/events/scene/scene.ts'
-import type { LabEvent } from '../../src/history/event-types.ts'
+import type { LabEvent, SampledStatusRow } from '../../src/events/event-types.ts'
+import { emptyScene, type Scene } from '../../src/events/scene/scene.ts'
+import { reduceScene } from '../../src/events/scene/scene-reducer.ts'
 import type { LogStrip } from '../../src/protocol/display-types.ts'
 
 const SECOND = 1e9

@@ -1,8 +1,10 @@
 /** The picture of real runs: live it is what its events come to, and what they come to is what happened. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { emptyScene, reduceScene, type Scene } from '../../src/events/scene/scene.ts'
+import { emptyScene, type Scene } from '../../src/events/scene/scene.ts'
+import { reduceScene } from '../../src/events/scene/scene-reducer.ts'
 import type { LabEvent } from '../../src/lab/answer-types.ts'
 import type { Lab } from '../../src/lab/lab.ts'
 import { freshFolder, must, openSmall, sharedLab } from '../lab/real-lab.ts'

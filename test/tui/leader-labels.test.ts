@@ -1,9 +1,11 @@
 /** A run says at its beginning what its mode calls who leads, and every picture of it says the same. */
+
 import { describe, expect, it } from 'vitest'
 import { titleRows } from '../../src/dashboard/panes/title-bar.ts'
 import { validateEvent } from '../../src/events/event-schema.ts'
-import { emptyScene, reduceScene, type Scene } from '../../src/events/scene/scene.ts'
-import type { LabEvent } from '../../src/history/event-types.ts'
+import type { LabEvent } from '../../src/events/event-types.ts'
+import { emptyScene, type Scene } from '../../src/events/scene/scene.ts'
+import { reduceScene } from '../../src/events/scene/scene-reducer.ts'
 import { dashboardSceneOf } from '../../src/lab/attach/scene-snapshot.ts'
 import { nodeRow } from '../../src/report/page/charts/node-row.ts'
 import { linearTimeAxis } from '../../src/report/page/charts/time-axis.ts'

@@ -3,9 +3,16 @@ import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
-import { describeUnreadKeys, eventsOfSteps } from '../explain/value-format.ts'
+import { describeUnreadKeys } from '../explain/value-format.ts'
 import { describeLostWrite, describeResult, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
-import { BUILT_IN_KV, type KvOperation, type RegisterValue, stepsByKey } from '../linearizability/register-model.ts'
+import {
+  BUILT_IN_KV,
+  eventsOfSteps,
+  isMutation,
+  type KvOperation,
+  type RegisterValue,
+  stepsByKey,
+} from '../linearizability/register-model.ts'
 import type { KeyViolation } from '../linearizability/write-clusters.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { hasLineage } from '../versions/version-graph.ts'
@@ -57,10 +64,6 @@ function checkNothingLost(history: readonly HistoryEvent[], _limits: CheckLimits
 
 function operationsOf(steps: readonly KvOperation[]): readonly HistoryOperation[] {
   return steps.map(({ operation }) => operation)
-}
-
-function isMutation({ step }: KvOperation): boolean {
-  return step.kind === 'write' || step.kind === 'swap' || step.kind === 'change'
 }
 
 function lastRead(steps: readonly KvOperation[]): KvOperation | null {

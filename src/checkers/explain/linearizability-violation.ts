@@ -2,8 +2,16 @@
  * Explains why the operations of one key are not linearizable: the first impossible result, and the operations that contradict it. The
  * terminal, reports and replay all show this text.
  */
+
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { type KvOperation, type KvSemantics, type RegisterStep, type RegisterValue, stepsByKey } from '../linearizability/register-model.ts'
+import {
+  isMutation,
+  type KvOperation,
+  type KvSemantics,
+  type RegisterStep,
+  type RegisterValue,
+  stepsByKey,
+} from '../linearizability/register-model.ts'
 import { SearchBudget } from '../linearizability/search-budget.ts'
 import { shortestInvalidPrefix } from '../linearizability/shortest-invalid-prefix.ts'
 import { checkKey, type KeyVerdict } from '../linearizability/single-key.ts'
@@ -12,7 +20,7 @@ import type { KeyViolation } from '../linearizability/write-clusters.ts'
 import { valueTextOf } from '../operation-helpers.ts'
 import { unsequencedSendsOf } from './duplicate-writes.ts'
 import { explainMutexViolation } from './mutex-violation.ts'
-import { findOverwrite, isMutation, mayWrite, type OverwriteEvidence, valueAfter, valueRequiredBy } from './overwrite-evidence.ts'
+import { findOverwrite, mayWrite, type OverwriteEvidence, valueAfter, valueRequiredBy } from './overwrite-evidence.ts'
 import { formatHistoryValue } from './value-format.ts'
 import {
   describeClient,

@@ -1,6 +1,7 @@
 /** Finds the evidence for a stale read: an operation which proves that the value had been overwritten. */
+
 import { isFinalRead } from '../../history/final-reads.ts'
-import type { KvOperation, RegisterStep, RegisterValue } from '../linearizability/register-model.ts'
+import { isMutation, type KvOperation, type RegisterStep, type RegisterValue } from '../linearizability/register-model.ts'
 
 /** Returns the key's value after the step, or undefined if it is not known. */
 export function valueAfter(step: RegisterStep): RegisterValue | undefined {
@@ -21,10 +22,6 @@ export function mayWrite(operation: KvOperation, value: RegisterValue): boolean 
   if (!isMutation(operation)) return false
   const after = valueAfter(operation.step)
   return after === undefined || after === value
-}
-
-export function isMutation({ step }: KvOperation): boolean {
-  return step.kind === 'write' || step.kind === 'swap' || step.kind === 'change'
 }
 
 /** Returns the value that the key must hold for the step to apply, or undefined if any will do. */

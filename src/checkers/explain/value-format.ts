@@ -4,7 +4,6 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { CANONICAL_MARKER } from '../../history/formats/syntax/edn-values.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { processLabel } from '../../history/process-label.ts'
-import type { KvOperation } from '../linearizability/register-model.ts'
 
 const MAX_TEXT_CHARS = 40
 /** Structured values get a higher limit, because they often share a long prefix. */
@@ -35,10 +34,6 @@ export function formatHistoryTime(timeNs: number): string {
 
 export function clientNameOf(event: HistoryEvent): string {
   return event.client ?? processLabel(event.process)
-}
-
-export function eventsOfSteps(operations: readonly KvOperation[]): HistoryEvent[] {
-  return eventsOfOperations(operations.map(({ operation }) => operation))
 }
 
 /** Returns the invocations and completions of these operations, without duplicates and in history order. */

@@ -1,6 +1,9 @@
 /** The sequential model of the linearizability checker: translates key-value operations into steps on a register. */
+
 import { BadHistory } from '../../history/bad-history-error.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { eventsOfOperations } from '../explain/value-format.ts'
 import { completionLine } from '../operation-helpers.ts'
 
 /** The value of a key; null means absent. */
@@ -134,4 +137,12 @@ function toValue(value: unknown, operation: HistoryOperation, line = operation.b
   if (typeof value === 'string') return value
   if (typeof value === 'number' || typeof value === 'boolean') return String(value)
   throw new BadHistory(line, `a value of ${operation.f} must be text, a number or null on a key with add, mul or append`)
+}
+
+export function eventsOfSteps(operations: readonly KvOperation[]): HistoryEvent[] {
+  return eventsOfOperations(operations.map(({ operation }) => operation))
+}
+
+export function isMutation({ step }: KvOperation): boolean {
+  return step.kind === 'write' || step.kind === 'swap' || step.kind === 'change'
 }

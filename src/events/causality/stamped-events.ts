@@ -1,8 +1,8 @@
 /** Events with a logical timestamp, extracted from the event stream: message sends and events that nodes report. */
-import type { LabEvent } from '../../history/event-types.ts'
+
 import { eventNameOf, parseEventName } from '../../protocol/event-stamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { MessageRecord } from '../event-types.ts'
+import type { LabEvent, MessageRecord } from '../event-types.ts'
 import { messageKind } from './message-kind.ts'
 
 export interface StampedEvent {

@@ -1,5 +1,5 @@
 /** Tracks the short period after a change during which the probe's results may still be outdated. */
-import type { LabEvent } from '../../history/event-types.ts'
+import type { LabEvent } from '../event-types.ts'
 import type { Scene } from './scene.ts'
 
 /** The probe accepts an older reply for this long after a change, unless a newer probe failed. */

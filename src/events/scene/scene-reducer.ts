@@ -1,8 +1,16 @@
 /** The reducer that applies an event to the scene. All lists are bounded, because a run may last for days. */
-import type { LabEvent } from '../../history/event-types.ts'
+
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
-import { isNotice, isSample, type MessageRecord, type NoticeEvent, type SampledStatusRow, type SampleEvent } from '../event-types.ts'
+import {
+  isNotice,
+  isSample,
+  type LabEvent,
+  type MessageRecord,
+  type NoticeEvent,
+  type SampledStatusRow,
+  type SampleEvent,
+} from '../event-types.ts'
 import { pushHealthInterval } from '../health-intervals.ts'
 import { isRecentOverwrite, overwrittenBetween } from './overwritten-entries.ts'
 import { settlingAfter } from './probe-settling.ts'

@@ -2,15 +2,14 @@
  * The scene: the view model that `reduceScene` derives from the event stream for the TUI, replay, dashboard and report. It is immutable,
  * and unchanged parts keep their identity, so that views redraw only what changed.
  */
-import type { LabEvent } from '../../history/event-types.ts'
+
 import type { InvariantRow, JobProgress, RingLayout, ShardLayout } from '../../protocol/display-types.ts'
 import { DEFAULT_LEADER_LABELS, type DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, ModeBanner } from '../../protocol/mode.ts'
-import type { ImpairedLink, KeyPlacement, MessageRecord, ReplicaValues, SampledStatusRow, SampleEvent } from '../event-types.ts'
+import type { ImpairedLink, KeyPlacement, LabEvent, MessageRecord, ReplicaValues, SampledStatusRow, SampleEvent } from '../event-types.ts'
 import type { OpenHealthInterval } from '../health-intervals.ts'
 
-export { reduceScene } from './scene-reducer.ts'
 export type { OpenHealthInterval }
 
 export interface SceneFaultMark {

@@ -1,20 +1,13 @@
 /** Reads a history in any supported format: JSON Lines, a JSON array, EDN, or Jepsen's text log. */
+
 import { BadHistory } from '../bad-history-error.ts'
-import type { LoadedHistory } from '../history-loader.ts'
 import type { ChunkParser } from './chunk-parser.ts'
-import { HistoryBuilder } from './history-builder.ts'
+import { HistoryBuilder, type ImportedHistory } from './history-builder.ts'
 import { JepsenLogParser } from './jepsen-log.ts'
 import { jsonLinesParser } from './json-lines.ts'
-import type { DraftEvent } from './normalization/event-order.ts'
 import { EntryStream, type UnparsedTail } from './syntax/entry-stream.ts'
 import type { HistoryDialect } from './syntax/json-edn-reader.ts'
 import { decodeHistoryText } from './text-decoding.ts'
-
-export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
-  readonly events: readonly DraftEvent[]
-  /** Notes on how the file was interpreted, such as skipped or reordered lines. One sentence each. */
-  readonly notes: readonly string[]
-}
 
 /** Number of characters needed to detect the format. */
 const DETECTION_CHARS = 4096

@@ -1,15 +1,20 @@
 import { BadHistory } from '../bad-history-error.ts'
 import { parseEventFields, parseFaultEvent } from '../event-parser.ts'
 import type { FaultEvent } from '../event-types.ts'
-import { defaultTimeOfLine } from '../history-loader.ts'
+import { defaultTimeOfLine, type LoadedHistory } from '../history-loader.ts'
 import { processLabel } from '../process-label.ts'
-import type { ImportedHistory } from './format-detection.ts'
 import { expandDrains } from './normalization/drain-expansion.ts'
 import { type DraftEvent, looksConcatenated, orderByTime } from './normalization/event-order.ts'
 import { copyKeysToCompletions, extractIndependentKeys } from './normalization/independent-keys.ts'
 import { assignKeyNames, keyId } from './normalization/key-names.ts'
 import { copyWriteValuesToInvokes } from './normalization/late-write-values.ts'
 import { TimestampParser } from './normalization/timestamps.ts'
+
+export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
+  readonly events: readonly DraftEvent[]
+  /** Notes on how the file was interpreted, such as skipped or reordered lines. One sentence each. */
+  readonly notes: readonly string[]
+}
 
 const MAX_ENTRIES = 20_000_000
 /** Named processes get temporary numbers above this. `finish` renumbers them to follow the file's numeric processes. */

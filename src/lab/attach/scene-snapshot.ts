@@ -1,8 +1,8 @@
 /** Reduces a scene, which may cover hours and a hundred nodes, to a dashboard snapshot within the size limit. */
 
+import type { LabEvent } from '../../events/event-types.ts'
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
-import type { LabEvent } from '../../history/event-types.ts'
 import { type AttachSnapshot, type DashboardScene, type FaultLogLine, MAX_SNAPSHOT_BYTES } from './attach-protocol.ts'
 
 /** Maximum length of each list in a snapshot. Time series keep their newest entries. */

@@ -1,7 +1,7 @@
 /** Text fragments shared by the reporters: durations, stalls, incidents and failure details. */
 
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
-import type { LabEvent } from '../../history/event-types.ts'
+import type { LabEvent } from '../../events/event-types.ts'
 import { plural } from '../../util/plural.ts'
 import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
 

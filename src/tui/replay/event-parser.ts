@@ -1,7 +1,7 @@
 /** Parses a line of events.jsonl, and adds display text to events that were recorded without it. */
 
 import { validateEvent } from '../../events/event-schema.ts'
-import type { LabEvent } from '../../history/event-types.ts'
+import type { LabEvent } from '../../events/event-types.ts'
 
 /** Returns null for a malformed line, such as the truncated last line of a killed run. */
 export function parseEventLine(line: string): LabEvent | null {

@@ -1,7 +1,7 @@
 /** Landmarks are the moments that a replay can jump to: faults, repairs, health and leader changes, and failures. */
 
+import type { LabEvent } from '../../events/event-types.ts'
 import type { Scene } from '../../events/scene/scene.ts'
-import type { LabEvent } from '../../history/event-types.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 
 export type LandmarkKind = 'fault' | 'undone' | 'health' | 'leader' | 'failure'

@@ -1,7 +1,7 @@
 /** Rebuilds the transcript at one moment of a recorded run: commands, the results received by then, and events. */
 
+import type { LabEvent } from '../../events/event-types.ts'
 import type { CommandScene, Scene } from '../../events/scene/scene.ts'
-import type { LabEvent } from '../../history/event-types.ts'
 import { mergeEvent } from '../transcript/event-merging.ts'
 import { isAnswer, isSmallStall } from '../transcript/transcript-log.ts'
 import type { TranscriptItem } from '../transcript/transcript-rows.ts'

@@ -2,9 +2,11 @@
  * A seekable recording of a run. One pass over events.jsonl saves a bounded number of scene checkpoints, and a seek replays events from the
  * nearest one, so the events need not fit in memory.
  */
+
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
-import { emptyScene, reduceScene, type Scene, startingNode } from '../../events/scene/scene.ts'
-import type { LabEvent } from '../../history/event-types.ts'
+import type { LabEvent } from '../../events/event-types.ts'
+import { emptyScene, type Scene, startingNode } from '../../events/scene/scene.ts'
+import { reduceScene } from '../../events/scene/scene-reducer.ts'
 import { LineSplitter } from '../../util/io/line-splitter.ts'
 import type { SceneSource } from '../screen/types.ts'
 import { parseEventLine } from './event-parser.ts'

@@ -1,7 +1,7 @@
 /** The events view: a filterable list of the run's events, newest at the bottom. */
 
 import { stampOf } from '../../events/causality/stamped-events.ts'
-import type { LabEvent } from '../../history/event-types.ts'
+import type { LabEvent } from '../../events/event-types.ts'
 import { eventNameOf } from '../../protocol/event-stamps.ts'
 import { printable, wrapLine } from '../../util/text-width.ts'
 import { fitColumn } from '../draw/cells.ts'

@@ -1,6 +1,11 @@
 import { explainNonLinearizable } from '../../../src/checkers/explain/linearizability-violation.ts'
-import { eventsOfSteps } from '../../../src/checkers/explain/value-format.ts'
-import { BUILT_IN_KV, type KvOperation, type KvSemantics, stepsByKey } from '../../../src/checkers/linearizability/register-model.ts'
+import {
+  BUILT_IN_KV,
+  eventsOfSteps,
+  type KvOperation,
+  type KvSemantics,
+  stepsByKey,
+} from '../../../src/checkers/linearizability/register-model.ts'
 import { searchLinearization } from '../../../src/checkers/linearizability/search.ts'
 import { SearchBudget } from '../../../src/checkers/linearizability/search-budget.ts'
 import { checkKey } from '../../../src/checkers/linearizability/single-key.ts'

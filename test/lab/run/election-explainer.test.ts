@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LabEvent } from '../../../src/history/event-types.ts'
+import type { LabEvent } from '../../../src/events/event-types.ts'
 import { ElectionExplainer } from '../../../src/lab/run/host/election-explainer.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { LabEvent } from '../../../src/history/event-types.ts'
+import type { LabEvent } from '../../../src/events/event-types.ts'
 import { eventLines, formatReportDuration, stallLines } from '../../../src/report/formats/shared-text.ts'
 
 it('no duration reads sixty seconds', () => {

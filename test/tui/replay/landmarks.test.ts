@@ -1,8 +1,10 @@
 /** The moments of a run that people step to. */
+
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { emptyScene, reduceScene } from '../../../src/events/scene/scene.ts'
-import type { LabEvent } from '../../../src/history/event-types.ts'
+import type { LabEvent } from '../../../src/events/event-types.ts'
+import { emptyScene } from '../../../src/events/scene/scene.ts'
+import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
 import { type Landmark, landmarksOf, nextLandmark, previousLandmark, timeBeforeFirstFailure } from '../../../src/tui/replay/landmarks.ts'
 import { openRecording } from '../../../src/tui/replay/recording.ts'
 

@@ -1,10 +1,12 @@
 /** A recorded run is where its events left it, wherever one came from. */
+
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
-import { emptyScene, reduceScene, type Scene, startingNode } from '../../../src/events/scene/scene.ts'
+import { emptyScene, type Scene, startingNode } from '../../../src/events/scene/scene.ts'
+import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
 import { openRecording } from '../../../src/tui/replay/recording.ts'
 

@@ -1,5 +1,5 @@
 /** Explains elections that happen without any fault. They look like a bug, so a host stall at the same time is reported as the cause. */
-import type { LabEvent } from '../../../history/event-types.ts'
+import type { LabEvent } from '../../../events/event-types.ts'
 import { commandNameOfLine } from '../../language/command-classification.ts'
 import { typeOfNodeEvent } from '../../session.ts'
 

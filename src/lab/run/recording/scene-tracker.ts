@@ -1,7 +1,8 @@
 /** Maintains the current scene of a run by reducing its events, and owns the sampler that feeds them. */
 
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
-import { emptyScene, reduceScene, type Scene } from '../../../events/scene/scene.ts'
+import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
+import { reduceScene } from '../../../events/scene/scene-reducer.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
