@@ -138,7 +138,7 @@ function rows(operations: readonly HistoryOperation[], faults: readonly FaultEve
 
 /** Groups clients by their name's prefix (`l1` to `l4`). A client that is named in a fault gets its own group. */
 function clientGrouping(operations: readonly HistoryOperation[], faults: readonly FaultEvent[]): (operation: HistoryOperation) => string {
-  const named = new Set(faults.flatMap(({ text }) => text.match(/\b[a-z]\d+\b/g) ?? []))
+  const named = new Set(faults.flatMap(({ nodes }) => nodes))
   const kinds = new Map<string, Set<string>>()
   const kindOf = (client: string) => client.replace(/\d+$/, '')
   for (const { invoke } of operations) {

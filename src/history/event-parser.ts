@@ -1,12 +1,23 @@
 /** Validates the fields of a history entry and converts them to an event, for all file formats. */
 import type { ResultFacts, VersionLineage } from '../protocol/machine.ts'
 import type { BadHistory } from './bad-history-error.ts'
-import type { FaultEvent, HistoryEvent } from './event-types.ts'
+import type { Fault, FaultEvent, HistoryEvent } from './event-types.ts'
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const
 
-export function parseFaultEvent({ text }: Record<string, unknown>, time: number): FaultEvent {
-  return { type: 'fault', time, text: typeof text === 'string' ? text : '' }
+export function parseFaultEvent({ text: rawText, kind, nodes }: Record<string, unknown>, time: number): FaultEvent {
+  const text = typeof rawText === 'string' ? rawText : ''
+  const isComplete = typeof kind === 'string' && Array.isArray(nodes) && nodes.every((id) => typeof id === 'string')
+  return { type: 'fault', time, text, ...(isComplete ? { kind, nodes } : upgradeLegacyFault(text)) }
+}
+
+/** Earlier versions stored only the text: a command such as `kill n1 n2`, or `n4 came`, `n4 is gone` or `n4 halted`. */
+function upgradeLegacyFault(text: string): Omit<Fault, 'text'> {
+  const nodes: readonly string[] = text.match(/\b[a-z]\d+\b/g) ?? []
+  const [first = '', second] = text.split(' ')
+  if (first !== nodes[0]) return { kind: first, nodes }
+  if (second === 'came') return { kind: 'added', nodes }
+  return { kind: second === 'is' ? 'retired' : 'exit', nodes }
 }
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] }

@@ -39,9 +39,18 @@ export interface HistoryEvent {
   readonly facts?: ResultFacts
 }
 
+/** An injected fault, its undoing, or a change in the set of processes. */
+export interface Fault {
+  /** The command's name, such as `kill` or `heal`; or `added`, `retired` or `exit` for a process that came or went. */
+  readonly kind: string
+  /** The nodes, helpers and clients that it names. */
+  readonly nodes: readonly EndpointId[]
+  /** For display only. */
+  readonly text: string
+}
+
 /** A fault or note on the history's clock, for explanations and reports. */
-export interface FaultEvent {
+export interface FaultEvent extends Fault {
   readonly type: 'fault'
   readonly time: number
-  readonly text: string
 }

@@ -1,7 +1,7 @@
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import { EARLIER_RUN_CLIENT, type EarlierWrite } from './earlier-run-writes.ts'
 import { EventColumns } from './event-columns.ts'
-import type { FaultEvent, HistoryEvent, OperationRequest } from './event-types.ts'
+import type { Fault, FaultEvent, HistoryEvent, OperationRequest } from './event-types.ts'
 import { completionEvent, invokeEvent } from './operation-events.ts'
 import { type HistoryOperation, pairOperations } from './operation-pairing.ts'
 import { ProcessNumbering } from './process-numbering.ts'
@@ -130,8 +130,8 @@ export class HistoryRecorder {
     return () => this.#listeners.delete(listener)
   }
 
-  fault(text: string, timeNs = this.#options.nowNs()): void {
-    const fault: FaultEvent = { type: 'fault', time: Math.max(timeNs, this.#watermarkNs), text }
+  fault({ kind, nodes, text }: Fault, timeNs = this.#options.nowNs()): void {
+    const fault: FaultEvent = { type: 'fault', time: Math.max(timeNs, this.#watermarkNs), text, kind, nodes }
     this.#faults.push(fault)
     this.#buffer(fault)
   }

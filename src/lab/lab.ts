@@ -50,6 +50,8 @@ export interface ExecuteOptions {
   readonly author?: CommandAuthor
   /** Whether the command comes from a lab file instead of being typed. Its events carry the flag too. */
   readonly scripted?: boolean
+  /** Identifies this execution in the `late` events that it causes. */
+  readonly commandId?: number
 }
 
 export class Lab {
@@ -151,7 +153,7 @@ export class Lab {
     return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }
   }
 
-  async #execute(command: ParsedCommand, { signal, author = 'person', scripted = false }: ExecuteOptions): Promise<Answer> {
+  async #execute(command: ParsedCommand, { signal, author = 'person', scripted = false, commandId }: ExecuteOptions): Promise<Answer> {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
     const { run } = this
@@ -165,7 +167,7 @@ export class Lab {
     if (key !== null) run.picture.noteAccessedKey(key)
     const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal)
     try {
-      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, author), author)
+      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, author, commandId), author)
       const done = await Promise.race([work, linkedSignal.whenAborted.then(() => interrupted(command))])
       const answer: Answer = { ...done, ms: performance.now() - startedMs }
       line.endNs = run.clock.nowNs()
@@ -185,12 +187,12 @@ export class Lab {
   }
 
   /** Runs a command's effect. Shared by top-level commands and those nested in `at`, `after` or `every`. */
-  async perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor): Promise<CommandOutcome> {
+  async perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor, commandId?: number): Promise<CommandOutcome> {
     const { run } = this
     if (run.failure !== null) return refused(`the lab broke: ${run.failure.message}`)
     if (author === 'person') this.session.noteUsed(typedNameOf(command))
     const faults = run.history.recorder.faults().length
-    const done = await dispatchCommand(this, this.#scope(signal, author), command).catch(outcomeOfError)
+    const done = await dispatchCommand(this, { ...this.#scope(signal, author), commandId }, command).catch(outcomeOfError)
     const change = done.status === 'ok' ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {

@@ -2,7 +2,7 @@
 
 import { parseJsonObject } from '../util/io/json-lines.ts'
 import { fields, list, number, optional, text } from '../util/schema.ts'
-import { isSavedResult } from './recording/saved-result-schema.ts'
+import { isSavedResult, upgradeSuite } from './recording/saved-result-schema.ts'
 import type { RunResult } from './result.ts'
 
 const isRunResult = fields<RunResult>({
@@ -21,7 +21,9 @@ const isRunResult = fields<RunResult>({
 /** Returns null if the text is not a run's `result.json`. */
 export function parseRunResult(source: string): RunResult | null {
   const run = parseJsonObject(source)
-  return isRunResult(run) ? (run as unknown as RunResult) : null
+  if (!isRunResult(run)) return null
+  const result = run as unknown as RunResult
+  return { ...result, suites: result.suites.map(upgradeSuite) }
 }
 
 /** Sorts the suites as a single machine would have run them. The duration is the maximum, because the slices ran in parallel. */

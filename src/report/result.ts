@@ -59,6 +59,8 @@ export interface CaseResult {
   /** The failure reason in one sentence, or null if the block passed. */
   readonly why: string | null
   readonly commands: readonly CommandResult[]
+  /** The index in `commands` of the command that failed the block. Absent if no command did. */
+  readonly failedIndex?: number
   /** The last ten log events before the block ended, plus the last verdict it requested, oldest first. */
   readonly events: readonly LabEvent[]
   readonly stalls: readonly Stall[]

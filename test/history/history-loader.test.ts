@@ -34,7 +34,7 @@ describe('reading', () => {
       ['ok', 5e6],
     ])
     expect(lines).toEqual([1, 5])
-    expect(faults).toEqual([{ type: 'fault', time: 7, text: 'killed n3' }])
+    expect(faults).toEqual([{ type: 'fault', time: 7, text: 'killed n3', kind: 'killed', nodes: ['n3'] }])
   })
 
   test('null as a value is not a missing value of a refused cas', () => {

@@ -27,7 +27,7 @@ describe('order', () => {
     const first = recorder.begin('c1', PUT)
     clock.ms = 20
     first.end(OK)
-    recorder.fault('killed n3', 15 * MS)
+    recorder.fault({ kind: 'kill', nodes: ['n3'], text: 'killed n3' }, 15 * MS)
     clock.ms = 200
     load.push([event('invoke', 'l1', 5), event('ok', 'l1', 10), event('invoke', 'l1', 20), event('ok', 'l1', 30)], 100 * MS)
     expect(lines.map(({ type, time, client }) => `${time / MS} ${type} ${client ?? ''}`)).toEqual([

@@ -61,7 +61,7 @@ export async function dispatchCommand(lab: Lab, scope: CommandScope, command: Pa
     case 'every':
     case 'every-stop':
     case 'await':
-      return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope.author))
+      return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope.author, scope.commandId))
     case 'status':
     case 'nodes':
     case 'links':

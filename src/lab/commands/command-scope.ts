@@ -18,6 +18,8 @@ export interface CommandScope {
   readonly run: Run
   readonly session: Session
   readonly author: CommandAuthor
+  /** The id that the issuer gave the top-level command, if any. Nested commands share it. */
+  readonly commandId?: number | undefined
   /** Aborted by ctrl-C, the time limit, or the end of the lab. */
   readonly signal: AbortSignal
 }

@@ -21,7 +21,8 @@ export async function executeTime(scope: CommandScope, command: TimeCommand, run
       return ok()
     case 'at': {
       const lateMs = (run.clock.nowNs() - session.blockNs) / 1e6 - command.ms
-      if (lateMs > LATE_TOLERANCE_MS) run.events.emit('late', undefined, { command: command.command.text, lateMs })
+      if (lateMs > LATE_TOLERANCE_MS)
+        run.events.emit('late', undefined, { command: command.command.text, commandId: scope.commandId, lateMs })
       // A `reset` cancels the wait, so the command never runs on the new cluster.
       const linkedSignal = new LinkedAbortSignal(signal, run.ending)
       await abortableDelay(Math.max(0, -lateMs), linkedSignal.signal)

@@ -90,6 +90,7 @@ async function readEvents(file: string): Promise<EventLogSummary> {
   let ids: readonly EndpointId[] = []
   const lostDisk = new Set<EndpointId>()
   const changed: Record<string, string> = {}
+  const legacyChanged: Record<string, string> = {}
   let deeds = 1
   const lines = new LineSplitter()
   for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
@@ -99,15 +100,16 @@ async function readEvents(file: string): Promise<EventLogSummary> {
       if (event.type === 'started') started ??= parseStartedEvent(event)
       if (event.type === 'faces' && Array.isArray(event.ids)) ids = event.ids
       if (typeOfNodeEvent(event) === 'lost-disk' && typeof event.node === 'string') lostDisk.add(event.node)
-      if (event.type === 'answer') Object.assign(changed, settingsChangedBy(event))
+      if (event.type === 'setting') changed[String(event.name)] = String(event.value)
+      if (event.type === 'answer') Object.assign(legacyChanged, legacySettingsChangedBy(event))
       if (ACTION_EVENTS.has(event.type)) deeds++
     }
   }
-  return { started, ids, lostDisk, changed, maxIncarnations: deeds }
+  return { started, ids, lostDisk, changed: Object.keys(changed).length > 0 ? changed : legacyChanged, maxIncarnations: deeds }
 }
 
-/** Extracts the settings from the answer event of a successful command such as `set r=1 w=3`. */
-function settingsChangedBy({ command, answer }: LabEvent): Record<string, string> {
+/** Earlier versions wrote no `setting` events, so the changes come from the answer to a command such as `set r=1 w=3`. */
+function legacySettingsChangedBy({ command, answer }: LabEvent): Record<string, string> {
   const done = typeof answer === 'object' && answer !== null && 'status' in answer && answer.status === 'ok'
   if (!done || typeof command !== 'string' || !/^\s*set\s/.test(command)) return {}
   return Object.fromEntries([...command.matchAll(/([a-z][a-z-]*)=(\S+)/g)].map(([, name = '', value = '']) => [name, value]))

@@ -56,7 +56,12 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
   const { mode, nodes, seed } = options
   const shim = startShim({ seed: String(seed), startNs: clock.startNs })
   let open: Cluster | null = null
-  const watch = new HostMonitor(shim, events, () => (open === null ? [] : nodeDrops(open, history.recorder.faults())), reportEveryMs(nodes))
+  const watch = new HostMonitor(
+    shim,
+    events,
+    () => (open === null ? [] : nodeDrops(open, history.recorder.faults(), clock.nowNs())),
+    reportEveryMs(nodes),
+  )
   closers.push(
     () => shim.close(),
     () => watch.close(),

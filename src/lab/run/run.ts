@@ -9,7 +9,7 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import type { HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { ClusterEvent } from '../../cluster/options-and-events.ts'
 import { INSPECT_TIMEOUT_MS } from '../../cluster/read-only-cluster.ts'
-import type { OperationRequest } from '../../history/event-types.ts'
+import type { Fault, OperationRequest } from '../../history/event-types.ts'
 import { RunClock } from '../../history/run-clock.ts'
 import { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Shim } from '../../network/types.ts'
@@ -205,9 +205,9 @@ export class Run {
   }
 
   /** Applies the fault plan to the shim atomically, records the fault, and updates the nodes that each client may contact. */
-  async applyNetwork(text: string): Promise<void> {
+  async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.shim.apply(this.plan.takeUpdates())
-    this.history.recorder.fault(text, atNs)
+    this.history.recorder.fault(fault, atNs)
     await this.#openComponents.clients.reach()
     await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))
     this.health.onFaultsChanged()
@@ -218,13 +218,14 @@ export class Run {
   async set(name: string, value: string): Promise<void> {
     this.cluster.set(name, value)
     this.changed.push({ name, value })
+    this.events.emit('setting', undefined, { name, value })
     await this.#openComponents.clients.set(name, value)
     await this.load.set(name, value)
   }
 
   /** Records that a process, clock or disk fault was injected or undone. */
-  recordFault(text: string): void {
-    this.history.recorder.fault(text)
+  recordFault(fault: Fault): void {
+    this.history.recorder.fault(fault)
     this.#components?.health.onFaultsChanged()
     this.picture.sampleNow()
   }
@@ -315,7 +316,7 @@ export class Run {
     if (event.type === 'stall') this.#components?.health.onNodeStall(event.ms)
     if (event.type !== 'exit') return
     if (this.#components === null && this.options.resumeFrom !== undefined) this.damaged.set(event.node, 'an earlier run left its disk so')
-    this.recordFault(`${event.node} ${event.reason}`)
+    this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
   }
 
   #onHealthEvent(event: HealthEvent): void {

@@ -32,6 +32,7 @@ export class BlockRunner {
   readonly #background = new Set<Promise<void>>()
   /** The baseline at the start of each `todo` block, for its `check` blocks. */
   readonly #marks = new Map<string, CountBaseline>()
+  #commandCount = 0
 
   constructor(options: BlockRunnerOptions) {
     this.#options = options
@@ -88,13 +89,13 @@ export class BlockRunner {
     const linkedSignal = new LinkedAbortSignal(this.#options.signal, block.stopped)
     const { signal } = linkedSignal
     const startedMs = performance.now()
+    const commandId = ++this.#commandCount
     let lateMs = 0
     const unlisten = lab.on('event', (event) => {
-      if (event.type === 'late' && typeof event.lateMs === 'number' && step.command.text.endsWith(String(event.command)))
-        lateMs = event.lateMs
+      if (event.type === 'late' && event.commandId === commandId && typeof event.lateMs === 'number') lateMs = event.lateMs
     })
     try {
-      const answer = await lab.execute(step.command, { signal, scripted: true })
+      const answer = await lab.execute(step.command, { signal, scripted: true, commandId })
       const lines = formatAnswer(answer, innermostCommand(step.command).name)
       const result = block.judge(step, answer, lines, { ms: performance.now() - startedMs, lateMs }, signal.aborted)
       this.#options.onJudged?.(block, result)

@@ -27,6 +27,7 @@ export class BlockState {
   #status: CaseStatus = 'skipped'
   #why: string | null = null
   #commands: CommandResult[] = []
+  #failedCommand: CommandResult | null = null
   #events: readonly LabEvent[] = []
   #startNs: number | null = null
   #endNs: number | null = null
@@ -94,6 +95,7 @@ export class BlockState {
     const result = { line: step.line, command: step.command.text, passed, expected, actual: lines.join('\n'), ...timing }
     this.#commands.push(result)
     if (passed || cut) return result
+    if (!this.wrong) this.#failedCommand = result
     const why = match.ok ? rephraseForDisplay(lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
     // An `unknown` from `expect` or `check` is a verdict, not a failure.
     this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${step.command.text}: ${why}`)
@@ -128,13 +130,15 @@ export class BlockState {
     const blockStalls = this.#startNs === null ? [] : stalls.filter(({ time }) => time >= startNs && time <= endNs + STALL_SLACK_NS)
     const longest = significantStalls(blockStalls).toSorted((a, b) => b.ms - a.ms)[0]
     const stalled = this.wrong && longest !== undefined ? `; ${describeStall(longest)}` : ''
+    const commands = this.#commands.toSorted((a, b) => a.line - b.line)
     return {
       file: this.file,
       line: this.block.line,
       heading: this.block.heading,
       status: this.#status,
       why: this.#why === null ? null : `${this.#why}${stalled}`,
-      commands: [...this.#commands].sort((a, b) => a.line - b.line),
+      commands,
+      ...(this.#failedCommand !== null && { failedIndex: commands.indexOf(this.#failedCommand) }),
       events: this.#events,
       stalls: blockStalls,
       ms: (endNs - startNs) / 1e6,

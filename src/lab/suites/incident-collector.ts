@@ -2,9 +2,11 @@
  * Collects what happens during a suite besides the answers: stalls, node exits, health findings, verdicts and datagrams dropped by the
  * host.
  */
+
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import type { Lab } from '../lab.ts'
+import { withNestedCommands } from '../language/command-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
 
@@ -24,7 +26,9 @@ export class IncidentCollector {
   /** `nowNs` must continue across `reset`, unlike a run's own clock. */
   constructor({ parts }: LabRun, nowNs: () => number) {
     const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
-    this.#amnesiac = steps.some(({ command }) => /\bwipe\b.*\bamnesiac\b/.test(command.text))
+    this.#amnesiac = steps
+      .flatMap(({ command }) => withNestedCommands(command))
+      .some((command) => command.name === 'wipe' && command.amnesiac)
     this.#nowNs = nowNs
   }
 

@@ -117,9 +117,8 @@ export function hostLossLine(losses: readonly HostLoss[]): string | null {
  * Returns the command that failed the block. That need not be the first failed one in the file, which may have run in the background and
  * failed later.
  */
-export function failedCommand({ commands, why }: CaseResult): CommandResult | null {
-  const failed = commands.filter(({ passed }) => !passed)
-  return failed.find(({ command }) => why?.startsWith(`${command}: `)) ?? failed[0] ?? null
+export function failedCommand({ commands, failedIndex }: CaseResult): CommandResult | null {
+  return (failedIndex === undefined ? commands.find(({ passed }) => !passed) : commands[failedIndex]) ?? null
 }
 
 /** Returns the location of the failed command, or else of the block. */

@@ -24,6 +24,7 @@ const block = fields<CaseResult>({
   status: oneOf('passed', 'failed', 'unknown', 'skipped', 'environment'),
   why: nullable(text),
   commands: list(command),
+  failedIndex: optional(number),
   events: list(isObject),
   stalls: list(stall),
   ms: number,
@@ -74,5 +75,14 @@ export const isSavedResult = fields<SavedResult>({
 
 export function parseSavedResult(source: string | null): SavedResult | null {
   const result = source === null ? null : parseJsonObject(source)
-  return isSavedResult(result) ? (result as unknown as SavedResult) : null
+  return isSavedResult(result) ? upgradeSuite(result as unknown as SavedResult) : null
+}
+
+/** Adds `failedIndex` to the blocks of an earlier version, whose `why` begins with the text of the failed command. */
+export function upgradeSuite<Suite extends { readonly cases: readonly CaseResult[] }>(suite: Suite): Suite {
+  const cases = suite.cases.map((result) => {
+    const failedIndex = result.commands.findIndex(({ passed, command }) => !passed && result.why?.startsWith(`${command}: `))
+    return failedIndex < 0 ? result : { ...result, failedIndex: result.failedIndex ?? failedIndex }
+  })
+  return { ...suite, cases }
 }

@@ -6,7 +6,7 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { wrapWords } from '../../util/text-width.ts'
 import type { EditorState } from './line-editor.ts'
-import type { TourProgress } from './tour-tracker.ts'
+import type { TourProgress, TourStep } from './tour-tracker.ts'
 
 const NUMBER_NAMES = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine']
 
@@ -18,6 +18,8 @@ export function bannerLines({ banner, nodes, faultCount }: Scene, columns: numbe
   return wrapWords(`${servers} Try: ${banner.tries.join(' · ')}. New to this? learn`, Math.max(10, columns - 2))
 }
 
+/** The ids of the two steps that write one key on both sides of a partition. */
+const CONFLICTING_WRITES = ['write-first-side', 'write-second-side'] as const
 /** Reads the key that both sides of the partition wrote. */
 const READ_AFTER_HEAL = 'get trip'
 
@@ -27,21 +29,16 @@ const HEAL = 'heal'
 const MIN_NODES_TO_PARTITION = 3
 
 /** All commands that the tour may suggest, except `recover` and `check`. */
-export function tourSteps(scene: Scene): readonly string[] {
-  return [
-    ...(scene.banner?.tries ?? []),
-    PARTITION,
-    HEAL,
-    ...conflictingWriteSteps(scene),
-    ...(scene.banner?.partsApart === true ? [READ_AFTER_HEAL] : []),
-  ]
+export function tourSteps(scene: Scene): readonly TourStep[] {
+  const fixedLines = [...(scene.banner?.tries ?? []), PARTITION, HEAL, ...(scene.banner?.partsApart === true ? [READ_AFTER_HEAL] : [])]
+  return [...fixedLines.map((line) => ({ id: line, line })), ...conflictingWriteSteps(scene)]
 }
 
 /**
  * Suggests conflicting writes on two sides of a partition. They use two clients, because one client would supersede its own write. There
  * are no steps if a third node still connects the two sides.
  */
-function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly string[] {
+function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly TourStep[] {
   if (banner?.partsApart !== true) return []
   const cut = new Set(bent.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))
   const isBlocked = (a: string, b: string): boolean => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`)
@@ -53,7 +50,13 @@ function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly string[
       isBlocked(from, to) &&
       ids.every((id) => id === from || id === to || isBlocked(id, from) || isBlocked(id, to)),
   )
-  return pair === undefined ? [] : [`put trip Rome as=c1 via=${pair.from}`, `put trip Oslo as=c2 via=${pair.to}`, 'heal']
+  if (pair === undefined) return []
+  const [first, second] = CONFLICTING_WRITES
+  return [
+    { id: first, line: `put trip Rome as=c1 via=${pair.from}` },
+    { id: second, line: `put trip Oslo as=c2 via=${pair.to}` },
+    { id: HEAL, line: HEAL },
+  ]
 }
 
 /** Returns the tour's next command, or null: the banner's three, a partition, recovery if needed, and `check` once all is repaired. */
@@ -61,9 +64,9 @@ export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgr
   const { banner, faultCount, faults, observed, predicted } = scene
   if (lesson !== null) return `play ${lesson}`
   if (banner === null || observed === null) return null
-  const conflictStep = conflictingWriteSteps(scene).find((line) => !tried.has(line))
-  if (conflictStep !== undefined) return conflictStep
-  const wroteConflict = [...tried].some((line) => line.startsWith('put trip '))
+  const conflictStep = conflictingWriteSteps(scene).find(({ id }) => !tried.has(id))
+  if (conflictStep !== undefined) return conflictStep.line
+  const wroteConflict = CONFLICTING_WRITES.some((id) => tried.has(id))
   if (faults.length === 0 && wroteConflict && !tried.has(READ_AFTER_HEAL)) return READ_AFTER_HEAL
   const next = banner.tries.find((line) => !tried.has(line))
   const touring = tried.size > 0 || faultCount === 0

@@ -5,9 +5,15 @@ import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.t
 
 type VerdictName = VerdictCoverage['verdict']
 
+export interface TourStep {
+  /** A step whose command never varies uses that command as its id. */
+  readonly id: string
+  readonly line: string
+}
+
 /** The state that determines the next suggestion. */
 export interface TourProgress {
-  /** Suggested commands that the user has submitted. */
+  /** The ids of the steps that the user has submitted. */
   readonly tried: ReadonlySet<string>
   /** Whether any check has run since the last fault. */
   readonly checked: boolean
@@ -36,8 +42,8 @@ export class TourTracker {
     return { tried: this.#tried, checked: this.#checked, verdict: this.#verdict, lesson: this.#lesson }
   }
 
-  onSubmit(line: string, steps: readonly string[]): void {
-    if (steps.includes(line)) this.#tried.add(line)
+  onSubmit(line: string, steps: readonly TourStep[]): void {
+    for (const step of steps) if (step.line === line) this.#tried.add(step.id)
     this.#isFullCheck = line === 'check'
     this.#verdict = null
     this.#lesson = null

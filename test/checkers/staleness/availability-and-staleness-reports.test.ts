@@ -1,14 +1,16 @@
 /** Checks that measure: who was answered, and how fresh the answers were. */
+
 import { describe, expect, test } from 'vitest'
 import { availabilityChecker, availabilityOf, availableChecker, oneSecondIntervals } from '../../../src/checkers/availability.ts'
 import { freshnessBuckets, freshnessSamplesOf, stalenessChecker } from '../../../src/checkers/staleness/staleness-report.ts'
+import { parseFaultEvent } from '../../../src/history/event-parser.ts'
 import type { FaultEvent } from '../../../src/history/event-types.ts'
 import { pairOperations } from '../../../src/history/operation-pairing.ts'
 import { script } from '../history-dsl.ts'
 import { lineageScript } from '../versions/lineage-history-dsl.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
-const CUT: FaultEvent = { type: 'fault', time: 1_000e6, text: 'partition n1 n2 | n3 n4 n5' }
+const CUT: FaultEvent = parseFaultEvent({ text: 'partition n1 n2 | n3 n4 n5' }, 1_000e6)
 
 const SIDES = [
   'c1 put A = c1.1 @ 0-10',

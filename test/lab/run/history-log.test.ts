@@ -9,7 +9,7 @@ test.skipIf(process.platform !== 'linux')('a full disk is told once, a check of 
     onFull: () => {},
     onUnwritable: ({ message }) => told.push(message),
   })
-  const write = (): void => log.recorder.fault('kill n1')
+  const write = (): void => log.recorder.fault({ kind: 'kill', nodes: ['n1'], text: 'kill n1' })
   write()
   await vi.waitFor(() => expect(told).toHaveLength(1), { timeout: 10_000 })
   expect(told[0]).toBe('/dev/full cannot be written: ENOSPC: no space left on device, write')

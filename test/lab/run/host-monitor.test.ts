@@ -1,6 +1,6 @@
 /** DESIGN §5: a checked run with unexplained host loss says so; nodes that slept explain their own. */
 import { afterEach, expect, test, vi } from 'vitest'
-import { HostMonitor, type NodeDrops, nodeDrops } from '../../../src/lab/run/host/host-monitor.ts'
+import { HostMonitor, type NodeDrops, nodeDrops, recentlyPausedNodes } from '../../../src/lab/run/host/host-monitor.ts'
 import { Run } from '../../../src/lab/run/run.ts'
 import { IncidentCollector } from '../../../src/lab/suites/incident-collector.ts'
 import type { ShimReport } from '../../../src/network/types.ts'
@@ -64,7 +64,7 @@ test('on a real cluster: who slept is known, and what was lost is added up', asy
     witness.subscribe(lab)
     await must(lab, 'expect healthy within 20s', 'sleep n2', 'wake n2')
     const { cluster, history, events } = lab.run
-    const slept = nodeDrops(cluster, history.recorder.faults()).map((each) => [each.id, each.slept])
+    const slept = nodeDrops(cluster, history.recorder.faults(), 0).map((each) => [each.id, each.slept])
     expect(slept).toEqual([
       ['n1', false],
       ['n2', true],
@@ -85,4 +85,13 @@ test('the result of a suite has what the last look at the machine found', async 
   look.mockRestore()
   expect(ran.suite().hostLoss).toContainEqual({ where: 'shim', datagrams: 4 })
   expect(exitOfSuite(ran.suite())).toBe(0)
+})
+
+test.each(['wake', 'restart', 'recover'])('a pause stops explaining drops some time after %s', (kind) => {
+  const sleep = { type: 'fault', time: 0, text: '', kind: 'sleep', nodes: ['n2'] } as const
+  const end = { ...sleep, time: 100e9, kind, nodes: kind === 'recover' ? [] : ['n2'] }
+  expect([...recentlyPausedNodes([sleep], 99e9)]).toEqual(['n2'])
+  expect([...recentlyPausedNodes([sleep, end], 101e9)]).toEqual(['n2'])
+  expect([...recentlyPausedNodes([sleep, end], 200e9)]).toEqual([])
+  expect([...recentlyPausedNodes([sleep, end, { ...sleep, time: 101e9 }], 200e9)]).toEqual(['n2'])
 })

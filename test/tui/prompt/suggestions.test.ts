@@ -72,7 +72,7 @@ describe('the next step', () => {
     for (let scene = apart; steps.length < 5; ) {
       const step = nextTourStep(scene, { ...fresh, tried })
       steps.push(step)
-      if (step !== null && tourSteps(scene).includes(step)) tried.add(step)
+      for (const { id, line } of tourSteps(scene)) if (line === step) tried.add(id)
       if (step === 'heal') scene = { ...apart, bent: [], faults: [], predicted: { ...predicted, state: 'unhealthy' } }
     }
     expect(steps).toEqual(['put trip Rome as=c1 via=n1', 'put trip Oslo as=c2 via=n3', 'heal', 'get trip', 'check'])

@@ -28,10 +28,10 @@ describe('how far somebody is', () => {
 
   it('a lesson is offered right after learn, and only then', async () => {
     const tour = new TourTracker(async () => 'log/life-of-an-entry')
-    tour.onSubmit('learn', ['put city Oslo'])
+    tour.onSubmit('learn', [{ id: 'put city Oslo', line: 'put city Oslo' }])
     await settled()
     expect(tour.progress.lesson).toBe('log/life-of-an-entry')
-    tour.onSubmit('put city Oslo', ['put city Oslo'])
+    tour.onSubmit('put city Oslo', [{ id: 'put city Oslo', line: 'put city Oslo' }])
     expect(tour.progress).toMatchObject({ lesson: null, tried: new Set(['put city Oslo']) })
   })
 

@@ -6,6 +6,7 @@ import { classifyFaultChange } from '../../../lab/commands/faults/fault-classifi
 import type { Lab } from '../../../lab/lab.ts'
 import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
 import { innermostCommand, writesData } from '../../../lab/language/command-classification.ts'
+import { bindsLeader, withNestedCommands } from '../../../lab/language/command-queries.ts'
 import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import type { VariableValue } from '../../../lab/session.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
@@ -30,8 +31,6 @@ const STATE_CHANGING_COMMANDS: ReadonlySet<string> = new Set([
   'mode-cluster',
   'let',
 ])
-/** Matches commands that schedule actions for later. */
-const DEFERRED_COMMAND = /\b(?:after|every|chaos start)\b/
 /** Limit on the commands recorded per todo for a retry. */
 const MAX_TYPED_COMMANDS = 1000
 
@@ -52,13 +51,14 @@ interface PendingCommand {
 interface TypedCommand {
   readonly text: string
   readonly sinceNs: number
+  readonly isMeta: boolean
   endNs: number
   /** Null until the command is answered. */
   ok: boolean | null
 }
 
-/** Matches commands that control the session and do not affect the cluster. */
-const META_COMMAND = /^(?:help|learn|play|quit|run|save)\b/
+/** Commands that control the session and do not affect the cluster. */
+const META_COMMANDS: ReadonlySet<string> = new Set(['help', 'learn', 'play', 'quit', 'run', 'save'])
 /** Pauses below `least` are typing time and are dropped. Pauses above `most` are reading time and are capped. */
 const PAUSE_MS = { least: 500, most: 3_000 }
 
@@ -114,7 +114,7 @@ export class StudentChangeTracker {
    * typed.
    */
   linesIn(at: number): readonly string[] | null {
-    const typed = (this.#typed.get(at) ?? []).filter(({ text }) => !META_COMMAND.test(text))
+    const typed = (this.#typed.get(at) ?? []).filter(({ isMeta }) => !isMeta)
     const lines = typed.flatMap(({ text, sinceNs, ok }, i) => {
       const pauseMs = (sinceNs - (typed[i - 1]?.endNs ?? sinceNs)) / 1e6
       const waitMs = Math.min(PAUSE_MS.most, Math.round(pauseMs / 100) * 100)
@@ -134,14 +134,16 @@ export class StudentChangeTracker {
       this.#pending = this.#pending.filter((one) => one !== ended)
       return
     }
-    if (scripted === true) this.#recordStarts(text)
-    else this.#recordTyped(text, time)
-    const inner = parseInnermost(lab, text)
-    if (inner === null || !changesState(inner)) return
+    const parsed = parseCommand(lab, text)
+    const nested = parsed === null ? [] : withNestedCommands(parsed)
+    if (scripted === true) for (const start of nested.filter(startsGenerator)) this.#starts[start.name] = start.text
+    else this.#recordTyped(text, time, parsed !== null && META_COMMANDS.has(parsed.name))
+    if (parsed === null) return
+    const inner = innermostCommand(parsed)
+    if (!changesState(inner)) return
     this.#takeSnapshot(lab)
-    if (scripted === true && inner.name === 'let' && text.endsWith(` ${leaderLabelsOf(lab.run.mode).lead}`))
-      this.#namedLeader = this.#lastSnapshot?.leader ?? null
-    this.#hasDeferredCommands ||= scripted === true && DEFERRED_COMMAND.test(text)
+    if (scripted === true && bindsLeader(inner, leaderLabelsOf(lab.run.mode).lead)) this.#namedLeader = this.#lastSnapshot?.leader ?? null
+    this.#hasDeferredCommands ||= scripted === true && nested.some(defersActions)
     this.#pending = [...this.#pending, { text, sinceNs: time, scripted: scripted === true }]
     if (scripted !== true) this.#studentChangedState = true
   }
@@ -175,16 +177,9 @@ export class StudentChangeTracker {
     while (!isRecovered() && run.clock.nowNs() < endNs && !stopped.aborted) await abortableDelay(50, stopped)
   }
 
-  #recordStarts(text: string): void {
-    for (const name of ['chaos', 'load'] as const) {
-      const started = new RegExp(`\\b${name} start\\b.*`).exec(text)
-      if (started !== null) this.#starts[name] = started[0]
-    }
-  }
-
-  #recordTyped(text: string, sinceNs: number): void {
+  #recordTyped(text: string, sinceNs: number, isMeta: boolean): void {
     const typed = this.#todo === null ? undefined : this.#typed.get(this.#todo)
-    if (typed !== undefined && typed.length < MAX_TYPED_COMMANDS) typed.push({ text, sinceNs, endNs: sinceNs, ok: null })
+    if (typed !== undefined && typed.length < MAX_TYPED_COMMANDS) typed.push({ text, sinceNs, isMeta, endNs: sinceNs, ok: null })
   }
 
   /**
@@ -232,9 +227,17 @@ function withResumedNodes(was: FaultState, now: FaultState): FaultState {
 }
 
 /** Returns null if the line does not parse. The lab itself reports that error to the user. */
-function parseInnermost({ language: { mode, modes } }: Lab, text: string): ParsedCommand | null {
+function parseCommand({ language: { mode, modes } }: Lab, text: string): ParsedCommand | null {
   const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
-  return parsed.ok ? innermostCommand(parsed.command) : null
+  return parsed.ok ? parsed.command : null
+}
+
+function startsGenerator(command: ParsedCommand): command is Extract<ParsedCommand, { name: 'chaos' | 'load' }> {
+  return (command.name === 'chaos' || command.name === 'load') && command.change.kind === 'start'
+}
+
+function defersActions(command: ParsedCommand): boolean {
+  return command.name === 'after' || command.name === 'every' || (command.name === 'chaos' && command.change.kind === 'start')
 }
 
 function changesState(command: ParsedCommand): boolean {
@@ -242,6 +245,6 @@ function changesState(command: ParsedCommand): boolean {
 }
 
 export function isWriteCommand(lab: Lab, text: string): boolean {
-  const command = parseInnermost(lab, text)
-  return command !== null && writesData(command)
+  const command = parseCommand(lab, text)
+  return command !== null && writesData(innermostCommand(command))
 }

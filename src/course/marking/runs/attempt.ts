@@ -104,12 +104,9 @@ function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: 
 /** A failure before the first todo is the fault of the answer key or the host. A suite's cases correspond to the run's blocks, in order. */
 function failureBeforeFirstTodo({ cases }: SuiteResult, { parts }: LabRun): string | null {
   const blocks = parts.filter((part) => part.kind === 'lab')
-  const failed = cases
-    .slice(
-      0,
-      blocks.findIndex(({ role }) => role.kind === 'todo'),
-    )
-    .find(({ status }) => status !== 'passed')
+  const firstExercise = blocks.findIndex(({ role }) => role.kind === 'todo' || role.kind === 'check')
+  // A mode may have no todo of its own.
+  const failed = (firstExercise < 0 ? cases : cases.slice(0, firstExercise)).find(({ status }) => status !== 'passed')
   return failed === undefined ? null : `the lab failed before the first todo: ${failureSummary(failed)}`
 }
 

@@ -1,6 +1,7 @@
 /** Extracts a student's todo blocks into a runnable lab, and gives a reason for each block that is rejected. */
 
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
+import { namesNode } from '../../../lab/language/command-queries.ts'
 import { inspectionCommands } from '../../../lab/language/commands/inspection-syntax.ts'
 import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
 import { describeLabProblem, type LabBlock, type ParsedLab } from '../../../lab/language/lab-file/lab-file-types.ts'
@@ -167,7 +168,7 @@ function policyFor({ source: { lab } }: AnswerKey, name: string): CommandPolicy 
 
 function namesServers(lab: ParsedLab | null): boolean {
   const steps = lab === null ? [] : blocksOf(lab).flatMap(({ role, steps }) => (role.kind === 'todo' ? steps : []))
-  return steps.some(({ command }) => /\bn\d+\b/.test(command.text))
+  return steps.some(({ command }) => namesNode(command))
 }
 
 function blocksOf({ runs }: ParsedLab): LabBlock[] {

@@ -6,6 +6,7 @@ import type { DisturbanceCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-scope.ts'
+import { faultRecord } from './fault-classification.ts'
 
 type ClockCommand = Extract<DisturbanceCommand, { name: 'clock' }>
 type DiskCommand = Extract<DisturbanceCommand, { name: 'disk' }>
@@ -20,7 +21,7 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
     const layered = (): ClockFault => ({ ...current, skewMs: layerChaosValue(run, `clock ${id}`, current.skewMs, wanted.skewMs) })
     run.cluster.setClock([id], scope.author === 'chaos' ? layered() : wanted)
   }
-  run.recordFault(`clock ${names} ${command.change.kind}`)
+  run.recordFault(faultRecord('clock', ids, `${names} ${command.change.kind}`))
   if (command.change.kind === 'ok')
     return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'true again'}`)
   rememberLastTargets(scope, ids)
@@ -58,7 +59,7 @@ export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCo
   if (diskless !== undefined) throw new Refusal(`${diskless} has no disk: it stores nothing`)
   if (change.kind === 'flip') await run.turns.runExclusive(ids, () => flipLogBit(run, ids))
   else for (const id of ids) applyDiskChange(scope, id, change)
-  run.recordFault(`disk ${names} ${change.kind}`)
+  run.recordFault(faultRecord('disk', ids, `${names} ${change.kind}`))
   if (change.kind !== 'ok') rememberLastTargets(scope, ids)
   switch (change.kind) {
     case 'ok':

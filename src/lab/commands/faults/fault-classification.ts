@@ -1,5 +1,5 @@
 /** Classifies commands as injecting or undoing a fault, for `expect faults` and the event stream. */
-import type { FaultEvent } from '../../../history/event-types.ts'
+import type { Fault, FaultEvent } from '../../../history/event-types.ts'
 import type { CommandBody, LinkImpairmentChange, ParsedCommand } from '../../language/command-ast.ts'
 
 export type FaultChange = 'fault' | 'undone'
@@ -36,10 +36,15 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
 export function resolvedFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
   // For these commands the history omits the amount, so use the typed text.
   if (command.name === 'clock' || command.name === 'disk' || command.name === 'link') return command.text
-  return recorded.findLast(({ text }) => text.startsWith(command.name))?.text ?? command.text
+  return recorded.findLast(({ kind }) => kind === command.name)?.text ?? command.text
 }
 
 /** An all-zero impairment such as `loss=0% delay=0ms` undoes an earlier `link`. */
 function clearsImpairment(impairment: LinkImpairmentChange): boolean {
   return Object.values(impairment).every((amount) => amount === 0 || amount === 'uniform')
+}
+
+/** Builds the history's record of a fault command. `args` is the text after the command's name. */
+export function faultRecord(kind: CommandBody['name'], nodes: Fault['nodes'] = [], args = nodes.join(' ')): Fault {
+  return { kind, nodes, text: args === '' ? kind : `${kind} ${args}` }
 }

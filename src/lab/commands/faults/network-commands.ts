@@ -3,43 +3,45 @@
  * atomically.
  */
 
+import type { Fault } from '../../../history/event-types.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-scope.ts'
+import { faultRecord } from './fault-classification.ts'
 
 export async function executeNetwork(scope: CommandScope, command: NetworkCommand): Promise<CommandOutcome> {
   const { run } = scope
   switch (command.name) {
     case 'partition': {
-      const text = await partition(scope, command.shape)
-      await run.applyNetwork(text)
-      return ok(`${text}; undo: heal`)
+      const fault = await partition(scope, command.shape)
+      await run.applyNetwork(fault)
+      return ok(`${fault.text}; undo: heal`)
     }
     case 'isolate': {
       const { ids } = await resolveNodes(scope, command.nodes)
       for (const id of ids) await ensureClient(scope, id)
       run.plan.isolate(ids, scope.author)
       rememberLastTargets(scope, ids)
-      await run.applyNetwork(`isolate ${ids.join(' ')}`)
+      await run.applyNetwork(faultRecord('isolate', ids))
       return ok(`isolated ${ids.join(' ')}; undo: heal`)
     }
     case 'cut': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
       run.plan.cut(as, bs, command.link.oneWay, scope.author)
-      await run.applyNetwork(`cut ${text}`)
+      await run.applyNetwork(faultRecord('cut', [...as, ...bs], text))
       return ok(`cut ${text}; undo: heal`)
     }
     case 'hold': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
       run.plan.hold(as, bs, command.link.oneWay)
-      await run.applyNetwork(`hold ${text}`)
+      await run.applyNetwork(faultRecord('hold', [...as, ...bs], text))
       return ok(`holding ${text}; undo: release`)
     }
     case 'release': {
       // Release first: applying a plan that ends the hold would deliver the held datagrams without counting them.
       const { passed = 0, ...dropped } = await run.shim.release()
       run.plan.clearHolds()
-      await run.applyNetwork('release')
+      await run.applyNetwork(faultRecord('release'))
       const lost = Object.entries(dropped).map(([why, count]) => `; dropped ${count} (${why})`)
       return ok(`delivered ${passed} held datagrams${lost.join('')}`)
     }
@@ -54,35 +56,35 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
 async function heal({ run, author }: CommandScope): Promise<CommandOutcome> {
   if (author === 'chaos') run.plan.healOwnedBy('chaos')
   else run.plan.heal()
-  await run.applyNetwork('heal')
+  await run.applyNetwork(faultRecord('heal'))
   if (author === 'chaos') return ok('its own cuts are mended')
   const left = run.plan.describe()
   return ok(left.length === 0 ? 'all links open' : `no cuts; still in force: ${left.join('; ')}`)
 }
 
-async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { name: 'partition' }>['shape']): Promise<string> {
+async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { name: 'partition' }>['shape']): Promise<Fault> {
   const { run } = scope
   if (shape.kind === 'named') {
     run.plan.partitionAs(shape.topology, run.cluster.ids)
-    return `partition ${shape.topology}`
+    return faultRecord('partition', [], shape.topology)
   }
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
   run.plan.partition(groups)
   rememberLastTargets(scope, groups[0] ?? [])
-  return `partition ${groups.map((group) => group.join(' ')).join(' | ')}`
+  return faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
 }
 
 async function link(scope: CommandScope, change: Extract<NetworkCommand, { name: 'link' }>['change']): Promise<CommandOutcome> {
   const { run } = scope
   if (change.kind === 'clear') {
     run.plan.clearLinks()
-    await run.applyNetwork('link clear')
+    await run.applyNetwork(faultRecord('link', [], 'clear'))
     return ok('all links straight')
   }
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
   run.plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
-  await run.applyNetwork(`link ${text}`)
+  await run.applyNetwork(faultRecord('link', [...as, ...bs], text))
   return ok(`bent ${text}; undo: link clear`)
 }
 

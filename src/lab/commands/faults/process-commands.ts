@@ -8,7 +8,7 @@ import type { ProcessCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { abortableDelay, type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-scope.ts'
-import { classifyFaultChange } from './fault-classification.ts'
+import { classifyFaultChange, faultRecord } from './fault-classification.ts'
 
 type State = NodeView['state']
 
@@ -35,7 +35,7 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   const who = targets.map((id) => describeNode(scope, id)).join(' ')
   const lossText = await apply(run, command, targets)
   // Record the fault only after it has taken effect, so that its event never precedes it.
-  run.recordFault(`${command.name} ${names}`)
+  run.recordFault(faultRecord(command.name, targets))
   if (classifyFaultChange(command) === 'fault') rememberLastTargets(scope, targets)
   if (command.name === 'sleep' && command.forMs !== null) void wakeLater(run, targets, command.forMs)
   const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
@@ -154,7 +154,7 @@ async function wakeIfUnchanged(run: Run, asleep: ReadonlyMap<EndpointId, string 
   if (ids.length === 0 || run.ending.aborted) return
   try {
     await run.cluster.wake(ids)
-    run.recordFault(`wake ${ids.join(' ')}`)
+    run.recordFault(faultRecord('wake', ids))
     run.events.emit('undone', `${ids.join(' ')} woke`)
   } catch (error) {
     run.events.emit('note', `could not wake ${ids.join(' ')}: ${String(error)}`)

@@ -8,6 +8,7 @@ import { describeClockFaults, describeDiskFaults } from '../../run/active-faults
 import type { Run } from '../../run/run.ts'
 import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
 import { abortableDelay, type CommandScope } from '../command-scope.ts'
+import { faultRecord } from './fault-classification.ts'
 
 const RECOVER_TIMEOUT_MS = 20_000
 /** A halting node exits within this time, even on a busy host. */
@@ -133,7 +134,7 @@ async function undoFaults(run: Run, { disks }: ActiveFaults): Promise<void> {
   run.plan.heal()
   run.plan.clearLinks()
   run.plan.clearHolds()
-  await run.applyNetwork('recover')
+  await run.applyNetwork(faultRecord('recover'))
   // A node may be halting on a disk error right now. After this query it is either running on a sound disk or dead.
   await Promise.all(disks.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
 }
@@ -141,6 +142,6 @@ async function undoFaults(run: Run, { disks }: ActiveFaults): Promise<void> {
 /** Returns the error of each node that could not restart, for example because its disk is corrupt. */
 async function restartAll(run: Run, dead: readonly EndpointId[]): Promise<readonly string[]> {
   const starts = await Promise.allSettled(dead.map((id) => run.cluster.restart([id])))
-  run.recordFault('recover')
+  run.recordFault(faultRecord('recover'))
   return starts.flatMap((start) => (start.status === 'rejected' ? [outcomeOfError(start.reason).text ?? ''] : []))
 }

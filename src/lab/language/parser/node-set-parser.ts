@@ -8,6 +8,7 @@ import { parseCount } from '../../../util/units.ts'
 import type { SetExpr, SetItem } from '../command-ast.ts'
 import { type LanguageContext, type ModeSyntax, otherModeHelperHint, otherModeHint } from '../language-context.ts'
 import { rejectForeignRoleName, roleNamesInOtherMode, setRoleOf } from '../role-names.ts'
+import { MAX_NODES } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { ExpressionLexer } from './expression-lexer.ts'
 import { reject, rejectDefinitely, rejectUnavailable } from './parse-errors.ts'
@@ -84,9 +85,6 @@ export function exampleNodeSet({ leaderLabels: roleNames, homes }: ModeSyntax): 
   if (roleNames !== undefined) return roleNames.lead
   return homes === undefined ? 'random' : 'home(city,1)'
 }
-
-/** A sanity limit on counts in set expressions. */
-const MAX_SET_COUNT = 99
 
 export interface SetRules {
   readonly context: LanguageContext
@@ -204,7 +202,7 @@ function countArgument(expression: ExpressionLexer, word: string): number | null
   if (!expression.take('(')) return null
   const token = expression.next()
   const count = parseCount(token.text)
-  if (count === null || count < 1 || count > MAX_SET_COUNT) reject(`${word}(N) takes a number from 1, not "${token.text}"`, token.column)
+  if (count === null || count < 1 || count > MAX_NODES) reject(`${word}(N) takes a number from 1, not "${token.text}"`, token.column)
   expression.need(')', `after ${word}(${count}`)
   return count
 }
@@ -228,7 +226,7 @@ function parseReplicaSet(
     expression.need(',', 'home takes a key and a place, home(K, 1)')
     const token = expression.next()
     place = parseCount(token.text) ?? 0
-    if (place < 1 || place > MAX_SET_COUNT) reject(`the place is a number from 1, not "${token.text}"`, token.column)
+    if (place < 1 || place > MAX_NODES) reject(`the place is a number from 1, not "${token.text}"`, token.column)
   }
   expression.need(')', `after ${word}(…`)
   return word === 'home' ? { kind: word, key: normalizeKey(key.text), place } : { kind: word, key: normalizeKey(key.text) }

@@ -9,13 +9,16 @@ import { formatStall, wasContinuedWithin } from './stall-detector.ts'
 const POLL_MS = 1_000
 /** Shorter delays are normal scheduling jitter. */
 const STALL_MS = 50
+/** A node reads its drop counter with every tenth status report, which in the largest cluster is every 13 s. */
+const DROP_REPORT_DELAY_NS = 20e9
+const PAUSE_ENDING_KINDS: readonly string[] = ['wake', 'kill', 'restart', 'powercut', 'wipe', 'retired']
 
 /** Kernel drops at the socket of one node incarnation. */
 export interface NodeDrops {
   readonly id: EndpointId
   readonly pid: number
   readonly kernelDrops: number
-  /** Whether the node was paused in this run, in which case drops at its full socket are expected. */
+  /** Whether the node is or recently was paused, in which case drops at its full socket are expected. */
   readonly slept: boolean
 }
 
@@ -76,9 +79,25 @@ export class HostMonitor {
   }
 }
 
-/** Returns the drop counts of live and paused nodes. `faults` identifies the nodes that were ever paused. */
-export function nodeDrops(cluster: Pick<Cluster, 'pids' | 'hostStatus'>, faults: readonly FaultEvent[]): readonly NodeDrops[] {
-  const pausedNodes = new Set(faults.flatMap(({ text }) => (text.startsWith('sleep ') ? text.split(' ').slice(1) : [])))
+/** Returns the nodes that are paused, or whose pause ended so recently that its drops may not be reported yet. */
+export function recentlyPausedNodes(faults: readonly FaultEvent[], nowNs: number): ReadonlySet<EndpointId> {
+  const paused = new Set<EndpointId>()
+  for (const { kind, nodes, time } of faults) {
+    if (kind === 'sleep') for (const id of nodes) paused.add(id)
+    else if (nowNs - time < DROP_REPORT_DELAY_NS) continue
+    else if (kind === 'recover') paused.clear()
+    else if (PAUSE_ENDING_KINDS.includes(kind)) for (const id of nodes) paused.delete(id)
+  }
+  return paused
+}
+
+/** Returns the drop counts of live and paused nodes. */
+export function nodeDrops(
+  cluster: Pick<Cluster, 'pids' | 'hostStatus'>,
+  faults: readonly FaultEvent[],
+  nowNs: number,
+): readonly NodeDrops[] {
+  const pausedNodes = recentlyPausedNodes(faults, nowNs)
   return [...cluster.pids()].flatMap(([id, pid]) => {
     const host = cluster.hostStatus(id)
     return host === null ? [] : [{ id, pid, kernelDrops: host.kernelDrops, slept: pausedNodes.has(id) }]

@@ -16,7 +16,7 @@ export async function addNode(run: Run, id: EndpointId): Promise<void> {
     if (!wasInPlan) run.plan.removeEndpoint(id)
     throw error
   }
-  await run.applyNetwork(`${id} came`)
+  await run.applyNetwork({ kind: 'added', nodes: [id], text: `${id} came` })
 }
 
 /** Kills a node and removes it, with every fault that names it. Rejects if `Cluster.retire` does. */
@@ -25,5 +25,5 @@ export async function retireNode(run: Run, id: EndpointId): Promise<void> {
   run.plan.removeEndpoint(id)
   run.last = run.last.filter((other) => other !== id)
   run.damaged.delete(id)
-  await run.applyNetwork(`${id} is gone`)
+  await run.applyNetwork({ kind: 'retired', nodes: [id], text: `${id} is gone` })
 }
