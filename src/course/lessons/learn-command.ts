@@ -2,7 +2,7 @@
 import { modes } from '../../modes/registry.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { findCourseTerm, NO_LESSON } from '../glossary/course-terms.ts'
-import { allDefinitions } from '../glossary/screen-terms.ts'
+import { allDefinitions } from '../../lab/language/screen-terms.ts'
 import { type LessonInfo, lessonLines, lessonList, nextLesson, playLine, themesOf, weekOrThemeLines } from './catalogue.ts'
 import { progressFolder, readProgress } from './progress-store.ts'
 

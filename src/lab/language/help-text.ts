@@ -1,7 +1,7 @@
 /** Generates the text of `help TOPIC` from the command table and the glossary, in lines of about 100 columns at most. */
 
 import { COURSE_TERMS, type CourseTerm, findCourseTerm, NO_LESSON } from '../../course/glossary/course-terms.ts'
-import { definitionsInModes, findScreenTerms, glossaryOf } from '../../course/glossary/screen-terms.ts'
+import { definitionsInModes, findScreenTerms, glossaryOf } from './screen-terms.ts'
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
 import { commandsOf, hasCommand } from './commands/command-table.ts'
