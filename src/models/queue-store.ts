@@ -3,6 +3,7 @@
  * worker has not completed it by then.
  */
 import { AssertionFailed } from '../protocol/assert.ts'
+import { plural } from '../util/plural.ts'
 import { SortedMap } from '../util/sorted-map.ts'
 import { formatDuration } from '../util/units.ts'
 import { JobQueue, type QueuedJob } from './job-queue.ts'
@@ -105,7 +106,7 @@ function describeQueue(queue: JobQueue, atMs: number): StoreResponse {
     if (lines.length < MAX_LISTED_JOBS) lines.push(describeJob(job, atMs))
   }
   const more = queue.length - lines.length
-  const head = `${queue.length} ${queue.length === 1 ? 'job' : 'jobs'}, ${waiting} free to take`
+  const head = `${plural(queue.length, 'job')}, ${waiting} free to take`
   const value = [head, ...lines, ...(more > 0 ? [`and ${more} more`] : [])].join('\n')
   return { status: 'ok', value, facts: { atMs, jobs: queue.length, free: waiting } }
 }

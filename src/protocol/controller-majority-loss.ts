@@ -5,8 +5,6 @@ import type { DeadEnd, NodeView } from './mode.ts'
 /** Extra status reported by a controller replica that lost its disk and has not been readmitted. */
 export interface WipedControllerStatus {
   readonly council: readonly EndpointId[]
-  /** Whether the replicas bootstrap again once all of them have lost their disks (rebootstrap.ts). */
-  readonly beginsAnew: boolean
 }
 
 export function controllerDeadEnd(helpers: readonly NodeView[]): DeadEnd | null {
@@ -15,10 +13,9 @@ export function controllerDeadEnd(helpers: readonly NodeView[]): DeadEnd | null 
   if (wipedStatus === undefined) return null
   const ids = lost.map(({ id }) => id)
   const intact = wipedStatus.council.filter((id) => !ids.includes(id))
-  if (2 * intact.length > wipedStatus.council.length || (wipedStatus.beginsAnew && intact.length === 0)) return null
-  const remedy = wipedStatus.beginsAnew
-    ? `they start afresh from what the servers know after wipe ${intact.join(' ')}, then recover`
-    : 'only reset helps'
+  // The replicas bootstrap again by themselves once all of them have lost their disks.
+  if (2 * intact.length > wipedStatus.council.length || intact.length === 0) return null
+  const remedy = `they start afresh from what the servers know after wipe ${intact.join(' ')}, then recover`
   return {
     code: 'lost',
     why: `${ids.join(' ')} lost the disk and cannot vote, so ${wipedStatus.council.join(' ')} have no majority: ${remedy}`,

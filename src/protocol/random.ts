@@ -2,6 +2,7 @@
  * The seeded random number generator (sfc32), identical on every host. Each endpoint gets its own stream (`seededRandom('7/n3/2')`), so
  * that one node's draws never shift another's.
  */
+import { fnv1a } from '../util/fnv1a.ts'
 export interface Random {
   /** A float in [0, 1). */
   next(): number
@@ -61,8 +62,7 @@ export function seededRandom(seed: string | number): Random {
 
 /** FNV-1a with a final avalanche step, so that similar seeds such as `n1` and `n2` diverge. */
 function hash(text: string, start: number): number {
-  let h = start | 0
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193)
+  let h = fnv1a(start | 0, text)
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35)
   return (h ^ (h >>> 16)) | 0

@@ -1,23 +1,8 @@
 /** Known-bad variants of Dynamo. Each breaks one rule on purpose, to show that a checker or an invariant detects it. */
 import type { BugSpec } from '../../protocol/mode.ts'
+import { type BugName, parseBugName } from '../shared/bug-names.ts'
 
-export type DynamoBug =
-  | 'none'
-  | 'no-incarnation'
-  | 'same-node-replicas'
-  | 'hide-hints'
-  | 'forget-hints'
-  | 'no-grace'
-  | 'equal-dominates'
-  | 'prune-own-dot'
-  | 'delete-first'
-  | 'old-confirmation'
-  | 'silence-removes'
-  | 'count-at-once'
-  | 'trust-one-map'
-  | 'compact-too-early'
-
-export const bugs: readonly (BugSpec & { readonly name: Exclude<DynamoBug, 'none'> })[] = [
+export const bugs = [
   {
     name: 'no-incarnation',
     breaks: 'a node that lost its data goes on under its old name, so its new events look like old ones',
@@ -83,4 +68,8 @@ export const bugs: readonly (BugSpec & { readonly name: Exclude<DynamoBug, 'none
     breaks: 'old records go before what replaces them is on the disk',
     caughtBy: 'nothing needed is dropped',
   },
-]
+] as const satisfies readonly BugSpec[]
+
+export type DynamoBug = BugName<typeof bugs>
+
+export const parseDynamoBug = (name: string): DynamoBug => parseBugName('dynamo', bugs, name)

@@ -2,8 +2,8 @@
 
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
-import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
-import { messageOf } from '../../util/error-message.ts'
+import type { NodeMachineOptions } from '../../protocol/mode.ts'
+import { LiveOptions } from '../shared/settings-reader.ts'
 import { serveReplica } from './coordinator/replica-handlers.ts'
 import { serveClientRequests } from './coordinator/request-dispatcher.ts'
 import { defaultComponents } from './core/default-components.ts'
@@ -11,6 +11,7 @@ import type { ComponentFactories, NodeComponent } from './core/node-component.ts
 import type { DynamoRecord, MessageBody } from './core/node-context.ts'
 import { NodeKernel } from './core/node-kernel.ts'
 import { LocalFailureDetector } from './membership/failure-detector.ts'
+import type { DynamoOptions } from './settings.ts'
 import { parseDynamoOptions, settings, validateDynamoSettings } from './settings.ts'
 import type { RecordSubject } from './storage/live-records.ts'
 import { LogCompactor } from './storage/log-compactor.ts'
@@ -30,12 +31,12 @@ export class DynamoNode implements Machine {
   readonly #detector: LocalFailureDetector
   readonly #components: readonly NodeComponent[]
   readonly #compactor: LogCompactor
-  #settings: Settings
+  readonly #liveOptions: LiveOptions<DynamoOptions>
   #started = false
 
   /** Throws RangeError for invalid settings or an unknown bug name. */
   constructor(options: NodeMachineOptions, factories: ComponentFactories = defaultComponents) {
-    this.#settings = options.settings
+    this.#liveOptions = new LiveOptions(settings, parseDynamoOptions, options.settings)
     const kernel = new NodeKernel(options, createVersioning)
     this.#kernel = kernel
     const membership = factories.membership(kernel, options.members)
@@ -129,24 +130,11 @@ export class DynamoNode implements Machine {
       return
     }
     const { name, value } = control
-    const refuseSetting = (why: string): void => kernel.emit('setting-refused', { name, why })
-    if (settings.find((spec) => spec.name === name)?.live !== true) {
-      refuseSetting('not a live setting')
-      return
-    }
-    const changed = { ...this.#settings, [name]: value }
-    try {
-      const options = parseDynamoOptions(changed)
-      const why = validateDynamoSettings(changed, Math.max(options.n, kernel.membership.ring.members.length))
-      if (why !== null) {
-        refuseSetting(why)
-        return
-      }
-      kernel.options = options
-      this.#settings = changed
-    } catch (error) {
-      refuseSetting(messageOf(error))
-    }
+    const why = this.#liveOptions.set(name, value, (changed, { n }) =>
+      validateDynamoSettings(changed, Math.max(n, kernel.membership.ring.members.length)),
+    )
+    if (why === null) kernel.options = this.#liveOptions.now
+    else kernel.emit('setting-refused', { name, why })
   }
 }
 

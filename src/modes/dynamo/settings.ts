@@ -2,13 +2,8 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { fixedRpcSetting } from '../../protocol/rpc-semantics.ts'
-import {
-  parseChoiceSetting,
-  parseCountSetting,
-  parseDurationSetting,
-  parseSizeSetting,
-  parseSwitchSetting,
-} from '../../protocol/setting-parsers.ts'
+import { parseDurationSetting } from '../../protocol/setting-parsers.ts'
+import { settingsReader } from '../shared/settings-reader.ts'
 
 export const settings: readonly SettingSpec[] = [
   { name: 'n', kind: 'count', defaultValue: '3', live: false, fixedOnResume: true, help: 'N: how many nodes keep each key' },
@@ -208,24 +203,21 @@ export interface DynamoOptions {
 
 /** Parses the settings, with defaults for missing ones. Throws a RangeError that names an invalid setting. */
 export function parseDynamoOptions(given: Settings): DynamoOptions {
-  const text = (name: string): string => given[name] ?? settings.find((spec) => spec.name === name)?.defaultValue ?? ''
-  const count = (name: string): number => parseCountSetting(name, text(name))
-  const duration = (name: string): number => parseDurationSetting(name, text(name))
-  const onOff = (name: string): boolean => parseSwitchSetting(name, text(name))
+  const { text, count, duration, size, onOff, choice } = settingsReader(settings, given)
   return {
     n: count('n'),
     r: count('r'),
     w: count('w'),
-    quorum: parseChoiceSetting('quorum', text('quorum'), ['sloppy', 'strict']),
-    strategy: Number(parseChoiceSetting('strategy', text('strategy'), ['1', '2', '3'])) as 1 | 2 | 3,
+    quorum: choice('quorum', ['sloppy', 'strict']),
+    strategy: Number(choice('strategy', ['1', '2', '3'])) as 1 | 2 | 3,
     partitions: count('partitions'),
     tokens: count('tokens'),
     racks: parseRacks(text('racks')),
-    versions: parseChoiceSetting('versions', text('versions'), ['dotted', 'classic', 'merged', 'lww']),
+    versions: choice('versions', ['dotted', 'classic', 'merged', 'lww']),
     clockCap: count('clock-cap'),
     siblingWarn: count('sibling-warn'),
     siblingLimit: count('sibling-limit'),
-    readRepair: parseChoiceSetting('read-repair', text('read-repair'), ['async', 'blocking', 'off']),
+    readRepair: choice('read-repair', ['async', 'blocking', 'off']),
     hintedHandoff: onOff('hinted-handoff'),
     hintWindowUs: duration('hint-window'),
     hintScanUs: duration('hint-scan'),
@@ -235,14 +227,14 @@ export function parseDynamoOptions(given: Settings): DynamoOptions {
     gossipUs: duration('gossip'),
     seeds: text('seeds') === 'all' ? null : text('seeds') === 'none' ? [] : text('seeds').split(','),
     founders: text('founders') === 'together' ? null : parseGroups(text('founders')),
-    detector: parseChoiceSetting('detector', text('detector'), ['local', 'swim']),
+    detector: choice('detector', ['local', 'swim']),
     detectorUs: duration('detector-timeout'),
     forwardUs: duration('forward-timeout'),
-    coordination: parseChoiceSetting('coordination', text('coordination'), ['client', 'server']),
+    coordination: choice('coordination', ['client', 'server']),
     mapPollUs: duration('map-poll'),
-    durability: parseChoiceSetting('durability', text('durability'), ['all', 'one', 'buffered']),
+    durability: choice('durability', ['all', 'one', 'buffered']),
     flushUs: duration('flush-every'),
-    cleanBytes: parseSizeSetting('clean-at', text('clean-at')),
+    cleanBytes: size('clean-at'),
     graceUs: duration('grace'),
     admission: onOff('admission'),
     foregroundUs: duration('foreground-target'),

@@ -1,11 +1,10 @@
 /** Known-bad variants of jobs mode: each leaves out one rule, and one check must catch it. */
 
 import type { BugSpec } from '../../protocol/mode.ts'
-import { type MapReduceBug as TaskBug, bugs as taskBugs } from './mapreduce/bugs.ts'
+import { type BugName, parseBugName } from '../shared/bug-names.ts'
+import { bugs as taskBugs } from './mapreduce/bugs.ts'
 
-export type JobsBug = 'none' | 'count-leaks' | 'retry-all' | 'no-bound' | 'forget-repeats' | 'answer-early' | 'sure-of-silence' | TaskBug
-
-export const bugs: readonly BugSpec[] = [
+export const bugs = [
   {
     name: 'count-leaks',
     breaks: 'a job whose server fell silent counts as open for ever, so the balancer avoids that server',
@@ -33,10 +32,8 @@ export const bugs: readonly BugSpec[] = [
     caughtBy: 'the simulator: a job that was refused for certain is done',
   },
   ...taskBugs,
-]
+] as const satisfies readonly BugSpec[]
 
-/** Throws RangeError for an unknown variant name. */
-export function parseJobsBug(name: string): JobsBug {
-  if (name === 'none' || bugs.some((bug) => bug.name === name)) return name as JobsBug
-  throw new RangeError(`bug=${name}: there is no such variant of jobs mode`)
-}
+export type JobsBug = BugName<typeof bugs>
+
+export const parseJobsBug = (name: string): JobsBug => parseBugName('jobs', bugs, name)

@@ -1,5 +1,6 @@
 /** The `settled` check on a live cluster: once the load has stopped, no server has a job and no balancer counts one as open. */
 import type { ClusterInspector, LiveCheckSpec } from '../../protocol/mode.ts'
+import { plural } from '../../util/plural.ts'
 import { balancerIds } from './balancer/balancer-ids.ts'
 import { parseJobsOptions } from './settings.ts'
 import { asBalancerStatus, asJobServerStatus, totalOpenJobs } from './view.ts'
@@ -22,19 +23,15 @@ async function checkSettled(port: ClusterInspector): ReturnType<LiveCheckSpec['e
     const server = asJobServerStatus(status)
     if (server === null) return { holds: false, why: `${id} does not answer, so its jobs cannot be counted` }
     const jobs = server.waiting + server.running
-    if (jobs > 0) return { holds: false, why: `${id} still has ${formatJobCount(jobs)}` }
+    if (jobs > 0) return { holds: false, why: `${id} still has ${plural(jobs, 'job')}` }
   }
   for (const id of balancerIds(port.settings)) {
     const balancer = asBalancerStatus(await port.inspect(id, { what: 'status' }))
     if (balancer === null) return { holds: false, why: `${id} does not answer, so its jobs cannot be counted` }
     const [server, open] = Object.entries(balancer.open).find(([, count]) => count !== 0) ?? []
-    if (server !== undefined) return { holds: false, why: `${id} counts ${formatJobCount(open ?? 0)} as open at ${server}, which has none` }
+    if (server !== undefined) return { holds: false, why: `${id} counts ${plural(open ?? 0, 'job')} as open at ${server}, which has none` }
     if (balancer.jobs !== 0 || totalOpenJobs(balancer) !== 0)
-      return { holds: false, why: `${id} still has ${formatJobCount(balancer.jobs)}` }
+      return { holds: false, why: `${id} still has ${plural(balancer.jobs, 'job')}` }
   }
   return { holds: true, why: 'no job waits or runs, and the balancers count none' }
-}
-
-function formatJobCount(jobs: number): string {
-  return jobs === 1 ? '1 job' : `${jobs} jobs`
 }

@@ -93,7 +93,7 @@ export const jobs: Mode = {
     const helpers = coordinatorIds(parseJobsOptions(options.settings).coordinator)
     return helpers.length === 1
       ? new SingleController(createController, false)
-      : new ReplicatedController({ ...options, helpers }, createController, true)
+      : new ReplicatedController({ ...options, helpers }, createController)
   },
   validateSettings: validateJobsSettings,
   predictHealth: predictJobsHealth,

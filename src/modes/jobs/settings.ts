@@ -1,14 +1,15 @@
 /** The settings of jobs mode and their parsed form. Times are in microseconds. */
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { fixedRpcSetting } from '../../protocol/rpc-semantics.ts'
-import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../../protocol/setting-parsers.ts'
+import { parseCountSetting, parseDurationSetting } from '../../protocol/setting-parsers.ts'
+import { LiveOptions, settingsReader } from '../shared/settings-reader.ts'
 
 export const POLICIES = ['round-robin', 'random', 'weighted', 'least', 'two-choices', 'ewma', 'pull'] as const
 export type PolicyName = (typeof POLICIES)[number]
 const ORDERS = ['blocks', 'smooth'] as const
 const COUNTS = ['own', 'told'] as const
 const COORDINATORS = ['one', 'raft'] as const
-export const MAX_BALANCERS = 8
+const MAX_BALANCERS = 8
 const MAX_WEIGHT = 100
 
 export const settings: readonly SettingSpec[] = [
@@ -156,26 +157,26 @@ export interface JobsOptions {
 
 /** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
 export function parseJobsOptions(given: Settings): JobsOptions {
-  const text = (name: string): string => given[name] ?? settings.find((spec) => spec.name === name)?.defaultValue ?? ''
+  const { text, count, duration, onOff, choice } = settingsReader(settings, given)
   const list = (name: string): readonly string[] => text(name).split(',')
   return {
-    policy: parseChoiceSetting('policy', text('policy'), POLICIES),
+    policy: choice('policy', POLICIES),
     weights: list('weights').map((item) => parseCountSetting('weights', item)),
-    order: parseChoiceSetting('order', text('order'), ORDERS),
+    order: choice('order', ORDERS),
     workUs: list('work').map((item) => parseDurationSetting('work', item)),
-    vary: parseSwitchSetting('vary', text('vary')),
-    slots: parseCountSetting('slots', text('slots')),
-    queue: parseCountSetting('queue', text('queue'), 0),
-    balancers: parseCountSetting('balancers', text('balancers')),
-    dispatchUs: text('dispatch') === 'off' ? 0 : parseDurationSetting('dispatch', text('dispatch')),
-    counts: parseChoiceSetting('counts', text('counts'), COUNTS),
-    toldEveryUs: parseDurationSetting('told-every', text('told-every')),
-    tries: parseCountSetting('tries', text('tries')),
-    silenceUs: parseDurationSetting('silence', text('silence')),
+    vary: onOff('vary'),
+    slots: count('slots'),
+    queue: count('queue', 0),
+    balancers: count('balancers'),
+    dispatchUs: text('dispatch') === 'off' ? 0 : duration('dispatch'),
+    counts: choice('counts', COUNTS),
+    toldEveryUs: duration('told-every'),
+    tries: count('tries'),
+    silenceUs: duration('silence'),
     broken: text('broken') === 'none' ? [] : list('broken'),
-    countsFailures: parseChoiceSetting('failures', text('failures'), ['ignore', 'count']) === 'count',
-    coordinator: parseChoiceSetting('coordinator', text('coordinator'), COORDINATORS),
-    backups: parseSwitchSetting('backups', text('backups')),
+    countsFailures: choice('failures', ['ignore', 'count']) === 'count',
+    coordinator: choice('coordinator', COORDINATORS),
+    backups: onOff('backups'),
   }
 }
 
@@ -190,23 +191,8 @@ export function valueForServer<T>(values: readonly T[], index: number): T {
   return values[Math.min(index, values.length - 1)] as T
 }
 
-/** A machine's current settings, which `set` may change at run time. A value that does not parse is ignored. */
-export class LiveJobsOptions {
-  #settings: Settings
-  now: JobsOptions
-
+export class LiveJobsOptions extends LiveOptions<JobsOptions> {
   constructor(given: Settings) {
-    this.#settings = given
-    this.now = parseJobsOptions(given)
-  }
-
-  set(name: string, value: string): void {
-    const next = { ...this.#settings, [name]: value }
-    try {
-      this.now = parseJobsOptions(next)
-    } catch {
-      return
-    }
-    this.#settings = next
+    super(settings, parseJobsOptions, given)
   }
 }

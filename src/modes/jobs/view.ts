@@ -4,13 +4,10 @@ import type { NodeStatusRow } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterSummary, HealthConcern, NodeView, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
+import { MAX_STATUS_AGE_MS, UNKNOWN } from '../shared/status-view.ts'
 import type { BalancerStatus } from './balancer/load-balancer.ts'
 import { coordinatorStatusRow } from './mapreduce/view.ts'
 import type { JobServerStatus } from './node.ts'
-
-/** A status older than this is left out of the summary. */
-const MAX_STATUS_AGE_MS = 1_500
-const UNKNOWN = '–'
 
 export function asJobServerStatus(status: unknown): JobServerStatus | null {
   return typeof status === 'object' && status !== null && 'role' in status && status.role === 'server' ? (status as JobServerStatus) : null

@@ -1,24 +1,8 @@
 /** Known-bad variants of primary mode: each leaves out one rule, and one check must catch it. */
 import type { BugSpec } from '../../protocol/mode.ts'
+import { type BugName, parseBugName } from '../shared/bug-names.ts'
 
-export type PrimaryBug =
-  | 'none'
-  | 'accept-old-epoch'
-  | 'whole-too-early'
-  | 'state-twice'
-  | 'old-copy'
-  | 'lease-from-reply'
-  | 'ack-by-position'
-  | 'local-reads'
-  | 'forget-map'
-  | 'reply-before-sync'
-  | 'no-sessions'
-  | 'apply-out-of-order'
-  | 'not-a-function'
-  | 'forget-position'
-  | 'position-across-epochs'
-
-export const bugs: readonly BugSpec[] = [
+export const bugs = [
   {
     name: 'accept-old-epoch',
     breaks: 'a backup takes entries from a primary of an earlier epoch',
@@ -81,10 +65,8 @@ export const bugs: readonly BugSpec[] = [
     breaks: 'reads=position: a server compares the number of an entry, and not the epoch in which it was written',
     caughtBy: 'sessions',
   },
-]
+] as const satisfies readonly BugSpec[]
 
-/** Throws RangeError for an unknown variant name. */
-export function parsePrimaryBug(name: string): PrimaryBug {
-  if (name === 'none' || bugs.some((bug) => bug.name === name)) return name as PrimaryBug
-  throw new RangeError(`bug=${name}: there is no such variant of primary mode`)
-}
+export type PrimaryBug = BugName<typeof bugs>
+
+export const parsePrimaryBug = (name: string): PrimaryBug => parseBugName('primary', bugs, name)

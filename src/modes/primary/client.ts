@@ -3,13 +3,14 @@
  * `reads` setting allows it.
  */
 import type { EndpointId, OperationResult, Output, StepInput } from '../../protocol/machine.ts'
-import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
+import type { ClientMachineOptions } from '../../protocol/mode.ts'
 import type { ClientProfile } from '../shared/client/client-profile.ts'
 import { LeaderClient } from '../shared/client/leader-client.ts'
 import { type NodeReply, parseNodeReply, type SeenPosition } from '../shared/client/messages.ts'
 import type { PendingOperation } from '../shared/client/pending-operation.ts'
+import { LiveOptions } from '../shared/settings-reader.ts'
 import { monitorIds } from './failover/monitor-ids.ts'
-import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
+import { type PrimaryOptions, parsePrimaryOptions, settings } from './settings.ts'
 
 export const PRIMARY_ADMIN_OPERATIONS = ['promote'] as const
 
@@ -22,8 +23,7 @@ const LABELS: ClientProfile['phrases'] = {
 }
 
 export class PrimaryClient extends LeaderClient {
-  #settings: Settings
-  #options: PrimaryOptions
+  readonly #options: LiveOptions<PrimaryOptions>
   readonly #monitors: readonly EndpointId[]
   #lastWriteUs = Number.NEGATIVE_INFINITY
   /** The highest log position that this client has observed, for `reads=position`. */
@@ -34,18 +34,17 @@ export class PrimaryClient extends LeaderClient {
   #promoteId: number | null = null
 
   constructor(options: ClientMachineOptions) {
-    const parsed = parsePrimaryOptions(options.settings)
+    const liveOptions = new LiveOptions(settings, parsePrimaryOptions, options.settings)
     // Retry well before a failover would end: that takes a whole lease, and waiting so long after every lost message would stall for
     // seconds.
-    const retryIntervalUs = parsed.silenceUs / 2
+    const retryIntervalUs = liveOptions.now.silenceUs / 2
     super(options, {
       mode: 'primary',
       failoverUs: [retryIntervalUs, retryIntervalUs],
       membershipOperations: PRIMARY_ADMIN_OPERATIONS,
       phrases: LABELS,
     })
-    this.#settings = options.settings
-    this.#options = parsed
+    this.#options = liveOptions
     this.#monitors = monitorIds(options.settings)
   }
 
@@ -70,8 +69,7 @@ export class PrimaryClient extends LeaderClient {
   }
 
   protected override onSettingChanged(name: string, value: string): void {
-    this.#settings = { ...this.#settings, [name]: value }
-    this.#options = parsePrimaryOptions(this.#settings)
+    this.#options.set(name, value)
   }
 
   protected override targetOf(job: PendingOperation): EndpointId | null {
@@ -89,20 +87,20 @@ export class PrimaryClient extends LeaderClient {
   }
 
   #canReadFromReplicas(): boolean {
-    const { reads, ownWritesUs } = this.#options
+    const { reads, ownWritesUs } = this.#options.now
     if (reads === 'own-writes') return this.nowUs - this.#lastWriteUs >= ownWritesUs
     return reads !== 'primary'
   }
 
   #pickReadServer(job: PendingOperation): EndpointId | null {
-    if (this.#options.reads !== 'sticky') return this.router.randomMember()
+    if (this.#options.now.reads !== 'sticky') return this.router.randomMember()
     const isSilent = job.timeouts > 0 || (this.#stickyServer !== null && !this.router.canReach(this.#stickyServer))
     if (this.#stickyServer === null || isSilent) this.#stickyServer = this.router.randomMember()
     return this.#stickyServer
   }
 
   protected override readExtras(): { readonly seen?: SeenPosition } {
-    return this.#options.reads === 'position' ? { seen: this.#seenPosition } : {}
+    return this.#options.now.reads === 'position' ? { seen: this.#seenPosition } : {}
   }
 
   /** Positions compare by epoch first, because entries that a later epoch lacks are lost for good. */

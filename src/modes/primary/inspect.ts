@@ -3,6 +3,7 @@ import { unreachable } from '../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
 import { utf8Length } from '../../protocol/size-limits.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../shared/replication/hash-chain.ts'
+import { truncate, truncateForReply } from '../shared/truncation.ts'
 import type { RoleMap } from './role-map.ts'
 import type { ServerState } from './server-state.ts'
 import { canServe } from './serving/lease.ts'
@@ -166,12 +167,4 @@ function describeEntry({ index, epoch, command }: PrimaryLogEntry, committed: bo
 function formatValue(value: string | readonly [string | null, string | null] | null): string | null {
   if (value === null || typeof value === 'string') return value === null ? null : truncate(value, MAX_VALUE_CHARACTERS)
   return value.map((side) => truncate(side ?? 'none', MAX_VALUE_CHARACTERS)).join(' → ')
-}
-
-function truncateForReply(value: string | null): string | null {
-  return value === null || utf8Length(value) <= 60_000 ? value : truncate(value, 15_000)
-}
-
-function truncate(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }

@@ -70,7 +70,7 @@ export const primary: Mode = {
     const createController: ControllerLogicFactory = (keeper) => new FailoverController(options, keeper)
     return options.helpers.length === 1
       ? new SingleController(createController, options.bug === 'forget-map')
-      : new ReplicatedController(options, createController, true)
+      : new ReplicatedController(options, createController)
   },
   validateSettings: validatePrimarySettings,
   predictHealth: predictPrimaryHealth,

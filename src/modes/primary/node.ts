@@ -3,9 +3,9 @@
 import { assert, unreachable } from '../../protocol/assert.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
-import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
+import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import { reached } from '../../protocol/situations.ts'
-import { messageOf } from '../../util/error-message.ts'
+import { LiveOptions } from '../shared/settings-reader.ts'
 import { monitorIds } from './failover/monitor-ids.ts'
 import { inspect } from './inspect.ts'
 import { type PrimaryPeerMessage, parsePrimaryMessage } from './messages.ts'
@@ -16,6 +16,7 @@ import { ServerState } from './server-state.ts'
 import { redirectRefusedClients, releaseReplies, semiDeadlineUs } from './serving/client-replies.ts'
 import { handleOpen, handleRead, handleWrite } from './serving/client-requests.ts'
 import { expireLease, renewLease } from './serving/lease.ts'
+import type { PrimaryOptions } from './settings.ts'
 import { parsePrimaryOptions, settings } from './settings.ts'
 import { situations } from './situations.ts'
 import { recoverFromWal } from './storage/recovery.ts'
@@ -24,12 +25,12 @@ import { advanceSnapshotWrite, compactAfterSnapshot, handleSnapshotAck, handleSn
 export class PrimaryNode implements Machine {
   readonly #state: ServerState
   readonly #monitors: readonly EndpointId[]
-  #settings: Settings
+  readonly #liveOptions: LiveOptions<PrimaryOptions>
 
   /** Throws RangeError for settings that do not parse and for an unknown bug. */
   constructor(options: NodeMachineOptions) {
     this.#state = new ServerState(options)
-    this.#settings = options.settings
+    this.#liveOptions = new LiveOptions(settings, parsePrimaryOptions, options.settings)
     this.#monitors = monitorIds(options.settings)
   }
 
@@ -180,17 +181,9 @@ export class PrimaryNode implements Machine {
       state.drop('control-not-for-a-server')
       return
     }
-    if (settings.find(({ name }) => name === control.name)?.live !== true) {
-      state.emit('setting-refused', { name: control.name, why: 'not a live setting' })
-      return
-    }
-    const changed = { ...this.#settings, [control.name]: control.value }
-    try {
-      state.options = parsePrimaryOptions(changed)
-      this.#settings = changed
-    } catch (error) {
-      state.emit('setting-refused', { name: control.name, why: messageOf(error) })
-    }
+    const why = this.#liveOptions.set(control.name, control.value)
+    state.options = this.#liveOptions.now
+    if (why !== null) state.emit('setting-refused', { name: control.name, why })
   }
 
   #deadlineUs(): number {

@@ -42,7 +42,7 @@ function stepDown(state: ServerState): void {
 }
 
 /** Creates or updates the primary's state after a new role map, if the map names this server as the primary. */
-export function updatePrimaryState(state: ServerState): void {
+function updatePrimaryState(state: ServerState): void {
   const { map, log, id } = state
   if (map.primary !== id || map.life !== state.incarnation || state.lost) return
   const primaryState = state.primaryState ?? new PrimaryState()

@@ -1,7 +1,7 @@
 /** The settings of primary mode and their parsed form. Times are in microseconds. */
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { rpcSetting } from '../../protocol/rpc-semantics.ts'
-import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../../protocol/setting-parsers.ts'
+import { settingsReader } from '../shared/settings-reader.ts'
 
 const REPLICATION_MODES = ['sync', 'semi', 'async'] as const
 const LEASE_CHECKS = ['both', 'request', 'timer'] as const
@@ -131,22 +131,22 @@ export interface PrimaryOptions {
 
 /** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
 export function parsePrimaryOptions(given: Settings): PrimaryOptions {
-  const text = (name: string): string => given[name] ?? settings.find((spec) => spec.name === name)?.defaultValue ?? ''
+  const { text, count, duration, onOff, choice } = settingsReader(settings, given)
   return {
-    replication: parseChoiceSetting('replication', text('replication'), REPLICATION_MODES),
-    semiWaitUs: parseDurationSetting('semi-wait', text('semi-wait')),
-    leaseUs: text('lease') === 'off' ? Number.POSITIVE_INFINITY : parseDurationSetting('lease', text('lease')),
-    leaseCheck: parseChoiceSetting('lease-check', text('lease-check'), LEASE_CHECKS),
-    fencing: parseSwitchSetting('fencing', text('fencing')),
-    failover: parseChoiceSetting('failover', text('failover'), ['auto', 'manual']),
-    controller: parseChoiceSetting('controller', text('controller'), ['one', 'raft']),
-    silenceUs: parseDurationSetting('silence', text('silence')),
-    pingUs: parseDurationSetting('ping', text('ping')),
-    replicas: parseCountSetting('replicas', text('replicas'), 0),
-    reads: parseChoiceSetting('reads', text('reads'), READ_POLICIES),
-    ownWritesUs: parseDurationSetting('own-writes-for', text('own-writes-for')),
-    sessions: parseCountSetting('sessions', text('sessions')),
-    keepTail: parseCountSetting('keep-tail', text('keep-tail')),
+    replication: choice('replication', REPLICATION_MODES),
+    semiWaitUs: duration('semi-wait'),
+    leaseUs: text('lease') === 'off' ? Number.POSITIVE_INFINITY : duration('lease'),
+    leaseCheck: choice('lease-check', LEASE_CHECKS),
+    fencing: onOff('fencing'),
+    failover: choice('failover', ['auto', 'manual']),
+    controller: choice('controller', ['one', 'raft']),
+    silenceUs: duration('silence'),
+    pingUs: duration('ping'),
+    replicas: count('replicas', 0),
+    reads: choice('reads', READ_POLICIES),
+    ownWritesUs: duration('own-writes-for'),
+    sessions: count('sessions'),
+    keepTail: count('keep-tail'),
   }
 }
 

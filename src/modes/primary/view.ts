@@ -2,25 +2,18 @@
 
 import type { LogStrip, NodeStatusRow, RoleClass } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ClusterSummary, DeadEnd, FaultView, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
-import type { MonitorStatus } from './failover/failover-controller.ts'
+import { formatEntryCount, nodeSubjectBuilder, statusWith, UNKNOWN, withFreshStatus } from '../shared/status-view.ts'
+import type { MonitorStatus } from './failover/monitor-status.ts'
 import type { PrimaryNodeStatus, PrimaryRole } from './inspect.ts'
 import { parsePrimaryOptions } from './settings.ts'
 
-/** A status older than this is ignored. */
-const MAX_STATUS_AGE_MS = 1_500
-const UNKNOWN = '–'
-
 export type PrimaryNodeView = NodeView & { readonly status: PrimaryNodeStatus }
 
-export function asPrimaryNodeStatus(status: unknown): PrimaryNodeStatus | null {
-  return typeof status === 'object' && status !== null && 'role' in status && 'settled' in status ? (status as PrimaryNodeStatus) : null
-}
+export const asPrimaryNodeStatus = statusWith<PrimaryNodeStatus>('role', 'settled')
 
-export function asMonitorStatus(status: unknown): MonitorStatus | null {
-  return typeof status === 'object' && status !== null && 'role' in status && 'waitsFor' in status ? (status as MonitorStatus) : null
-}
+export const asMonitorStatus = statusWith<MonitorStatus>('role', 'waitsFor')
 
 /**
  * Returns the active monitor's report of a state that only an operator can resolve. Its advice is withheld until it knows of every lost
@@ -33,10 +26,7 @@ export function deadEnd({ members, isUp: up }: Pick<FaultView, 'members' | 'isUp
 }
 
 export function nodesWithFreshStatus(nodes: readonly NodeView[]): readonly PrimaryNodeView[] {
-  return nodes.flatMap((node) => {
-    const status = asPrimaryNodeStatus(node.status)
-    return status !== null && node.state === 'live' && node.statusAgeMs <= MAX_STATUS_AGE_MS ? [{ ...node, status }] : []
-  })
+  return withFreshStatus(nodes, asPrimaryNodeStatus)
 }
 
 function primaries(nodes: readonly NodeView[]): readonly PrimaryNodeView[] {
@@ -54,25 +44,7 @@ function highestEpoch(nodes: readonly NodeView[]): number | null {
   return epochs.length === 0 ? null : Math.max(...epochs)
 }
 
-function nodeSubject(
-  name: string,
-  help: string,
-  read: (status: PrimaryNodeStatus, nodes: readonly NodeView[]) => string | number | null,
-  more: Pick<SubjectSpec, 'hiddenInTable'> = {},
-): SubjectSpec {
-  return {
-    ...more,
-    name,
-    args: 'node',
-    help,
-    read: (nodes, id) => {
-      const node = nodes.find((candidate) => candidate.id === id)
-      // The last status of a paused server is out of date.
-      const status = node?.state === 'live' ? asPrimaryNodeStatus(node.status) : null
-      return status === null ? null : read(status, nodes)
-    },
-  }
-}
+const nodeSubject = nodeSubjectBuilder(asPrimaryNodeStatus)
 
 /** Number of the primary's entries that a server lacks; null if there is no primary. */
 function lagOf({ last }: PrimaryNodeStatus, nodes: readonly NodeView[]): number | null {
@@ -106,7 +78,7 @@ export const subjects: readonly SubjectSpec[] = [
   },
   nodeSubject('epoch-known', 'the newest epoch that it knows', ({ epoch }) => epoch, { hiddenInTable: true }),
   nodeSubject('last', 'the last entry of its log', ({ last }) => last),
-  nodeSubject('lag', 'how many entries of the primary it lacks', lagOf),
+  nodeSubject('lag', 'how many entries of the primary it lacks', (status, _id, nodes) => lagOf(status, nodes)),
   nodeSubject('lease', 'how long the primary may serve still, in milliseconds', ({ leaseMs }) => leaseMs),
   nodeSubject('discarded', 'entries that it had to give up, since the new primary does not have them', ({ discarded }) => discarded, {
     hiddenInTable: true,
@@ -193,10 +165,8 @@ function stripOf({ tail, last }: PrimaryNodeStatus, nodes: readonly NodeView[]):
   return { from: last - shown + 1, runs: tail, last, commit: Math.min(last, settled) }
 }
 
-type PrimaryEvent = { readonly type: string; readonly [field: string]: unknown }
-
 /** The text for each event type; null hides the event. */
-const EVENT_TEXTS: Readonly<Record<string, (node: EndpointId, event: PrimaryEvent) => string | null>> = {
+const EVENT_TEXTS: Readonly<Record<string, (node: EndpointId, event: MachineEvent) => string | null>> = {
   'became-primary': (node, { epoch }) => `${node} is the primary, epoch ${epoch}`,
   'was-replaced': (node, { epoch }) => `${node} knows that it is no longer the primary, epoch ${epoch}`,
   'takes-away': (node, { primary, epoch }) => `${node} removes ${primary} as the primary, epoch ${epoch}`,
@@ -211,15 +181,11 @@ const EVENT_TEXTS: Readonly<Record<string, (node: EndpointId, event: PrimaryEven
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }
 
-function formatEntryCount(count: unknown): string {
-  return count === 1 ? '1 entry' : `${count} entries`
-}
-
 function formatAcknowledged(answered: unknown): string {
   if (answered === 0) return ''
   return `; clients had been told that ${answered === 1 ? '1 of them is' : `${answered} of them are`} done`
 }
 
-export function describePrimaryEvent(node: EndpointId, event: PrimaryEvent): string | null {
+export function describePrimaryEvent(node: EndpointId, event: MachineEvent): string | null {
   return EVENT_TEXTS[event.type]?.(node, event) ?? null
 }

@@ -1,51 +1,8 @@
 /** Raft's known-bad variants. Each breaks one rule on purpose, to show that a checker or an invariant catches it. */
 import type { BugSpec } from '../../protocol/mode.ts'
+import { type BugName, parseBugName } from '../shared/bug-names.ts'
 
-export type RaftBug =
-  | 'none'
-  | 'double-vote'
-  | 'commit-old-term'
-  | 'reply-before-sync'
-  | 'no-sessions'
-  | 'volatile-answers'
-  | 'expire-early'
-  | 'local-reads'
-  | 'forget-vote'
-  | 'truncate-always'
-  | 'commit-minority'
-  | 'ack-last'
-  | 'any-life'
-  | 'forget-refusals'
-  | 'no-agreement'
-  | 'commit-unproven'
-  | 'join-old-round'
-  | 'never-step-down'
-  | 'lease-from-answer'
-  | 'lease-by-timer'
-  | 'no-lease-margin'
-  | 'forget-promise'
-  | 'forget-sessions'
-  | 'mix-snapshots'
-  | 'ack-snapshot-early'
-  | 'install-old-snapshot'
-  | 'keep-foreign-tail'
-  | 'drop-log-early'
-  | 'drop-vote'
-  | 'forget-members'
-  | 'lease-after-transfer'
-  | 'token-goes-back'
-  | 'no-fence'
-  | 'lost-job'
-  | 'own-clock'
-  | 'old-voters-count'
-  | 'learners-count'
-  | 'new-majority-only'
-  | 'members-at-commit'
-  | 'overlapping-changes'
-  | 'one-step-change'
-  | 'trust-wiped'
-
-export const bugs: readonly (BugSpec & { readonly name: Exclude<RaftBug, 'none'> })[] = [
+export const bugs = [
   {
     name: 'double-vote',
     breaks: 'a node votes again in a term in which it has voted (§5.2)',
@@ -252,12 +209,8 @@ export const bugs: readonly (BugSpec & { readonly name: Exclude<RaftBug, 'none'>
     breaks: 'a node that lost its disk votes and counts at once',
     caughtBy: 'quorum durability of commit; two leaders in one term',
   },
-]
+] as const satisfies readonly BugSpec[]
 
-/** Throws RangeError for an unknown variant. */
-export function parseRaftBug(name: string): RaftBug {
-  if (name === 'none') return 'none'
-  const spec = bugs.find((bug) => bug.name === name)
-  if (spec === undefined) throw new RangeError(`no bug ${name} in raft`)
-  return spec.name
-}
+export type RaftBug = BugName<typeof bugs>
+
+export const parseRaftBug = (name: string): RaftBug => parseBugName('raft', bugs, name)

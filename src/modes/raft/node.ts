@@ -3,9 +3,9 @@
 import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
-import type { NodeMachineOptions, Settings } from '../../protocol/mode.ts'
+import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import { reached } from '../../protocol/situations.ts'
-import { messageOf } from '../../util/error-message.ts'
+import { LiveOptions } from '../shared/settings-reader.ts'
 import { campaign, countOwnVote, requestVotes } from './election/election.ts'
 import { advanceTransfer } from './election/leadership-transfer.ts'
 import { becomeFollower, canCampaign, checkQuorumDeadlineUs, resetElectionTimer } from './election/role-transitions.ts'
@@ -24,6 +24,7 @@ import {
 import { notifyRefusedClients } from './replication/client-refusals.ts'
 import { applyCommitted } from './replication/client-writes.ts'
 import { advanceCommit, replicate, sendHeartbeats } from './replication/log-replication.ts'
+import type { RaftOptions } from './settings.ts'
 import { parseRaftOptions, settings } from './settings.ts'
 import { situations } from './situations.ts'
 import { compactIfDurable } from './snapshot/snapshot-activation.ts'
@@ -39,12 +40,12 @@ const COMMIT_EVENT_INTERVAL_US = 50_000
 
 export class RaftNode implements Machine {
   private readonly raft: RaftState
-  private currentSettings: Settings
+  private readonly liveOptions: LiveOptions<RaftOptions>
 
   /** Throws RangeError for settings that do not parse and for an unknown bug. */
   constructor(options: NodeMachineOptions, makeOwner: ShardOwnerFactory | null = null) {
     this.raft = new RaftState(options, makeOwner)
-    this.currentSettings = options.settings
+    this.liveOptions = new LiveOptions(settings, parseRaftOptions, options.settings)
   }
 
   step({ nowUs, inputs }: StepInput): Output {
@@ -187,19 +188,10 @@ export class RaftNode implements Machine {
       return
     }
     const { raft } = this
-    const spec = settings.find((item) => item.name === control.name)
-    if (spec?.live !== true) {
-      raft.emit('setting-refused', { name: control.name, why: 'not a live setting' })
-      return
-    }
-    const changed = { ...this.currentSettings, [control.name]: control.value }
-    try {
-      raft.options = parseRaftOptions(changed)
-      this.currentSettings = changed
-      this.clampElectionDeadline()
-    } catch (error) {
-      raft.emit('setting-refused', { name: control.name, why: messageOf(error) })
-    }
+    const why = this.liveOptions.set(control.name, control.value)
+    raft.options = this.liveOptions.now
+    if (why === null) this.clampElectionDeadline()
+    else raft.emit('setting-refused', { name: control.name, why })
   }
 
   /** Applies a shortened election timeout at once: without a leader, no heartbeat would reset the timer. */

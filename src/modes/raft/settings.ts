@@ -1,14 +1,8 @@
 /** The settings and presets of Raft mode, and their parser. */
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { rpcSetting } from '../../protocol/rpc-semantics.ts'
-import {
-  parseChoiceSetting,
-  parseCountSetting,
-  parseDurationSetting,
-  parseRangeSetting,
-  parseSizeSetting,
-  parseSwitchSetting,
-} from '../../protocol/setting-parsers.ts'
+import { parseRangeSetting } from '../../protocol/setting-parsers.ts'
+import { settingsReader } from '../shared/settings-reader.ts'
 
 /** An append is sent in one burst and must fit the socket buffer, or it is lost on every retry. */
 const MAX_BATCH_BYTES = 128 * 1_024
@@ -117,24 +111,24 @@ export interface RaftOptions {
 
 /** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
 export function parseRaftOptions(given: Settings): RaftOptions {
-  const text = (name: string): string => given[name] ?? settings.find((spec) => spec.name === name)?.defaultValue ?? ''
+  const { text, count, duration, size, onOff, choice } = settingsReader(settings, given)
   const election = parseRangeSetting('election', text('election'))
   return {
     electionMinUs: election[0],
     electionMaxUs: election[1],
-    heartbeatUs: parseDurationSetting('heartbeat', text('heartbeat')),
-    preVote: parseSwitchSetting('pre-vote', text('pre-vote')),
-    checkQuorum: parseSwitchSetting('check-quorum', text('check-quorum')),
-    leaseRefusal: parseSwitchSetting('lease-refusal', text('lease-refusal')),
-    reads: parseChoiceSetting('reads', text('reads'), ['index', 'lease']),
-    leasePercent: parseCountSetting('lease-percent', text('lease-percent')),
-    uncommittedLimit: parseSizeSetting('uncommitted-limit', text('uncommitted-limit')),
-    inflight: parseCountSetting('inflight', text('inflight')),
-    inflightBytes: parseSizeSetting('inflight-size', text('inflight-size')),
-    batchBytes: parseSizeSetting('batch-size', text('batch-size')),
-    sessions: parseCountSetting('sessions', text('sessions')),
-    snapshotAfter: parseCountSetting('snapshot-after', text('snapshot-after')),
-    snapshotBytes: parseSizeSetting('snapshot-size', text('snapshot-size')),
-    keepTail: parseCountSetting('keep-tail', text('keep-tail'), 0),
+    heartbeatUs: duration('heartbeat'),
+    preVote: onOff('pre-vote'),
+    checkQuorum: onOff('check-quorum'),
+    leaseRefusal: onOff('lease-refusal'),
+    reads: choice('reads', ['index', 'lease']),
+    leasePercent: count('lease-percent'),
+    uncommittedLimit: size('uncommitted-limit'),
+    inflight: count('inflight'),
+    inflightBytes: size('inflight-size'),
+    batchBytes: size('batch-size'),
+    sessions: count('sessions'),
+    snapshotAfter: count('snapshot-after'),
+    snapshotBytes: size('snapshot-size'),
+    keepTail: count('keep-tail', 0),
   }
 }

@@ -10,7 +10,9 @@ import type { Random } from '../../protocol/random.ts'
 import { type RpcSemantics, readRpcSemantics, rpcSetting } from '../../protocol/rpc-semantics.ts'
 import { reached } from '../../protocol/situations.ts'
 import { MS } from '../../protocol/time.ts'
+import { plural } from '../../util/plural.ts'
 import { RaftClient } from '../raft/client.ts'
+import { MAX_QUEUED } from '../shared/client/client-profile.ts'
 import { EmbeddedClient } from '../shared/client/embedded-client.ts'
 import { DisklessMachine } from '../shared/diskless-machine.ts'
 import { controllerIds } from './controller/controller-ids.ts'
@@ -25,8 +27,6 @@ const CONTROLLER_RETRY_US = 100 * MS
 /** The shard map is refreshed if a group has not replied for this long, since the shard may have moved. */
 const MAP_REFRESH_AFTER_US = 500 * MS
 const MIGRATION_RETRY_US = 20 * MS
-const MAX_QUEUED = 1_024
-
 interface ActiveOperation {
   readonly operation: Operation
   readonly deadlineUs: number
@@ -103,7 +103,7 @@ export class ShardClient extends DisklessMachine {
       this.#reach = control.nodes
       for (const client of this.#clients.values()) client.setReachable(control.nodes)
     }
-    if (control.type === 'set' && control.name === rpcSetting.name) {
+    if (control.type === 'set' && control.name === rpcSetting.name && rpcSetting.choices?.includes(control.value)) {
       this.#settings = { ...this.#settings, [control.name]: control.value }
       for (const client of this.#clients.values()) client.set(control.name, control.value)
     }
@@ -228,7 +228,7 @@ export class ShardClient extends DisklessMachine {
     const isDeduplicated = result.code === 'conflict' && active.rpc === 'at-most-once'
     const becomesIndeterminate = active.isIndeterminate && result.outcome === 'fail' && !isDeduplicated
     const { size } = active.detours
-    const note = size === 0 ? {} : { note: `${size} ${size === 1 ? 'detour' : 'detours'}` }
+    const note = size === 0 ? {} : { note: plural(size, 'detour') }
     this.#finish({
       ...result,
       ...note,

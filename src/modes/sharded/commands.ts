@@ -1,6 +1,7 @@
 /** The commands of sharded mode, which show or change the shard map. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterCommandSpec, ClusterInspector, Settings, ViewCommandResult, ViewCommandSpec } from '../../protocol/mode.ts'
+import { plural } from '../../util/plural.ts'
 import { nameField as isName } from '../shared/protocol-fields.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import { formatRecoveryWait } from './controller/map-recovery.ts'
@@ -34,10 +35,6 @@ function formatShardRanges(shards: readonly string[]): string {
   return more <= 0 ? words.join(' ') : `${words.slice(0, MAX_SHOWN_RANGES).join(' ')} and more`
 }
 
-function formatCount(count: number, word: string): string {
-  return `${count} ${word}${count === 1 ? '' : 's'}`
-}
-
 const NO_CONTROLLER: ViewCommandResult = { ok: false, code: 'no-controller', why: 'no controller answers, and only it knows the map' }
 
 export const commands: readonly ViewCommandSpec[] = [
@@ -59,11 +56,7 @@ export const commands: readonly ViewCommandSpec[] = [
       const now = moving === null ? [] : [`moves  ${moving}${waiting === 0 ? '' : `, then ${waiting} more`}`]
       return {
         ok: true,
-        lines: [
-          `map ${map.version}: ${formatCount(map.parts.length, 'part')} in ${formatCount(map.groups.length, 'group')}`,
-          ...rows,
-          ...now,
-        ],
+        lines: [`map ${map.version}: ${plural(map.parts.length, 'part')} in ${plural(map.groups.length, 'group')}`, ...rows, ...now],
       }
     },
   },

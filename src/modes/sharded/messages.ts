@@ -6,8 +6,6 @@ import { nameField, textField } from '../shared/protocol-fields.ts'
 import { isShardMap, type ShardMap } from './shard-map/shard-map.ts'
 
 export const MAP_CHANGE_OPERATIONS = ['move', 'grow', 'drain', 'split', 'merge'] as const
-export type MapChangeOperation = (typeof MAP_CHANGE_OPERATIONS)[number]
-
 export type ShardControllerRequest =
   /** Requests the shard map, which is sent only if it is newer than `version`. */
   | { readonly type: 'map-wanted'; readonly version: number }

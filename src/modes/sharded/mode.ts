@@ -97,7 +97,7 @@ export const sharded: Mode = {
     const createController: ControllerLogicFactory = (keeper) => new ShardController(options, keeper)
     return options.helpers.length === 1
       ? new SingleController(createController, false)
-      : new ReplicatedController(options, createController, true)
+      : new ReplicatedController(options, createController)
   },
   validateSettings: (given, nodes) => {
     const { replicas, groups, placement } = parseShardOptions(given)

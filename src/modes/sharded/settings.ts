@@ -1,8 +1,8 @@
 /** The settings of sharded mode: its own, and those of the Raft groups. */
 
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
-import { parseChoiceSetting, parseCountSetting } from '../../protocol/setting-parsers.ts'
 import { settings as raftSettings } from '../raft/settings.ts'
+import { settingsReader } from '../shared/settings-reader.ts'
 import { PLACEMENTS, type Placement } from './shard-map/placement.ts'
 import { tableSettings } from './tables/settings.ts'
 
@@ -54,11 +54,11 @@ export interface ShardOptions {
 
 /** Throws RangeError, naming the setting, for text that does not parse. */
 export function parseShardOptions(given: Settings): ShardOptions {
-  const text = (name: string): string => given[name] ?? shardSettings.find((spec) => spec.name === name)?.defaultValue ?? ''
+  const { count, choice } = settingsReader(shardSettings, given)
   return {
-    replicas: parseCountSetting('replicas', text('replicas')),
-    groups: parseCountSetting('groups', text('groups')),
-    placement: parseChoiceSetting('placement', text('placement'), PLACEMENTS),
-    controller: parseChoiceSetting('controller', text('controller'), ['one', 'raft']),
+    replicas: count('replicas'),
+    groups: count('groups'),
+    placement: choice('placement', PLACEMENTS),
+    controller: choice('controller', ['one', 'raft']),
   }
 }

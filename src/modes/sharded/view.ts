@@ -2,19 +2,18 @@
 
 import type { NodeStatusRow, ShardLayout } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ClusterSummary, FaultView, HealthConcern, NodeView, PredictedHealth, Settings, SubjectSpec } from '../../protocol/mode.ts'
 import { describeRaftEvent as describeRaft, findRaftLeader, summarizeRaft as summarizeGroup } from '../raft/view/cluster-view.ts'
 import { predictRaftHealth as predictGroup } from '../raft/view/health-prediction.ts'
 import { raftStatusRow as raftFace } from '../raft/view/status-row.ts'
+import { statusWith } from '../shared/status-view.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import type { ShardControllerStatus } from './controller/shard-controller.ts'
 import { parseShardOptions } from './settings.ts'
 import { groupOf, groupsOf } from './shard-map/shard-map.ts'
 
-export function asShardControllerStatus(status: unknown): ShardControllerStatus | null {
-  return typeof status === 'object' && status !== null && 'moving' in status ? (status as ShardControllerStatus) : null
-}
+export const asShardControllerStatus = statusWith<ShardControllerStatus>('moving')
 
 /** The nodes of each group, in order. */
 export function viewsByGroup(nodes: readonly NodeView[], replicas: number): ReadonlyMap<string, readonly NodeView[]> {
@@ -138,9 +137,7 @@ export const controllerSubjects: readonly SubjectSpec[] = [
   ),
 ]
 
-type ShardedEvent = { readonly type: string; readonly [field: string]: unknown }
-
-export function describeShardedEvent(node: EndpointId, event: ShardedEvent): string | null {
+export function describeShardedEvent(node: EndpointId, event: MachineEvent): string | null {
   if (event.type === 'moves')
     return event.parts === 1 ? `${event.first} moves to ${event.to}` : `${event.parts} parts move, one after the other`
   if (event.type === 'moved') return `all parts are where they belong, map ${event.version}`

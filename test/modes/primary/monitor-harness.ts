@@ -1,6 +1,6 @@
 /** A monitor on its own, fed with pings by hand. */
 import { expect } from 'vitest'
-import type { MonitorStatus } from '../../../src/modes/primary/failover/failover-controller.ts'
+import type { MonitorStatus } from '../../../src/modes/primary/failover/monitor-status.ts'
 import type { Ping, PrimaryPeerMessage } from '../../../src/modes/primary/messages.ts'
 import { primary } from '../../../src/modes/primary/mode.ts'
 import type { RoleMap } from '../../../src/modes/primary/role-map.ts'

@@ -23,7 +23,6 @@ export function createAntiEntropy(ctx: NodeContext): NodeComponent {
 class AntiEntropy implements NodeComponent {
   readonly #ctx: NodeContext
   readonly #names: PartitionNames
-  readonly #server: SyncServer
   /** The peers not yet visited in the current cycle. */
   #cycle: EndpointId[] = []
   #isSyncing = false
@@ -33,15 +32,11 @@ class AntiEntropy implements NodeComponent {
   constructor(ctx: NodeContext) {
     this.#ctx = ctx
     this.#names = new PartitionNames(ctx)
-    this.#server = new SyncServer(ctx)
+    new SyncServer(ctx).serve()
   }
 
   begin(): void {
     this.#scheduleRound(this.#ctx.random.next())
-  }
-
-  get servedSessions(): number {
-    return this.#server.sessionCount
   }
 
   #scheduleRound(intervalFraction: number): void {

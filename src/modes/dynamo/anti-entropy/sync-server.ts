@@ -28,6 +28,11 @@ export class SyncServer {
   constructor(ctx: NodeContext) {
     this.#ctx = ctx
     this.#names = new PartitionNames(ctx)
+  }
+
+  /** Registers the handlers for the peers' requests. */
+  serve(): void {
+    const ctx = this.#ctx
     servePeers(ctx, 'sync-roots', (_from, body, respond) => this.#respond(body, respond, () => this.#compareRoots(body)))
     servePeers(ctx, 'sync-open', (from, body, respond) => this.#inSession(from, body, respond, (partition) => this.#open(partition, body)))
     servePeers(ctx, 'sync-children', (from, body, respond) =>
@@ -39,10 +44,6 @@ export class SyncServer {
     servePeers(ctx, 'sync-close', (from, body) => {
       this.#sessions.delete(`${from} ${String(body.session)}`)
     })
-  }
-
-  get sessionCount(): number {
-    return this.#sessions.size
   }
 
   #respond(body: MessageBody, respond: Respond, buildReply: () => SyncReply | SyncRefusal): void {

@@ -7,6 +7,7 @@ import type { Control, EndpointId, InspectQuery, Operation } from '../../../prot
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { readFields } from '../../../util/schema.ts'
+import { MAX_QUEUED } from '../../shared/client/client-profile.ts'
 import { DisklessMachine } from '../../shared/diskless-machine.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import type { DynamoRequest } from '../rpc/client-messages.ts'
@@ -19,8 +20,6 @@ import { planOperation } from './operation-parser.ts'
 import { OperationRunner } from './operation-runner.ts'
 import { LOAD_BALANCER_ID, RequestRouter } from './request-router.ts'
 import { type RequestOutcome, RetryingRequest } from './retrying-request.ts'
-
-const MAX_QUEUED = 1_024
 
 export class DynamoClient extends DisklessMachine {
   readonly #id: EndpointId

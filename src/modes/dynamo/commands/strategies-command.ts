@@ -101,7 +101,7 @@ function replicasOfKey(ring: PartitionedRing, key: string): readonly EndpointId[
 }
 
 /** Counts the partitions that exist only in the later ring. Each needs a key scan and a rebuilt Merkle tree. */
-export function countNewPartitions(before: PartitionedRing, after: PartitionedRing): number {
+function countNewPartitions(before: PartitionedRing, after: PartitionedRing): number {
   const oldNames = new Set(Array.from({ length: before.partitions }, (_, i) => before.nameOf(i)))
   return Array.from({ length: after.partitions }, (_, i) => after.nameOf(i)).filter((name) => !oldNames.has(name)).length
 }

@@ -5,7 +5,7 @@ import { emptyOutput } from '../../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { Timers } from '../../shared/timers.ts'
-import { bugs, type DynamoBug } from '../bugs.ts'
+import { type DynamoBug, parseDynamoBug } from '../bugs.ts'
 import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
 import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
@@ -58,7 +58,7 @@ export class NodeKernel implements NodeContext {
   constructor({ id, settings, bug, random }: NodeMachineOptions, versioningOf: (options: DynamoOptions, bug: DynamoBug) => Versioning) {
     this.id = id
     this.options = parseDynamoOptions(settings)
-    this.bug = parseBug(bug)
+    this.bug = parseDynamoBug(bug)
     this.random = random
     this.versioning = versioningOf(this.options, this.bug)
   }
@@ -269,11 +269,4 @@ class DurableQueue {
     }
     for (const run of due) run()
   }
-}
-
-function parseBug(name: string): DynamoBug {
-  if (name === 'none') return 'none'
-  const found = bugs.find((bug) => bug.name === name)
-  if (found === undefined) throw new RangeError(`dynamo has no bug ${name}`)
-  return found.name
 }

@@ -40,7 +40,7 @@ export function createTombstoneCollector(ctx: NodeContext): NodeComponent {
   return new TombstoneCollector(ctx)
 }
 
-export class TombstoneCollector implements NodeComponent {
+class TombstoneCollector implements NodeComponent {
   readonly #ctx: NodeContext
   /** The tracked tombstones. Their age is measured on the monotonic clock, so that a wall clock jump cannot age them. */
   readonly #watched = new Map<string, { readonly digest: string; readonly sinceUs: number; notBeforeUs: number }>()

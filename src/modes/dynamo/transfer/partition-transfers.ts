@@ -45,7 +45,7 @@ export function createTransfers(ctx: NodeContext): TransferState & NodeComponent
   return new PartitionTransfers(ctx)
 }
 
-export class PartitionTransfers implements TransferState, NodeComponent {
+class PartitionTransfers implements TransferState, NodeComponent {
   readonly #ctx: NodeContext
   readonly #names: PartitionNames
   readonly #incoming: IncomingPartitions

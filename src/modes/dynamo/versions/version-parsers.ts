@@ -22,7 +22,7 @@ export function parseActor(raw: unknown): string | undefined {
   return typeof raw === 'string' && /^[a-z]\d{1,9}(\.\d{1,9}){0,3}$/.test(raw) ? raw : undefined
 }
 
-export function parseDot(raw: unknown): Dot | undefined {
+function parseDot(raw: unknown): Dot | undefined {
   const fields = readFields(raw)
   const [actor, n] = [parseActor(fields?.actor), readCount(fields?.n)]
   return actor === undefined || n === undefined || n === 0 ? undefined : { actor, n }

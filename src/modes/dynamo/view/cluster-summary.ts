@@ -12,18 +12,16 @@ import type {
   StatusFact,
   SubjectSpec,
 } from '../../../protocol/mode.ts'
+import { MAX_STATUS_AGE_MS, nodeSubjectBuilder } from '../../shared/status-view.ts'
 import { repairCausesOf } from '../commands/repairs-command.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
 import { liveStatusesOf } from './cluster-view.ts'
 import type { KeyPeek } from './inspect-node.ts'
-import { affectedQuorumLabel, type DynamoStatus, mergedHistoryOf } from './node-status.ts'
+import { affectedQuorumLabel, asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './node-status.ts'
 import { cachedRingViewOf } from './replica-groups.ts'
 
-/** Statuses older than this are ignored as stale. */
-const FRESH_MS = 1_500
-
 function freshStatuses(nodes: readonly NodeView[]): readonly DynamoStatus[] {
-  return liveStatusesOf(nodes.filter(({ statusAgeMs }) => statusAgeMs <= FRESH_MS)).map(({ status }) => status)
+  return liveStatusesOf(nodes.filter(({ statusAgeMs }) => statusAgeMs <= MAX_STATUS_AGE_MS)).map(({ status }) => status)
 }
 
 function countDistinctMaps(statuses: readonly DynamoStatus[]): number {
@@ -39,17 +37,7 @@ export function shortDigest(digest: string): string {
   return digest.slice(0, 4)
 }
 
-function nodeSubject(name: string, help: string, read: (status: DynamoStatus) => string | number | null): SubjectSpec {
-  return {
-    name,
-    args: 'node',
-    help,
-    read: (nodes, id) => {
-      const found = liveStatusesOf(nodes).find((report) => report.id === id)
-      return found === undefined ? null : read(found.status)
-    },
-  }
-}
+const nodeSubject = nodeSubjectBuilder(asDynamoStatus)
 
 export const dynamoSubjects: readonly SubjectSpec[] = [
   {

@@ -1,8 +1,8 @@
 /** The cluster as the lab sees it from outside: the nodes' latest statuses, and the ring derived from them. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, NodeView, Settings } from '../../../protocol/mode.ts'
+import { BoundedMap } from '../../../util/bounded-map.ts'
 import { formatMembershipHistory, parseMembershipHistory } from '../ring/membership-history.ts'
-import type { RingChange } from '../ring/ring.ts'
 import { buildRing, type PartitionedRing } from '../ring/ring-builder.ts'
 import { parseDynamoOptions } from '../settings.ts'
 import { asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './node-status.ts'
@@ -28,27 +28,22 @@ export function mergedRingOf(nodes: readonly NodeView[], settings: Settings): Pa
   const [first] = statuses
   if (first === undefined) return null
   const allAgree = statuses.every(({ mapDigest }) => mapDigest === first.mapDigest)
-  return cachedRingOf(allAgree ? parseMembershipHistory(first.history) : mergedHistoryOf(statuses), settings)
+  return cachedRingOf(allAgree ? first.history : formatMembershipHistory(mergedHistoryOf(statuses)), settings)
 }
 
 export function ringSeenBy({ history }: DynamoStatus, settings: Settings): PartitionedRing {
-  return cachedRingOf(parseMembershipHistory(history), settings)
+  return cachedRingOf(history, settings)
 }
 
 const MAX_CACHED_RINGS = 32
-const ringCache = new Map<string, PartitionedRing>()
+const ringCache = new BoundedMap<string, PartitionedRing>(MAX_CACHED_RINGS)
 
 /** Builds a ring, with a small cache: screens ask four times a second, and membership rarely changes. */
-export function cachedRingOf(history: readonly RingChange[], settings: Settings): PartitionedRing {
+export function cachedRingOf(history: string, settings: Settings): PartitionedRing {
   const options = parseDynamoOptions(settings)
   const { strategy, partitions, tokens, n, racks } = options
-  const cacheKey = JSON.stringify([strategy, partitions, tokens, n, [...racks], formatMembershipHistory(history)])
-  const cached = ringCache.get(cacheKey)
-  if (cached !== undefined) return cached
-  const ring = buildRing(history, options, { distinct: true })
-  if (ringCache.size >= MAX_CACHED_RINGS) ringCache.clear()
-  ringCache.set(cacheKey, ring)
-  return ring
+  const cacheKey = JSON.stringify([strategy, partitions, tokens, n, [...racks], history])
+  return ringCache.get(cacheKey) ?? ringCache.getOrInsert(cacheKey, buildRing(parseMembershipHistory(history), options, { distinct: true }))
 }
 
 /** Returns the nodes that are not live, or that a majority of the other live nodes consider down. */

@@ -1,9 +1,7 @@
 /** One-line descriptions of the events that Dynamo nodes emit. */
-import type { EndpointId } from '../../../protocol/machine.ts'
+import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import { shortDigest } from './cluster-summary.ts'
 import { plural, sanitizeForDisplay } from './text-format.ts'
-
-type DynamoEvent = { readonly type: string; readonly [field: string]: unknown }
 
 const CAUSE_LABELS: Readonly<Record<string, string>> = {
   hint: 'from a hint',
@@ -12,7 +10,7 @@ const CAUSE_LABELS: Readonly<Record<string, string>> = {
   transfer: 'with its partition',
 }
 
-const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: DynamoEvent) => string>> = {
+const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent) => string>> = {
   'peers-down': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as down: ${pluralizeReason(peers, String(why))}`,
   'peers-up': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as up again: ${pluralizeReason(peers, String(why))}`,
   map: (node, { members, digest }) => `${node} goes by map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
@@ -33,7 +31,7 @@ const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: DynamoEvent)
 }
 
 /** Returns null for an event that is not shown to users. */
-export function describeDynamoEvent(node: EndpointId, event: DynamoEvent): string | null {
+export function describeDynamoEvent(node: EndpointId, event: MachineEvent): string | null {
   if (event.told === false) return null
   return Object.hasOwn(FORMATTERS, event.type) ? (FORMATTERS[event.type]?.(node, event) ?? null) : null
 }

@@ -4,6 +4,7 @@
 import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
+import { truncate, truncateForReply } from '../../shared/truncation.ts'
 import type { NodeKernel } from '../core/node-kernel.ts'
 import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { Ring } from '../ring/ring.ts'
@@ -109,7 +110,7 @@ function peekKey({ copies, hints, versioning }: NodeKernel, key: string): KeyPee
   const [own, hinted] = [copies.get(key), hints.mergedCopyOf(key)]
   return {
     key,
-    value: truncateValue(formatValues(own)),
+    value: truncateForReply(formatValues(own)),
     siblings: own === null ? 0 : countSiblings(own),
     digest: own === null ? null : versioning.digest(own),
     hinted: hinted === null ? null : truncate(formatValues(hinted) ?? 'none', 1_000),
@@ -163,12 +164,4 @@ function recentRepairs(copies: InMemoryReplicaStore, nowUs: number, onlyKey: str
     found.unshift(repair)
   }
   return { healed: found }
-}
-
-function truncateValue(value: string | null): string | null {
-  return value === null || utf8Length(value) <= MAX_REPLY_BYTES ? value : truncate(value, MAX_REPLY_BYTES / 4)
-}
-
-function truncate(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }

@@ -1,7 +1,7 @@
 /** Each node's view of the ring for health prediction, with the partitions grouped by replica set. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView, Settings } from '../../../protocol/mode.ts'
-import { formatMembershipHistory, parseMembershipHistory } from '../ring/membership-history.ts'
+import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { parseDynamoOptions } from '../settings.ts'
 import { cachedRingOf } from './cluster-view.ts'
@@ -29,18 +29,13 @@ function initialHistoryText(id: EndpointId, members: readonly EndpointId[], sett
   return (group ?? members).join(' ')
 }
 
-const MAX_CACHED_VIEWS = 32
-const viewCache = new Map<string, RingView>()
+/** A view lives as long as its ring is cached. */
+const viewOfRing = new WeakMap<PartitionedRing, RingView>()
 
-/** Builds a ring view, with a small cache: health is predicted four times a second, and membership rarely changes. */
 export function cachedRingViewOf(history: string, settings: Settings): RingView {
-  const { strategy, partitions, tokens, n, racks } = parseDynamoOptions(settings)
-  const cacheKey = JSON.stringify([strategy, partitions, tokens, n, [...racks], history])
-  const existing = viewCache.get(cacheKey)
-  if (existing !== undefined) return existing
-  const view = groupPartitions(cachedRingOf(parseMembershipHistory(history), settings))
-  if (viewCache.size >= MAX_CACHED_VIEWS) viewCache.clear()
-  viewCache.set(cacheKey, view)
+  const ring = cachedRingOf(history, settings)
+  const view = viewOfRing.get(ring) ?? groupPartitions(ring)
+  viewOfRing.set(ring, view)
   return view
 }
 

@@ -3,12 +3,11 @@
 import type { NodeStatusRow, RingLayout, RoleClass } from '../../../protocol/display-types.ts'
 import { compareIds, isHelper } from '../../../protocol/endpoint-ids.ts'
 import type { NodeView, Settings, StatusFact } from '../../../protocol/mode.ts'
+import { UNKNOWN } from '../../shared/status-view.ts'
 import { formatRepairCounts } from '../commands/repairs-command.ts'
 import { totalHintsOf } from './cluster-summary.ts'
 import { mergedRingOf } from './cluster-view.ts'
 import { asDynamoStatus, type DynamoStatus } from './node-status.ts'
-
-const UNKNOWN = '–'
 
 export function dynamoStatusRow(node: NodeView): NodeStatusRow {
   if (isHelper(node.id)) return { role: 'balancer', weight: 'none', facts: [], strip: null }

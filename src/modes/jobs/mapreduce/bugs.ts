@@ -23,5 +23,3 @@ export const bugs = [
     caughtBy: 'the simulator: a result is not what one process comes to',
   },
 ] as const satisfies readonly BugSpec[]
-
-export type MapReduceBug = (typeof bugs)[number]['name']

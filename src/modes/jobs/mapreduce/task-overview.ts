@@ -38,7 +38,7 @@ function mapOutputHolders(all: readonly TaskStatus[]): readonly EndpointId[] {
 }
 
 /** Formats a task's attempts, such as `n2 lost, n3`. */
-export function formatAttempts({ attempts }: TaskProgress): string {
+function formatAttempts({ attempts }: TaskProgress): string {
   return attempts.map(([worker, state]) => (state === 'lost' ? `${worker} lost` : worker)).join(', ')
 }
 

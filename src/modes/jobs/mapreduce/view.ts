@@ -1,7 +1,7 @@
 /** Presents MapReduce to the lab: `expect` subjects, the `tasks` command, the coordinator's status row and event descriptions. */
 
 import type { NodeStatusRow, TaskProgress } from '../../../protocol/display-types.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
+import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterInspector, KeySubjectSpec, NodeView, StatusFact, SubjectSpec, ViewCommandSpec } from '../../../protocol/mode.ts'
 import { asCoordinatorStatus, type CoordinatorStatus } from './coordinator/coordinator-status.ts'
 import { formatTaskOverview, taskOverviewOf } from './task-overview.ts'
@@ -92,9 +92,7 @@ export function coordinatorStatusRow(status: unknown): NodeStatusRow {
   }
 }
 
-type MapReduceEvent = { readonly type: string; readonly [field: string]: unknown }
-
-export function describeMapReduceEvent(node: EndpointId, event: MapReduceEvent): string | null {
+export function describeMapReduceEvent(node: EndpointId, event: MachineEvent): string | null {
   switch (event.type) {
     case 'job-begins':
       return `${node} begins the job ${event.job}`

@@ -1,29 +1,21 @@
 /** Buffered reading and atomic writing of a job's intermediate files (plan, map output, reduce output) as lines of UTF-8. */
 import { closeSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { StringDecoder } from 'node:string_decoder'
+import { LineSplitter } from '../../../util/io/line-splitter.ts'
 
 /** A reduce task reads up to 200 files side by side, each with a buffer of this size. */
 const READ_BYTES = 65_536
 const WRITE_CHARACTERS = 262_144
-const LINE_FEED = 10
 
 /** Yields the lines of a file written by `writeLinesAtomically`, without their line feeds. */
 export function* readFileLines(path: string): Generator<string> {
   const file = openSync(path, 'r')
   try {
     const buffer = Buffer.allocUnsafe(READ_BYTES)
-    let partialLine: Buffer[] = []
-    for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer)) {
-      const block = buffer.subarray(0, count)
-      let start = 0
-      for (let end = block.indexOf(LINE_FEED); end >= 0; end = block.indexOf(LINE_FEED, start)) {
-        yield partialLine.length === 0
-          ? block.toString('utf8', start, end)
-          : Buffer.concat([...partialLine, block.subarray(start, end)]).toString()
-        partialLine = []
-        start = end + 1
-      }
-      if (start < count) partialLine.push(Buffer.from(block.subarray(start)))
-    }
+    const decoder = new StringDecoder()
+    const splitter = new LineSplitter({ maxLength: Number.POSITIVE_INFINITY })
+    for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer))
+      for (const { text } of splitter.feed(decoder.write(buffer.subarray(0, count)))) yield text as string
   } finally {
     closeSync(file)
   }

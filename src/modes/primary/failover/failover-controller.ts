@@ -7,48 +7,24 @@
 
 import { abbreviateIds, compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { DeadEnd, HelperMachineOptions, Settings } from '../../../protocol/mode.ts'
+import type { HelperMachineOptions } from '../../../protocol/mode.ts'
 import { reached } from '../../../protocol/situations.ts'
-import { BoundedMap } from '../../../util/bounded-map.ts'
-import { messageOf } from '../../../util/error-message.ts'
-import type { ChangeProgress, ClientMessage, NodeReply } from '../../shared/client/messages.ts'
+import type { ChangeProgress, NodeReply } from '../../shared/client/messages.ts'
 import type { ControllerHost, ControllerLogic } from '../../shared/controller/controller.ts'
+import { LiveOptions, NOT_LIVE } from '../../shared/settings-reader.ts'
 import { type PrimaryBug, parsePrimaryBug } from '../bugs.ts'
 import { type Ping, type PrimaryPeerMessage, parsePrimaryMessage } from '../messages.ts'
 import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from '../role-map.ts'
 import { type PrimaryOptions, parsePrimaryOptions, settings } from '../settings.ts'
 import { situations } from '../situations.ts'
 import { parseMonitorRecord, serializeMonitorRecord } from '../storage/wal-records.ts'
+import { backupChangesOf } from './backup-changes.ts'
 import { FailureDetector } from './failure-detector.ts'
 import { GrantedLeases } from './granted-leases.ts'
-import { type FailoverState, failoverDeadEndOf, promotionObstacle } from './operator-advice.ts'
-
-/** The monitor's status, as read by screens and checks. */
-export interface MonitorStatus {
-  readonly role: 'monitor' | 'standby'
-  readonly epoch: number
-  readonly map: RoleMap
-  /** The in-sync set: servers that have every acknowledged write. */
-  readonly whole: readonly EndpointId[]
-  /** Whether `map` and `whole` are durable. */
-  readonly isSafe: boolean
-  /** Servers that the failure detector considers down. */
-  readonly silent: readonly EndpointId[]
-  /** Suspected servers, silent for at least half the timeout. */
-  readonly quiet: readonly EndpointId[]
-  /** Why no primary can be appointed yet; null if there is a primary. */
-  readonly waitsFor: string | null
-  /** Set if lost disks keep the cluster from having a primary until an operator acts. */
-  readonly deadEnd: DeadEnd | null
-  /** The servers whose last ping reported a lost disk. */
-  readonly lost: readonly EndpointId[]
-}
-
-type ChangeRequest = Extract<ClientMessage, { type: 'change' }>
-
-const MAX_TRACKED_REQUESTS = 256
-/** `promote` waits this long before it refuses: the server may have been started a moment ago. */
-const PROMOTE_GRACE_US = 1_000_000
+import type { MonitorStatus } from './monitor-status.ts'
+import { standbyMonitorStatus } from './monitor-status.ts'
+import { type FailoverState, failoverDeadEndOf } from './operator-advice.ts'
+import { type ChangeRequest, PromoteRequests, waiting } from './promote-requests.ts'
 
 export class FailoverController implements ControllerLogic {
   readonly #servers: readonly EndpointId[]
@@ -56,13 +32,12 @@ export class FailoverController implements ControllerLogic {
   readonly #monitors: readonly EndpointId[]
   readonly #bug: PrimaryBug
   readonly #host: ControllerHost
-  #options: PrimaryOptions
-  #settings: Settings
+  readonly #liveOptions: LiveOptions<PrimaryOptions>
   #map = EMPTY_ROLE_MAP
   #inSync: readonly EndpointId[] = []
   #promoteTarget: EndpointId | null = null
   readonly #failureDetector = new FailureDetector(() => this.#options)
-  readonly #requestFirstSeenUs = new BoundedMap<string, number>(MAX_TRACKED_REQUESTS)
+  readonly #promoteRequests = new PromoteRequests()
   #nowUs = 0
   readonly #leases = new GrantedLeases()
   /** The persisted upper bound on the duration of any outstanding lease. */
@@ -81,8 +56,7 @@ export class FailoverController implements ControllerLogic {
     { nodes, helpers, settings: given, bug }: Pick<HelperMachineOptions, 'nodes' | 'helpers' | 'settings' | 'bug'>,
     host: ControllerHost,
   ) {
-    this.#settings = given
-    this.#options = parsePrimaryOptions(given)
+    this.#liveOptions = new LiveOptions(settings, parsePrimaryOptions, given)
     this.#servers = [...nodes].sort(compareIds)
     this.#replicas = readReplicasAmong(nodes, this.#options.replicas)
     this.#monitors = helpers
@@ -132,19 +106,11 @@ export class FailoverController implements ControllerLogic {
   }
 
   standbyStatus(stored: string | null): MonitorStatus {
-    const map = parseMonitorRecord(stored)?.map ?? EMPTY_ROLE_MAP
-    return {
-      role: 'standby',
-      epoch: map.epoch,
-      map,
-      whole: [],
-      isSafe: true,
-      silent: [],
-      quiet: [],
-      waitsFor: 'another monitor decides',
-      deadEnd: null,
-      lost: [],
-    }
+    return standbyMonitorStatus(parseMonitorRecord(stored)?.map ?? EMPTY_ROLE_MAP)
+  }
+
+  get #options(): PrimaryOptions {
+    return this.#liveOptions.now
   }
 
   get #electable(): readonly EndpointId[] {
@@ -167,14 +133,8 @@ export class FailoverController implements ControllerLogic {
   }
 
   set(name: string, value: string): void {
-    if (settings.find((spec) => spec.name === name)?.live !== true) return
-    const changed = { ...this.#settings, [name]: value }
-    try {
-      this.#options = parsePrimaryOptions(changed)
-      this.#settings = changed
-    } catch (error) {
-      this.#host.emit('setting-refused', { name, why: messageOf(error) })
-    }
+    const why = this.#liveOptions.set(name, value)
+    if (why !== null && why !== NOT_LIVE) this.#host.emit('setting-refused', { name, why })
   }
 
   #send(to: EndpointId, message: PrimaryPeerMessage | NodeReply, needsLeadership: boolean): void {
@@ -381,31 +341,8 @@ export class FailoverController implements ControllerLogic {
   #updateBackups(primary: EndpointId): void {
     // Removing a backup only helps a live primary. If the primary is suspected itself, the backup is needed for failover.
     if (!this.#failureDetector.wasHeardRecently(primary)) return
-    const { backups, others, epoch } = this.#map
-    const report = this.#failureDetector.pingOf(primary)
-    // Under synchronous replication, a backup that the monitor can reach but the primary cannot would block every write.
-    const isSync = this.#options.replication === 'sync'
-    const isUnreachableFromPrimary = (id: EndpointId): boolean => isSync && report?.epoch === epoch && report.silent.includes(id)
-    const removed = backups.filter(
-      (id) => !this.#failureDetector.isAlive(id) || isUnreachableFromPrimary(id) || this.#failureDetector.hasLostDisk(id),
-    )
-    // Ignore what the primary reports about a server's earlier incarnation, whose disk may have been lost since.
-    const isReportCurrent = (id: EndpointId): boolean =>
-      report?.epoch === epoch &&
-      report.lives.some(([server, life]) => server === id && life >= (this.#failureDetector.pingOf(id)?.life ?? 0))
-    const isNear = (id: EndpointId): boolean => isReportCurrent(id) && report?.near.includes(id) === true
-    const readmitted = others.filter(
-      (id) =>
-        isNear(id) &&
-        !this.#replicas.includes(id) &&
-        this.#failureDetector.isAlive(id) &&
-        this.#failureDetector.pingOf(id)?.lost === false &&
-        this.#failureDetector.pingOf(id)?.epoch === epoch,
-    )
-    if (removed.length > 0) reached(situations.backupRemoved)
-    if (removed.some((id) => isUnreachableFromPrimary(id) && this.#failureDetector.isAlive(id)))
-      reached(situations.unreachableBackupRemoved)
-    if (readmitted.length > 0) reached(situations.backupReadmitted)
+    const { backups, epoch } = this.#map
+    const { removed, readmitted, caughtUp } = backupChangesOf(this.#failoverState, primary, this.#options.replication === 'sync')
     if (removed.length > 0 || readmitted.length > 0) {
       const remaining = backups.filter((id) => !removed.includes(id))
       const inSync =
@@ -413,7 +350,7 @@ export class FailoverController implements ControllerLogic {
       this.#publishRoleMap(primary, [...remaining, ...readmitted].sort(compareIds), epoch + 1, inSync)
       return
     }
-    const newlyInSync = report?.whole.filter((id) => isReportCurrent(id) && backups.includes(id) && !this.#inSync.includes(id)) ?? []
+    const newlyInSync = caughtUp.filter((id) => !this.#inSync.includes(id))
     if (newlyInSync.length > 0) this.#persist(this.#map, [...this.#inSync, ...newlyInSync].sort(compareIds))
   }
 
@@ -451,45 +388,22 @@ export class FailoverController implements ControllerLogic {
     this.#send(client, { type: 'change-reply', request, attempt, ...result, term, index: 0 }, true)
   }
 
-  /** Whether the primary failed before it was confirmed, so that this earlier candidate still has every write. */
-  #isLastResort(node: EndpointId): boolean {
-    const { primary } = this.#map
-    return (
-      this.#previousInSync.includes(node) &&
-      primary !== null &&
-      (!this.#failureDetector.isAlive(primary) || this.#failureDetector.hasLostDisk(primary))
-    )
-  }
-
-  #promote({ request, f, node, term }: ChangeRequest): ChangeProgress {
-    const { primary, epoch, life } = this.#map
-    const waiting = (why: string): ChangeProgress => ({ state: 'waiting', why })
-    if (f !== 'promote') return { state: 'refused', why: `the monitor does not know ${f}` }
-    if (!this.#servers.includes(node)) return { state: 'refused', why: `there is no server ${node}` }
-    if (this.#replicas.includes(node)) return { state: 'refused', why: `${node} is only there to be read, and never becomes the primary` }
-    const firstSeenUs = this.#requestFirstSeenUs.getOrInsert(request, this.#nowUs)
-    const obstacle = promotionObstacle(node, this.#failoverState)
-    if (obstacle !== null) {
-      const isFinal = this.#nowUs - firstSeenUs >= Math.max(PROMOTE_GRACE_US, 2 * this.#options.pingUs)
-      return { state: isFinal ? 'refused' : 'waiting', why: obstacle }
-    }
-    if (this.#inSync.length === 0 || (primary === null && this.#promoteTarget === node))
-      return waiting(this.#blockedReason ?? 'it has begun')
-    const ping = this.#failureDetector.pingOf(node)
-    if (ping?.lost === true || (!this.#inSync.includes(node) && !this.#isLastResort(node))) {
-      reached(situations.promoteAwaitedCatchUp)
-      return waiting(`${node} does not have the whole log yet`)
-    }
-    // Wait for a fresh ping: a target that has just crashed must neither be reported as the primary nor cost the current one its role.
-    if (this.#failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not been heard since`)
-    if (node === primary)
-      return ping?.epoch === epoch && ping.life === life ? { state: 'done', why: '' } : waiting(`${node} is taking over`)
-    // A delayed duplicate of the request must not depose a primary that was appointed since.
-    if (term !== epoch) return { state: 'ask-again', why: 'others changed who is what' }
-    this.#promoteTarget = node
-    if (primary === null) return waiting('the monitor is choosing')
+  #promote(change: ChangeRequest): ChangeProgress {
+    const answer = this.#promoteRequests.answer(change, {
+      ...this.#failoverState,
+      servers: this.#servers,
+      confirmedInSync: this.#inSync,
+      previousInSync: this.#previousInSync,
+      target: this.#promoteTarget,
+      blockedReason: this.#blockedReason,
+      pingUs: this.#options.pingUs,
+      nowUs: this.#nowUs,
+    })
+    if (answer !== null) return answer
+    this.#promoteTarget = change.node
+    if (this.#map.primary === null) return waiting('the monitor is choosing')
     reached(situations.switchoverBegun)
-    this.#deposePrimary(primary)
+    this.#deposePrimary(this.#map.primary)
     return waiting('it has begun')
   }
 }

@@ -2,6 +2,7 @@
 
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { hasStalled } from '../../shared/controller/controller.ts'
 import type { Ping } from '../messages.ts'
 import type { PrimaryOptions } from '../settings.ts'
 
@@ -9,9 +10,6 @@ interface LastPing {
   readonly ping: Ping
   readonly atUs: number
 }
-
-/** A stall of the monitor longer than this fraction of `silence` restarts the listening period, so that no server is blamed for it. */
-const STALL_FRACTION = 0.5
 
 export class FailureDetector {
   readonly #lastPings = new Map<EndpointId, LastPing>()
@@ -37,7 +35,7 @@ export class FailureDetector {
   }
 
   advanceTo(nowUs: number): void {
-    if (nowUs - this.#nowUs > this.#options().silenceUs * STALL_FRACTION) {
+    if (hasStalled(this.#nowUs, nowUs, this.#options().silenceUs)) {
       this.#listeningSinceUs = nowUs
       this.#stallStartUs = this.#nowUs
     }

@@ -18,7 +18,7 @@ import { MAX_PENDING_REPLIES, type PrimaryState } from './primary-state.ts'
 
 type MessageOfType<T extends ClientMessage['type']> = Extract<ClientMessage, { type: T }>
 
-export const WRITE_OPERATIONS = operationsOf('keys')
+const WRITE_OPERATIONS = operationsOf('keys')
 
 export function handleOpen(state: ServerState, client: EndpointId, { request, attempt }: MessageOfType<'open'>): void {
   const { primaryState } = state

@@ -1,8 +1,8 @@
 /** Invariants of primary mode, checked after every simulated step from the statuses of the servers and monitors. */
 import type { EndpointId, Input, InspectQuery } from '../../../protocol/machine.ts'
 import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
-import type { MonitorStatus } from '../failover/failover-controller.ts'
 import { MONITOR } from '../failover/monitor-ids.ts'
+import type { MonitorStatus } from '../failover/monitor-status.ts'
 import type { PrimaryNodeStatus } from '../inspect.ts'
 import { asMonitorStatus, asPrimaryNodeStatus } from '../view.ts'
 

@@ -129,7 +129,7 @@ export function becomeLeader(raft: RaftState): void {
 }
 
 /** Returns the latest time since which a quorum, including the leader, has replied. */
-export function lastQuorumContactUs(raft: RaftState): number {
+function lastQuorumContactUs(raft: RaftState): number {
   const { leadership } = raft
   assert(leadership !== null, 'only a leader counts who answers')
   return Math.max(

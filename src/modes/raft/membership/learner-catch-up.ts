@@ -5,7 +5,7 @@
 import type { FollowerProgress } from '../replication/follower-progress.ts'
 
 /** After this many slow rounds the learner is reported as too slow. Rounds continue, since the network may recover. */
-export const MAX_SLOW_ROUNDS = 10
+const MAX_SLOW_ROUNDS = 10
 
 export class LearnerCatchUp {
   #target: number

@@ -1,14 +1,12 @@
 /** The lab's view of a Raft cluster: `expect` subjects, the status line summary, and event descriptions. */
 
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
+import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterSummary, HealthConcern, NodeView, SubjectSpec } from '../../../protocol/mode.ts'
+import { formatEntryCount, nodeSubjectBuilder, statusWith, withFreshStatus } from '../../shared/status-view.ts'
 import { Membership } from '../membership/membership.ts'
 import { quorumSize } from '../membership/quorum.ts'
 import type { RaftStatus } from './inspect.ts'
-
-/** A status older than this is ignored as stale. */
-export const MAX_STATUS_AGE_MS = 1_500
 
 export type RaftNodeView = NodeView & { readonly status: RaftStatus }
 
@@ -22,15 +20,10 @@ export function raftCounters(status: unknown): Readonly<Record<string, number>> 
   return raftStatus === null ? {} : { 'lease-reads': raftStatus.leaseReads }
 }
 
-export function asRaftStatus(status: unknown): RaftStatus | null {
-  return typeof status === 'object' && status !== null && 'role' in status && 'term' in status ? (status as RaftStatus) : null
-}
+export const asRaftStatus = statusWith<RaftStatus>('role', 'term')
 
 function freshNodes(nodes: readonly NodeView[]): readonly RaftNodeView[] {
-  return nodes.flatMap((node) => {
-    const status = raftStatusOf(node)
-    return status !== null && node.state === 'live' && node.statusAgeMs <= MAX_STATUS_AGE_MS ? [{ ...node, status }] : []
-  })
+  return withFreshStatus(nodes, asRaftStatus)
 }
 
 function leaders(nodes: readonly NodeView[]): readonly RaftNodeView[] {
@@ -75,21 +68,7 @@ export function displayRoleOf(status: RaftStatus, id: EndpointId, nodes: readonl
   return status.standing === 'voter' ? status.role : status.standing
 }
 
-type ReadNode = (status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]) => string | number | null
-
-function nodeSubject(name: string, help: string, read: ReadNode): SubjectSpec {
-  return {
-    name,
-    args: 'node',
-    help,
-    read: (nodes, id) => {
-      const node = nodes.find((candidate) => candidate.id === id)
-      // A paused node's last status may be out of date.
-      const status = node?.state === 'live' ? raftStatusOf(node) : null
-      return node === undefined || status === null ? null : read(status, node.id, nodes)
-    },
-  }
-}
+const nodeSubject = nodeSubjectBuilder(asRaftStatus)
 
 export const raftSubjects: readonly SubjectSpec[] = [
   { name: 'leader', args: 'none', help: 'the leader of the highest term', read: (nodes) => findRaftLeader(nodes)?.id ?? null },
@@ -155,10 +134,8 @@ function concernOf(leader: RaftNodeView | null): HealthConcern {
   return isNew ? { kind: 'none', settling: `${leader.id} has just become leader` } : { kind: 'none' }
 }
 
-type RaftEvent = { readonly type: string; readonly [field: string]: unknown }
-
 /** Formatters by event type. A formatter returns null if the event should not be shown. */
-const EVENT_FORMATTERS: Readonly<Record<string, (node: EndpointId, event: RaftEvent) => string | null>> = {
+const EVENT_FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent) => string | null>> = {
   'election-started': (node, { term }) => `${node} asked for votes in term ${term}`,
   'became-leader': (node, { term }) => `${node} became leader, term ${term}`,
   'stepped-down': (node, { term, why }) => `${node} stepped down, term ${term}: ${why}`,
@@ -187,15 +164,11 @@ function formatWrites(write: unknown, writes: unknown): string {
   return writes === 1 ? `"${write}"` : `"${write}" and ${Number(writes) - 1} more`
 }
 
-function formatEntryCount(count: unknown): string {
-  return count === 1 ? '1 entry' : `${count} entries`
-}
-
 function formatSize(bytes: unknown): string {
   const size = Number(bytes)
   return size < 1_000 ? `${size} bytes` : `${Math.round(size / 1_000)} kB`
 }
 
-export function describeRaftEvent(node: EndpointId, event: RaftEvent): string | null {
+export function describeRaftEvent(node: EndpointId, event: MachineEvent): string | null {
   return EVENT_FORMATTERS[event.type]?.(node, event) ?? null
 }

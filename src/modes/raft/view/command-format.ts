@@ -1,5 +1,6 @@
 /** Formats log commands for display. */
 import type { OperationValue } from '../../../protocol/size-limits.ts'
+import { truncate } from '../../shared/truncation.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 
 const MAX_VALUE_LENGTH = 120
@@ -27,6 +28,6 @@ function formatValue(value: OperationValue): string | null {
   return `${truncateNullable(old, MAX_VALUE_LENGTH) ?? 'none'} → ${truncateNullable(next, MAX_VALUE_LENGTH) ?? 'none'}`
 }
 
-export function truncateNullable(text: string | null, length: number): string | null {
-  return text === null || text.length <= length ? text : `${text.slice(0, length - 1)}…`
+function truncateNullable(text: string | null, length: number): string | null {
+  return text === null ? null : truncate(text, length)
 }

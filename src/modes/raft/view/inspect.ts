@@ -3,11 +3,12 @@ import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery, ResultFacts } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
+import { truncateForReply } from '../../shared/truncation.ts'
 import { isRecentlyActive } from '../membership/reconfiguration.ts'
 import type { RaftRole, RaftState } from '../node-state.ts'
 import type { RaftLog } from '../storage/raft-log.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
-import { formatCommandValue, truncateNullable } from './command-format.ts'
+import { formatCommandValue } from './command-format.ts'
 
 /** Progress of a snapshot transfer: the follower has `chunks` out of `of` chunks. */
 export interface SnapshotProgress {
@@ -151,7 +152,7 @@ export function inspectRaft(
 
 function peek({ store, applied }: RaftState, key: string): RaftPeekResult {
   const { status, value } = store.readResponse(key)
-  return { key, value: truncateToFit(value), applied, ...(status === 'moved' && { elsewhere: true }) }
+  return { key, value: truncateForReply(value), applied, ...(status === 'moved' && { elsewhere: true }) }
 }
 
 /** Answers the mode-specific queries `store`, `locks`, `queues` and `parts` (shards) from the local store. */
@@ -280,8 +281,4 @@ function describeEntry(raft: RaftState, index: number): RaftLogLine {
 
 function clientOf(command: RaftCommand): EndpointId | null {
   return command.kind === 'noop' || command.kind === 'members' ? null : command.client
-}
-
-function truncateToFit(value: string | null): string | null {
-  return value === null || utf8Length(value) <= 60_000 ? value : truncateNullable(value, 15_000)
 }

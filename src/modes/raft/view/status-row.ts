@@ -1,8 +1,9 @@
 /** Builds a Raft node's status row: its role, log indexes, lag, and the terms of its newest entries. */
 import type { LogStrip, NodeStatusRow, RoleClass } from '../../../protocol/display-types.ts'
 import type { NodeView, StatusFact } from '../../../protocol/mode.ts'
+import { MAX_STATUS_AGE_MS, UNKNOWN } from '../../shared/status-view.ts'
 import type { RaftRole } from '../node-state.ts'
-import { displayRoleOf, findRaftLeader, MAX_STATUS_AGE_MS, raftStatusOf } from './cluster-view.ts'
+import { displayRoleOf, findRaftLeader, raftStatusOf } from './cluster-view.ts'
 import type { RaftStatus } from './inspect.ts'
 
 const ROLE_CLASSES: Readonly<Record<RaftRole, RoleClass>> = {
@@ -11,8 +12,6 @@ const ROLE_CLASSES: Readonly<Record<RaftRole, RoleClass>> = {
   candidate: 'seek',
   leader: 'lead',
 }
-const UNKNOWN = '–'
-
 export function raftStatusRow(node: NodeView, nodes: readonly NodeView[]): NodeStatusRow {
   const reported = raftStatusOf(node) ?? raftStatusOf({ ...node, status: node.lastStatus })
   const status = clampToLeader(reported, nodes)

@@ -1,5 +1,6 @@
 /** Validates requested changes of the shard map (move, grow, drain, split, merge) and plans their steps. All functions are pure. */
 
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { MapChangeRequest } from '../messages.ts'
 import {
   assignShards,
@@ -81,7 +82,7 @@ export function planMapChange(state: ShardControllerState, change: RequestedChan
     case 'move':
       return { ...state, moves: [[key, value]] }
     case 'grow':
-      return planRebalance(state, [...new Set([...groups, key])].sort(byNumber), placement)
+      return planRebalance(state, [...new Set([...groups, key])].sort(compareIds), placement)
     case 'drain':
       return planRebalance(
         state,
@@ -91,11 +92,6 @@ export function planMapChange(state: ShardControllerState, change: RequestedChan
     default:
       return { ...state, reshape: f === 'split' ? planSplit(state, key, parseSplitPoint(value, placement)) : planMerge(state, key, value) }
   }
-}
-
-/** Sorts `g2` before `g10`. */
-function byNumber(a: string, b: string): number {
-  return Number(a.slice(1)) - Number(b.slice(1))
 }
 
 function planRebalance(state: ShardControllerState, groups: readonly string[], placement: Placement): ShardControllerState {

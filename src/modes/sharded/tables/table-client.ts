@@ -15,6 +15,7 @@ import {
 } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
 import { AT_MOST_ONCE_SETTINGS } from '../../../protocol/rpc-semantics.ts'
+import { MAX_QUEUED } from '../../shared/client/client-profile.ts'
 import { EmbeddedClient } from '../../shared/client/embedded-client.ts'
 import { ShardClient } from '../client.ts'
 import { MAP_CHANGE_OPERATIONS, parseControllerReply } from '../messages.ts'
@@ -104,7 +105,8 @@ export class TableClient implements Machine {
     }
     if (control.type !== 'invoke') return false
     if (!isTableOperation(control.operation.f)) return this.#refuseReservedKey(control.operation)
-    this.#queue.push({ operation: control.operation, f: control.operation.f })
+    if (this.#queue.length < MAX_QUEUED) this.#queue.push({ operation: control.operation, f: control.operation.f })
+    else this.#finish(control.operation, statementFailure('overloaded', 'too many operations wait for this client'))
     return true
   }
 

@@ -24,3 +24,6 @@ export interface LeaderPhrases {
   /** Returns a phrase such as `n2 does not lead; n1 does`. */
   otherLeads(node: EndpointId, leader: EndpointId): string
 }
+
+/** Number of operations that may wait at one client. It refuses more as `overloaded`. */
+export const MAX_QUEUED = 1_024

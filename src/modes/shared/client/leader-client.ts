@@ -14,12 +14,12 @@ import { NO_SERIAL, type RpcSemantics, readRpcSemantics, rpcSetting } from '../.
 import { isTooLarge } from '../../../protocol/size-limits.ts'
 import { DisklessMachine } from '../diskless-machine.ts'
 import type { ClientProfile } from './client-profile.ts'
+import { MAX_QUEUED } from './client-profile.ts'
 import { LatencyEstimator } from './latency-estimator.ts'
 import { LeaderRouter } from './leader-router.ts'
 import { type ClientMessage, type NodeReply, parseNodeReply } from './messages.ts'
 import { PendingOperation } from './pending-operation.ts'
 
-const MAX_QUEUED = 1_024
 const INITIAL_BACKOFF_US = 20_000
 /** Interval at which the leader is polled for the progress of a membership change. */
 const CHANGE_POLL_US = 50_000
@@ -80,7 +80,7 @@ export class LeaderClient extends DisklessMachine {
     if (control.type === 'nodes') this.router.addNodes(control.nodes)
     if (control.type === 'invoke') this.invoke(control.operation)
     if (control.type !== 'set') return
-    if (control.name === rpcSetting.name) this.rpc = readRpcSemantics({ rpc: control.value })
+    if (control.name === rpcSetting.name && rpcSetting.choices?.includes(control.value)) this.rpc = readRpcSemantics({ rpc: control.value })
     this.onSettingChanged(control.name, control.value)
   }
 

@@ -36,3 +36,8 @@ export interface ControllerLogic {
 }
 
 export type ControllerLogicFactory = (host: ControllerHost) => ControllerLogic
+
+/** Whether the controller itself was paused for more than half of the silence timeout. It must then blame no server for the silence. */
+export function hasStalled(previousUs: number, nowUs: number, silenceUs: number): boolean {
+  return nowUs - previousUs > silenceUs / 2
+}

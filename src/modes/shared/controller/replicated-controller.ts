@@ -55,8 +55,8 @@ export class ReplicatedController implements Machine, ControllerHost {
   readonly #node: RaftNode
   readonly #client: RaftClient
   readonly #logic: ControllerLogic
-  /** Null if this controller does not re-bootstrap after losing all disks. */
-  readonly #rebootstrap: Rebootstrap | null
+  /** The state can be rebuilt from the servers, so the replicas restart from scratch after all lose their disks. */
+  readonly #rebootstrap: Rebootstrap
   /** Whether the host reports a lost disk, which it does in every incarnation after the loss. */
   #lostDisk = false
   #nextLossNoticeUs = 0
@@ -78,12 +78,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   #clientInputs: Input[] = []
   #output: Output = emptyOutput()
 
-  /** `canRebootstrap`: the state can be rebuilt from the servers, so the replicas may restart from scratch after all lose their disks. */
-  constructor(
-    { id, helpers, random }: Pick<HelperMachineOptions, 'id' | 'helpers' | 'random'>,
-    createLogic: ControllerLogicFactory,
-    canRebootstrap = false,
-  ) {
+  constructor({ id, helpers, random }: Pick<HelperMachineOptions, 'id' | 'helpers' | 'random'>, createLogic: ControllerLogicFactory) {
     this.#helpers = helpers
     this.#replicaIndex = helpers.indexOf(id)
     const members = helpers.map((_, i) => nodeAt(i))
@@ -91,7 +86,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     this.#node = new RaftNode({ id: nodeAt(this.#replicaIndex), members, settings, bug: 'none', random })
     this.#client = new RaftClient({ id: clientAt(this.#replicaIndex), nodes: members, settings, random })
     this.#logic = createLogic(this)
-    this.#rebootstrap = canRebootstrap ? new Rebootstrap(id, helpers) : null
+    this.#rebootstrap = new Rebootstrap(id, helpers)
   }
 
   step({ nowUs, wallMs, inputs }: StepInput): Output {
@@ -107,7 +102,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     const output = this.#output
     this.#output = emptyOutput()
     const logicDeadlineUs = this.#activeTerm === null ? Number.POSITIVE_INFINITY : this.#logic.deadlineUs
-    const lossNoticeUs = this.#rebootstrap !== null && this.#node.lostIn > 0 ? this.#nextLossNoticeUs : Number.POSITIVE_INFINITY
+    const lossNoticeUs = this.#node.lostIn > 0 ? this.#nextLossNoticeUs : Number.POSITIVE_INFINITY
     output.deadlineUs = Math.min(this.#nodeDeadlineUs, this.#clientDeadlineUs, logicDeadlineUs, lossNoticeUs)
     return output
   }
@@ -118,7 +113,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     const { value } = this.#node.inspect({ what: 'peek', key: KEY }) as { readonly value: string | null }
     const standby = this.#logic.standbyStatus(value)
     if (this.#node.lostIn === 0) return standby
-    const wipedStatus: WipedControllerStatus = { council: this.#helpers, beginsAnew: this.#rebootstrap !== null }
+    const wipedStatus: WipedControllerStatus = { council: this.#helpers }
     return Object.assign({ lostSeat: wipedStatus }, standby)
   }
 
@@ -152,7 +147,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   }
 
   #announceDiskLoss(nowUs: number): void {
-    if (this.#rebootstrap === null || this.#node.lostIn === 0 || nowUs < this.#nextLossNoticeUs) return
+    if (this.#node.lostIn === 0 || nowUs < this.#nextLossNoticeUs) return
     this.#nextLossNoticeUs = nowUs + LOSS_NOTICE_INTERVAL_US
     const message = this.#rebootstrap.notice(this.#node.lostIn)
     for (const to of this.#helpers)
@@ -161,7 +156,7 @@ export class ReplicatedController implements Machine, ControllerHost {
 
   #handleDiskLossNotice(from: EndpointId, raw: unknown): boolean {
     const loss = parseDiskLossNotice(raw)
-    if (loss === null || this.#rebootstrap === null) return loss !== null
+    if (loss === null) return false
     const { lostIn } = this.#node
     if (this.#rebootstrap.receive(from, loss, lostIn)) {
       this.#node.rebootstrap()
@@ -262,7 +257,7 @@ export class ReplicatedController implements Machine, ControllerHost {
       this.#savedState = result.value ?? null
       this.#activeTerm = term
       if (this.#savedState !== null) reached(controllerSituations.tookOver)
-      this.#logic.activate(this.#savedState, this.#rebootstrap !== null && this.#lostDisk && this.#savedState === null)
+      this.#logic.activate(this.#savedState, this.#lostDisk && this.#savedState === null)
     }
     this.#lastCompletedId = Math.max(this.#lastCompletedId, operation.id)
     const released = this.#held.filter(({ after }) => after <= this.#lastCompletedId)

@@ -10,6 +10,7 @@ import type { SnapshotRow, StoreCommand, StoreResponse } from '../../../models/s
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
 import { NO_SERIAL } from '../../../protocol/rpc-semantics.ts'
+import { fnv1a } from '../../../util/fnv1a.ts'
 import { RecencyMap } from '../../../util/recency-map.ts'
 import type { ClientCommand } from './client-command.ts'
 import { formatLane } from './hash-chain.ts'
@@ -180,7 +181,7 @@ export class ReplicatedStore {
       const { client: owner, opened } = oldest.value
       this.sessions.delete(session)
       this.sessionByRequest.delete(`${owner} ${opened}`)
-      this.sessionHash = hashText(this.sessionHash, `expired ${session}`)
+      this.sessionHash = fnv1a(this.sessionHash, `expired ${session}`)
       expired = { session, client: owner }
     }
     this.sessionByRequest.set(`${client} ${request}`, index)
@@ -205,7 +206,7 @@ export class ReplicatedStore {
     const { client, serial, result } = session
     this.sessions.set(id, session)
     // Hashes these fields, separated by spaces. Snapshots store the hash, so the formula must not change.
-    let chain = hashText(this.sessionHash, String(id))
+    let chain = fnv1a(this.sessionHash, String(id))
     chain = hashWord(chain, client)
     chain = hashWord(chain, String(serial))
     chain = hashWord(chain, result?.status)
@@ -214,14 +215,8 @@ export class ReplicatedStore {
   }
 }
 
-function hashText(before: number, text: string): number {
-  let chain = before
-  for (let i = 0; i < text.length; i++) chain = Math.imul(chain ^ text.charCodeAt(i), 0x01000193)
-  return chain
-}
-
 function hashWord(before: number, word = 'undefined'): number {
-  return hashText(hashText(before, ' '), word)
+  return fnv1a(fnv1a(before, ' '), word)
 }
 
 function resultOf([status, value, why, facts]: SnapshotRow): StoreResult | null {

@@ -1,7 +1,6 @@
 /** A cluster that is only what it says: nodes with maps, copies and hints, answering the lab's questions as real ones do. */
 
 import { XorMerkleTree } from '../../../../src/modes/dynamo/anti-entropy/xor-merkle-tree.ts'
-import { parseMembershipHistory } from '../../../../src/modes/dynamo/ring/membership-history.ts'
 import type { PartitionedRing } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
 import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
 import type { KeyCopy } from '../../../../src/modes/dynamo/versions/version-types.ts'
@@ -54,8 +53,7 @@ export class FakeNode {
   }
 
   get ring(): PartitionedRing {
-    if (this.#made?.history !== this.history)
-      this.#made = { history: this.history, ring: cachedRingOf(parseMembershipHistory(this.history), this.#settings) }
+    if (this.#made?.history !== this.history) this.#made = { history: this.history, ring: cachedRingOf(this.history, this.#settings) }
     return this.#made.ring
   }
 

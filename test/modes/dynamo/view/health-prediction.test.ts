@@ -1,7 +1,6 @@
 /** DESIGN §8: healthy, degraded and unhealthy by partition and live coordinator, the worst shown with how many. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { parseMembershipHistory } from '../../../../src/modes/dynamo/ring/membership-history.ts'
 import { cachedRingOf } from '../../../../src/modes/dynamo/view/cluster-view.ts'
 import { predictDynamoHealth } from '../../../../src/modes/dynamo/view/health-prediction.ts'
 import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
@@ -47,7 +46,7 @@ function refilling(seen: FaultView, home: EndpointId): FaultView {
   return { ...seen, nodes }
 }
 
-const ring = cachedRingOf(parseMembershipHistory(nodeIds(5).join(' ')), {})
+const ring = cachedRingOf(nodeIds(5).join(' '), {})
 const partitionsWhere = (test: (homes: readonly EndpointId[]) => boolean): number =>
   Array.from({ length: 64 }, (_, p) => ring.replicasOf(p)).filter(test).length
 

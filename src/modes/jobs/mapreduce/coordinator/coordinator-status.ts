@@ -1,4 +1,6 @@
 /** The coordinator's status, as read by screens, commands and checks. */
+
+import { statusWith } from '../../../shared/status-view.ts'
 import { completedAttemptOf, type StoredAttempt, type TaskKind, type TaskTable } from './task-table.ts'
 
 export interface TaskStatus {
@@ -61,6 +63,4 @@ export function coordinatorStatusOf(role: CoordinatorStatus['role'], table: Task
   }
 }
 
-export function asCoordinatorStatus(status: unknown): CoordinatorStatus | null {
-  return typeof status === 'object' && status !== null && 'runs' in status && 'tasks' in status ? (status as CoordinatorStatus) : null
-}
+export const asCoordinatorStatus = statusWith<CoordinatorStatus>('runs', 'tasks')

@@ -13,6 +13,7 @@ import { fitsInBytes, MAX_VALUE_BYTES } from '../../../../protocol/size-limits.t
 import { SECOND } from '../../../../protocol/time.ts'
 import { BoundedMap } from '../../../../util/bounded-map.ts'
 import type { ControllerHost, ControllerLogic } from '../../../shared/controller/controller.ts'
+import { hasStalled } from '../../../shared/controller/controller.ts'
 import {
   type AttemptResult,
   type JobStatusReply,
@@ -89,7 +90,7 @@ export class MapReduceCoordinator implements ControllerLogic {
   }
 
   setTime(nowUs: number): void {
-    if (nowUs - this.#nowUs > this.#options.now.silenceUs / 2) this.#workers.restartTimeouts(nowUs)
+    if (hasStalled(this.#nowUs, nowUs, this.#options.now.silenceUs)) this.#workers.restartTimeouts(nowUs)
     this.#nowUs = nowUs
   }
 

@@ -1,4 +1,6 @@
 /** The `tables` checker for histories of table statements. */
+
+import { plural } from '../../../../util/plural.ts'
 import type { ModeStore, RecordedOperation, StoreVerdict } from '../../../store-registry.ts'
 import { formatFieldValue } from '../rows/field-syntax.ts'
 import { comparePrimaryKeys, normalizePrimaryKey } from '../rows/row-keys.ts'
@@ -46,7 +48,7 @@ function checkTableHistory(operations: readonly RecordedOperation[]): StoreVerdi
   if (hasLaterWrite) return { verdict: 'unknown', why: `${name}: it was written after the last look at its fragments`, witness: [] }
   return {
     verdict: 'valid',
-    why: `${name}: ${rows.length} ${rows.length === 1 ? 'row' : 'rows'}, each whole, in its place, and as it was written`,
+    why: `${name}: ${plural(rows.length, 'row')}, each whole, in its place, and as it was written`,
     witness: [],
   }
 }

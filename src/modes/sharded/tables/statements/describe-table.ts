@@ -1,5 +1,6 @@
 /** The `table` statement, which shows how a table is fragmented and which rows each fragment has. */
 import { alignColumns } from '../../../../util/aligned-columns.ts'
+import { plural } from '../../../../util/plural.ts'
 import { formatFieldValue } from '../rows/field-syntax.ts'
 import { comparePrimaryKeys } from '../rows/row-keys.ts'
 import { parseFragmentScan, type TableRow } from '../rows/table-row.ts'
@@ -55,5 +56,5 @@ function fragmentCells(
   const keys = [...rows.keys()].toSorted(comparePrimaryKeys)
   const shown = keys.slice(0, MAX_SHOWN_KEYS).map(formatFieldValue).join(' ')
   const more = keys.length > MAX_SHOWN_KEYS ? ` and ${keys.length - MAX_SHOWN_KEYS} more` : ''
-  return [...where, `${keys.length} ${keys.length === 1 ? 'row' : 'rows'}${keys.length === 0 ? '' : `: ${shown}${more}`}`]
+  return [...where, `${plural(keys.length, 'row')}${keys.length === 0 ? '' : `: ${shown}${more}`}`]
 }

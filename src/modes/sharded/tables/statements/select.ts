@@ -100,7 +100,7 @@ export function parseSelectQuery(table: FragmentedTable, text: string): SelectQu
 }
 
 /** Prunes fragments: horizontal ones by their ranges, and vertical ones by the columns that the query uses. */
-export function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQuery): readonly TableFragment[] {
+function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQuery): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
   if (rangeColumn !== null) return where.has(rangeColumn) ? fragmentsForRow(table, where) : fragments
   const wanted = new Set([...where.keys(), ...show])
@@ -109,7 +109,7 @@ export function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQ
   return needed.length > 0 ? needed : fragments.slice(0, 1)
 }
 
-export function rowsInReply({ outcome, value = null }: StatementResult, key: string | null): ReadonlyMap<string, TableRow> {
+function rowsInReply({ outcome, value = null }: StatementResult, key: string | null): ReadonlyMap<string, TableRow> {
   if (outcome !== 'ok' || value === null) return new Map()
   if (key === null) return parseFragmentScan(value)
   const { columns } = parseRowRecord(value)

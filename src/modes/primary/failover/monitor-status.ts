@@ -1,0 +1,39 @@
+/** The monitor's status, as read by screens and checks. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { DeadEnd } from '../../../protocol/mode.ts'
+import type { RoleMap } from '../role-map.ts'
+
+export interface MonitorStatus {
+  readonly role: 'monitor' | 'standby'
+  readonly epoch: number
+  readonly map: RoleMap
+  /** The in-sync set: servers that have every acknowledged write. */
+  readonly whole: readonly EndpointId[]
+  /** Whether `map` and `whole` are durable. */
+  readonly isSafe: boolean
+  /** Servers that the failure detector considers down. */
+  readonly silent: readonly EndpointId[]
+  /** Suspected servers, silent for at least half the timeout. */
+  readonly quiet: readonly EndpointId[]
+  /** Why no primary can be appointed yet; null if there is a primary. */
+  readonly waitsFor: string | null
+  /** Set if lost disks keep the cluster from having a primary until an operator acts. */
+  readonly deadEnd: DeadEnd | null
+  /** The servers whose last ping reported a lost disk. */
+  readonly lost: readonly EndpointId[]
+}
+
+export function standbyMonitorStatus(map: RoleMap): MonitorStatus {
+  return {
+    role: 'standby',
+    epoch: map.epoch,
+    map,
+    whole: [],
+    isSafe: true,
+    silent: [],
+    quiet: [],
+    waitsFor: 'another monitor decides',
+    deadEnd: null,
+    lost: [],
+  }
+}

@@ -1,0 +1,64 @@
+/** The monitor's side of the `promote` command: decides whether a request is refused, must wait, is done, or starts a switchover. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import { BoundedMap } from '../../../util/bounded-map.ts'
+import type { ChangeProgress, ClientMessage } from '../../shared/client/messages.ts'
+import { situations } from '../situations.ts'
+import { type FailoverState, promotionObstacle } from './operator-advice.ts'
+
+export type ChangeRequest = Extract<ClientMessage, { type: 'change' }>
+
+const MAX_TRACKED_REQUESTS = 256
+/** `promote` waits this long before it refuses: the server may have been started a moment ago. */
+const PROMOTE_GRACE_US = 1_000_000
+
+interface PromotionState extends FailoverState {
+  readonly servers: readonly EndpointId[]
+  /** The stored in-sync set. `inSync` is the union of this and `previousInSync`. */
+  readonly confirmedInSync: readonly EndpointId[]
+  readonly previousInSync: readonly EndpointId[]
+  /** The server whose promotion is under way. */
+  readonly target: EndpointId | null
+  readonly blockedReason: string | null
+  readonly pingUs: number
+  readonly nowUs: number
+}
+
+export const waiting = (why: string): ChangeProgress => ({ state: 'waiting', why })
+
+export class PromoteRequests {
+  readonly #requestFirstSeenUs = new BoundedMap<string, number>(MAX_TRACKED_REQUESTS)
+
+  /** Returns null if the switchover should begin now. */
+  answer({ request, f, node, term }: ChangeRequest, state: PromotionState): ChangeProgress | null {
+    const { map, failureDetector, confirmedInSync, nowUs } = state
+    const { primary, epoch, life } = map
+    if (f !== 'promote') return { state: 'refused', why: `the monitor does not know ${f}` }
+    if (!state.servers.includes(node)) return { state: 'refused', why: `there is no server ${node}` }
+    if (!state.electable.includes(node)) return { state: 'refused', why: `${node} is only there to be read, and never becomes the primary` }
+    const firstSeenUs = this.#requestFirstSeenUs.getOrInsert(request, nowUs)
+    const obstacle = promotionObstacle(node, state)
+    if (obstacle !== null) {
+      const isFinal = nowUs - firstSeenUs >= Math.max(PROMOTE_GRACE_US, 2 * state.pingUs)
+      return { state: isFinal ? 'refused' : 'waiting', why: obstacle }
+    }
+    if (confirmedInSync.length === 0 || (primary === null && state.target === node)) return waiting(state.blockedReason ?? 'it has begun')
+    const ping = failureDetector.pingOf(node)
+    if (ping?.lost === true || (!confirmedInSync.includes(node) && !isLastResort(node, state))) {
+      reached(situations.promoteAwaitedCatchUp)
+      return waiting(`${node} does not have the whole log yet`)
+    }
+    // Wait for a fresh ping: a target that has just crashed must neither be reported as the primary nor cost the current one its role.
+    if (failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not been heard since`)
+    if (node === primary)
+      return ping?.epoch === epoch && ping.life === life ? { state: 'done', why: '' } : waiting(`${node} is taking over`)
+    // A delayed duplicate of the request must not depose a primary that was appointed since.
+    if (term !== epoch) return { state: 'ask-again', why: 'others changed who is what' }
+    return null
+  }
+}
+
+/** Whether the primary failed before it was confirmed, so that this earlier candidate still has every write. */
+function isLastResort(node: EndpointId, { map: { primary }, previousInSync, failureDetector }: PromotionState): boolean {
+  return previousInSync.includes(node) && primary !== null && (!failureDetector.isAlive(primary) || failureDetector.hasLostDisk(primary))
+}

@@ -1,0 +1,51 @@
+/** What the modes' views share: recognising a node's status, and reading `expect` subjects from it. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { NodeView, SubjectSpec } from '../../protocol/mode.ts'
+import { plural } from '../../util/plural.ts'
+import { isObject } from '../../util/schema.ts'
+
+/** A status older than this is ignored as stale. */
+export const MAX_STATUS_AGE_MS = 1_500
+/** Shown in place of a value that no status gives. */
+export const UNKNOWN = '–'
+
+type StatusCast<Status> = (status: unknown) => Status | null
+type SubjectReader<Status> = (status: Status, id: EndpointId, nodes: readonly NodeView[]) => string | number | null
+
+/** Recognises a kind of status by fields that the mode's other kinds lack. A status comes from this program, so that suffices. */
+export function statusWith<Status>(...fields: readonly (keyof Status & string)[]): StatusCast<Status> {
+  return (status) => (isObject(status) && fields.every((field) => field in status) ? (status as Status) : null)
+}
+
+/** Returns the live nodes that have a recent status of this kind. */
+export function withFreshStatus<Status>(
+  nodes: readonly NodeView[],
+  cast: StatusCast<Status>,
+): readonly (NodeView & { readonly status: Status })[] {
+  return nodes.flatMap((node) => {
+    const status = cast(node.status)
+    return status !== null && node.state === 'live' && node.statusAgeMs <= MAX_STATUS_AGE_MS ? [{ ...node, status }] : []
+  })
+}
+
+/** Returns a builder of subjects such as `last(n1)`. They have no value for a dead or paused node, whose last status is out of date. */
+export function nodeSubjectBuilder<Status>(
+  cast: StatusCast<Status>,
+): (name: string, help: string, read: SubjectReader<Status>, more?: Pick<SubjectSpec, 'hiddenInTable'>) => SubjectSpec {
+  return (name, help, read, more = {}) => ({
+    ...more,
+    name,
+    args: 'node',
+    help,
+    read: (nodes, id) => {
+      const node = nodes.find((candidate) => candidate.id === id)
+      const status = node?.state === 'live' ? cast(node.status) : null
+      return node === undefined || status === null ? null : read(status, node.id, nodes)
+    },
+  })
+}
+
+/** Formats a count of log entries from an event's untyped field. */
+export function formatEntryCount(count: unknown): string {
+  return plural(Number(count), 'entry', 'entries')
+}
