@@ -2,7 +2,7 @@
 import { BadHistory } from '../history/bad-history-error.ts'
 import type { HistoryEvent } from '../history/event-types.ts'
 import { storeOf } from '../models/operations.ts'
-import { modeStoreOf } from '../modes/store-registry.ts'
+import { modeStoreOf } from '../modes/registry.ts'
 import type { CheckedStore, Checker, Verdict } from './checker.ts'
 
 /** Returns the store that an operation belongs to. One history may mix key-value, lock and queue operations. */

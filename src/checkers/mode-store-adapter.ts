@@ -1,6 +1,6 @@
 /** Adapts the consistency check of a mode-specific store to the `Checker` interface. */
 import type { HistoryOperation } from '../history/operation-pairing.ts'
-import type { ModeStore, RecordedOperation, StoreVerdict } from '../modes/store-registry.ts'
+import type { ModeStore, RecordedOperation, StoreVerdict } from '../protocol/mode-store.ts'
 import type { Checker } from './checker.ts'
 import { describeClient } from './explain/violation-phrases.ts'
 import { dataOperations, witnessOf } from './operation-helpers.ts'

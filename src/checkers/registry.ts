@@ -1,4 +1,4 @@
-import { modeStores } from '../modes/store-registry.ts'
+import { modeStores } from '../modes/registry.ts'
 import { availabilityChecker, availableChecker } from './availability.ts'
 import type { Checker } from './checker.ts'
 import { counterChecker } from './counters/counter.ts'

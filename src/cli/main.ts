@@ -1,5 +1,6 @@
 /** The CLI entry point. `bin/splitbrain.js` calls `launch`, which connects `main` to the real process. */
 
+import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
 import { UsageError } from '../lab/usage-error.ts'
@@ -44,7 +45,7 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   if (first === 'help') return dispatch([...argv.slice(1, 2), '--help'], context)
   const modes = isSubcommand || context.modules.modes === undefined ? [] : await context.modules.modes()
   const resumed = isSubcommand ? null : await resumedCluster(argv, context)
-  const modeName = flagValue('--mode', argv) ?? resumed?.mode ?? 'raft'
+  const modeName = flagValue('--mode', argv) ?? resumed?.mode ?? DEFAULT_MODE
   const mode = modes.find((one) => one.name === modeName) ?? null
   if (modes.length > 0 && mode === null) {
     const names = modes.map((one) => one.name)

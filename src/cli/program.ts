@@ -1,4 +1,5 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
+import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { Command } from 'commander'
 import type { ModeSyntax } from '../lab/language/language-context.ts'
 import type { SimReport } from '../sim/cli/json-report.ts'
@@ -190,7 +191,7 @@ function addVerificationCommands(program: Command, { context, done }: ProgramOpt
   const sim = program
     .command('sim')
     .description('many nodes in virtual time under one seed, with invariants')
-    .option('--mode <name>', 'the protocol', 'raft')
+    .option('--mode <name>', 'the protocol', DEFAULT_MODE)
     .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
     .option('--bug <name>', 'a known-bad variant', 'none')
     .option('--jobs <count>', 'worker threads; all cores by default', parseJobCount)

@@ -2,7 +2,7 @@
  * Identifies final reads: the reads of every key and queue that the lab performs before a check. They are in the history, under reserved
  * client ids.
  */
-import { modeStores } from '../modes/store-registry.ts'
+import { modeStores } from '../modes/registry.ts'
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'
 

@@ -1,4 +1,5 @@
 /** Opens a lab from a user's request: mode, node count, seed and unparsed settings. */
+import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import type { StopSignal } from '../api-types.ts'
 import { findMode, modes } from '../modes/registry.ts'
 import type { Mode } from '../protocol/mode.ts'
@@ -43,7 +44,7 @@ export async function openLabFor(request: LabRequest): Promise<Lab> {
 }
 
 export function runOptionsOf(request: LabRequest, goesOnFrom?: RecordedRun): RunOptions {
-  const mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? 'raft')
+  const mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? DEFAULT_MODE)
   if (goesOnFrom !== undefined && mode.name !== goesOnFrom.mode) {
     throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
   }

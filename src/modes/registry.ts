@@ -1,5 +1,6 @@
 /** The registry of built-in modes. */
 
+import type { ModeStore } from '../protocol/mode-store.ts'
 import { withClockBugs } from '../protocol/logical-clock-variants.ts'
 import type { Mode } from '../protocol/mode.ts'
 import { dynamo } from './dynamo/mode.ts'
@@ -8,10 +9,27 @@ import { primary } from './primary/mode.ts'
 import { raft } from './raft/mode.ts'
 import { sharded } from './sharded/mode.ts'
 
-export const modes: ReadonlyMap<string, Mode> = new Map(
-  [raft, dynamo, primary, sharded, jobs].map((mode) => [mode.name, withClockBugs(mode)]),
-)
+/** A node process imports its `mode.ts` alone. The simulation is attached here, which keeps it out of that process's bundle. */
+const BUILT_IN: readonly Mode[] = [
+  { ...raft, loadSimulation: () => import('./raft/sim/simulation.ts') },
+  { ...dynamo, loadSimulation: () => import('./dynamo/sim/simulation.ts') },
+  { ...primary, loadSimulation: () => import('./primary/sim/simulation.ts') },
+  { ...sharded, loadSimulation: () => import('./sharded/sim/simulation.ts') },
+  { ...jobs, loadSimulation: () => import('./jobs/sim/simulation.ts') },
+]
+
+export const modes: ReadonlyMap<string, Mode> = new Map(BUILT_IN.map((mode) => [mode.name, withClockBugs(mode)]))
 
 export function findMode(name: string): Mode | null {
   return modes.get(name) ?? null
+}
+
+/** The stores of all modes, since a history file does not say which mode recorded it. */
+export const modeStores: readonly ModeStore[] = BUILT_IN.flatMap(({ stores = [] }) => stores)
+
+const byOperation = new Map(modeStores.flatMap((store) => store.operations.map((f) => [f, store] as const)))
+
+/** Returns null if the operation belongs to no mode-specific store. */
+export function modeStoreOf(f: string): ModeStore | null {
+  return byOperation.get(f) ?? null
 }

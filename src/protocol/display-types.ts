@@ -3,7 +3,7 @@
  * know no protocol.
  */
 import type { EndpointId, MachineEvent } from './machine.ts'
-import type { NodeView, StatusFact } from './mode.ts'
+import type { NodeView } from './cluster-view.ts'
 
 /** A mode-independent class of roles: `lead` a leader, `seek` a candidate, `plain` any other member, `none` unknown. */
 export type RoleClass = 'lead' | 'seek' | 'plain' | 'none'
@@ -16,6 +16,13 @@ export interface LogStrip {
   readonly commit: number
   /** The log's name, if the cluster has several independent logs. */
   readonly name?: string
+}
+
+export interface StatusFact {
+  readonly name: string
+  readonly value: string
+  /** Whether to highlight the value as a warning. */
+  readonly warn?: true
 }
 
 export interface NodeStatusRow {

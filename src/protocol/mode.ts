@@ -3,8 +3,9 @@
  * members are pure. A mode is a folder in `modes/` with a `process-main.ts`, and a line in `modes/registry.ts`.
  */
 
+import type { ModeStore } from './mode-store.ts'
 import type { ClusterInspector, DeadEnd, FaultView, LeaveProgress, NodeView, PredictedHealth, Settings } from './cluster-view.ts'
-import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from './display-types.ts'
+import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout, StatusFact } from './display-types.ts'
 import type {
   ClusterCommandSpec,
   DataCommandSpec,
@@ -20,6 +21,7 @@ import type { Random } from './random.ts'
 import type { Situation } from './situations.ts'
 
 export type * from './cluster-view.ts'
+export type { StatusFact } from './display-types.ts'
 export type * from './language-extensions.ts'
 
 /** Declares a setting, which front matter, a `--flag` or `set` gives as a kebab-case name and a text value. */
@@ -131,13 +133,6 @@ export interface ClusterSummary {
   readonly tolerates?: number
 }
 
-export interface StatusFact {
-  readonly name: string
-  readonly value: string
-  /** Whether to highlight the value as a warning. */
-  readonly warn?: true
-}
-
 /** A leader-based mode's names for its roles. */
 export interface LeaderLabels {
   /** The leader's role: `leader`, `primary`. Also usable as a node set (`kill primary`) and a subject (`expect primary = n2`). */
@@ -177,6 +172,8 @@ export type ReadSource = 'lead' | 'one' | 'several'
 
 export interface Mode {
   readonly name: string
+  /** Other names that users may try for this mode. They are refused with a hint. */
+  readonly synonyms?: readonly string[]
   readonly settings: readonly SettingSpec[]
   readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
   /** Default 5. */
@@ -243,6 +240,8 @@ export interface Mode {
   readonly liveChecks?: readonly LiveCheckSpec[]
   /** Mode-specific data operations. They must be listed in `operations` too. */
   readonly dataCommands?: readonly DataCommandSpec[]
+  /** Stores that only this mode has, each with its checker. */
+  readonly stores?: readonly ModeStore[]
   /** Administrative operations, which change the cluster but no data. They must be listed in `operations` too. */
   readonly clusterCommands?: readonly ClusterCommandSpec[]
   /** The mode-specific operations that a load can issue, with their default weights. Default: key operations only. */
@@ -252,7 +251,7 @@ export interface Mode {
   /** Returns a leaving node's progress from its status, or null if it is not leaving. Omitted if nodes cannot leave. */
   leaveProgress?(status: unknown): LeaveProgress | null
   /** Returns a key's preference list, coordinator first, and the fallback nodes that currently replace some of its replicas. */
-  homes?(cluster: ClusterInspector, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
+  replicasOf?(cluster: ClusterInspector, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
   /** Returns the most recently written keys, or all keys, from the nodes' own state. A truncated history may not name them. */
   recentKeys?(cluster: ClusterInspector): Promise<readonly string[]>
   /** Returns whose copy serves a read: the leader's, any one node's, or the merge of several. Omitted if the nodes store no keys. */

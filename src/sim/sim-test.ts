@@ -3,16 +3,16 @@
  * The run loop, faults and clock are shared by all modes.
  */
 import type { HistoryEvent } from '../history/event-types.ts'
-import type { EndpointId, Operation, OperationResult } from '../protocol/machine.ts'
+import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import type { FaultView, Mode } from '../protocol/mode.ts'
 import type { Random } from '../protocol/random.ts'
 import type { HistoryCheckResult } from './invariants/history-checks.ts'
 import type { InvariantChecker, SimNodeView } from './invariants/invariant-checker.ts'
 import type { FaultInjector } from './nemesis/fault-injector.ts'
-import type { ScriptedFault } from './nemesis/scripted-fault.ts'
+import type { ClientRequest, ScriptedFault } from './nemesis/scripted-fault.ts'
 import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
 
-export type ClientRequest = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
+export type { ClientRequest }
 
 /** Generates client requests and checks their results. Each client has one operation in flight at a time. */
 export interface Workload {

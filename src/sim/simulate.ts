@@ -1,16 +1,16 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
+import type { SimulatedMode } from './simulation.ts'
 import { AssertionFailed } from '../protocol/assert.ts'
-import type { Mode } from '../protocol/mode.ts'
 import { ImpureCall, withPureGlobals } from './invariants/determinism-guard.ts'
 import { Violation } from './invariants/invariant-checker.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
-import { SimRun } from './runner/sim-run.ts'
+import { SimRun, type SimStats } from './runner/sim-run.ts'
 import type { SimRecording } from './shrinking/recording.ts'
-import { drawSimTest } from './sim-test-registry.ts'
+import { drawSimTest } from './simulation.ts'
 import { SimTrace } from './world/trace.ts'
 
 export interface SimOptions {
-  readonly mode: Mode
+  readonly mode: SimulatedMode
   readonly seed: number
   /** A known-bad variant of the mode. */
   readonly bug?: string
@@ -22,22 +22,6 @@ export interface SimOptions {
   readonly changes?: ScenarioChanges
   /** Receives the run's recording at the end. */
   onRecording?(recording: SimRecording): void
-}
-
-export interface SimStats {
-  readonly virtualMs: number
-  readonly steps: number
-  readonly messages: number
-  readonly crashes: number
-  readonly powerCuts: number
-  readonly opsOk: number
-  readonly opsFail: number
-  readonly opsInfo: number
-  readonly faults: number
-  /** Mode-specific event counts, such as `elections`. */
-  readonly marks: Readonly<Record<string, number>>
-  /** Names of the situations that occurred at least once. */
-  readonly situations: readonly string[]
 }
 
 export interface SimViolation {

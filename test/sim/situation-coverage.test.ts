@@ -3,7 +3,7 @@ import { declareSituations, observeSituations, reached } from '../../src/protoco
 import { countSituations, coverageTable, isCovered, joinCoverage } from '../../src/sim/cli/situation-coverage.ts'
 import type { ScriptedFault } from '../../src/sim/nemesis/scripted-fault.ts'
 import { SimRun } from '../../src/sim/runner/sim-run.ts'
-import { drawSimTest } from '../../src/sim/sim-test-registry.ts'
+import { drawSimTest } from '../../src/sim/simulation.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { SimTrace } from '../../src/sim/world/trace.ts'
 import { toyMode } from './toy-mode.ts'

@@ -1,6 +1,6 @@
 /** Known-bad variants whose moment the shared fault mix hardly ever meets: each is led there under virtual time. */
 import { describe, expect, test } from 'vitest'
-import { hasDirectedScenario, runDirectedScenario } from '../../src/sim/directed/registry.ts'
+import { hasDirectedScenario, runDirectedScenario } from '../../src/sim/simulation.ts'
 
 describe.each([
   ['raft', 'ack-last', /^acknowledged log: n\d says in term \d+ that its log matches up to \d+/],

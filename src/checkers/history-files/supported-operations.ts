@@ -2,7 +2,7 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isProcessLabel } from '../../history/process-label.ts'
-import { modeStoreOf } from '../../modes/store-registry.ts'
+import { modeStoreOf } from '../../modes/registry.ts'
 import { storeOfOperation } from '../history-filter.ts'
 
 const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']

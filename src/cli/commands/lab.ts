@@ -1,4 +1,5 @@
 /** `splitbrain [--mode M] [--nodes N] [--NAME VALUE]…`: opens the interactive lab, full-screen or in line mode. */
+import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import type { Command } from 'commander'
 import { emptyScene } from '../../events/scene/scene.ts'
 import type { ModeSyntax } from '../../lab/language/language-context.ts'
@@ -29,7 +30,7 @@ const BUILT_IN_FLAGS = ['mode', 'nodes', 'seed', 'plain', 'folder', 'resume', 't
 /** Adds the lab's flags. Every mode setting becomes a flag, so `--pre-vote off` equals `pre-vote: off` in a lab file. */
 export function addLabFlags(program: Command, modes: readonly ModeSyntax[], mode: ModeSyntax | null): void {
   program
-    .option('--mode <name>', `the protocol: ${modes.map((one) => one.name).join(', ') || 'raft'}`, mode?.name ?? 'raft')
+    .option('--mode <name>', `the protocol: ${modes.map((one) => one.name).join(', ') || DEFAULT_MODE}`, mode?.name ?? DEFAULT_MODE)
     .option('--nodes <count>', 'how many servers', parseNodeCount)
     .option('--seed <seed>', 'decides every random choice', parseSeedFlag)
     .option('--plain', 'line mode, also on a terminal')

@@ -35,7 +35,7 @@ export function hasDisk({ mode }: Run, id: EndpointId): boolean {
 export function setContextOf({ run, session }: Pick<CommandScope, 'run' | 'session'>): SetContext {
   const views = new Map(run.processViews().map((view) => [view.id, view]))
   const groups = run.mode.groups?.(run.cluster.ids, run.settings)
-  const homes = run.mode.homes?.bind(run.mode)
+  const homes = run.mode.replicasOf?.bind(run.mode)
   const voters = run.mode.membership?.(run.views())?.voters
   return {
     members: run.cluster.ids,

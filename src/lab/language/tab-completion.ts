@@ -157,7 +157,7 @@ function setWords(names: CompletionNames, { mode }: LanguageContext): string[] {
 /** Whether the call that `head` opens takes a key: `siblings(`, `home(`. */
 function takesKey(head: string, { mode }: LanguageContext): boolean {
   const word = /([A-Za-z-]+)\($/.exec(head)?.[1]
-  const homes = mode.homes === undefined ? [] : ['home', 'homes', 'fallback']
+  const homes = mode.replicasOf === undefined ? [] : ['home', 'homes', 'fallback']
   return word !== undefined && ['local', ...homes, ...(mode.keySubjects ?? []).map(({ name }) => name)].includes(word)
 }
 

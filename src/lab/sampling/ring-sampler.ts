@@ -16,11 +16,11 @@ export class RingSampler {
 
   /** Returns null if nothing changed since the last sample, or if the mode has neither a ring nor preference lists. */
   sample(
-    { ringLayout: ring, homes }: Pick<Mode, 'ringLayout' | 'homes'>,
+    { ringLayout: ring, replicasOf }: Pick<Mode, 'ringLayout' | 'replicasOf'>,
     port: ClusterInspector,
   ): Extract<SampleEvent, { type: 'ring' }> | null {
     if (ring === undefined && homes === undefined) return null
-    const keys = homes === undefined ? [] : this.#keys.map((key): KeyPlacement => ({ key, ...homes(port, key) }))
+    const keys = replicasOf === undefined ? [] : this.#keys.map((key): KeyPlacement => ({ key, ...replicasOf(port, key) }))
     const sample = { type: 'ring', ring: ring?.(port.nodes(), port.settings) ?? null, keys } as const
     const json = JSON.stringify(sample)
     if (json === this.#lastJson) return null

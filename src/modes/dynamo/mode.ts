@@ -80,7 +80,7 @@ export const dynamo: Mode = {
   recentKeys: fetchAllKeys,
   dataOptions,
   leaveProgress: (status) => asDynamoStatus(status)?.departure ?? null,
-  homes: placementOf,
+  replicasOf: placementOf,
   readSource: () => 'several',
   counters: dynamoCounters,
   summarize: summarizeDynamoCluster,

@@ -27,6 +27,7 @@ function coordinators({ settings: given }: ClusterInspector): readonly EndpointI
 
 export const jobs: Mode = {
   name: 'jobs',
+  synonyms: ['mapreduce'],
   defaultNodeCount: 4,
   settings,
   presets: {},

@@ -30,6 +30,7 @@ import {
 
 export const primary: Mode = {
   name: 'primary',
+  synonyms: ['primary-backup'],
   settings,
   presets,
   banner: {

@@ -1,5 +1,6 @@
 /** Sharded mode: the key space is divided into shards, each owned by a replica group that runs its own Raft log. */
 
+import { tables } from './tables/checker/table-checker.ts'
 import { operationsOf } from '../../models/operations.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { raft } from '../raft/mode.ts'
@@ -58,6 +59,7 @@ const RAFT_NODE_SUBJECTS = raftSubjects.filter(({ args }) => args === 'node')
 
 export const sharded: Mode = {
   name: 'sharded',
+  synonyms: ['sharding'],
   defaultNodeCount: 6,
   settings,
   presets: raft.presets,
@@ -79,6 +81,7 @@ export const sharded: Mode = {
   clusterCommands,
   viewCommands: commands,
   dataCommands,
+  stores: [tables],
   isInternalKey: (key, given) => tableOfKey(key, given) !== null,
   // A wiped controller has recovered once it has a shard map again.
   hasRecoveredFromDiskLoss: (status) => asRaftStatus(status)?.lostDisk === false || (asShardControllerStatus(status)?.version ?? 0) > 0,

@@ -1,7 +1,6 @@
 /** A node as an OS process: wires a machine to its UDP endpoint, its disk and the IPC channel to the lab. */
 
 import { writeSync } from 'node:fs'
-import type { HostTaskHandler } from '../../modes/jobs/task-runner/host-task-handler.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { EndpointId, HostTask, Machine } from '../../protocol/machine.ts'
@@ -32,15 +31,19 @@ const HALT_TIMEOUT_MS = 500
 
 type InspectRequest = Extract<ToChild, { type: 'inspect' }>
 
+/** Creates the handler of a mode's host tasks. It is called at the node's first task. */
+export type OpenHostTasks = (dataDir: string, id: EndpointId, onDone: (task: number, answer: unknown) => void) => Promise<{ begin(task: HostTask): void }>
+
 export class NodeProgram {
   readonly #config: NodeConfig
+  readonly #openHostTasks: OpenHostTasks | undefined
   readonly #parent = new ParentChannel()
   readonly #orphanGuard = new OrphanGuard()
   readonly #clock: SkewedClock
   #core: NodeCore | null = null
   #disk: NodeDisk | null = null
   #endpoint: UdpEndpoint | null = null
-  #hostTasks: Promise<HostTaskHandler> | null = null
+  #hostTasks: ReturnType<OpenHostTasks> | null = null
   #stalls: StallProbe | null = null
   #statusTimer: NodeJS.Timeout | null = null
   #statusCount = 0
@@ -55,7 +58,8 @@ export class NodeProgram {
    */
   #earlyRequests: InspectRequest[] | null = []
 
-  constructor(config: NodeConfig) {
+  constructor(config: NodeConfig, openHostTasks?: OpenHostTasks) {
+    this.#openHostTasks = openHostTasks
     this.#config = config
     this.#clock = new SkewedClock(config.clock)
   }
@@ -201,17 +205,12 @@ export class NodeProgram {
   #runHostTask(task: HostTask): void {
     const { dataDir, id } = this.#config
     if (dataDir === null) throw new Error('only a node with a disk has a place for files')
-    this.#hostTasks ??= this.#openHostTasks(dataDir, id)
-    void this.#hostTasks.then((hostTasks) => hostTasks.begin(task))
-  }
-
-  /** Loads the task runner lazily: few nodes need it, and its worker threads are slow to load. */
-  async #openHostTasks(dataDir: string, id: EndpointId): Promise<HostTaskHandler> {
-    const { HostTaskHandler: Chores } = await import('../../modes/jobs/task-runner/host-task-handler.ts')
-    return new Chores(dataDir, id, (done, answer) => {
+    if (this.#openHostTasks === undefined) throw new Error(`${this.#config.mode} runs no host tasks`)
+    this.#hostTasks ??= this.#openHostTasks(dataDir, id, (done, answer) => {
       this.#core?.control({ type: 'chore-done', id: done, answer })
       this.#endpoint?.wake()
     })
+    void this.#hostTasks.then((hostTasks) => hostTasks.begin(task))
   }
 
   #sendStatus(): void {

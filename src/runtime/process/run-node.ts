@@ -2,16 +2,16 @@
 import { withClockBugs } from '../../protocol/logical-clock-variants.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import type { NodeConfig } from './ipc-messages.ts'
-import { NodeProgram } from './node-program.ts'
+import { NodeProgram, type OpenHostTasks } from './node-program.ts'
 
 /** Reads a NodeConfig as JSON from the process's only argument, and exits with code 2 if it is invalid. */
-export function runNode(mode: Mode): void {
+export function runNode(mode: Mode, openHostTasks?: OpenHostTasks): void {
   const config = readConfig(process.argv[2])
   if (config?.mode !== mode.name) {
     console.error('a node process is started by the lab, with its configuration as its one argument')
     process.exit(2)
   }
-  void new NodeProgram(config).start(withClockBugs(mode))
+  void new NodeProgram(config, openHostTasks).start(withClockBugs(mode))
 }
 
 function readConfig(argument: string | undefined): NodeConfig | null {

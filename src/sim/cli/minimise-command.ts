@@ -1,10 +1,10 @@
 /** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
-import type { Mode } from '../../protocol/mode.ts'
+import type { SimulatedMode } from '../simulation.ts'
 import { type ShrinkResult, shrinkSeed } from '../shrinking/shrinker.ts'
 import { simulate } from '../simulate.ts'
 
 interface MinimiseArgs {
-  readonly mode: Mode
+  readonly mode: SimulatedMode
   readonly seed: number
   readonly bug?: string
 }

@@ -1,11 +1,11 @@
 /** `splitbrain sim --mutants`: prints each known-bad variant with the invariant that caught it. */
 
-import type { Mode } from '../../protocol/mode.ts'
+import type { SimulatedMode } from '../simulation.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { runKnownBadVariants, type VariantResult } from '../runner/known-bad-variants.ts'
 
 interface MutantsArgs {
-  readonly mode: Mode
+  readonly mode: SimulatedMode
   readonly from: number
   readonly to: number
   readonly jobs?: number

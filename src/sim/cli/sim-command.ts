@@ -1,10 +1,11 @@
 /** The `splitbrain sim` command: runs seeds, and prints the violations with commands that reproduce them. */
 
+import { withSimulation } from '../simulation.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-pool.ts'
-import { type SimResult, simulate } from '../simulate.ts'
+import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
 import { emptySimReport, type SimReport, simReportOf } from './json-report.ts'
 import { runMinimiseCommand } from './minimise-command.ts'
 import { runMutantsCommand } from './mutants-command.ts'
@@ -56,7 +57,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     print(`sim: ${args.mode.name} has no bug ${args.bug}; it has ${args.mode.bugs.map((bug) => bug.name).join(' ')}`)
     return USAGE
   }
-  if (args.mutants) return runMutantsCommand({ ...args, from: allSeeds[0], to: allSeeds[1] }, print)
+  if (args.mutants) return runMutantsCommand({ ...args, mode: await withSimulation(args.mode), from: allSeeds[0], to: allSeeds[1] }, print)
   const range = args.shard === undefined ? allSeeds : ciSliceOfRange(allSeeds, args.shard)
   const about = {
     mode: args.mode.name,
@@ -77,7 +78,8 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
       print(`sim: ${args.minimise ? '--minimise takes' : '--trace shows'} one seed`)
       return USAGE
     }
-    return args.minimise ? runMinimiseCommand({ ...args, seed: from }, print) : traceSeed(args, from, print)
+    const loaded = { ...args, mode: await withSimulation(args.mode) }
+    return args.minimise ? runMinimiseCommand({ ...loaded, seed: from }, print) : traceSeed(loaded, from, print)
   }
   const summary = await runSeeds({
     mode: args.mode,
@@ -109,7 +111,7 @@ export function parseSeeds(text: string): readonly [number, number] | null {
   return from <= to && to - from < MAX_SEEDS ? [from, to] : null
 }
 
-function traceSeed(args: SimCommandArgs, seed: number, print: (line: string) => void): number {
+function traceSeed(args: Pick<SimOptions, 'mode' | 'bug'>, seed: number, print: (line: string) => void): number {
   const result = simulate({ mode: args.mode, seed, ...(args.bug !== undefined && { bug: args.bug }), onRow: print })
   const { violation, verdict, scenario, traceHash, stats } = result
   if (violation !== undefined) print(`${violation.invariant}: ${violation.why}`)

@@ -7,7 +7,7 @@ import { playTranscript } from '../transcript/player.ts'
 const USAGE = 2
 
 /** Returns the exit code: 0 if the output matches, 1 if it differs, 2 if the file is not a valid transcript. */
-export function runTranscriptCommand(file: string, print: (line: string) => void): number {
+export async function runTranscriptCommand(file: string, print: (line: string) => void): Promise<number> {
   let text: string
   try {
     text = readFileSync(file, 'utf8')
@@ -15,7 +15,7 @@ export function runTranscriptCommand(file: string, print: (line: string) => void
     throw new EnvironmentFailure(`cannot read ${file}: ${systemReasonOf(cause)}`, cause)
   }
   try {
-    const played = playTranscript(text)
+    const played = await playTranscript(text)
     print(played.text.trimEnd())
     const { difference } = played
     if (difference === null) return 0

@@ -4,7 +4,6 @@ import type { Mode } from '../../protocol/mode.ts'
 import { SECOND } from '../../protocol/time.ts'
 import { type InvariantChecker, Violation } from '../invariants/invariant-checker.ts'
 import { defaultSettings } from '../runner/scenario.ts'
-import { drawSimTest } from '../sim-test-registry.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
 import { FAULT_FREE_NETWORK, type NetworkProfile } from '../world/network.ts'
 import { SimTrace } from '../world/trace.ts'
@@ -41,8 +40,7 @@ export function createFaultFreeWorld({
   onResult = () => {},
 }: FaultFreeWorldOptions): World {
   const scenario = {
-    ...drawSimTest(mode, seed).scenario,
-    ...{ nodes, spares, settings: { ...defaultSettings(mode), ...settings }, network },
+    seed, nodes, spares, settings: { ...defaultSettings(mode), ...settings }, network,
     syncUs: [100, 200] as const,
     timerLateUs: 0,
   }

@@ -1,6 +1,6 @@
 /** Draws the scenario for a linearizable key-value store: many elections' worth of faults in a few seconds, on few keys. */
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
-import type { Mode } from '../../protocol/mode.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { defaultSettings, drawFaults, drawFaultTiming, drawNetwork, drawSettings, type Scenario } from '../runner/scenario.ts'
@@ -57,11 +57,10 @@ const STALE_LEADER_SHARE = 0.12
 /**
  * Deposed leaders still get requests, and nodes switch to their side of the partition. Tests a leader's stale knowledge of its followers.
  */
-function withStaleLeader(scenario: KvScenario, mode: Mode, random: Random): KvScenario {
-  const { paper = {}, fast = {} } = mode.presets
+function withStaleLeader(scenario: KvScenario, settings: Settings, random: Random): KvScenario {
   return {
     ...scenario,
-    settings: { ...defaultSettings(mode), ...paper, ...fast },
+    settings,
     preset: 'left behind',
     keys: ['r1', 's1'],
     nodes: nodeIds(random.pick([3, 5, 5])),
@@ -79,16 +78,12 @@ function withStaleLeader(scenario: KvScenario, mode: Mode, random: Random): KvSc
   }
 }
 
-export function drawKvScenario(mode: Mode, seed: number): KvScenario {
+/** `staleLeaderSettings` are the settings under which a deposed leader does not step down by itself. */
+export function drawKvScenario(mode: Mode, seed: number, staleLeaderSettings: Settings = {}): KvScenario {
   const random = seededRandom(`${seed}/scenario`)
   const base = drawBaseScenario(mode, seed, random)
-  if (random.chance(SHORT_TIMEOUT_SHARE)) return withModeFeatures(withShortTimeouts(base, mode, random), mode)
-  return withModeFeatures(random.chance(STALE_LEADER_SHARE) ? withStaleLeader(base, mode, random) : base, mode)
-}
-
-/** Adds snapshots, leases and membership changes, if the mode supports them. */
-function withModeFeatures(scenario: KvScenario, mode: Mode): KvScenario {
-  return withMembershipChanges(withLeases(withSnapshots(scenario, mode), mode), mode)
+  if (random.chance(SHORT_TIMEOUT_SHARE)) return withMembershipChanges(withShortTimeouts(base, mode, random), mode)
+  return withMembershipChanges(random.chance(STALE_LEADER_SHARE) ? withStaleLeader(base, { ...defaultSettings(mode), ...staleLeaderSettings }, random) : base, mode)
 }
 
 /** The fraction of seeds with membership changes and leadership transfers. */
@@ -106,37 +101,6 @@ function withMembershipChanges(scenario: KvScenario, mode: Mode): KvScenario {
     minMembers: 1,
     stopLeaverChance: random.pick([0, 0.5, 1]),
   }
-}
-
-/** The fraction of seeds whose leaders serve reads under a lease. */
-const LEASE_SHARE = 0.35
-
-function withLeases(scenario: KvScenario, mode: Mode): KvScenario {
-  const random = seededRandom(`${scenario.seed}/leases`)
-  if (!mode.settings.some(({ name }) => name === 'lease-percent') || !random.chance(LEASE_SHARE)) return scenario
-  return enableLeaseReads(scenario)
-}
-
-/** Enables lease reads and the two settings that they require. */
-export function enableLeaseReads(scenario: KvScenario): KvScenario {
-  const needed = { 'check-quorum': 'on', 'lease-refusal': 'on' }
-  return { ...scenario, settings: { ...scenario.settings, ...needed, reads: 'lease' }, preset: `${scenario.preset}, leases` }
-}
-
-/** The fraction of seeds that take a snapshot every few entries. The others hardly ever take one. */
-const SNAPSHOT_SHARE = 0.6
-
-/** Makes snapshots frequent, keeps few or no log entries after them, and often splits them into several chunks. */
-function withSnapshots(scenario: KvScenario, mode: Mode): KvScenario {
-  const random = seededRandom(`${scenario.seed}/snapshots`)
-  if (!mode.settings.some(({ name }) => name === 'snapshot-after') || !random.chance(SNAPSHOT_SHARE)) return scenario
-  const settings = {
-    ...scenario.settings,
-    'snapshot-after': random.pick(['1', '3', '10', '30']),
-    'keep-tail': random.pick(['0', '0', '2', '10']),
-    ...(random.chance(0.5) && { 'batch-size': random.pick(['40', '100']) }),
-  }
-  return { ...scenario, settings }
 }
 
 function faultPhaseOf(chaosUs: number): Pick<Scenario, 'faultPhaseUs' | 'maxFaultPhaseUs'> {

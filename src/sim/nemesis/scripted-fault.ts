@@ -1,8 +1,9 @@
 /** The interface of a mode's own multi-step faults, for states that independent random faults hardly ever reach. */
-import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Situation } from '../../protocol/situations.ts'
-import type { ClientRequest } from '../sim-test.ts'
 import type { FaultScriptContext } from './leader-scripts.ts'
+
+export type ClientRequest = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
 
 /** The client that sends administrative requests. Its operations are left out of the history. */
 export const ADMIN_CLIENT: EndpointId = 'c80'

@@ -1,12 +1,12 @@
 /** Runs every known-bad variant of a mode until it is caught, by its directed scenario if it has one, or by random seeds. */
 
-import type { Mode } from '../../protocol/mode.ts'
+import type { SimulatedMode } from '../simulation.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
-import { hasDirectedScenario, runDirectedScenario } from '../directed/registry.ts'
+import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'
 import { runSeeds, type SeedRange } from './seed-pool.ts'
 
 export interface VariantRunOptions extends Pick<SeedRange, 'from' | 'to' | 'jobs' | 'workerFile'> {
-  readonly mode: Mode
+  readonly mode: SimulatedMode
   /** The CI slice of the variants to run. */
   readonly shard?: CiSlice
   onVariant?(result: VariantResult): void
@@ -37,7 +37,7 @@ export async function runKnownBadVariants(options: VariantRunOptions): Promise<r
 }
 
 async function runVariant({ mode, from, to, jobs, workerFile }: VariantRunOptions, name: string): Promise<VariantResult> {
-  const directed = hasDirectedScenario(mode.name, name) ? tryDirectedScenario(mode, name) : null
+  const directed = hasDirectedScenario(mode, name) ? tryDirectedScenario(mode, name) : null
   if (directed !== null) return directed
   const range = { mode, from, to, bug: name, maxInvalid: 1 }
   const { invalid, done } = await runSeeds({
@@ -52,9 +52,9 @@ async function runVariant({ mode, from, to, jobs, workerFile }: VariantRunOption
 }
 
 /** Runs before the random seeds, which would rarely catch such a variant. */
-function tryDirectedScenario(mode: Mode, name: string): VariantResult | null {
+function tryDirectedScenario(mode: SimulatedMode, name: string): VariantResult | null {
   for (let seed = 1; seed <= SCENARIO_SEEDS; seed++) {
-    const violation = runDirectedScenario(mode.name, name, seed)
+    const violation = runDirectedScenario(mode, name, seed)
     if (violation !== null) return { name, caughtBy: violation.invariant, seed: null, seeds: seed }
   }
   return null

@@ -15,7 +15,6 @@ import { ADMIN_CLIENT } from '../nemesis/scripted-fault.ts'
 import { type RecordedRequest, RecordingInjector, type SimRecording } from '../shrinking/recording.ts'
 import { Replayer } from '../shrinking/replayer.ts'
 import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type SimTest } from '../sim-test.ts'
-import type { SimStats } from '../simulate.ts'
 import type { SimTrace } from '../world/trace.ts'
 import { World } from '../world/world.ts'
 import type { MemberChange } from './scenario.ts'
@@ -29,6 +28,22 @@ interface SimClientState {
   readonly id: EndpointId
   /** The operation in flight. */
   pending: { readonly request: ClientRequest; readonly operation: Operation; readonly done?: (result: OperationResult) => void } | null
+}
+
+export interface SimStats {
+  readonly virtualMs: number
+  readonly steps: number
+  readonly messages: number
+  readonly crashes: number
+  readonly powerCuts: number
+  readonly opsOk: number
+  readonly opsFail: number
+  readonly opsInfo: number
+  readonly faults: number
+  /** Mode-specific event counts, such as `elections`. */
+  readonly marks: Readonly<Record<string, number>>
+  /** Names of the situations that occurred at least once. */
+  readonly situations: readonly string[]
 }
 
 export interface SimRunOptions {

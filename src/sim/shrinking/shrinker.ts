@@ -1,14 +1,14 @@
 /** Shrinks a failing seed: removes faults and operations, and simplifies the scenario, as long as the same invariant is violated. */
-import type { Mode } from '../../protocol/mode.ts'
+import type { SimulatedMode } from '../simulation.ts'
 import { defaultSettings, type ScenarioChanges } from '../runner/scenario.ts'
-import { drawSimTest } from '../sim-test-registry.ts'
+import { drawSimTest } from '../simulation.ts'
 import { type SimResult, simulate } from '../simulate.ts'
 import { FAULT_FREE_NETWORK } from '../world/network.ts'
 import { ddmin } from './ddmin.ts'
 import type { SimRecording } from './recording.ts'
 
 export interface ShrinkOptions {
-  readonly mode: Mode
+  readonly mode: SimulatedMode
   readonly seed: number
   readonly bug?: string
   /** Limit on the number of simulation runs. */

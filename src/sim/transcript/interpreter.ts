@@ -1,14 +1,14 @@
 /** Executes a transcript's commands, written in the style of the lab language, on a simulated cluster, and collects the output rows. */
 
+import type { SimulatedMode } from '../simulation.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, InspectQuery, OperationResult } from '../../protocol/machine.ts'
-import type { Mode } from '../../protocol/mode.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { parseDuration } from '../../util/units.ts'
 import { applyFaultAction, type FaultAction } from '../nemesis/fault-actions.ts'
 import { defaultSettings } from '../runner/scenario.ts'
 import type { ClientRequest, SimTest } from '../sim-test.ts'
-import { drawSimTest } from '../sim-test-registry.ts'
+import { drawSimTest } from '../simulation.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
 import { FAULT_FREE_NETWORK } from '../world/network.ts'
 import { SentMessages } from '../world/sent-messages.ts'
@@ -36,7 +36,7 @@ const NODE_ACTIONS = ['kill', 'restart', 'sleep', 'wake', 'wipe'] as const
 
 export class TranscriptInterpreter {
   readonly #world: World
-  readonly #mode: Mode
+  readonly #mode: SimulatedMode
   readonly #test: SimTest
   readonly #checker: QuietChecker
   readonly #clients = new Set<EndpointId>()
@@ -49,7 +49,7 @@ export class TranscriptInterpreter {
   #answered = 0
 
   /** Takes the options `nodes`, `seed`, `bug` and `preset`, and the mode's settings. */
-  constructor(mode: Mode, { nodes = '3', seed = '1', bug = 'none', preset = '', ...given }: CommandOptions) {
+  constructor(mode: SimulatedMode, { nodes = '3', seed = '1', bug = 'none', preset = '', ...given }: CommandOptions) {
     if (!/^[1-9]$/.test(nodes)) throw new TranscriptError(`nodes=${nodes}: a transcript has 1 to 9 servers`)
     const ids = nodeIds(Number(nodes))
     const defaults = { ...defaultSettings(mode), ...mode.presets[preset] }

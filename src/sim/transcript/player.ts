@@ -1,12 +1,13 @@
 /** Runs a transcript in the simulator, and compares the actual output with the expected. */
 
+import { DEFAULT_MODE } from '../../modes/default-mode.ts'
+import { type SimulatedMode, withSimulation } from '../simulation.ts'
 import { findMode } from '../../modes/registry.ts'
 import { AssertionFailed } from '../../protocol/assert.ts'
 import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
 import { readTranscript, type Stanza, writeTranscript } from './file-format.ts'
 import { TranscriptError, TranscriptInterpreter } from './interpreter.ts'
-import { rowsMatch } from './legacy-rows.ts'
 
 export interface TranscriptResult {
   /** The transcript with the actual output in place of the expected. */
@@ -19,17 +20,22 @@ export interface TranscriptResult {
  * Throws TranscriptError, with the line number, for an invalid transcript. A violated invariant becomes an output row, since a lesson may
  * demonstrate one.
  */
-export function playTranscript(text: string): TranscriptResult {
+export async function playTranscript(text: string): Promise<TranscriptResult> {
   let cluster: TranscriptInterpreter | null = null
   let difference: TranscriptResult['difference'] = null
-  const played = readTranscript(text).map((stanza): Stanza => {
+  let rowsMatch = areRowsEqual
+  const played: Stanza[] = []
+  for (const stanza of readTranscript(text)) {
     const rows: string[] = []
     for (const command of stanza.commands) {
       try {
         const { text: line } = command
         // A later `cluster` command starts a new cluster, for example to compare settings.
-        if (cluster === null || line.startsWith('cluster ')) cluster = withPureGlobals(() => createCluster(line))
-        else {
+        if (cluster === null || line.startsWith('cluster ')) {
+ const { mode, options } = await parseClusterCommand(line)
+ rowsMatch = mode.simulation.transcriptRowsMatch ?? areRowsEqual
+ cluster = withPureGlobals(() => new TranscriptInterpreter(mode, options))
+} else {
           const open = cluster
           withPureGlobals(() => open.execute(line))
         }
@@ -40,21 +46,25 @@ export function playTranscript(text: string): TranscriptResult {
     }
     if (difference === null && stanza.commands.length > 0 && !rowsMatch(stanza.expected, rows))
       difference = { line: stanza.commands[0]?.line ?? 0, expected: stanza.expected, actual: rows }
-    return { ...stanza, expected: rows }
-  })
+    played.push({ ...stanza, expected: rows })
+  }
   return { text: writeTranscript(played), difference }
 }
 
-/** Creates the cluster for a command such as `cluster mode=raft nodes=3 …`. */
-function createCluster(line: string): TranscriptInterpreter {
+function areRowsEqual(expected: readonly string[], actual: readonly string[]): boolean {
+  return expected.length === actual.length && expected.every((row, at) => row === actual[at])
+}
+
+/** Parses a command such as `cluster mode=NAME nodes=3 …`, and loads its mode. */
+async function parseClusterCommand(line: string): Promise<{ mode: SimulatedMode; options: Readonly<Record<string, string>> }> {
   const [name, ...options] = line.split(/\s+/)
   if (name !== 'cluster') throw new TranscriptError(`a transcript begins with "cluster", not with "${name}"`)
-  const { mode: modeName = 'raft', ...settings } = Object.fromEntries(options.map((option) => option.split('=', 2))) as Readonly<
+  const { mode: modeName = DEFAULT_MODE, ...settings } = Object.fromEntries(options.map((option) => option.split('=', 2))) as Readonly<
     Record<string, string>
   >
   const mode = findMode(modeName)
   if (mode === null) throw new TranscriptError(`there is no mode ${modeName}`)
-  return new TranscriptInterpreter(mode, settings)
+  return { mode: await withSimulation(mode), options: settings }
 }
 
 function formatViolation(error: unknown, line: number): string {

@@ -15,7 +15,7 @@ import { MS, SECOND } from '../../../src/protocol/time.ts'
 import { type InvariantChecker, type NodeStep, Violation } from '../../../src/sim/invariants/invariant-checker.ts'
 import { SimRun } from '../../../src/sim/runner/sim-run.ts'
 import type { SimTest, Workload } from '../../../src/sim/sim-test.ts'
-import { drawSimTest } from '../../../src/sim/sim-test-registry.ts'
+import { drawSimTest } from '../../../src/sim/simulation.ts'
 import { SimTrace } from '../../../src/sim/world/trace.ts'
 
 const TOLD_EVERY_US = 250 * MS

@@ -1,7 +1,7 @@
 /** Finds the keys, queues and other objects that a checker needs a final read of. */
 import { storeOfOperation } from '../../../checkers/history-filter.ts'
 import type { EventColumns } from '../../../history/event-columns.ts'
-import type { ModeStore } from '../../../modes/store-registry.ts'
+import type { ModeStore } from '../../../protocol/mode-store.ts'
 
 /** Returns every key that was or may have been written, in order of first write. */
 export function writtenKeys(history: EventColumns): readonly string[] {

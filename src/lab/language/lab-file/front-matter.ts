@@ -1,4 +1,5 @@
 /** Parses the YAML front matter of a lab file. Unknown keys are errors, reported with their line. */
+import { DEFAULT_MODE } from '../../../modes/default-mode.ts'
 import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
 import { parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
@@ -86,7 +87,7 @@ function scalarText(node: Node | null): string | null {
 function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeSyntax[], report: ProblemReporter): ModeSyntax[] {
   const entry = entries.find(({ key }) => key === 'mode')
   if (entry === undefined) {
-    report(firstLine, `front matter needs a mode, for example mode: ${modes[0]?.name ?? 'raft'}`)
+    report(firstLine, `front matter needs a mode, for example mode: ${modes[0]?.name ?? DEFAULT_MODE}`)
     return []
   }
   const names = isSeq(entry.node) ? entry.node.items.map((item) => scalarText(item as Node)) : [scalarText(entry.node)]

@@ -213,7 +213,7 @@ function parseReplicaSet(
   column: number,
   context: LanguageContext,
 ): SetItem {
-  if (context.mode.homes === undefined) {
+  if (context.mode.replicasOf === undefined) {
     const elsewhere = otherModeHint(context, word, ({ homes }) => homes !== undefined)
     if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
     reject(`${word} is no set here: ${context.mode.name} gives keys no homes`, column)

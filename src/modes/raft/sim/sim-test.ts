@@ -2,11 +2,12 @@
  * Raft's simulator test: the linearizable key-value workload under Raft's invariants, with a per-seed subset of tight limits, membership
  * requests and scripted faults.
  */
+import { drawRaftScenario, enableLeaseReads } from './scenario.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'
-import { drawKvScenario, enableLeaseReads, type KvScenario } from '../../../sim/kv-workload/scenario.ts'
+import type { KvScenario } from '../../../sim/kv-workload/scenario.ts'
 import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'
 import type { FaultInjector } from '../../../sim/nemesis/fault-injector.ts'
 import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
@@ -41,7 +42,7 @@ const OPTIONAL_OPERATIONS = ['cas', 'del'] as const
 
 export const drawRaftSimTest: SimTestFactory = (mode, seed, changes) => {
   const random = seededRandom(`${seed}/raft`)
-  const scenario = { ...addRaftVariations(drawKvScenario(mode, seed), random), ...changes }
+  const scenario = { ...addRaftVariations(drawRaftScenario(mode, seed), random), ...changes }
   const checker = new RaftInvariantChecker(scenario.nodes, scenario.spares)
   const simTest = drawKvSimTest(() => checker, { fullyReplicated: true, servesAsPredicted: true })(mode, seed, scenario)
   return Object.assign(simTest, {

@@ -1,9 +1,5 @@
-/**
- * The registry of mode-specific stores, such as tables: their operations and their checkers. The history and checker code knows them only
- * through this list.
- */
-import type { ResultFacts } from '../protocol/machine.ts'
-import { tables } from './sharded/tables/checker/table-checker.ts'
+/** A store that only one mode has, such as tables: its operations and its checker. */
+import type { ResultFacts } from './machine.ts'
 
 export interface ModeStore {
   /** The name of the store and of its check: `tables`. */
@@ -40,13 +36,4 @@ export interface StoreVerdict {
   readonly why: string
   /** The operations that show the violation. */
   readonly witness: readonly RecordedOperation[]
-}
-
-export const modeStores: readonly ModeStore[] = [tables]
-
-const byOperation = new Map(modeStores.flatMap((store) => store.operations.map((f) => [f, store] as const)))
-
-/** Returns null if the operation belongs to no mode-specific store. */
-export function modeStoreOf(f: string): ModeStore | null {
-  return byOperation.get(f) ?? null
 }
