@@ -1,9 +1,9 @@
 /** The CLI entry point. `bin/splitbrain.js` calls `launch`, which connects `main` to the real process. */
 
-import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
 import { UsageError } from '../lab/usage-error.ts'
+import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { packageVersion } from '../package.ts'
 import { exit, exitOfError } from '../report/exit-codes.ts'
 import { messageOf } from '../util/error-message.ts'

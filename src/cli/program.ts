@@ -1,7 +1,8 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
-import { DEFAULT_MODE } from '../modes/default-mode.ts'
+
 import { Command } from 'commander'
 import type { ModeSyntax } from '../lab/language/language-context.ts'
+import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import type { SimReport } from '../sim/cli/json-report.ts'
 import type { CiSlice } from '../util/ci-slice.ts'
 import { invocationNote } from '../util/io/command-hint.ts'

@@ -3,6 +3,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
 import { assert } from '../protocol/assert.ts'
 import type { EndpointId, Stream } from '../protocol/machine.ts'
+import { STREAMS } from '../protocol/machine.ts'
 import type { Random } from '../protocol/random.ts'
 import { decodeSyncMark, readBatch } from '../runtime/node/wal/format.ts'
 import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../runtime/process/disk/segment-files.ts'
@@ -10,8 +11,6 @@ import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/errors.ts'
 import { makeFolder } from '../util/io/make-folder.ts'
 import { crc32 } from '../util/io/native-crc32.ts'
-
-const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 /** The layout of one stream of the write-ahead log. All fields are byte offsets in the stream. */
 export interface StreamExtent {

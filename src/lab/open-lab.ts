@@ -1,6 +1,7 @@
 /** Opens a lab from a user's request: mode, node count, seed and unparsed settings. */
-import { DEFAULT_MODE } from '../modes/default-mode.ts'
+
 import type { StopSignal } from '../api-types.ts'
+import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { findMode, modes } from '../modes/registry.ts'
 import type { Mode } from '../protocol/mode.ts'
 import { Lab } from './lab.ts'

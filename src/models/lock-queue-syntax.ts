@@ -20,7 +20,13 @@ export const lockQueueCommands: readonly DataCommandSpec[] = [
     value: LEASE,
   },
   { name: 'unlock', usage: ['unlock K'], help: 'gives a lock back before its lease ends', examples: ['unlock printer'] },
-  { name: 'holder', usage: ['holder K'], help: 'who has a lock, with which token, and for how long still', examples: ['holder printer'] },
+  {
+    name: 'holder',
+    readOnly: true,
+    usage: ['holder K'],
+    help: 'who has a lock, with which token, and for how long still',
+    examples: ['holder printer'],
+  },
   {
     name: 'push',
     usage: ['push K V'],
@@ -42,7 +48,7 @@ export const lockQueueCommands: readonly DataCommandSpec[] = [
     examples: ['done jobs 1.1'],
     value: { kind: 'text', label: 'receipt' },
   },
-  { name: 'queue', usage: ['queue K'], help: 'the jobs of a queue, and who has them', examples: ['queue jobs'] },
+  { name: 'queue', readOnly: true, usage: ['queue K'], help: 'the jobs of a queue, and who has them', examples: ['queue jobs'] },
 ]
 
 export const fenceOptions: readonly DataOptionSpec[] = [

@@ -1,8 +1,8 @@
 /** The registry of built-in modes. */
 
-import type { ModeStore } from '../protocol/mode-store.ts'
 import { withClockBugs } from '../protocol/logical-clock-variants.ts'
 import type { Mode } from '../protocol/mode.ts'
+import type { ModeStore } from '../protocol/mode-store.ts'
 import { dynamo } from './dynamo/mode.ts'
 import { jobs } from './jobs/mode.ts'
 import { primary } from './primary/mode.ts'

@@ -2,8 +2,9 @@
  * Plain data that a mode provides for display: status rows, logs, the ring, shards, tasks and live invariants. The views that render it
  * know no protocol.
  */
-import type { EndpointId, MachineEvent } from './machine.ts'
+
 import type { NodeView } from './cluster-view.ts'
+import type { EndpointId, MachineEvent } from './machine.ts'
 
 /** A mode-independent class of roles: `lead` a leader, `seek` a candidate, `plain` any other member, `none` unknown. */
 export type RoleClass = 'lead' | 'seek' | 'plain' | 'none'

@@ -52,6 +52,8 @@ export type ViewCommandResult =
 export interface LiveCheckSpec {
   readonly name: string
   readonly help: string
+  /** Whether the check passes once all replicas are equal. The lab then waits for it before it declares a write lost. */
+  readonly comparesReplicas?: true
   /** Returns how long the condition may take to hold after all faults have ended. */
   withinMs(settings: Settings, nodes: number): number
   /**
@@ -70,6 +72,8 @@ export interface DataCommandSpec {
   readonly help: string
   /** Example lines, which must parse in a five-node cluster. */
   readonly examples: readonly string[]
+  /** Whether the operation has no side effects. */
+  readonly readOnly?: true
   /**
    * The source of the operation's value: a text after the key, free-form words, or the duration in the option `for`. Omitted if there is no
    * value.

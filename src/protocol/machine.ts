@@ -11,6 +11,7 @@ export type EndpointId = string
 
 /** A node's write-ahead log has two append-only streams, so that a snapshot or transfer (`bulk`) never delays a vote (`log`). */
 export type Stream = 'log' | 'bulk'
+export const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 /** A protocol message: plain data that the codec can encode. `type` names it in metrics and traces. */
 export interface Message {

@@ -3,7 +3,6 @@
  * members are pure. A mode is a folder in `modes/` with a `process-main.ts`, and a line in `modes/registry.ts`.
  */
 
-import type { ModeStore } from './mode-store.ts'
 import type { ClusterInspector, DeadEnd, FaultView, LeaveProgress, NodeView, PredictedHealth, Settings } from './cluster-view.ts'
 import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout, StatusFact } from './display-types.ts'
 import type {
@@ -17,6 +16,7 @@ import type {
   ViewCommandSpec,
 } from './language-extensions.ts'
 import type { EndpointId, Machine } from './machine.ts'
+import type { ModeStore } from './mode-store.ts'
 import type { Random } from './random.ts'
 import type { Situation } from './situations.ts'
 

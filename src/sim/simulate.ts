@@ -1,11 +1,12 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
-import type { SimulatedMode } from './simulation.ts'
+
 import { AssertionFailed } from '../protocol/assert.ts'
 import { ImpureCall, withPureGlobals } from './invariants/determinism-guard.ts'
 import { Violation } from './invariants/invariant-checker.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
 import { SimRun, type SimStats } from './runner/sim-run.ts'
 import type { SimRecording } from './shrinking/recording.ts'
+import type { SimulatedMode } from './simulation.ts'
 import { drawSimTest } from './simulation.ts'
 import { SimTrace } from './world/trace.ts'
 

@@ -1,5 +1,5 @@
-import type { Mode } from '../../src/protocol/mode.ts'
 import { type SimResult, simulate } from '../../src/sim/simulate.ts'
+import type { SimulatedMode } from '../../src/sim/simulation.ts'
 
 type Violation = NonNullable<SimResult['violation']>
 
@@ -13,7 +13,7 @@ function firstSeed<T>(find: (seed: number) => T | undefined): T | undefined {
 }
 
 /** The first of them in which the known-bad variant breaks this rule. What one bug breaks first depends on the seed. */
-export function firstBreach(mode: Mode, bug: string, rule: RegExp): Violation | undefined {
+export function firstBreach(mode: SimulatedMode, bug: string, rule: RegExp): Violation | undefined {
   return firstSeed((seed) => {
     const { violation } = simulate({ mode, seed, bug })
     return violation !== undefined && rule.test(violation.invariant) ? violation : undefined

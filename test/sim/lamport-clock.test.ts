@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
 import { modes } from '../../src/modes/registry.ts'
 import { simulate } from '../../src/sim/simulate.ts'
+import { withSimulation } from '../../src/sim/simulation.ts'
 
 test.each(
   [...modes.values()].flatMap((mode) => ['merge-without-tick', 'tick-without-merge'].map((bug) => [mode.name, bug, mode] as const)),
-)('in %s mode %s is caught by the clocks of whoever gets a message', (_name, bug, mode) => {
-  expect(simulate({ mode, seed: 1, bug }).violation?.invariant).toBe('clocks')
+)('in %s mode %s is caught by the clocks of whoever gets a message', async (_name, bug, mode) => {
+  expect(simulate({ mode: await withSimulation(mode), seed: 1, bug }).violation?.invariant).toBe('clocks')
 })

@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { type SimResult, simulate } from '../../src/sim/simulate.ts'
-import { toyMode } from './toy-mode.ts'
+import { withSimulation } from '../../src/sim/simulation.ts'
+import { toyMode as plainToyMode } from './toy-mode.ts'
+
+const toyMode = await withSimulation(plainToyMode)
 
 /** The first seed from 0 that catches the bug, or null within the limit. */
 function firstCatch(bug: string, limit: number): SimResult | null {

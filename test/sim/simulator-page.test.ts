@@ -1,8 +1,9 @@
 /** docs/simulator.md shows a seed that breaks a rule. Another order of random numbers can make it a sound one. */
+
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { raft } from '../../src/modes/raft/mode.ts'
 import { simulate } from '../../src/sim/simulate.ts'
+import { raft } from './simulated-modes.ts'
 
 test('the seed that the page makes smaller breaks the rule that it names', () => {
   const page = readFileSync('docs/simulator.md', 'utf8')

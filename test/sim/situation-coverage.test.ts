@@ -3,15 +3,15 @@ import { declareSituations, observeSituations, reached } from '../../src/protoco
 import { countSituations, coverageTable, isCovered, joinCoverage } from '../../src/sim/cli/situation-coverage.ts'
 import type { ScriptedFault } from '../../src/sim/nemesis/scripted-fault.ts'
 import { SimRun } from '../../src/sim/runner/sim-run.ts'
-import { drawSimTest } from '../../src/sim/simulation.ts'
 import { simulate } from '../../src/sim/simulate.ts'
+import { drawSimTest, type SimulatedMode, withSimulation } from '../../src/sim/simulation.ts'
 import { SimTrace } from '../../src/sim/world/trace.ts'
 import { toyMode } from './toy-mode.ts'
 
 const situations = declareSituations('toy', { recordStored: 'a node stored a record', neverHappens: 'nothing reports this' })
 
 const mode: typeof toyMode = {
-  ...toyMode,
+  ...(await withSimulation(toyMode)),
   situations: Object.values(situations),
   createNode(options) {
     const node = toyMode.createNode(options)

@@ -1,6 +1,8 @@
 /** Known-bad variants whose moment the shared fault mix hardly ever meets: each is led there under virtual time. */
+
 import { describe, expect, test } from 'vitest'
 import { hasDirectedScenario, runDirectedScenario } from '../../src/sim/simulation.ts'
+import { simulatedMode } from '../sim/simulated-modes.ts'
 
 describe.each([
   ['raft', 'ack-last', /^acknowledged log: n\d says in term \d+ that its log matches up to \d+/],
@@ -31,7 +33,8 @@ describe.each([
   ['dynamo', 'silence-removes', /^no acknowledged write lost/],
   ['dynamo', 'old-confirmation', /^no acknowledged write lost: n\d let go what n\d had lost with its disk/],
   ['dynamo', 'trust-one-map', /^strict reads are fresh: n\d and n\d acknowledged "new" by the old map/],
-])('%s %s', (mode, bug, found) => {
+])('%s %s', async (name, bug, found) => {
+  const mode = await simulatedMode(name)
   const seeds = [1, 2, 3, 4]
 
   test('is caught', () => {

@@ -1,8 +1,9 @@
 /** The shipped Dynamo under the one shared fault mix: honest, it survives; with any one rule broken, it is caught. */
+
 import { describe, expect, test } from 'vitest'
-import { dynamo } from '../../src/modes/dynamo/mode.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { firstBreach } from '../sim/first-failing-seed.ts'
+import { dynamo } from '../sim/simulated-modes.ts'
 
 /** The seeds below reach their situations under the random fault mix alone. */
 const UNAIMED = { aimedShare: 0 }

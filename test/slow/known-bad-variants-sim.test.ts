@@ -1,12 +1,8 @@
 /** Every known-bad variant is caught, each by a rule that it breaks. `splitbrain sim --mutants` shows the same. */
+
 import { expect, test } from 'vitest'
-import { dynamo } from '../../src/modes/dynamo/mode.ts'
-import { jobs } from '../../src/modes/jobs/mode.ts'
-import { primary } from '../../src/modes/primary/mode.ts'
-import { raft } from '../../src/modes/raft/mode.ts'
-import { sharded } from '../../src/modes/sharded/mode.ts'
-import type { Mode } from '../../src/protocol/mode.ts'
 import { runKnownBadVariants } from '../../src/sim/runner/known-bad-variants.ts'
+import { dynamo, jobs, primary, raft, sharded } from '../sim/simulated-modes.ts'
 
 /** The invariants and checkers that may be the first to see it. */
 const CAUGHT_BY: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
@@ -113,7 +109,7 @@ const CAUGHT_BY: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
 /** Most are caught within 90. */
 const SEEDS = { from: 1, to: 600 }
 
-test.each([raft, dynamo, primary, sharded, jobs])('$name', async (mode: Mode) => {
+test.each([raft, dynamo, primary, sharded, jobs])('$name', async (mode) => {
   const caughtBy = CAUGHT_BY[mode.name] ?? {}
   const mutants = await runKnownBadVariants({ mode, ...SEEDS })
   expect(mutants.map(({ name }) => name).sort()).toEqual(Object.keys(caughtBy).sort())

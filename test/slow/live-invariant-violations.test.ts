@@ -1,9 +1,8 @@
 /** Known-bad variants of Raft turn the lab's own rows red, and only broken rules are red: on nodes under virtual time, judged as the lab judges. */
+
 import { describe, expect, test } from 'vitest'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { IncrementalChecker } from '../../src/lab/sampling/incremental-checker.ts'
-import { dynamo } from '../../src/modes/dynamo/mode.ts'
-import { raft } from '../../src/modes/raft/mode.ts'
 import type { InvariantRow } from '../../src/protocol/display-types.ts'
 import type { EndpointId, OperationResult } from '../../src/protocol/machine.ts'
 import { SimHistoryRecorder } from '../../src/sim/invariants/history-recorder.ts'
@@ -11,6 +10,7 @@ import { drawSimTest } from '../../src/sim/simulation.ts'
 import { judgeOf, liveRows } from '../lab/sampling/simulated-invariants.ts'
 import { Cluster } from '../modes/raft/support/cluster-harness.ts'
 import { PAPER } from '../modes/raft/support/live-invariants-harness.ts'
+import { dynamo, raft } from '../sim/simulated-modes.ts'
 
 /** More than half of them suffice. */
 const MAX_SEEDS = 10

@@ -1,8 +1,9 @@
 /** The shipped primary mode under the one shared fault mix: honest, it survives; with any one rule broken, it is caught. */
+
 import { describe, expect, test } from 'vitest'
-import { primary } from '../../src/modes/primary/mode.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { firstBreach } from '../sim/first-failing-seed.ts'
+import { primary } from '../sim/simulated-modes.ts'
 
 test('the same seed gives the same trace, byte for byte', () => {
   expect(simulate({ mode: primary, seed: 12 })).toEqual(simulate({ mode: primary, seed: 12 }))

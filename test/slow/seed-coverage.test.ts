@@ -1,16 +1,15 @@
 /** Random seeds of each mode are clean, and they do what they are there for. `splitbrain sim` runs many more, and cannot know the second. */
 import { expect, test } from 'vitest'
-import { findMode } from '../../src/modes/registry.ts'
 import { simulate } from '../../src/sim/simulate.ts'
+import { simulatedMode } from '../sim/simulated-modes.ts'
 
 test.each([
   ['raft', 10, 6],
   ['dynamo', 6, 3],
   ['primary', 12, 8],
   ['sharded', 8, 4],
-])('%s, %i seeds: more than %i are full of faults and answers', (name, count, full) => {
-  const mode = findMode(name)
-  if (mode === null) throw new Error(`there is no mode ${name}`)
+])('%s, %i seeds: more than %i are full of faults and answers', async (name, count, full) => {
+  const mode = await simulatedMode(name)
   const results = Array.from({ length: count }, (_, i) => simulate({ mode, seed: 7_000 + i }))
   expect(results.flatMap(({ seed, violation }) => (violation === undefined ? [] : [[seed, violation.invariant, violation.why]]))).toEqual(
     [],

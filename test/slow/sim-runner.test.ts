@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { raft } from '../../src/modes/raft/mode.ts'
 import { parseSeeds, runSimCommand, simExitCode } from '../../src/sim/cli/sim-command.ts'
 import { runSeeds } from '../../src/sim/runner/seed-pool.ts'
 import { simulate } from '../../src/sim/simulate.ts'
+import { raft } from '../sim/simulated-modes.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-sim-'))
 const workerFile = join(folder, 'sim.mjs')

@@ -1,9 +1,10 @@
 /** `splitbrain [--mode M] [--nodes N] [--NAME VALUE]…`: opens the interactive lab, full-screen or in line mode. */
-import { DEFAULT_MODE } from '../../modes/default-mode.ts'
+
 import type { Command } from 'commander'
 import { emptyScene } from '../../events/scene/scene.ts'
 import type { ModeSyntax } from '../../lab/language/language-context.ts'
 import { allSettings } from '../../lab/language/setting-parser.ts'
+import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { exit } from '../../report/exit-codes.ts'
 import type { LabPort } from '../../tui/session/lab-port.ts'

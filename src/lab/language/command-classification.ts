@@ -1,11 +1,18 @@
 /** Classifies commands. `at 3s get city` counts as the `get` that it wraps, while `after` and `every` count as themselves. */
+import { modes } from '../../modes/registry.ts'
 import type { CommandBody, DataCommand, ParsedCommand } from './command-ast.ts'
 
 /** Commands whose answer is a verdict. */
 export const VERDICT_COMMANDS: readonly string[] = ['expect', 'check']
 
 /** Commands without side effects, so abandoning one leaves nothing pending. */
-const READ_ONLY_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'get', 'holder', 'queue', 'select', 'table', 'wait', 'await']
+const READ_ONLY_COMMANDS: readonly string[] = [
+  ...VERDICT_COMMANDS,
+  'get',
+  'wait',
+  'await',
+  ...[...modes.values()].flatMap(({ dataCommands = [] }) => dataCommands.filter(({ readOnly }) => readOnly).map(({ name }) => name)),
+]
 
 export function isReadOnlyCommand(line: string): boolean {
   return READ_ONLY_COMMANDS.includes(commandNameOfLine(line))

@@ -14,7 +14,6 @@ import {
 } from '../../util/units.ts'
 import type { SettingChange } from './command-ast.ts'
 import type { ModeSyntax } from './language-context.ts'
-import { lookUpNameHint, MODE_NAME_HINTS } from './mode-name-hints.ts'
 import { type ParseOutcome, reject, tryParse } from './parser/parse-errors.ts'
 import { nearestWord } from './spelling-suggestions.ts'
 
@@ -225,7 +224,8 @@ export function joinWithOr(words: readonly string[]): string {
 export function requireMode(modes: readonly ModeSyntax[], name: string, column: number): ModeSyntax {
   const found = modes.find((mode) => mode.name === name)
   if (found !== undefined) return found
-  const hint = lookUpNameHint(MODE_NAME_HINTS, name)
+  const meant = modes.find(({ synonyms }) => synonyms?.includes(name))?.name
+  const hint = meant === undefined ? undefined : `${name} is called ${meant} here: write mode=${meant}`
   const names = modes.map((mode) => mode.name)
   reject(hint ?? `unknown mode ${name}; there is ${joinWithOr(names)}`, column, hint === undefined ? nearestWord(name, names) : undefined)
 }

@@ -19,7 +19,7 @@ export class RingSampler {
     { ringLayout: ring, replicasOf }: Pick<Mode, 'ringLayout' | 'replicasOf'>,
     port: ClusterInspector,
   ): Extract<SampleEvent, { type: 'ring' }> | null {
-    if (ring === undefined && homes === undefined) return null
+    if (ring === undefined && replicasOf === undefined) return null
     const keys = replicasOf === undefined ? [] : this.#keys.map((key): KeyPlacement => ({ key, ...replicasOf(port, key) }))
     const sample = { type: 'ring', ring: ring?.(port.nodes(), port.settings) ?? null, keys } as const
     const json = JSON.stringify(sample)

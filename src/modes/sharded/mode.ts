@@ -1,6 +1,5 @@
 /** Sharded mode: the key space is divided into shards, each owned by a replica group that runs its own Raft log. */
 
-import { tables } from './tables/checker/table-checker.ts'
 import { operationsOf } from '../../models/operations.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { raft } from '../raft/mode.ts'
@@ -23,6 +22,7 @@ import { deadEnd } from './quorum-loss.ts'
 import { parseShardOptions, settings } from './settings.ts'
 import { groupOf, groupsOf, serversOf } from './shard-map/shard-map.ts'
 import { situations } from './situations.ts'
+import { tables } from './tables/checker/table-checker.ts'
 import { dataCommands } from './tables/commands.ts'
 import { FragmentScanner } from './tables/fragment-scanner.ts'
 import { tableOfKey } from './tables/reserved-keys.ts'

@@ -9,7 +9,7 @@ import { PROBE } from '../../protocol/endpoint-ids.ts'
 import { formatEventName, hasVectorEntry, TRACKED_INCARNATIONS } from '../../protocol/event-stamps.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { Crc32 } from './wire/envelope.ts'
+import type { Crc32 } from './crc32-type.ts'
 import { VarintReader, writeVarint } from './wire/varint.ts'
 
 /** A vector clock entry: an endpoint's latest known event count, in its newest incarnation and in the one before. */

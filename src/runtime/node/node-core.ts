@@ -2,6 +2,7 @@
  * The I/O-free runtime around a machine. Takes datagrams and completed writes, and returns the datagrams and writes of each turn. The host
  * (a process or the simulator) owns sockets, files and time.
  */
+
 import { assert } from '../../protocol/assert.ts'
 import { encodeTransient } from '../../protocol/codec.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
@@ -18,9 +19,11 @@ import type {
   ProcessQuery,
   Stream,
 } from '../../protocol/machine.ts'
+import { STREAMS } from '../../protocol/machine.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 import { ClockOffsetProbe, type TimeFrame } from './clock-offset-probe.ts'
 import { type CoreCounters, NamedCounters } from './counters.ts'
+import type { Crc32 } from './crc32-type.ts'
 import { isLate } from './drain-policy.ts'
 import { DurabilityBarrier } from './durability-barrier.ts'
 import type { DiskWrite, SegmentDrop, StoredStream, Turn } from './host-interface.ts'
@@ -30,13 +33,12 @@ import { Outbox } from './outbox.ts'
 import { encodeSyncMark, SYNC_MARK_BYTES } from './wal/format.ts'
 import { recoverStream } from './wal/recovery.ts'
 import { WalWriter } from './wal/writer.ts'
-import { type Crc32, decodeDatagram, readSendTimestamp } from './wire/envelope.ts'
+import { decodeDatagram, readSendTimestamp } from './wire/envelope.ts'
 
 /** Limit on the inputs of a normal step. A node that wakes late takes all queued inputs in one step. */
 const MAX_INPUTS = 256
 /** Controls and completed writes come from the local host, which never queues this many. */
 const MAX_PRIORITY_INPUTS = 65_536
-const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 export interface NodeCoreOptions {
   readonly id: EndpointId

@@ -4,18 +4,11 @@
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
+import type { Crc32 } from './crc32-type.ts'
 import type { Datagram } from './host-interface.ts'
 import { LogicalClock } from './logical-clock.ts'
 import { SlabAllocator } from './slab-allocator.ts'
-import {
-  type Crc32,
-  createEnvelope,
-  type EnvelopeHeader,
-  type EnvelopeKind,
-  MAX_DATAGRAM_BYTES,
-  payloadOffset,
-  sealEnvelope,
-} from './wire/envelope.ts'
+import { createEnvelope, type EnvelopeHeader, type EnvelopeKind, MAX_DATAGRAM_BYTES, payloadOffset, sealEnvelope } from './wire/envelope.ts'
 import { FRAGMENT_HEADER, MAX_MESSAGE_BYTES, writeFragmentHeader } from './wire/fragments.ts'
 import { Pacer, SENDER_PACE } from './wire/pacer.ts'
 

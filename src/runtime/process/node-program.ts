@@ -32,7 +32,11 @@ const HALT_TIMEOUT_MS = 500
 type InspectRequest = Extract<ToChild, { type: 'inspect' }>
 
 /** Creates the handler of a mode's host tasks. It is called at the node's first task. */
-export type OpenHostTasks = (dataDir: string, id: EndpointId, onDone: (task: number, answer: unknown) => void) => Promise<{ begin(task: HostTask): void }>
+export type OpenHostTasks = (
+  dataDir: string,
+  id: EndpointId,
+  onDone: (task: number, answer: unknown) => void,
+) => Promise<{ begin(task: HostTask): void }>
 
 export class NodeProgram {
   readonly #config: NodeConfig

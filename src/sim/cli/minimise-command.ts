@@ -1,7 +1,8 @@
 /** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
-import type { SimulatedMode } from '../simulation.ts'
+
 import { type ShrinkResult, shrinkSeed } from '../shrinking/shrinker.ts'
 import { simulate } from '../simulate.ts'
+import type { SimulatedMode } from '../simulation.ts'
 
 interface MinimiseArgs {
   readonly mode: SimulatedMode

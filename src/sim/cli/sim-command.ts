@@ -1,11 +1,11 @@
 /** The `splitbrain sim` command: runs seeds, and prints the violations with commands that reproduce them. */
 
-import { withSimulation } from '../simulation.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-pool.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
+import { withSimulation } from '../simulation.ts'
 import { emptySimReport, type SimReport, simReportOf } from './json-report.ts'
 import { runMinimiseCommand } from './minimise-command.ts'
 import { runMutantsCommand } from './mutants-command.ts'

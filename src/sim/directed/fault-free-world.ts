@@ -40,7 +40,11 @@ export function createFaultFreeWorld({
   onResult = () => {},
 }: FaultFreeWorldOptions): World {
   const scenario = {
-    seed, nodes, spares, settings: { ...defaultSettings(mode), ...settings }, network,
+    seed,
+    nodes,
+    spares,
+    settings: { ...defaultSettings(mode), ...settings },
+    network,
     syncUs: [100, 200] as const,
     timerLateUs: 0,
   }

@@ -83,7 +83,10 @@ export function drawKvScenario(mode: Mode, seed: number, staleLeaderSettings: Se
   const random = seededRandom(`${seed}/scenario`)
   const base = drawBaseScenario(mode, seed, random)
   if (random.chance(SHORT_TIMEOUT_SHARE)) return withMembershipChanges(withShortTimeouts(base, mode, random), mode)
-  return withMembershipChanges(random.chance(STALE_LEADER_SHARE) ? withStaleLeader(base, { ...defaultSettings(mode), ...staleLeaderSettings }, random) : base, mode)
+  return withMembershipChanges(
+    random.chance(STALE_LEADER_SHARE) ? withStaleLeader(base, { ...defaultSettings(mode), ...staleLeaderSettings }, random) : base,
+    mode,
+  )
 }
 
 /** The fraction of seeds with membership changes and leadership transfers. */

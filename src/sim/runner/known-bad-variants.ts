@@ -1,7 +1,7 @@
 /** Runs every known-bad variant of a mode until it is caught, by its directed scenario if it has one, or by random seeds. */
 
-import type { SimulatedMode } from '../simulation.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
+import type { SimulatedMode } from '../simulation.ts'
 import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'
 import { runSeeds, type SeedRange } from './seed-pool.ts'
 

@@ -1,9 +1,10 @@
 /** A worker thread of the simulator: runs batches of seeds and posts their results. */
-import { withSimulation } from '../simulation.ts'
+
 import { parentPort } from 'node:worker_threads'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'
 import { simulate } from '../simulate.ts'
+import { withSimulation } from '../simulation.ts'
 import type { SeedJob } from './seed-pool.ts'
 
 const port = parentPort

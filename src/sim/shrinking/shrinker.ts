@@ -1,8 +1,9 @@
 /** Shrinks a failing seed: removes faults and operations, and simplifies the scenario, as long as the same invariant is violated. */
-import type { SimulatedMode } from '../simulation.ts'
+
 import { defaultSettings, type ScenarioChanges } from '../runner/scenario.ts'
-import { drawSimTest } from '../simulation.ts'
 import { type SimResult, simulate } from '../simulate.ts'
+import type { SimulatedMode } from '../simulation.ts'
+import { drawSimTest } from '../simulation.ts'
 import { FAULT_FREE_NETWORK } from '../world/network.ts'
 import { ddmin } from './ddmin.ts'
 import type { SimRecording } from './recording.ts'

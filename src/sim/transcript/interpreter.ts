@@ -1,6 +1,5 @@
 /** Executes a transcript's commands, written in the style of the lab language, on a simulated cluster, and collects the output rows. */
 
-import type { SimulatedMode } from '../simulation.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, InspectQuery, OperationResult } from '../../protocol/machine.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
@@ -8,6 +7,7 @@ import { parseDuration } from '../../util/units.ts'
 import { applyFaultAction, type FaultAction } from '../nemesis/fault-actions.ts'
 import { defaultSettings } from '../runner/scenario.ts'
 import type { ClientRequest, SimTest } from '../sim-test.ts'
+import type { SimulatedMode } from '../simulation.ts'
 import { drawSimTest } from '../simulation.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
 import { FAULT_FREE_NETWORK } from '../world/network.ts'

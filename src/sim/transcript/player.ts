@@ -1,11 +1,11 @@
 /** Runs a transcript in the simulator, and compares the actual output with the expected. */
 
 import { DEFAULT_MODE } from '../../modes/default-mode.ts'
-import { type SimulatedMode, withSimulation } from '../simulation.ts'
 import { findMode } from '../../modes/registry.ts'
 import { AssertionFailed } from '../../protocol/assert.ts'
 import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
+import { type SimulatedMode, withSimulation } from '../simulation.ts'
 import { readTranscript, type Stanza, writeTranscript } from './file-format.ts'
 import { TranscriptError, TranscriptInterpreter } from './interpreter.ts'
 
@@ -32,10 +32,10 @@ export async function playTranscript(text: string): Promise<TranscriptResult> {
         const { text: line } = command
         // A later `cluster` command starts a new cluster, for example to compare settings.
         if (cluster === null || line.startsWith('cluster ')) {
- const { mode, options } = await parseClusterCommand(line)
- rowsMatch = mode.simulation.transcriptRowsMatch ?? areRowsEqual
- cluster = withPureGlobals(() => new TranscriptInterpreter(mode, options))
-} else {
+          const { mode, options } = await parseClusterCommand(line)
+          rowsMatch = mode.simulation.transcriptRowsMatch ?? areRowsEqual
+          cluster = withPureGlobals(() => new TranscriptInterpreter(mode, options))
+        } else {
           const open = cluster
           withPureGlobals(() => open.execute(line))
         }

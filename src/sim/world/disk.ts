@@ -2,12 +2,12 @@
  * A simulated disk with a node's two segmented streams and their sync marks. A kill preserves the page cache; a power cut preserves the
  * synced data and a random prefix of the rest.
  */
+
 import { assert } from '../../protocol/assert.ts'
 import type { Stream } from '../../protocol/machine.ts'
+import { STREAMS } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../runtime/node/host-interface.ts'
-
-export const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 interface FileState {
   /** All bytes ever written. `starts` tells which segments still exist. */

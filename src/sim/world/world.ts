@@ -3,7 +3,7 @@ import { assert } from '../../protocol/assert.ts'
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
 import type { EndpointId, Machine, Operation, OperationResult, Stream } from '../../protocol/machine.ts'
 import type { Mode, NodeView, SettingSpec } from '../../protocol/mode.ts'
-import { type Random, seededRandom } from '../../protocol/random.ts'
+import { incarnationSeed, type Random, seededRandom } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
 import { Heap } from '../../util/heap.ts'
 import type { InvariantChecker, SimNodeView } from '../invariants/invariant-checker.ts'
@@ -23,7 +23,7 @@ const MAX_PENDING_EVENTS = 200_000
 export interface WorldOptions {
   readonly mode: Mode
   readonly bug: string
-  readonly scenario: Scenario
+  readonly scenario: Pick<Scenario, 'seed' | 'nodes' | 'spares' | 'settings' | 'network' | 'syncUs' | 'timerLateUs'>
   readonly checker: InvariantChecker
   readonly trace: SimTrace
   onResult(client: EndpointId, result: OperationResult): void
@@ -40,10 +40,6 @@ export interface WorldStats {
   messages: number
   crashes: number
   powerCuts: number
-}
-
-function hasDisk({ helperKinds = [] }: Mode, id: EndpointId): boolean {
-  return helperKinds.some(({ letter, hasDisk: disk }) => disk === true && id.startsWith(letter))
 }
 
 /** No correct run comes near this limit, which stops a spinning machine from hanging the simulator. */
@@ -115,7 +111,7 @@ export class World implements SimEnvironment, FaultInjector {
   /** The helpers that faults may hit. A single diskless helper is exempt, since it is the only path from clients to nodes. */
   get helpers(): readonly SimEndpoint[] {
     const { mode } = this.#options
-    return this.#helpers.filter(({ id }) => hasDisk(mode, id) || helperKindOf(mode, id)?.redundant === true)
+    return this.#helpers.filter(({ id }) => helperKindOf(mode, id)?.hasDisk === true || helperKindOf(mode, id)?.redundant === true)
   }
 
   // Endpoint lifecycle and fault injection.
@@ -302,7 +298,7 @@ export class World implements SimEnvironment, FaultInjector {
     const { scenario, mode, bug, checker } = this.#options
     const { seed, nodes, settings } = scenario
     const createMachine = (incarnation: number) => {
-      const random = seededRandom(`${seed}/${id}/${incarnation}`)
+      const random = seededRandom(incarnationSeed(seed, id, incarnation))
       if (role === 'client') return mode.createClient({ id, nodes: this.#knownNodes(), settings, random, bug })
       if (role === 'helper') return this.#createHelper(id, random)
       // A node that rejoins as new must not bootstrap a cluster of its own, so it is left out of its initial member list.
@@ -318,7 +314,7 @@ export class World implements SimEnvironment, FaultInjector {
     const random = seededRandom(`${seed}/${id}/host`)
     const files = seededRandom(`${seed}/${id}/files`)
     const clock = new SimClock(random.between(0, 1000) * MS, 1)
-    const durable = role === 'node' || (role === 'helper' && hasDisk(mode, id))
+    const durable = role === 'node' || (role === 'helper' && helperKindOf(mode, id)?.hasDisk === true)
     const endpoint = new SimEndpoint({ id, runId: this.#runId, durable, clock, random, fileRandom: files, world: this, bug, createMachine })
     this.#traceWriter.addEndpoint(id)
     this.#endpoints.set(id, endpoint)

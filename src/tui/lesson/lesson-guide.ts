@@ -6,7 +6,7 @@ import type { LessonPlayer } from '../../course/lessons/player/player.ts'
 import { choiceOrder } from '../../course/lessons/player/questions.ts'
 import { requestedView } from '../../course/lessons/player/requested-view.ts'
 import type { PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
-import { VIEW_KEYS } from '../../lab/language/lab-file/view-directive.ts'
+import { viewKeyOf } from '../../lab/language/lab-file/view-directive.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import type { Area, Guide } from '../screen/types.ts'
 import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.ts'
@@ -92,7 +92,7 @@ export class LessonGuide implements Guide {
 
   get view(): string | null {
     const name = requestedView(this.#player.state)
-    return name === null ? null : VIEW_KEYS[name]
+    return name === null ? null : viewKeyOf(name)
   }
 
   get takesDigits(): boolean {

@@ -202,7 +202,7 @@ describe('everything wrong in a lab is said at once, with its line', () => {
     [front('title: x'), ['a.md:2: front matter needs a mode, for example mode: raft']],
     [front('just text'), ['a.md:2: front matter holds lines like mode: raft']],
     [front('mode: rfat'), ['a.md:2: unknown mode rfat; there is raft or dynamo. Did you mean raft?']],
-    [front('mode: mapreduce'), ['a.md:2: mapreduce comes in a later version']],
+    [front('mode: leaderless'), ['a.md:2: leaderless is called dynamo here: write mode=dynamo']],
     [front('mode: [raft, raft]') + block('> mark'), ['a.md:2: mode raft is named twice']],
     [front('mode: raft', 'nodes: [1, 2]') + block('> mark'), ['a.md:3: nodes takes one value']],
     [front('mode: raft', 'nodes: 0') + block('> mark'), ['a.md:3: nodes is at least 1, not 0']],

@@ -42,6 +42,7 @@ const ALL = ['put', 'get', 'del', 'append', 'resolve']
 
 export const dynamo: ModeSyntax = {
   name: 'dynamo',
+  synonyms: ['leaderless'],
   settings: [
     { name: 'n', kind: 'count', defaultValue: '3', live: false, help: 'homes' },
     { name: 'w', kind: 'count', defaultValue: '2', live: true, help: 'acks' },
@@ -63,7 +64,7 @@ export const dynamo: ModeSyntax = {
     { name: 'context', kind: 'text', help: 'what was read before', operations: ['put', 'del'] },
     { name: 'blind', kind: 'flag', help: 'without context', operations: ['put', 'del'] },
   ],
-  homes: () => ({ homes: [], fallbacks: [] }),
+  replicasOf: () => ({ homes: [], fallbacks: [] }),
   helperKinds: [{ letter: 'b', name: 'load balancer', inRequestPath: true }],
   validateSettings: ({ n = '3', w = '2' }, nodes) =>
     Number(n) > nodes ? `n=${n} is more than the ${nodes} nodes there are` : Number(w) > Number(n) ? `w=${w} is more than n=${n}` : null,

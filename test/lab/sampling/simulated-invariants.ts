@@ -10,12 +10,12 @@ import { InvariantSampler } from '../../../src/lab/sampling/invariant-sampler.ts
 import { AssertionFailed } from '../../../src/protocol/assert.ts'
 import type { InvariantRow } from '../../../src/protocol/display-types.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
-import type { Mode, NodeView } from '../../../src/protocol/mode.ts'
+import type { NodeView } from '../../../src/protocol/mode.ts'
 import { MS, SECOND } from '../../../src/protocol/time.ts'
 import { type InvariantChecker, type NodeStep, Violation } from '../../../src/sim/invariants/invariant-checker.ts'
 import { SimRun } from '../../../src/sim/runner/sim-run.ts'
 import type { SimTest, Workload } from '../../../src/sim/sim-test.ts'
-import { drawSimTest } from '../../../src/sim/simulation.ts'
+import { drawSimTest, type SimulatedMode } from '../../../src/sim/simulation.ts'
 import { SimTrace } from '../../../src/sim/world/trace.ts'
 
 const TOLD_EVERY_US = 250 * MS
@@ -23,7 +23,7 @@ const TOLD_EVERY_US = 250 * MS
 const REST_US = 5 * SECOND
 
 export interface Watched {
-  readonly mode: Mode
+  readonly mode: SimulatedMode
   readonly seed: number
   readonly bug: string
 }

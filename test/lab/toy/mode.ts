@@ -114,6 +114,7 @@ export function toyMode(script: Script): Mode {
     liveChecks: [
       {
         name: 'converged',
+        comparesReplicas: true,
         help: 'all homes agree',
         withinMs: () => 2_000,
         evaluate: async () => {
@@ -123,7 +124,7 @@ export function toyMode(script: Script): Mode {
         },
       },
     ],
-    homes: (port, key) => ({ homes: homesOf(port), fallbacks: key === 'cart' ? ['n3'] : [] }),
+    replicasOf: (port, key) => ({ homes: homesOf(port), fallbacks: key === 'cart' ? ['n3'] : [] }),
     summarize: (nodes) => ({ ...raft.summarize(nodes), facts: [{ name: 'hints', value: '0' }] }),
     finalChecks: [],
   }

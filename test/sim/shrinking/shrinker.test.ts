@@ -1,10 +1,10 @@
 /** A recorded run can be done again, and a failing one made small. */
+
 import { describe, expect, test } from 'vitest'
-import { dynamo } from '../../../src/modes/dynamo/mode.ts'
-import { raft } from '../../../src/modes/raft/mode.ts'
 import type { SimRecording } from '../../../src/sim/shrinking/recording.ts'
 import { shrinkSeed } from '../../../src/sim/shrinking/shrinker.ts'
 import { type SimResult, simulate } from '../../../src/sim/simulate.ts'
+import { dynamo, raft } from '../simulated-modes.ts'
 
 const bug = 'commit-minority'
 

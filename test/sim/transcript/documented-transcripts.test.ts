@@ -6,10 +6,10 @@ import { playTranscript } from '../../../src/sim/transcript/player.ts'
 
 const FOLDER = 'docs/transcripts'
 
-test.each(readdirSync(FOLDER).filter((name) => name.endsWith('.txt')))('%s', (name) => {
+test.each(readdirSync(FOLDER).filter((name) => name.endsWith('.txt')))('%s', async (name) => {
   const file = join(FOLDER, name)
   const text = readFileSync(file, 'utf8')
-  const played = playTranscript(text).text
+  const played = (await playTranscript(text)).text
   if (process.env.REWRITE === '1') writeFileSync(file, played)
   else expect(played).toBe(text)
 })

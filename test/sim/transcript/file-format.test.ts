@@ -10,11 +10,11 @@ import { readTranscript, writeTranscript } from '../../../src/sim/transcript/fil
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-transcript-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-function played(text: string): { readonly code: number; readonly lines: readonly string[] } {
+async function played(text: string): Promise<{ readonly code: number; readonly lines: readonly string[] }> {
   const file = join(folder, 'one.txt')
   writeFileSync(file, text)
   const lines: string[] = []
-  const code = runTranscriptCommand(file, (line) => lines.push(line))
+  const code = await runTranscriptCommand(file, (line) => lines.push(line))
   return { code, lines: lines.map((line) => line.replaceAll(file, 'one.txt')) }
 }
 
@@ -37,21 +37,21 @@ describe('the file', () => {
 describe('the command', () => {
   const good = 'cluster nodes=1\nwait 300ms\n----\nn1 asked for votes in term 1\nn1 became leader, term 1\n'
 
-  test('prints what happens, and is content when the file says so', () => {
-    expect(played(good)).toEqual({ code: 0, lines: [good.trimEnd()] })
+  test('prints what happens, and is content when the file says so', async () => {
+    expect(await played(good)).toEqual({ code: 0, lines: [good.trimEnd()] })
   })
 
-  test('a file of an earlier version says it in other words', () => {
-    expect(played(good.replace('asked for votes', 'campaigns')).code).toBe(0)
+  test('a file of an earlier version says it in other words', async () => {
+    expect((await played(good.replace('asked for votes', 'campaigns'))).code).toBe(0)
   })
 
-  test('shows a message that is too large for one datagram', () => {
-    const { lines } = played(`cluster nodes=3\nelect n1\nwait 100ms\nmessages on\nput big ${'x'.repeat(20_000)}\n`)
+  test('shows a message that is too large for one datagram', async () => {
+    const { lines } = await played(`cluster nodes=3\nelect n1\nwait 100ms\nmessages on\nput big ${'x'.repeat(20_000)}\n`)
     expect(lines.join('\n')).toMatch(/^n1 > n2 {2}append .*entries=1$/m)
   })
 
-  test('names the first row that is wrong', () => {
-    const { code, lines } = played(good.replace('became leader', 'becomes king'))
+  test('names the first row that is wrong', async () => {
+    const { code, lines } = await played(good.replace('became leader', 'becomes king'))
     expect(code).toBe(1)
     expect(lines.at(-1)).toBe(
       '\none.txt:1 says something else than what happens: "n1 becomes king, term 1" there, "n1 became leader, term 1" here',
@@ -66,7 +66,7 @@ describe('the command', () => {
     ['cluster mode=paxos\n', 'one.txt: line 1: there is no mode paxos'],
     ['cluster speed=9\n', 'one.txt: line 1: raft has no setting speed'],
     ['cluster heartbeat=soon\n', /^one.txt: line 1: heartbeat/],
-  ])('says what is wrong with %j', (text, why) => {
-    expect(played(text)).toEqual({ code: 2, lines: [typeof why === 'string' ? why : expect.stringMatching(why)] })
+  ])('says what is wrong with %j', async (text, why) => {
+    expect(await played(text)).toEqual({ code: 2, lines: [typeof why === 'string' ? why : expect.stringMatching(why)] })
   })
 })

@@ -1,10 +1,11 @@
 /** A stream that loses its oldest part, on a simulated disk: whatever step a crash comes after, a later life finds the rest without a gap. */
+
 import { expect, test } from 'vitest'
 import { decode, encode } from '../../../src/protocol/codec.ts'
-import { emptyOutput, type Machine, type Output, type StepInput, type Stream } from '../../../src/protocol/machine.ts'
+import { emptyOutput, type Machine, type Output, STREAMS, type StepInput, type Stream } from '../../../src/protocol/machine.ts'
 import { type Random, seededRandom } from '../../../src/protocol/random.ts'
 import type { NodeCore } from '../../../src/runtime/node/node-core.ts'
-import { SimDisk, STREAMS } from '../../../src/sim/world/disk.ts'
+import { SimDisk } from '../../../src/sim/world/disk.ts'
 import { makeCore } from '../../runtime/node/support.ts'
 
 /** What a stream must give back: its records are numbered over all lives. */

@@ -37,9 +37,9 @@ export async function runLiveCheck(run: Run, spec: LiveCheckSpec): Promise<Verdi
   }
 }
 
-/** Checks whether the replicas are equal, or converge in time. Returns null if the mode has no `converged` check. */
+/** Checks whether the replicas are equal, or converge in time. Returns null if the mode has no check that compares them. */
 export async function checkReplicasConverge(run: Run): Promise<Verdict | null> {
-  const spec = findLiveCheck(run, 'converged')
+  const spec = run.mode.liveChecks?.find(({ comparesReplicas }) => comparesReplicas)
   if (spec === undefined) return null
   // Equal replicas are enough here: a write that none of them has is lost, however recent the last repair is.
   const look: LiveCheckSpec['evaluate'] = async (port) => {

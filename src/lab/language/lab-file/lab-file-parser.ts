@@ -5,7 +5,6 @@ import type { Settings } from '../../../protocol/mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
 import type { ParsedCommand } from '../command-ast.ts'
 import type { CheckDescription, LanguageContext, ModeSyntax } from '../language-context.ts'
-import { MODE_NAME_HINTS } from '../mode-name-hints.ts'
 import { parseLine } from '../parser/command-parser.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
@@ -153,11 +152,11 @@ interface StepComment {
 }
 
 /** `# you: Kill the leader.` is a task for the student, and `# view: log` selects a view. Other consecutive comment lines are joined. */
-function parseStepComment(source: string, line: number, before: StepComment | null): StepComment | null {
+function parseStepComment(source: string, line: number, before: StepComment | null, modes: readonly ModeSyntax[]): StepComment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
   if (words === '') return before
   const current = before ?? { line, words: '', yours: false }
-  const view = parseViewDirective(words)
+  const view = parseViewDirective(words, modes)
   if (view !== null) return { ...current, view }
   const task = /^you:\s*/i.exec(words)
   if (task !== null) return { ...current, line, words: words.slice(task[0].length), yours: true }
@@ -205,9 +204,8 @@ class BlockParser {
   /** Returns null for a block that is restricted to another mode. */
   block(fence: Fence, heading: string, modes: readonly string[]): LabBlock | null {
     const [, ...words] = fence.info.split(/\s+/)
-    const all = this.#context.modes.map(({ name }) => name)
-    const blockMode =
-      words[0] !== undefined && (all.includes(words[0]) || Object.hasOwn(MODE_NAME_HINTS, words[0])) ? words.shift() : undefined
+    const all = this.#context.modes.flatMap(({ name, synonyms = [] }) => [name, ...synonyms])
+    const blockMode = words[0] !== undefined && all.includes(words[0]) ? words.shift() : undefined
     if (blockMode !== undefined && !modes.includes(blockMode))
       this.#report(fence.line, `this block is for ${blockMode}, which is not among the lab's modes (${modes.join(', ')})`)
     const role = this.#role(words, fence.line)
@@ -257,7 +255,7 @@ class BlockParser {
       }
       if (parsed.command.name === 'nothing') {
         if (expected.length > 0) this.#report(line, 'an answer stands below a comment; a command begins with "> "')
-        pendingComment = parseStepComment(source, line, pendingComment)
+        pendingComment = parseStepComment(source, line, pendingComment, this.#context.modes)
         continue
       }
       this.#trackEffects(parsed.command)

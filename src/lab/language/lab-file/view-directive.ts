@@ -1,20 +1,20 @@
-/** The views that a `# view: NAME` comment can select, each with its TUI key. View 4 depends on the mode and has several names. */
-export const VIEW_KEYS = {
-  cluster: '1',
-  messages: '2',
-  links: '3',
-  log: '4',
-  ring: '4',
-  parts: '4',
-  tasks: '4',
-  events: '5',
-  invariants: '6',
-} as const
+/** The views that a `# view: NAME` comment can select. */
+import type { ModeSyntax } from '../language-context.ts'
 
-export type ViewName = keyof typeof VIEW_KEYS
+const SHARED_VIEW_KEYS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ cluster: '1', messages: '2', links: '3', events: '5', invariants: '6' }),
+)
+/** The TUI key of a mode's main view, which `ModeBanner.keeps` names. */
+const MODE_VIEW_KEY = '4'
+
+export type ViewName = string
+
+export function viewKeyOf(name: ViewName): string {
+  return SHARED_VIEW_KEYS.get(name) ?? MODE_VIEW_KEY
+}
 
 /** Returns null for any other comment, including ordinary prose that starts with `view:`. */
-export function parseViewDirective(comment: string): ViewName | null {
+export function parseViewDirective(comment: string, modes: readonly ModeSyntax[]): ViewName | null {
   const name = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
-  return Object.hasOwn(VIEW_KEYS, name) ? (name as ViewName) : null
+  return SHARED_VIEW_KEYS.has(name) || modes.some(({ banner }) => banner?.keeps?.word === name) ? name : null
 }

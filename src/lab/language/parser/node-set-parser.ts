@@ -48,13 +48,13 @@ function leaderSetWords({ lead, follow, followAll, term }: LeaderLabels): readon
 
 /** Returns the mode's set keywords, for help and completion. */
 export function setWordsOf(mode: ModeSyntax): readonly SetWord[] {
-  const { leaderLabels: roleNames, homes, groups } = mode
+  const { leaderLabels: roleNames, replicasOf, groups } = mode
   return [
     ...(roleNames === undefined ? [] : leaderSetWords(roleNames)),
     ...(groups === undefined ? [] : [GROUP_WORD]),
     ...roleItems(mode).map(([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; of several, the one at work`]),
     ...COMMON_WORDS,
-    ...(homes === undefined ? [] : REPLICA_WORDS),
+    ...(replicasOf === undefined ? [] : REPLICA_WORDS),
   ]
 }
 
@@ -81,9 +81,9 @@ export function isSetWord(text: string, context: LanguageContext): boolean {
 }
 
 /** Returns a typical single-node set of this mode, for error messages. */
-export function exampleNodeSet({ leaderLabels: roleNames, homes }: ModeSyntax): string {
+export function exampleNodeSet({ leaderLabels: roleNames, replicasOf }: ModeSyntax): string {
   if (roleNames !== undefined) return roleNames.lead
-  return homes === undefined ? 'random' : 'home(city,1)'
+  return replicasOf === undefined ? 'random' : 'home(city,1)'
 }
 
 export interface SetRules {
@@ -214,7 +214,7 @@ function parseReplicaSet(
   context: LanguageContext,
 ): SetItem {
   if (context.mode.replicasOf === undefined) {
-    const elsewhere = otherModeHint(context, word, ({ homes }) => homes !== undefined)
+    const elsewhere = otherModeHint(context, word, ({ replicasOf }) => replicasOf !== undefined)
     if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
     reject(`${word} is no set here: ${context.mode.name} gives keys no homes`, column)
   }

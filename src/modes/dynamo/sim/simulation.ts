@@ -1,9 +1,5 @@
 /** The `Simulation` of Dynamo mode. */
-import {
-  leaveWhileIsolated,
-  staleHandoffConfirmation,
-  wipedReplicaForgetsJoin,
-} from './directed/membership-scenarios.ts'
+import { leaveWhileIsolated, staleHandoffConfirmation, wipedReplicaForgetsJoin } from './directed/membership-scenarios.ts'
 
 export { drawDynamoSimTest as drawTest } from './sim-test.ts'
 

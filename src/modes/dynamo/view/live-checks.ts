@@ -26,6 +26,7 @@ type CheckResult = Awaited<ReturnType<LiveCheckSpec['evaluate']>>
 export const dynamoLiveChecks: readonly LiveCheckSpec[] = [
   {
     name: 'converged',
+    comparesReplicas: true,
     help: 'every replica of every key is equal, no hint waits, all go by one map, nothing is on its way, and repairs have stopped',
     withinMs: (settings, nodes) => convergenceBoundMs(settings, nodes) + quietPeriodMs(settings),
     evaluate: (port) => runCheck(port, checkConverged),

@@ -1,16 +1,13 @@
 /** The `Simulation` of jobs mode. */
-import {
-  mapIsLost,
-  mapRunsTwice,
-  pausedWorkerFinishesLate,
-  workerCrashesAfterReduce,
-} from './directed/mapreduce-scenarios.ts'
-import { drawBalancingSimTest } from './balancing-sim-test.ts'
-import { drawMapReduceSimTest } from './mapreduce-sim-test.ts'
+
 import type { SimTestFactory } from '../../../sim/sim-test.ts'
+import { drawBalancingSimTest } from './balancing-sim-test.ts'
+import { mapIsLost, mapRunsTwice, pausedWorkerFinishesLate, workerCrashesAfterReduce } from './directed/mapreduce-scenarios.ts'
+import { drawMapReduceSimTest } from './mapreduce-sim-test.ts'
 
 /** The mode has two workloads; the seed's parity selects one. */
-export const drawTest: SimTestFactory = (mode, seed, changes) => (seed % 2 === 0 ? drawMapReduceSimTest : drawBalancingSimTest)(mode, seed, changes)
+export const drawTest: SimTestFactory = (mode, seed, changes) =>
+  (seed % 2 === 0 ? drawMapReduceSimTest : drawBalancingSimTest)(mode, seed, changes)
 
 export const directedScenarios = {
   'keep-lost-maps': mapIsLost,

@@ -37,4 +37,3 @@ function withSnapshots(scenario: KvScenario): KvScenario {
   }
   return { ...scenario, settings }
 }
-

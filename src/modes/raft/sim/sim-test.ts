@@ -2,7 +2,7 @@
  * Raft's simulator test: the linearizable key-value workload under Raft's invariants, with a per-seed subset of tight limits, membership
  * requests and scripted faults.
  */
-import { drawRaftScenario, enableLeaseReads } from './scenario.ts'
+
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
@@ -14,6 +14,7 @@ import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
 import type { ClientRequest, SimTestFactory } from '../../../sim/sim-test.ts'
 import { RaftInvariantChecker } from './invariants/invariant-checker.ts'
 import { requireRaftStatus } from './node-status.ts'
+import { drawRaftScenario, enableLeaseReads } from './scenario.ts'
 import {
   compactFollowerAhead,
   delayFirstCommit,

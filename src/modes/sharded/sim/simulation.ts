@@ -1,13 +1,9 @@
 /** The `Simulation` of sharded mode. */
-import {
-  controllerCrashesDuringMigration,
-  delayedDropCommand,
-  replyLostDuringMigration,
-} from './directed/migration-scenarios.ts'
+import { controllerCrashesDuringMigration, delayedDropCommand, replyLostDuringMigration } from './directed/migration-scenarios.ts'
 import { groupIsSilent, nullIsWritten, rowMoves } from './directed/table-scenarios.ts'
 
-export { drawShardedSimTest as drawTest } from './sim-test.ts'
 export { rowsMatch as transcriptRowsMatch } from '../../raft/sim/legacy-transcript-rows.ts'
+export { drawShardedSimTest as drawTest } from './sim-test.ts'
 
 export const directedScenarios = {
   'sessions-stay-behind': replyLostDuringMigration,

@@ -24,6 +24,7 @@ export const dataCommands: readonly DataCommandSpec[] = [
   },
   {
     name: 'select',
+    readOnly: true,
     usage: ['select TABLE [COLUMN=VALUE…] [show=COLUMN,COLUMN]'],
     help: 'the rows of a table that have these values, and how many groups were asked',
     examples: ['select users city="Tel Aviv" show=fname', 'select users user_id=101'],
@@ -36,5 +37,11 @@ export const dataCommands: readonly DataCommandSpec[] = [
     examples: ['update users 101 account=Premium'],
     value: { kind: 'words' },
   },
-  { name: 'table', usage: ['table TABLE'], help: 'how a table is cut, and which rows each fragment has', examples: ['table users'] },
+  {
+    name: 'table',
+    readOnly: true,
+    usage: ['table TABLE'],
+    help: 'how a table is cut, and which rows each fragment has',
+    examples: ['table users'],
+  },
 ]

@@ -10,9 +10,9 @@
  * scan can tell a real batch from a look-alike inside a record.
  */
 
+import type { Crc32 } from '../crc32-type.ts'
 import type { WalSegment } from '../host-interface.ts'
 import { SlabAllocator } from '../slab-allocator.ts'
-import type { Crc32 } from '../wire/envelope.ts'
 
 export const BATCH_HEADER = 28
 export const SYNC_MARK_BYTES = 24

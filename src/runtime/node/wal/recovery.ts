@@ -5,8 +5,8 @@
  * notice covers it.
  */
 import type { Stream } from '../../../protocol/machine.ts'
+import type { Crc32 } from '../crc32-type.ts'
 import type { RecoveredStream, SegmentStart, StoredStream, WalSegment } from '../host-interface.ts'
-import type { Crc32 } from '../wire/envelope.ts'
 import { decodeSyncMark, findBatch, readBatch } from './format.ts'
 
 /** The log is corrupt. The node must not serve, since an acknowledged record may be unreadable. */

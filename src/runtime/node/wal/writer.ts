@@ -5,9 +5,9 @@
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { Fifo } from '../../../util/fifo-queue.ts'
+import type { Crc32 } from '../crc32-type.ts'
 import type { DiskWrite, RecoveredStream } from '../host-interface.ts'
 import { SlabAllocator } from '../slab-allocator.ts'
-import type { Crc32 } from '../wire/envelope.ts'
 import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from './format.ts'
 import { SEGMENT_BYTES, SegmentIndex } from './segment-index.ts'
 

@@ -9,13 +9,12 @@
  * four bytes as its seed. The incarnation does not fence: a message sent before a crash may still be delivered, as in any asynchronous
  * network.
  */
+
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Crc32 } from '../crc32-type.ts'
 import type { SendTimestamp } from '../logical-clock.ts'
 import { SlabAllocator } from '../slab-allocator.ts'
-
-/** CRC-32 (IEEE) of these bytes, continuing from `seed`. Injected, so that the node core needs no Node library. */
-export type Crc32 = (bytes: Uint8Array, seed?: number) => number
 
 /**
  * macOS rejects datagrams above 9,216 bytes by default. On Linux, one of up to 7,808 bytes takes 8 KiB of socket buffer, and a larger one

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Stream } from '../../../protocol/machine.ts'
+import { STREAMS } from '../../../protocol/machine.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { syncFolder } from '../../../util/io/fsync-folder.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../node/host-interface.ts'
@@ -30,7 +31,6 @@ const BATCH_MS = 10
 /** Interval of the background fsync in `never` mode. */
 const LAZY_SYNC_MS = 5_000
 const LATENCY_SAMPLES = 256
-const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 interface StreamState {
   readonly file: StreamFile

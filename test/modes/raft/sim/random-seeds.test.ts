@@ -1,8 +1,9 @@
 /** The shipped Raft under the one shared fault mix: honest, it survives; with any one rule broken, it is caught. */
+
 import { describe, expect, test } from 'vitest'
-import { raft } from '../../../../src/modes/raft/mode.ts'
 import { simulate } from '../../../../src/sim/simulate.ts'
 import { firstBreach } from '../../../sim/first-failing-seed.ts'
+import { raft } from '../../../sim/simulated-modes.ts'
 
 describe('the shipped Raft', () => {
   test('the same seed gives the same trace, byte for byte', () => {

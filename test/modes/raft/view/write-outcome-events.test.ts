@@ -1,30 +1,30 @@
 /** What people read about a write that got no answer. */
 import { expect, test } from 'vitest'
-import { rowsMatch } from '../../../../src/sim/transcript/legacy-rows.ts'
+import { rowsMatch } from '../../../../src/modes/raft/sim/legacy-transcript-rows.ts'
 import { playTranscript } from '../../../../src/sim/transcript/player.ts'
 
-function fates(...commands: readonly string[]): readonly string[] {
+async function fates(...commands: readonly string[]): Promise<readonly string[]> {
   const start = ['cluster nodes=3 check-quorum=off', 'elect n1', 'put city Oslo via=n1']
-  const { text } = playTranscript([...start, ...commands, 'wait 500ms', '----', ''].join('\n'))
+  const { text } = await playTranscript([...start, ...commands, 'wait 500ms', '----', ''].join('\n'))
   return text.split('\n').filter((row) => /^n\d (?:deleted|committed) /.test(row))
 }
 
 const ROMA = 'put city Roma via=n1 timeout=200ms'
 const UNHEARD = ['cut n2>n1', 'cut n3>n1']
 
-test('one that is deleted is named, with the leader who has another', () => {
-  expect(fates('partition n1 | n2 n3', ROMA, 'elect n2', 'heal')).toEqual([
+test('one that is deleted is named, with the leader who has another', async () => {
+  expect(await fates('partition n1 | n2 n3', ROMA, 'elect n2', 'heal')).toEqual([
     'n1 deleted "put city Roma": not committed, and leader n2 lacks it',
   ])
 })
 
-test('one that its leader commits late, or the next leader, is named with that leader', () => {
-  expect(fates(...UNHEARD, ROMA, 'wait 1s', 'heal')).toEqual(['n1 committed "put city Roma": a majority has it on disk'])
-  expect(fates(...UNHEARD, ROMA, 'kill n1', 'elect n2')).toEqual(['n2 committed "put city Roma": a majority has it on disk'])
+test('one that its leader commits late, or the next leader, is named with that leader', async () => {
+  expect(await fates(...UNHEARD, ROMA, 'wait 1s', 'heal')).toEqual(['n1 committed "put city Roma": a majority has it on disk'])
+  expect(await fates(...UNHEARD, ROMA, 'kill n1', 'elect n2')).toEqual(['n2 committed "put city Roma": a majority has it on disk'])
 })
 
-test('one that was answered in time is no news, also after everybody restarted', () => {
-  expect(fates('kill n1 n2 n3', 'restart n1 n2 n3', 'elect n2')).toEqual([])
+test('one that was answered in time is no news, also after everybody restarted', async () => {
+  expect(await fates('kill n1 n2 n3', 'restart n1 n2 n3', 'elect n2')).toEqual([])
 })
 
 test('transcripts from before these rows still hold, and wrong ones do not', () => {
