@@ -1,101 +1,200 @@
-/** The order of the rooms as src/README.md draws it, held against the import lines of src/. */
+/** The layers of src/, checked against its import lines. Each rule is also run on an example that breaks it. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
+/** Source texts by path below src/, such as `lab/lab.ts`. */
+type Sources = Readonly<Record<string, string>>
+
 interface Import {
-  /** Paths below src/, such as `lab/run.ts`; outside it they begin with `../`. */
   readonly from: string
+  /** A path outside src/ begins with `../`. */
   readonly to: string
+  readonly lazy: boolean
 }
 
-/** Files that import nothing and may be imported by every room. */
-const FOR_ALL = ['package.ts', 'to-type.ts', 'api-types.ts']
-const PURE = /^(?:machine|markdown|modes|node|lab\/language)\/|^net\/(?:plan|link)\.ts$/
+/** Highest first. Imports point down, and modules of one layer do not import each other. */
+const LAYERS: readonly (readonly string[])[] = [
+  ['cli', 'api'],
+  ['bench', 'dashboard'],
+  ['tui'],
+  ['course'],
+  ['lab'],
+  ['modes/*/sim', 'modes/*/process-main'],
+  ['sim', 'cluster', 'report'],
+  ['workload', 'checkers', 'events'],
+  ['history', 'network'],
+  ['runtime'],
+  ['modes'],
+  ['models'],
+  ['protocol'],
+  ['util'],
+  ['package', 'api-types'],
+]
+const REGISTRY = 'modes/registry.ts'
+/** The folders of modes/ that run Raft inside: its groups, and the replicated controller. */
+const BUILT_ON_RAFT = ['sharded', 'shared']
+const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|workload|runtime)\//
+const PURE = /^(?:util\/(?!io\/)|protocol\/|models\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|runtime\/node\/|lab\/language\/)/
+const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
-const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
-  .filter((name) => /\.tsx?$/.test(name))
-  .sort()
-const sources = new Map(files.map((name) => [name, readFileSync(join('src', name), 'utf8')]))
-const imports = files.flatMap((from) => importsOf(from, sources.get(from) ?? ''))
-const tiers = tiersOf(readFileSync('src/README.md', 'utf8'))
+const sources: Sources = Object.fromEntries(
+  readdirSync('src', { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\.tsx?$/.test(name))
+    .map((name) => [name, readFileSync(join('src', name), 'utf8')]),
+)
+const modeNames = Object.keys(sources).flatMap((file) => /^modes\/(\w+)\/mode\.ts$/.exec(file)?.[1] ?? [])
 
-function importsOf(from: string, source: string): Import[] {
-  const lines = source.matchAll(/\b(?:from|import)\s*\(?\s*'(\.[^']+)'/g)
-  return [...lines].map((found) => ({ from, to: join(dirname(from), found[1] ?? '') }))
+function importsOf(all: Sources): Import[] {
+  return Object.entries(all).flatMap(([from, text]) =>
+    [...text.matchAll(/\b(?:from|import)\s*(\()?\s*'(\.[^']+)'/g)].map(([, call, path = '']) => ({
+      from,
+      to: join(dirname(from), path),
+      lazy: call !== undefined,
+    })),
+  )
 }
 
-/** `a → b, c → d` to its tiers, the highest first. */
-function tiersOf(readme: string): readonly (readonly string[])[] {
-  const drawn = /Imports point one way: `([^`]+)`/.exec(readme)?.[1] ?? ''
-  return drawn.split('→').map((tier) => tier.split(',').map((room) => room.trim()))
+function moduleOf(file: string): string {
+  const part = /^modes\/\w+\/(sim(?=\/)|process-main)/.exec(file)?.[1]
+  return part === undefined ? (file.split('/')[0] ?? '').replace(/\.ts$/, '') : `modes/*/${part}`
 }
 
-const roomOf = (file: string): string => file.split('/')[0]?.replace(/\.ts$/, '') ?? ''
+const levelOf = (file: string): number => LAYERS.findIndex((layer) => layer.includes(moduleOf(file)))
+const modeFolderOf = (file: string): string | undefined => /^modes\/(\w+)\//.exec(file)?.[1]
+const format = ({ from, to }: Import): string => `${from} imports ${to}`
+const filesWhere = (all: Sources, matches: (file: string, text: string) => boolean): string[] =>
+  Object.entries(all).flatMap(([file, text]) => (matches(file, text) ? [file] : []))
 
-/** Imports that do not go strictly down; a cycle between rooms holds one such import at least. */
-function upward(all: readonly Import[]): string[] {
-  const level = (room: string): number => tiers.findIndex((tier) => tier.includes(room))
-  return all
+/** The one import that points up by design: the registry loads a mode's simulation on demand. */
+function loadsSimulation({ from, to, lazy }: Import): boolean {
+  return lazy && from === REGISTRY && /^modes\/\w+\/sim\/simulation\.ts$/.test(to)
+}
+
+function upwardImports(all: Sources): string[] {
+  return importsOf(all)
+    .filter((edge) => moduleOf(edge.from) !== moduleOf(edge.to) && !loadsSimulation(edge))
+    .filter(({ from, to }) => levelOf(from) === -1 || levelOf(from) >= levelOf(to))
+    .map(format)
+}
+
+/** Returns one cycle for each back edge of a depth-first search. */
+function cycles(all: Sources): string[] {
+  const targets = new Map(Object.keys(all).map((file): [string, string[]] => [file, []]))
+  for (const edge of importsOf(all)) if (!loadsSimulation(edge)) targets.get(edge.from)?.push(edge.to)
+  const found: string[] = []
+  const done = new Set<string>()
+  const visit = (file: string, path: readonly string[]): void => {
+    if (path.includes(file)) found.push([...path.slice(path.indexOf(file)), file].join(' > '))
+    else if (!done.has(file)) {
+      for (const to of targets.get(file) ?? []) visit(to, [...path, file])
+      done.add(file)
+    }
+  }
+  for (const file of targets.keys()) visit(file, [])
+  return found
+}
+
+function importsIntoModes(all: Sources): string[] {
+  return importsOf(all)
     .filter(({ from, to }) => {
-      const [asks, asked] = [roomOf(from), roomOf(to)]
-      if (asks === asked || FOR_ALL.includes(to)) return false
-      return level(asks) === -1 || level(asked) === -1 || level(asks) >= level(asked)
+      const [importer, imported] = [modeFolderOf(from), modeFolderOf(to)]
+      if (imported === undefined || importer === imported || from === REGISTRY || moduleOf(from) === 'bench') return false
+      if (importer === undefined) return true
+      return imported !== 'shared' && !(imported === 'raft' && BUILT_ON_RAFT.includes(importer))
     })
-    .map(({ from, to }) => `${from} imports ${to}`)
+    .map(format)
 }
 
-describe('rooms', () => {
-  it('every room stands in the order once', () => {
-    const rooms = [...new Set(files.filter((file) => !FOR_ALL.includes(file)).map(roomOf))]
-    expect([...tiers.flat()].sort()).toEqual(rooms.sort())
-  })
+/** Finds string literals that are exactly a mode's name. */
+function filesNamingModes(all: Sources): string[] {
+  const literal = new RegExp(`'(?:${modeNames.join('|')})'`)
+  return filesWhere(all, (file, text) => MODE_AGNOSTIC.test(file) && literal.test(text.replace(/Pick<[^>]*>/g, '')))
+}
 
-  it('imports go down, so no two rooms import each other', () => {
-    expect(imports.length).toBeGreaterThan(500)
-    expect(upward(imports)).toEqual([])
-  })
+function impureFiles(all: Sources): string[] {
+  return filesWhere(all, (file, text) => PURE.test(file) && IMPURE.test(text))
+}
 
-  it('an import up, between neighbours or of an unknown room is seen, in all its spellings', () => {
-    const source = [
-      "import { a } from '../lab/run.ts'",
-      "export type { b } from '../cluster/types.ts'",
-      "import '../cellar/wine.ts'",
-      "const { c } = await import('../check/models.ts')",
-      "import { d } from '../host/ipc.ts'",
-      "import { packageVersion } from '../package.ts'",
-    ].join('\n')
-    expect(upward(importsOf('client/mole.ts', source))).toEqual([
-      'client/mole.ts imports lab/run.ts',
-      'client/mole.ts imports cluster/options-and-events.ts',
-      'client/mole.ts imports cellar/wine.ts',
-      'client/mole.ts imports checkers/history-files/models.ts',
-    ])
-  })
+function importsOfBench(all: Sources): string[] {
+  return importsOf(all)
+    .filter(({ from, to, lazy }) => moduleOf(to) === 'bench' && moduleOf(from) !== 'bench' && !lazy)
+    .map(format)
+}
 
-  it('nothing reaches out of src, and only the command line measures', () => {
-    expect(imports.filter(({ to }) => to.startsWith('..'))).toEqual([])
-    const measuring = imports.filter(({ from, to }) => roomOf(to) === 'bench' && roomOf(from) !== 'bench')
-    expect(measuring.map(({ from, to }) => `${from} imports ${to}`)).toEqual(['cli/lazy-modules.ts imports bench/bench-command.ts'])
-  })
-
-  it('the grammar knows only itself, the rooms below and the types of an answer', () => {
-    const strange = imports.filter(
-      ({ from, to }) => from.startsWith('lab/language/') && !/^(?:lab\/(?:language\/|types\.ts$)|machine\/|markdown\/|modes\/)/.test(to),
+function importsOutOfLanguage(all: Sources): string[] {
+  return importsOf(all)
+    .filter(
+      ({ from, to }) =>
+        from.startsWith('lab/language/') && !/^(?:(?:lab\/language|modes|models|protocol|util)\/|lab\/answer-types\.ts$)/.test(to),
     )
-    expect(strange).toEqual([])
+    .map(format)
+}
+
+describe('src/', () => {
+  it('has exactly the modules of the layers', () => {
+    expect([...new Set(Object.keys(sources).map(moduleOf))].sort()).toEqual(LAYERS.flat().sort())
+    expect(importsOf(sources).length).toBeGreaterThan(2_000)
+    expect(modeNames).toContain('raft')
   })
 
-  it('files for all import nothing', () => {
-    expect(imports.filter(({ from }) => FOR_ALL.includes(from))).toEqual([])
+  it.each([
+    ['imports point down', upwardImports],
+    ['has no import cycle between files, even of types', cycles],
+    ["a mode's folder is private", importsIntoModes],
+    ['code for all modes names none', filesNamingModes],
+    ['pure modules use no clock, randomness or built-in module', impureFiles],
+    ['benchmarks are loaded only on demand', importsOfBench],
+    ['the lab language does not depend on a running lab', importsOutOfLanguage],
+  ])('%s', (_, findViolations) => {
+    expect(findViolations(sources)).toEqual([])
+  })
+})
+
+describe('the rules find', () => {
+  it.each([
+    ['workload/a.ts', "import { a } from '../lab/lab.ts'"],
+    ['workload/a.ts', "export type { a } from '../checkers/checker.ts'"],
+    ['workload/a.ts', "import '../unknown/a.ts'"],
+    ['workload/a.ts', "await import('../sim/simulate.ts')"],
+    ['workload/a.ts', "import '../../test/a.ts'"],
+    ['unknown/a.ts', "import '../util/a.ts'"],
+    ['modes/raft/mode.ts', "import('./sim/simulation.ts')"],
+    [REGISTRY, "import { a } from './raft/sim/simulation.ts'"],
+  ])('an import that does not point down: %s: %s', (file, text) => {
+    expect(upwardImports({ [file]: text })).toHaveLength(1)
   })
 
-  it('pure rooms draw no numbers of their own and import no host', () => {
-    const impure = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|from 'node:/
-    const guilty = files.filter((name) => PURE.test(name) && impure.test(sources.get(name) ?? ''))
-    expect(files.filter((name) => PURE.test(name)).length).toBeGreaterThan(60)
-    expect(guilty).toEqual([])
-    for (const line of ['Math.random()', "Math['random']()", 'const { random } = Math', "import { x } from 'node:fs'"])
-      expect(line).toMatch(impure)
+  it('a cycle through a type import and a dynamic one', () => {
+    const all = { 'a.ts': "import './b.ts'", 'b.ts': "import type { C } from './c.ts'", 'c.ts': "import('./a.ts')" }
+    expect(cycles(all)).toEqual(['a.ts > b.ts > c.ts > a.ts'])
+  })
+
+  it.each([
+    ['sim/a.ts', "import '../modes/raft/mode.ts'"],
+    ['lab/a.ts', "import '../modes/shared/timers.ts'"],
+    ['modes/dynamo/a.ts', "import '../raft/node.ts'"],
+    ['modes/sharded/a.ts', "import '../dynamo/node.ts'"],
+  ])("an import into a mode's folder: %s: %s", (file, text) => {
+    expect(importsIntoModes({ [file]: text })).toHaveLength(1)
+  })
+
+  it("a mode's name", () => {
+    expect(filesNamingModes({ 'sim/a.ts': "if (mode.name === 'dynamo') stop()" })).toEqual(['sim/a.ts'])
+  })
+
+  it.each(['Math.random()', "Math['random']()", 'const { random } = Math', 'Date.now()', "import { x } from 'node:fs'"])(
+    'impure code: %s',
+    (text) => {
+      expect(impureFiles({ 'models/a.ts': text, 'util/io/a.ts': text })).toEqual(['models/a.ts'])
+    },
+  )
+
+  it('a static import of the benchmarks', () => {
+    expect(importsOfBench({ 'cli/a.ts': "import '../bench/a.ts'" })).toHaveLength(1)
+  })
+
+  it('an import of the run by the language', () => {
+    expect(importsOutOfLanguage({ 'lab/language/a.ts': "import '../run/run.ts'" })).toHaveLength(1)
   })
 })

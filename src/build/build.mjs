@@ -127,7 +127,7 @@ const nodePrograms = Object.fromEntries(
   ),
 )
 
-/** Leaves out the simulator code that each mode imports dynamically, since a node process never loads it. */
+/** Leaves out the simulator code that the mode registry imports dynamically, for a single-file bundle that never loads it. */
 const withoutSimulator = {
   name: 'without-simulator',
   setup({ onResolve }) {
@@ -154,7 +154,7 @@ async function buildQuickStart(entryPoints, outdir) {
     entryPoints,
     outdir,
     outExtension: { '.js': '.cjs' },
-    plugins: [usedBuiltins, withoutSimulator],
+    plugins: [usedBuiltins],
     define: { ...common.define, 'import.meta.url': '__url' },
     banner: { js: "'use strict';const __url=require('node:url').pathToFileURL(__filename).href;" },
   })
@@ -175,7 +175,7 @@ const results = await Promise.all([
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
     banner: {},
-    plugins: [mendBlessed, shortNames],
+    plugins: [mendBlessed, shortNames, withoutSimulator],
     external: ['term.js', 'pty.js'],
   }),
 ])

@@ -10,7 +10,7 @@ import { toyMode } from './toy-mode.ts'
 
 const situations = declareSituations('toy', { recordStored: 'a node stored a record', neverHappens: 'nothing reports this' })
 
-const mode: typeof toyMode = {
+const mode: SimulatedMode = {
   ...(await withSimulation(toyMode)),
   situations: Object.values(situations),
   createNode(options) {

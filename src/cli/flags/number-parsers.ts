@@ -1,7 +1,9 @@
 /** Parsers for numeric flag values. Each throws commander's InvalidArgumentError for a bad value. */
+
 import { InvalidArgumentError } from 'commander'
 import { MAX_NODES } from '../../lab/language/setting-parser.ts'
 import { type CiSlice, parseCiSlice } from '../../util/ci-slice.ts'
+import { parseSeedRange } from '../../util/seed-range.ts'
 
 function integerParser(min: number, max: number): (text: string) => number {
   return (text) => {
@@ -39,9 +41,6 @@ export function parsePatienceFlag(text: string): number {
 
 /** Validates a range such as `1..1000`, or a single seed, and returns it as text. */
 export function parseSeedRangeFlag(text: string): string {
-  const match = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text)
-  if (match === null || Number(match[2] ?? match[1]) < Number(match[1])) {
-    throw new InvalidArgumentError('seeds are written A..B, with A at most B.')
-  }
+  if (parseSeedRange(text) === null) throw new InvalidArgumentError('seeds are written A..B, with A at most B.')
   return text
 }

@@ -90,7 +90,10 @@ export class Launcher {
       if (nodeProcess.pid !== undefined && member.role === 'node') this.#context.priorities.add(nodeProcess.pid)
       await this.#context.addresses.open(member.id)
       if (nodeProcess.state !== 'dead') await this.#context.addresses.attach(member.id, port)
-      if (nodeProcess.state === 'dead') throw new NodeDidNotStart(member.id, (await nodeProcess.exited).why)
+      if (nodeProcess.state === 'dead') {
+        const { why, damaged } = await nodeProcess.exited
+        throw new NodeDidNotStart(member.id, why, damaged)
+      }
       return nodeProcess
     } catch (error) {
       // Kill an unresponsive process, which would otherwise be left running.

@@ -5,6 +5,8 @@ export interface NodeExit {
   /** `killed` by the lab, `halted` deliberately by the node itself, or `crashed`. */
   readonly reason: 'killed' | 'halted' | 'crashed'
   readonly why: string
+  /** Whether the node halted because its write-ahead log is damaged. */
+  readonly damaged?: true
 }
 
 /** The exit code of a node that halts deliberately. The reason is sent over IPC. */

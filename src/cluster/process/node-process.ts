@@ -69,7 +69,7 @@ export class NodeProcess {
   #state: NodeProcessState = 'starting'
   #killed = false
   #resumedAtMs = Number.NEGATIVE_INFINITY
-  #haltReason: string | null = null
+  #halt: Omit<NodeExit, 'reason'> | null = null
   #lastReport: StatusReport | null = null
 
   /** Spawns the process. Throws EnvironmentFailure on a system error. */
@@ -228,7 +228,7 @@ export class NodeProcess {
       if (EXEC_FAILURE_CODES.includes(code))
         this.#bound.reject(new EnvironmentFailure(`cannot start ${this.id}: ${this.#errorLine() ?? `exit code ${code}`}`))
       this.#markDead()
-      if (code !== HALT_CODE || this.#haltReason !== null) {
+      if (code !== HALT_CODE || this.#halt !== null) {
         this.#reportExit(this.#classifyExit(code, signal))
         return
       }
@@ -250,14 +250,14 @@ export class NodeProcess {
   }
 
   #reportExit(exit: NodeExit): void {
-    this.#bound.reject(new NodeDidNotStart(this.id, exit.why))
+    this.#bound.reject(new NodeDidNotStart(this.id, exit.why, exit.damaged))
     this.#ended.resolve(exit)
     this.#options.onExit(exit)
   }
 
   #classifyExit(code: number | null, signal: NodeJS.Signals | null): NodeExit {
     if (this.#killed) return { reason: 'killed', why: 'killed by the lab' }
-    if (code === HALT_CODE) return { reason: 'halted', why: this.#haltReason ?? 'halted without a reason' }
+    if (code === HALT_CODE) return { reason: 'halted', why: 'halted without a reason', ...this.#halt }
     return crashExit(code, signal, this.#errorLine())
   }
 
@@ -280,7 +280,7 @@ export class NodeProcess {
         this.#resolveInspection(message.id, message.answer)
         return
       case 'halt':
-        this.#haltReason = message.reason
+        this.#halt = { why: message.reason, ...(message.damaged && { damaged: true }) }
     }
   }
 

@@ -1,7 +1,6 @@
 /** Constructors for the four outcomes of a command: ok, fail, unknown and refused. */
 import { NothingSynced } from '../../cluster/disk-faults.ts'
 import { PlanError } from '../../network/plan-error.ts'
-import { isDamagedStreamMessage } from '../../runtime/node/wal/recovery.ts'
 import { NodeDidNotStart } from '../../util/io/errors.ts'
 import type { Answer } from '../answer-types.ts'
 
@@ -32,9 +31,6 @@ export class Refusal extends Error {
 export function outcomeOfError(error: unknown): CommandOutcome {
   if (error instanceof Refusal || error instanceof PlanError || error instanceof NothingSynced) return refused(error.message)
   if (error instanceof NodeDidNotStart)
-    return fail(
-      'halted',
-      `${error.message}${isDamagedStreamMessage(error.why) ? `; to start it with an empty disk: wipe ${error.node}` : ''}`,
-    )
+    return fail('halted', `${error.message}${error.damaged ? `; to start it with an empty disk: wipe ${error.node}` : ''}`)
   throw error
 }

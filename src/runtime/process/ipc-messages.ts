@@ -94,4 +94,5 @@ export type FromChild =
   | { readonly type: 'events'; readonly events: readonly MachineEvent[] }
   | { readonly type: 'inspected'; readonly id: number; readonly answer: unknown }
   /** The last message of a node that violated an invariant or whose disk failed. The process then exits with code 70. */
-  | { readonly type: 'halt'; readonly reason: string }
+  /** `damaged`: the node cannot read its own write-ahead log. */
+  | { readonly type: 'halt'; readonly reason: string; readonly damaged?: true }

@@ -12,6 +12,7 @@ import { residentBytes } from '../../util/io/procfs.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
 import { EMPTY_STREAM, type Turn } from '../node/host-interface.ts'
 import { NodeCore } from '../node/node-core.ts'
+import { DamagedStream } from '../node/wal/recovery.ts'
 import { NodeDisk } from './disk/node-disk.ts'
 import type { HostStatus, NodeConfig, ToChild, WatchedKey } from './ipc-messages.ts'
 import { OrphanGuard } from './orphan-guard.ts'
@@ -260,7 +261,7 @@ export class NodeProgram {
     if (this.#statusTimer !== null) clearInterval(this.#statusTimer)
     const reason = messageOf(error)
     writeStderr(`${this.#config.id} halts: ${error instanceof Error ? (error.stack ?? reason) : reason}\n`)
-    this.#parent.sendHalt(reason, () => process.exit(HALT_CODE))
+    this.#parent.sendHalt(reason, error instanceof DamagedStream, () => process.exit(HALT_CODE))
     setTimeout(() => process.exit(HALT_CODE), HALT_TIMEOUT_MS)
   }
 }

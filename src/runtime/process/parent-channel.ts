@@ -38,8 +38,8 @@ export class ParentChannel {
   }
 
   /** Calls `onSent` when the channel has accepted the message, or is closed. */
-  sendHalt(reason: string, onSent: () => void): void {
-    this.#post({ type: 'halt', reason }, onSent)
+  sendHalt(reason: string, damaged: boolean, onSent: () => void): void {
+    this.#post({ type: 'halt', reason, ...(damaged && { damaged }) }, onSent)
   }
 
   #post(message: FromChild, onSent: () => void): void {

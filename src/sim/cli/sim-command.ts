@@ -3,6 +3,7 @@
 import type { Mode } from '../../protocol/mode.ts'
 import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
+import { parseSeedRange } from '../../util/seed-range.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-pool.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
 import { withSimulation } from '../simulation.ts'
@@ -102,13 +103,10 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   return simExitCode(summary)
 }
 
-/** Parses `A..B` or `A` to an inclusive range. Returns null for invalid text. */
+/** Returns null for an invalid range, or one with too many seeds. */
 export function parseSeeds(text: string): readonly [number, number] | null {
-  const found = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text)
-  if (found?.[1] === undefined) return null
-  const from = Number(found[1])
-  const to = Number(found[2] ?? found[1])
-  return from <= to && to - from < MAX_SEEDS ? [from, to] : null
+  const range = parseSeedRange(text)
+  return range !== null && range[1] - range[0] < MAX_SEEDS ? range : null
 }
 
 function traceSeed(args: Pick<SimOptions, 'mode' | 'bug'>, seed: number, print: (line: string) => void): number {

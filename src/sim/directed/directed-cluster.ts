@@ -6,8 +6,9 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
 import { MS } from '../../protocol/time.ts'
 import { SimHistoryRecorder } from '../invariants/history-recorder.ts'
+import { setLinks } from '../world/network.ts'
 import type { World } from '../world/world.ts'
-import { createFaultFreeWorld, type FaultFreeWorldOptions, runUntilOrFail, setLinks } from './fault-free-world.ts'
+import { createFaultFreeWorld, type FaultFreeWorldOptions, runUntilOrFail } from './fault-free-world.ts'
 
 export interface DirectedRequestOptions {
   readonly via?: EndpointId

@@ -1,11 +1,12 @@
 /** Creates a small cluster on a fault-free network, for directed scenarios that steer it into one specific state. */
+
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { SECOND } from '../../protocol/time.ts'
 import { type InvariantChecker, Violation } from '../invariants/invariant-checker.ts'
 import { defaultSettings } from '../runner/scenario.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
-import { FAULT_FREE_NETWORK, type NetworkProfile } from '../world/network.ts'
+import { FAULT_FREE_NETWORK, type NetworkProfile, setLinks } from '../world/network.ts'
 import { SimTrace } from '../world/trace.ts'
 import { World } from '../world/world.ts'
 
@@ -56,16 +57,6 @@ export function createFaultFreeWorld({
 
 export function idsOf(nodes: readonly SimEndpoint[]): readonly EndpointId[] {
   return nodes.map(({ id }) => id)
-}
-
-/** Blocks or unblocks all links between the two groups, in both directions. */
-export function setLinks(world: World, group: readonly EndpointId[], others: readonly EndpointId[], change: 'cut' | 'join'): void {
-  for (const a of group) {
-    for (const b of others) {
-      world.network[change](a, b)
-      world.network[change](b, a)
-    }
-  }
 }
 
 /** Blocks or unblocks all links between one node and the other nodes. */

@@ -1,8 +1,9 @@
 /** Multi-step faults that steer a leader into a rare state. Each takes a few seconds of virtual time. */
-import type { EndpointId } from '../../protocol/machine.ts'
+
 import type { Random } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
+import { setLinks } from '../world/network.ts'
 import type { FaultInjector } from './fault-injector.ts'
 
 export interface FaultScriptContext {
@@ -31,7 +32,7 @@ export function switchPartitionSides({ injector, random, after, mayWipe }: Fault
   const leaderPeers = others.splice(0, Math.floor((injector.nodes.length - 1) / 2) - 1)
   const minority = [leader, ...leaderPeers].map(({ id }) => id)
   const majority = others.map(({ id }) => id)
-  cutBoth(injector, minority, majority)
+  setLinks(injector, minority, majority, 'cut')
   after(random.between(...LONG_MS) * MS, () => {
     const newLeader = injector.leader()
     const mover = others.find((node) => node !== newLeader && node.state === 'up')
@@ -39,18 +40,18 @@ export function switchPartitionSides({ injector, random, after, mayWipe }: Fault
     if (mover !== undefined) {
       injector.crash(mover, false)
       if (mayWipe(mover)) injector.wipe(mover)
-      cutBoth(injector, [mover.id], moverPeers)
-      joinBoth(injector, [mover.id], minority)
+      setLinks(injector, [mover.id], moverPeers, 'cut')
+      setLinks(injector, [mover.id], minority, 'join')
       injector.restart(mover)
       injector.log(`${mover.id} changes sides${mover.amnesiac ? ' with an empty disk' : ''}`)
     }
     after(random.between(...SHORT_MS) * MS, () => {
       if (mover !== undefined) {
-        cutBoth(injector, [mover.id], minority)
-        joinBoth(injector, [mover.id], moverPeers)
+        setLinks(injector, [mover.id], minority, 'cut')
+        setLinks(injector, [mover.id], moverPeers, 'join')
         injector.log(`${mover.id} returns`)
       }
-      after(random.between(...SHORT_MS) * MS, () => joinBoth(injector, minority, majority))
+      after(random.between(...SHORT_MS) * MS, () => setLinks(injector, minority, majority, 'join'))
     })
   })
   return `${minority.join(' ')} apart from ${majority.join(' ')}`
@@ -76,19 +77,4 @@ export function delayRepliesToLeader({ injector, random, after }: FaultScriptCon
     })
   })
   return `answers to ${leader.id} come late`
-}
-
-function cutBoth(injector: FaultInjector, group: readonly EndpointId[], others: readonly EndpointId[]): void {
-  for (const a of group) for (const b of others) for (const [from, to] of bothDirections(a, b)) injector.network.cut(from, to)
-}
-
-function joinBoth(injector: FaultInjector, group: readonly EndpointId[], others: readonly EndpointId[]): void {
-  for (const a of group) for (const b of others) for (const [from, to] of bothDirections(a, b)) injector.network.join(from, to)
-}
-
-function bothDirections(a: EndpointId, b: EndpointId): readonly (readonly [EndpointId, EndpointId])[] {
-  return [
-    [a, b],
-    [b, a],
-  ]
 }

@@ -133,3 +133,18 @@ export class SimNetwork {
     return corrupted
   }
 }
+
+/** Blocks or unblocks all links between the two groups, in both directions. */
+export function setLinks(
+  { network }: { readonly network: Pick<SimNetwork, 'cut' | 'join'> },
+  group: readonly EndpointId[],
+  others: readonly EndpointId[],
+  change: 'cut' | 'join',
+): void {
+  for (const a of group) {
+    for (const b of others) {
+      network[change](a, b)
+      network[change](b, a)
+    }
+  }
+}

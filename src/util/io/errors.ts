@@ -22,11 +22,14 @@ export class NodeDidNotStart extends Error {
   readonly code = 'did-not-start'
   readonly node: string
   readonly why: string
+  /** Whether the node halted because its write-ahead log is damaged. */
+  readonly damaged: boolean
 
-  constructor(node: string, why: string) {
+  constructor(node: string, why: string, damaged = false) {
     super(`${node} did not start: ${why}`)
     this.node = node
     this.why = why
+    this.damaged = damaged
   }
 }
 

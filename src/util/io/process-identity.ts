@@ -48,8 +48,12 @@ function describePidNamespace(): string {
 
 /** The text with which a process marks a folder as its own: `pid start namespace`. */
 export function ownerMark(): string {
-  const state = processState(process.pid)
-  return `${process.pid} ${(state.alive ? state.start : null) ?? 'unknown'} ${pidNamespaceId()}`
+  return `${process.pid} ${startTimeOf(process.pid)} ${pidNamespaceId()}`
+}
+
+export function startTimeOf(pid: number): string {
+  const state = processState(pid)
+  return (state.alive ? state.start : null) ?? 'unknown'
 }
 
 /** `elsewhere`: the owner ran on another machine, in another container or before a reboot, so its state is unknown. */

@@ -26,11 +26,6 @@ export class DamagedStream extends Error {
   }
 }
 
-/** Whether a process's halt reason is the message of a DamagedStream. */
-export function isDamagedStreamMessage(haltReason: string): boolean {
-  return /^\w+ is damaged at byte /.test(haltReason)
-}
-
 /** Throws DamagedStream. An unreadable sync mark counts as absent; a bad last batch is then taken for a torn write. */
 export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32): RecoveredStream {
   const { segments } = stored

@@ -1,7 +1,7 @@
 /** A lock file that gives one process exclusive use of a data folder. Two processes appending to one log would corrupt it. */
 import { readFileSync, renameSync, unlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { processState } from '../../../util/io/process-identity.ts'
+import { ownerStateOf, startTimeOf } from '../../../util/io/process-identity.ts'
 
 export class DataFolderInUse extends Error {
   static override readonly name = 'DataFolderInUse'
@@ -35,17 +35,9 @@ function createExclusive(path: string, text: string): boolean {
   }
 }
 
+/** A lock with this process's own pid is stale, since a process locks its folder only once. */
 function isHolderAlive(lock: string): boolean {
-  const [pid = '', start = ''] = lock.trim().split(' ')
-  const id = Number(pid)
-  if (!Number.isSafeInteger(id) || id <= 0 || id === process.pid) return false
-  const state = processState(id)
-  return state.alive && (state.start === null || start === 'unknown' || state.start === start)
-}
-
-function startTimeOf(pid: number): string {
-  const state = processState(pid)
-  return (state.alive ? state.start : null) ?? 'unknown'
+  return Number.parseInt(lock, 10) !== process.pid && ownerStateOf(lock) === 'running'
 }
 
 function inUseError(dataDir: string, lock: string): DataFolderInUse {

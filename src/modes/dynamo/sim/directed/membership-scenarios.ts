@@ -1,9 +1,10 @@
 /** Directed Dynamo scenarios for interleavings that random faults rarely reach. */
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { DirectedCluster } from '../../../../sim/directed/directed-cluster.ts'
-import { createFaultFreeWorld, idsOf, setLinks, setLinksOf } from '../../../../sim/directed/fault-free-world.ts'
+import { createFaultFreeWorld, idsOf, setLinksOf } from '../../../../sim/directed/fault-free-world.ts'
 import { createNoopChecker, Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { SimEndpoint } from '../../../../sim/world/endpoint.ts'
+import { setLinks } from '../../../../sim/world/network.ts'
 import { dynamo } from '../../mode.ts'
 import type { DynamoStatus } from '../../view/node-status.ts'
 

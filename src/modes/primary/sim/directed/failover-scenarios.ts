@@ -1,9 +1,10 @@
 /** Directed scenarios that expose the known-bad variants of leases, fencing and failover in primary mode. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
-import { CLIENTS, createFaultFreeWorld, idsOf, runUntilOrFail, setLinks } from '../../../../sim/directed/fault-free-world.ts'
+import { CLIENTS, createFaultFreeWorld, idsOf, runUntilOrFail } from '../../../../sim/directed/fault-free-world.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { SimEndpoint } from '../../../../sim/world/endpoint.ts'
+import { setLinks } from '../../../../sim/world/network.ts'
 import type { World } from '../../../../sim/world/world.ts'
 import { MONITOR } from '../../failover/monitor-ids.ts'
 import type { PrimaryNodeStatus } from '../../inspect.ts'

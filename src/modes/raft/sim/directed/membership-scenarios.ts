@@ -1,9 +1,10 @@
 /** A directed scenario that fails if a safety rule for Raft membership changes is missing. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
-import { createFaultFreeWorld, idsOf, runUntilOrFail, setLinks } from '../../../../sim/directed/fault-free-world.ts'
+import { createFaultFreeWorld, idsOf, runUntilOrFail } from '../../../../sim/directed/fault-free-world.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { SimEndpoint } from '../../../../sim/world/endpoint.ts'
+import { setLinks } from '../../../../sim/world/network.ts'
 import { raft } from '../../mode.ts'
 import type { RaftStatus } from '../../view/inspect.ts'
 import { RaftInvariantChecker } from '../invariants/invariant-checker.ts'

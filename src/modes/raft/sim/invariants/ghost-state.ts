@@ -8,9 +8,14 @@ import type { ModelEntry, RaftLogModel } from './log-model.ts'
 /** Terms and indexes in a run stay far below this, so that both can be packed into one number. */
 const MAX_INDEX = 2 ** 24
 
+interface Leader {
+  readonly node: EndpointId
+  readonly incarnation: number
+}
+
 export class RaftGhostState {
   /** The node and incarnation that led each term. */
-  readonly #leaders = new Map<number, string>()
+  readonly #leaders = new Map<number, Leader>()
   /** The log digest for each term and index. */
   readonly #digests = new Map<number, number>()
   /** The session table's digest, by applied index. */
@@ -70,29 +75,31 @@ export class RaftGhostState {
    * leader.
    */
   recordLeader(node: EndpointId, incarnation: number, term: number, voter: string = node): boolean {
-    const name = `${node}, life ${incarnation}`
+    const leader = { node, incarnation }
     const recorded = this.#leaders.get(term)
     if (recorded === undefined) {
-      this.#leaders.set(term, name)
+      this.#leaders.set(term, leader)
       this.#newestTerm = Math.max(this.#newestTerm, term)
       this.recordVote(voter, term, node)
       return true
     }
-    if (recorded !== name) throw new Violation('election safety', `term ${term} has two leaders: ${recorded} and ${name}`)
+    if (recorded.node !== node || recorded.incarnation !== incarnation)
+      throw new Violation('election safety', `term ${term} has two leaders: ${formatLeader(recorded)} and ${formatLeader(leader)}`)
     return false
   }
 
   leaderOf(term: number): string | null {
-    return this.#leaders.get(term)?.split(',')[0] ?? null
+    return this.#leaders.get(term)?.node ?? null
   }
 
   /** A node that serves a lease read must be the newest leader in real time (Raft dissertation §6.4.1). */
   checkLeaseRead(node: EndpointId, term: number): void {
     const newest = this.#newestTerm
-    if (newest > term) {
+    const leader = this.#leaders.get(newest)
+    if (newest > term && leader !== undefined) {
       throw new Violation(
         'lease',
-        `${node} answers reads under its lease of term ${term}, while ${this.#leaders.get(newest)} leads term ${newest}`,
+        `${node} answers reads under its lease of term ${term}, while ${formatLeader(leader)} leads term ${newest}`,
       )
     }
   }
@@ -177,4 +184,8 @@ export class RaftGhostState {
       )
     }
   }
+}
+
+function formatLeader({ node, incarnation }: Leader): string {
+  return `${node}, life ${incarnation}`
 }
