@@ -32,20 +32,20 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'partition',
     also: ['network-partition'],
-    means: 'the network is cut: servers on one side do not hear those on the other side',
+    means: 'in a network partition, the servers on one side do not hear those on the other side. A partition of data is a shard',
     example: 'partition n1 n2 | n3 n4 n5',
     lesson: 'dynamo/cap',
   },
   {
     word: 'cap',
     also: ['cap-theorem'],
-    means: 'while the network is cut, a store can refuse requests, or answer with values that may be old. It cannot avoid both',
+    means: 'during a network partition, a store can refuse requests, or answer with values that may be old. It cannot avoid both',
     example: 'Raft mode refuses, Dynamo mode answers',
     lesson: 'dynamo/cap',
   },
   {
     word: 'split-brain',
-    means: 'two servers both lead, one on each side of a cut, and both take writes',
+    means: 'two servers both lead, one on each side of a network partition, and both take writes',
     example: 'the same seat is sold on both sides',
     lesson: 'primary/two-primaries',
   },
@@ -208,13 +208,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'consistency',
     also: ['strong-consistency', 'consistent'],
     means: 'in CAP, the store looks as if there were one copy: after a write is confirmed, every later read sees it',
-    example: 'one side of a cut confirms Bergen, so the other side must not answer Oslo',
+    example: 'one side of a network partition confirms Bergen, so the other side must not answer Oslo',
     lesson: 'dynamo/cap',
   },
   {
     word: 'availability',
     means: 'every request that reaches a running server gets an answer that is not an error',
-    example: 'in Dynamo mode both sides of a cut take writes, if each has two servers',
+    example: 'in Dynamo mode both sides of a network partition take writes, if each has two servers',
     lesson: 'dynamo/cap',
   },
   {
@@ -481,6 +481,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     lesson: 'storage/flipped-bit',
   },
   {
+    word: 'write-ahead-log',
+    also: ['wal'],
+    means: 'a file to which a server appends each change before it confirms it. After a crash, the server reads it again',
+    example: 'the power fails, and the server finds every confirmed write in this file',
+    lesson: 'storage/power-cut',
+  },
+  {
     word: 'page-cache',
     means: 'the memory in which the operating system keeps data of files, also those not yet on the disk',
     example: 'the power fails, and a write that was only there is gone',
@@ -551,14 +558,14 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'ring',
-    means: 'a circle of hash values, cut into parts that are called partitions; each part has its servers',
+    means: 'a circle of hash values, split into ranges that are called partitions; each partition has its replicas',
     example: 'the hash of a key falls into one partition, which n2, n3 and n4 keep',
     lesson: 'dynamo/first-ring',
   },
   {
     word: 'preference-list',
     means: 'the servers in the order in which they are asked about a key',
-    example: 'n2, n3 and n4 keep the key, and n5 is next if one is away',
+    example: 'n2, n3 and n4 are the replicas, and n5 is the first fallback node',
     lesson: 'dynamo/first-ring',
   },
   {
@@ -574,9 +581,21 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     lesson: 'dynamo/sloppy-and-hints',
   },
   {
+    word: 'fallback-node',
+    means: 'a server that takes the writes for a replica that is away: the next one on the preference list',
+    example: 'n4 is down, so n2 takes its writes',
+    lesson: 'dynamo/sloppy-and-hints',
+  },
+  {
+    word: 'failure-detector',
+    means: 'the code that guesses which servers are down, from how long they are silent. It can be wrong',
+    example: 'n1 hears nothing from n2 and treats it as down, but only a link is broken',
+    lesson: 'dynamo/two-views',
+  },
+  {
     word: 'hinted-handoff',
     also: ['hinted-hand-off'],
-    means: 'a server keeps a write for one that is away, and hands it over when that one is back',
+    means: 'a fallback node keeps a write for a replica that is away, and hands it over when that one is back',
     example: 'n2 keeps a write for n4, and sends it when n4 runs again',
     lesson: 'dynamo/sloppy-and-hints',
   },

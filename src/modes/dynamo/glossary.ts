@@ -2,13 +2,19 @@
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
-  { word: 'ring', means: 'the keys laid on a circle by their hash and cut into partitions; each partition has its nodes' },
-  { word: 'home', means: 'one of the N nodes that keep a key: the first N on its preference list' },
-  { word: 'preference-list', means: 'the nodes in the order in which they are asked about a key: its homes first, then who stands in' },
+  { word: 'ring', means: 'the keys laid on a circle by their hash and split into partitions; each partition has its nodes' },
+  { word: 'replica', means: 'one of the N nodes that keep a key: the first N on its preference list' },
+  { word: 'home', means: 'another word for a replica of a key' },
+  {
+    word: 'preference-list',
+    means: 'the nodes in the order in which they are asked about a key: its replicas first, then the fallback nodes',
+  },
   { word: 'coordinator', means: 'the node that carries out one request: it asks the others and answers the client' },
   { word: 'quorum', means: 'how many must answer: R for a read, W for a write, of the N that keep the key' },
-  { word: 'stand-in', means: 'a node that takes a write for a home which is away; with quorum=strict nobody stands in' },
-  { word: 'hint', means: 'a write that a stand-in keeps until the home it belongs to is back' },
+  { word: 'fallback-node', means: 'a node that takes a write for a replica which is away; with quorum=strict there are none' },
+  { word: 'fallback', means: 'short for fallback node; fallback(K) names those of a key' },
+  { word: 'stand-in', means: 'another word for a fallback node' },
+  { word: 'hint', means: 'a write that a fallback node keeps for a replica. Sending it when the replica is back is hinted handoff' },
   {
     word: 'sibling',
     means: 'one of two or more values of a key, from clients that did not see each other’s write. The next reader chooses or merges',
@@ -24,7 +30,7 @@ export const glossary: readonly GlossaryEntry[] = [
   { word: 'diverging', means: 'two sides take writes of the same key without seeing each other' },
   { word: 'keys', means: 'the column that says of how many keys a node keeps a copy, tombstones included' },
   { word: 'siblings', means: 'the column with the most siblings that one key has on a node' },
-  { word: 'down', means: 'the column with the nodes that this node believes to be down' },
+  { word: 'down', means: 'the column with the nodes that the failure detector of this node believes to be down' },
   { word: 'moving', means: 'the column that says how many partitions are on their way to a node (in) and from it (out)' },
   { word: 'member', means: 'a node that belongs to the ring' },
   { word: 'joining', means: 'the newest member of the ring, while its partitions are still on their way to it' },

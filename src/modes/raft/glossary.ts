@@ -35,7 +35,7 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   {
     word: 'lease',
-    means: 'a right that ends after some time: to a lock, to a job, or to answer reads',
+    means: 'a right that ends after some time: to a lock, to a job, or to answer reads without asking (reads=lease)',
   },
   {
     word: 'token',
@@ -43,10 +43,6 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   { word: 'receipt', means: 'what a worker gets with a job, and says when it is done: 3.2 for the second time that job 3 was given out' },
   { word: 'read-index', means: 'how a read is made safe without writing: the leader asks a majority whether it still leads' },
-  {
-    word: 'lease',
-    means: 'a time in which a majority elects nobody else, so that the leader may answer reads without asking (reads=lease)',
-  },
   { word: 'last', means: 'the column with the number of the newest entry in the log of a server' },
   { word: 'outsider', means: 'a server that is not a member by its own log: it was removed, or is not added yet' },
 ]

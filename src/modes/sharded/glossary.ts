@@ -6,15 +6,22 @@ import { glossary as raftGlossary } from '../raft/glossary.ts'
 const RAFT_ROW = ['leader', 'follower', 'candidate', 'pre-candidate', 'learner', 'outsider', 'term', 'last', 'commit', 'applied', 'lag']
 
 export const glossary: readonly GlossaryEntry[] = [
-  { word: 'shard', means: 'a part of the keys that one group of servers has' },
-  { word: 'group', means: 'servers that keep the same parts, on a Raft log of their own: g1 is n1 n2 n3' },
-  { word: 'part', means: 'a stretch of places, p0 to p63 with slots; a key has its place by its hash or by its name' },
-  { word: 'placement', means: 'how keys are cut into parts, and how many move when a group is added' },
-  { word: 'controller', means: 'the process v0 that keeps the map of parts and groups, and moves parts' },
-  { word: 'map', means: 'which group has which part; clients keep a copy, and ask for a newer one when a group says that a key has moved' },
+  {
+    word: 'shard',
+    means: 'some of the keys, which one group keeps and which move together: p0 to p63 with slots. Also called a partition',
+  },
+  { word: 'group', means: 'servers that keep the same shards, on a Raft log of their own: g1 is n1 n2 n3' },
+  { word: 'replica', means: 'one of the servers of a group; each has all the shards of its group' },
+  { word: 'part', means: 'another word for a shard; it is the p in p0' },
+  { word: 'placement', means: 'how keys are split into shards, and how many move when a group is added' },
+  { word: 'controller', means: 'the process v0 that keeps the map of shards and groups, and moves shards' },
+  {
+    word: 'map',
+    means: 'which group has which shard; clients keep a copy, and ask for a newer one when a group says that a key has moved',
+  },
   { word: 'detour', means: 'a client asked a group that did not have the key any more' },
-  { word: 'resharding', means: 'parts move because a group came, went, or had too much' },
-  { word: 'fragment', means: 'some of the rows of a table, or some of its columns; each is in one part, and so in one group' },
+  { word: 'resharding', means: 'shards move because a group came, went, or had too much' },
+  { word: 'fragment', means: 'some of the rows of a table, or some of its columns; each is in one shard, and so in one group' },
   { word: 'hot key', means: 'a key that is asked so often that its group cannot keep up; moving it only moves the load' },
   { word: 'standby', means: 'a controller that does not decide now, and can take over from the one that does' },
   ...raftGlossary.filter(({ word }) => RAFT_ROW.includes(word)),

@@ -47,7 +47,7 @@ test.each(COURSE_TERMS)('$word', (course) => {
 test('blanks, plurals, capitals and other names are as people write them', () => {
   expect(lines('Stale reads')).toEqual(lines('stale-read'))
   expect(lines('leader election', dynamo)).toEqual(lines('election', dynamo))
-  expect(lines('network partition', dynamo)[0]).toMatch(/^partition: the network is cut/)
+  expect(lines('network partition', dynamo)[0]).toMatch(/^partition: in a network partition/)
   expect(lines('FLP', dynamo)[0]).toMatch(/^flp: if delays have no limit/)
 })
 
