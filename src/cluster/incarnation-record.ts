@@ -48,6 +48,6 @@ function readRecord(file: string): IncarnationRecord {
   }
   const { incarnation, joined, left, lostDisk, hasFiles } = parsed
   if (typeof incarnation !== 'number' || !Number.isSafeInteger(incarnation) || incarnation < 0)
-    throw new RangeError(`${file} has no number of a life`)
+    throw new RangeError(`${file} has no incarnation number`)
   return { incarnation, joined: joined === true, left: left === true, lostDisk: lostDisk === true, hasFiles: hasFiles === true }
 }

@@ -14,7 +14,7 @@ test('a new group is started, serves old clients, and is known after a lost map 
   expect(await say(lab, 'add g3')).toBe('ok g3 has its share; started n7 n8 n9')
   expect(await say(lab, 'add g3 timeout=30s')).toBe('ok g3 has its share')
   await must(lab, 'expect healthy within 20s', 'wipe v0', 'restart v0', 'expect map(v0) >= 1000000 within 30s')
-  expect(await say(lab, 'shards')).toMatch(/64 parts in 3 groups\n.*\n.*\ng3 +21 /)
+  expect(await say(lab, 'shards')).toMatch(/64 shards in 3 groups\n.*\n.*\ng3 +21 /)
   for (const key of KEYS) expect(await say(lab, `get ${key} timeout=10s`)).toBe(`of-${key}`)
   await lab.close()
 

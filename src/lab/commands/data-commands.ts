@@ -1,8 +1,10 @@
 /** Executes `put`, `get`, `del`, `cas`, `add`, `mul`, `append`, `resolve` and a mode's own data commands, each as one client operation. */
+
 import type { OperationRequest } from '../../history/event-types.ts'
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { formatDuration } from '../../util/units.ts'
+import { displayedReason } from '../language/answers/reason-wording.ts'
 import type { DataCommand, DataOptions } from '../language/command-ast.ts'
 import { mayStillHappenSuffix, typedNameOf } from '../language/command-classification.ts'
 import type { Run } from '../run/run.ts'
@@ -100,8 +102,8 @@ export function failureOutcome(
 ): CommandOutcome | null {
   if (outcome === 'ok') return null
   const timeoutText = `no answer in ${formatDuration(timeoutMs)}`
-  if (outcome === 'info') return unknown(code, code === 'timeout' ? `${timeoutText}${mayHappen}` : why)
-  return fail(code, code === 'timeout' ? timeoutText : why)
+  if (outcome === 'info') return unknown(code, code === 'timeout' ? `${timeoutText}${mayHappen}` : displayedReason(why))
+  return fail(code, code === 'timeout' ? timeoutText : displayedReason(why))
 }
 
 function mayHappen(command: DataCommand): string {

@@ -48,7 +48,7 @@ export interface ModeSyntax {
   readonly loadMix?: Mode['loadMix'] | undefined
   readonly keySubjects?: readonly Omit<KeySubjectSpec, 'read'>[]
   readonly liveChecks?: readonly Omit<LiveCheckSpec, 'withinMs' | 'evaluate'>[]
-  /** Present if keys have preference lists, which enables sets such as `home(K,1)`. */
+  /** Present if keys have preference lists, which enables sets such as `replica(K,1)`. */
   readonly replicasOf?: Mode['replicasOf'] | undefined
   /** Kinds of helper process, such as `b0`, that run beside the nodes under some settings. */
   readonly helperKinds?: readonly HelperKind[]

@@ -170,9 +170,9 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
     case 'home':
       return replicaAt(item.key, item.place, context)
     case 'homes':
-      return nonEmpty(context.homes?.(item.key) ?? [], `nobody knows the homes of ${item.key} now`)
+      return nonEmpty(context.homes?.(item.key) ?? [], `nobody knows the replicas of ${item.key} now`)
     case 'fallback':
-      return nonEmpty(context.fallbacks?.(item.key) ?? [], `no node stands in for a home of ${item.key} now`)
+      return nonEmpty(context.fallbacks?.(item.key) ?? [], `${item.key} has no fallback node now`)
   }
 }
 
@@ -225,5 +225,5 @@ function fromVariable(name: string, context: SetContext): ItemResolution {
 function replicaAt(key: string, place: number, context: SetContext): ItemResolution {
   const homes = context.homes?.(key) ?? []
   const id = homes[place - 1]
-  return id === undefined ? { why: `${key} has ${homes.length} homes, so no home ${place}` } : { ids: [id] }
+  return id === undefined ? { why: `${key} has ${homes.length} replicas, so no replica ${place}` } : { ids: [id] }
 }

@@ -5,7 +5,7 @@ import { commandsOf } from './commands/command-table.ts'
 import { helpTopics } from './help-text.ts'
 import { checkNames, type LanguageContext, modesOf } from './language-context.ts'
 import { COMMON_SUBJECTS } from './parser/expectation-parser.ts'
-import { setWordsOf } from './parser/node-set-parser.ts'
+import { REPLICA_SET_KINDS, setWordsOf } from './parser/node-set-parser.ts'
 import { quoteIfNeeded } from './parser/tokenizer.ts'
 import { allSettings, type Setting } from './setting-parser.ts'
 
@@ -157,7 +157,7 @@ function setWords(names: CompletionNames, { mode }: LanguageContext): string[] {
 /** Whether the call that `head` opens takes a key: `siblings(`, `home(`. */
 function takesKey(head: string, { mode }: LanguageContext): boolean {
   const word = /([A-Za-z-]+)\($/.exec(head)?.[1]
-  const homes = mode.replicasOf === undefined ? [] : ['home', 'homes', 'fallback']
+  const homes = mode.replicasOf === undefined ? [] : REPLICA_SET_KINDS.keys()
   return word !== undefined && ['local', ...homes, ...(mode.keySubjects ?? []).map(({ name }) => name)].includes(word)
 }
 

@@ -3,7 +3,7 @@ import type { ParsedCommand, SetExpr } from '../language/command-ast.ts'
 
 type CommandFields = Omit<ParsedCommand, 'text'> & Readonly<Record<string, unknown>>
 
-/** Finds keys in data commands (`put city Oslo`), mode commands (`ring city`) and node sets (`home(city,1)`). */
+/** Finds keys in data commands (`put city Oslo`), mode commands (`ring city`) and node sets (`replica(city,1)`). */
 export function keysMentionedIn(command: ParsedCommand): readonly string[] {
   if (command.name === 'at' || command.name === 'after' || command.name === 'every') return keysMentionedIn(command.command)
   const fields: CommandFields = { ...command }

@@ -15,7 +15,7 @@ export const bugs = [
   },
   {
     name: 'hide-hints',
-    breaks: 'a stand-in does not serve the hints it keeps',
+    breaks: 'a fallback node does not serve the hints it keeps',
     caughtBy: 'an acknowledged write is reachable by a sloppy read',
   },
   {
@@ -45,7 +45,7 @@ export const bugs = [
   },
   {
     name: 'old-confirmation',
-    breaks: 'the source of a transfer deletes what a home had confirmed long ago, though that home may have lost its disk since',
+    breaks: 'the source of a transfer deletes what a replica had confirmed long ago, though that replica may have lost its disk since',
     caughtBy: 'no acknowledged write lost',
   },
   {
@@ -55,12 +55,12 @@ export const bugs = [
   },
   {
     name: 'count-at-once',
-    breaks: 'a home that comes back empty counts in reads at once, and fetches nothing',
+    breaks: 'a replica that comes back empty counts in reads at once, and fetches nothing',
     caughtBy: 'strict reads are fresh',
   },
   {
     name: 'trust-one-map',
-    breaks: 'an empty home counts in strict writes as soon as one other home has the same map, though most may have another',
+    breaks: 'an empty replica counts in strict writes as soon as one other replica has the same map, though most may have another',
     caughtBy: 'strict reads are fresh',
   },
   {

@@ -35,7 +35,7 @@ const dataOptions: readonly DataOptionSpec[] = [
     name: 'quorum',
     kind: 'choice',
     choices: ['sloppy', 'strict'],
-    help: 'strict: only homes count, stand-ins do not',
+    help: 'strict: only replicas count, fallback nodes do not',
     operations: ['put', ...READS],
   },
   { name: 'blind', kind: 'flag', help: 'without what was read before: makes a sibling', operations: ['put', 'del'] },
@@ -51,7 +51,7 @@ export const dynamo: Mode = {
   presets,
   banner: {
     claim: 'keep each key on three of them',
-    tries: ['put cart eggs', 'kill home(cart,1)', 'get cart'],
+    tries: ['put cart eggs', 'kill replica(cart,1)', 'get cart'],
     partsApart: true,
     keeps: { word: 'ring', means: 'the ring by owners, and who keeps the keys mentioned last' },
   },

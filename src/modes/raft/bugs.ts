@@ -60,7 +60,7 @@ export const bugs = [
   },
   {
     name: 'any-life',
-    breaks: 'a restarted leader runs a late copy of a request that its former life refused for certain',
+    breaks: 'a restarted leader runs a late copy of a request that its earlier incarnation refused for certain',
     caughtBy: 'a refused write shows after all: in a scenario of its own in the simulator, and in rare seeds',
   },
   {

@@ -2,15 +2,15 @@
 import type { BugSpec } from '../../protocol/mode.ts'
 
 export const bugs: readonly BugSpec[] = [
-  { name: 'serve-while-frozen', breaks: 'a group goes on to serve a part while it gives it away', caughtBy: 'nothing-lost, linearizable' },
+  { name: 'serve-while-frozen', breaks: 'a group goes on to serve a shard while it gives it away', caughtBy: 'nothing-lost, linearizable' },
   {
     name: 'sessions-stay-behind',
-    breaks: 'what clients did last does not move with a part, so a repeated write counts again',
+    breaks: 'what clients did last does not move with a shard, so a repeated write counts again',
     caughtBy: 'linearizable',
   },
   {
     name: 'install-twice',
-    breaks: 'a part that is given a second time wipes out what was written since',
+    breaks: 'a shard that is given a second time wipes out what was written since',
     caughtBy: 'nothing-lost, linearizable',
   },
   { name: 'null-nowhere', breaks: 'no fragment takes the rows whose range column is null, and nobody says so', caughtBy: 'tables' },

@@ -41,7 +41,7 @@ export const commands: readonly ViewCommandSpec[] = [
   {
     name: 'shards',
     usage: ['shards'],
-    help: 'which group has which parts of the keys, and what moves now',
+    help: 'which group has which shards, and what moves now',
     examples: ['shards'],
     args: [],
     run: async (port) => {
@@ -56,14 +56,14 @@ export const commands: readonly ViewCommandSpec[] = [
       const now = moving === null ? [] : [`moves  ${moving}${waiting === 0 ? '' : `, then ${waiting} more`}`]
       return {
         ok: true,
-        lines: [`map ${map.version}: ${plural(map.parts.length, 'part')} in ${plural(map.groups.length, 'group')}`, ...rows, ...now],
+        lines: [`map ${map.version}: ${plural(map.parts.length, 'shard')} in ${plural(map.groups.length, 'group')}`, ...rows, ...now],
       }
     },
   },
   {
     name: 'where',
     usage: ['where K'],
-    help: 'the part and the group of a key',
+    help: 'the shard and the group of a key',
     examples: ['where city'],
     args: [{ name: 'K', kind: 'key' }],
     run: async (port, { K }) => {
@@ -74,7 +74,7 @@ export const commands: readonly ViewCommandSpec[] = [
       const shard = shardAt(status.map, keyPosition(String(K), placement))
       const why = isDirectoryPlacement(placement)
         ? `the directory does not know ${K}: it gets a place when it is first written`
-        : `no part has ${K} yet`
+        : `no shard has ${K} yet`
       return shard === null
         ? { ok: false, code: 'no-part', why }
         : { ok: true, lines: [`${K} is in ${shard.id}, which ${shard.group} has`] }
@@ -103,9 +103,9 @@ function validateArguments({ usage, argumentHints: wanted = [] }: ClusterCommand
 const MAP_CHANGE_COMMANDS: readonly ClusterCommandSpec[] = [
   {
     name: 'move',
-    argumentHints: ['a part like p7', 'a group like g2'],
+    argumentHints: ['a shard like p7', 'a group like g2'],
     usage: ['move P G'],
-    help: 'gives a part of the keys to another group, while clients go on',
+    help: 'gives a shard to another group, while clients go on',
     examples: ['move p7 g2'],
     formatSuccess: (shard, group) => `${group} has ${shard}`,
   },
@@ -129,19 +129,19 @@ const MAP_CHANGE_COMMANDS: readonly ClusterCommandSpec[] = [
   },
   {
     name: 'split',
-    argumentHints: ['a part like p7', 'the first key or place of the new part'],
+    argumentHints: ['a shard like p7', 'the first key or place of the new shard'],
     usage: ['split P AT'],
-    help: 'cuts a part in two, so that one half can move',
+    help: 'splits a shard in two, so that one half can move',
     examples: ['split p10 k3'],
     formatSuccess: (shard, at) => `${shard} ends before ${at}`,
   },
   {
     name: 'merge',
-    argumentHints: ['a part like p7', 'the part beside it'],
+    argumentHints: ['a shard like p7', 'the shard beside it'],
     usage: ['merge P Q'],
-    help: 'two parts that lie side by side in one group become one',
+    help: 'two shards that lie side by side in one group become one',
     examples: ['merge p7 p8'],
-    formatSuccess: (item, other) => `${item} and ${other} are one part`,
+    formatSuccess: (item, other) => `${item} and ${other} are one shard`,
   },
 ]
 

@@ -67,7 +67,7 @@ export const sharded: Mode = {
     claim: 'keep the keys in groups of three',
     // Under every placement this key is in shard p0, which the first group owns.
     tries: ['put Arles France', 'where Arles', 'move p0 g2'],
-    keeps: { word: 'parts', means: 'which group has which parts of the keys' },
+    keeps: { word: 'shards', means: 'which group has which shards' },
   },
   glossary,
   bugs,

@@ -95,7 +95,7 @@ export function predictShardedHealth(view: FaultView): PredictedHealth {
   const degraded = predictions.find(([, { state }]) => state === 'degraded')
   if (degraded !== undefined) return { state: 'degraded', uncertain, spare, why: `${degraded[0]}: ${degraded[1].why}` }
   const down = controllerIds(view.settings).filter((id) => view.helpersDown.includes(id))
-  const why = down.length === 0 ? `all ${view.members.length} up and linked` : `${down.join(' ')} down: no part can move`
+  const why = down.length === 0 ? `all ${view.members.length} up and linked` : `${down.join(' ')} down: no shard can move`
   return { state: 'healthy', uncertain, spare, why }
 }
 
@@ -125,22 +125,22 @@ export const controllerSubjects: readonly SubjectSpec[] = [
   {
     name: 'controller',
     args: 'none',
-    help: 'the controller that moves parts now',
+    help: 'the controller that moves shards now',
     hiddenInTable: true,
     includesHelpers: true,
     read: activeControllerOf,
   },
   controllerSubject('map', 'the version of the map: map(v0)', ({ version }) => version),
   controllerSubject('moved', 'how many keys the controller has moved since it started: moved(v0)', ({ moved }) => moved),
-  controllerSubject('moving', 'how many parts still have to move: moving(v0)', ({ moving, waiting }) =>
+  controllerSubject('moving', 'how many shards still have to move: moving(v0)', ({ moving, waiting }) =>
     moving === null ? 0 : waiting + 1,
   ),
 ]
 
 export function describeShardedEvent(node: EndpointId, event: MachineEvent): string | null {
   if (event.type === 'moves')
-    return event.parts === 1 ? `${event.first} moves to ${event.to}` : `${event.parts} parts move, one after the other`
-  if (event.type === 'moved') return `all parts are where they belong, map ${event.version}`
+    return event.parts === 1 ? `${event.first} moves to ${event.to}` : `${event.parts} shards move, one after the other`
+  if (event.type === 'moved') return `all shards are where they belong, map ${event.version}`
   if (event.type === 'map-lost') return 'the map is lost; all groups are asked what they have'
   if (event.type === 'map-again') return `the map is made again from what the groups have, map ${event.version}`
   return describeRaft(node, event)

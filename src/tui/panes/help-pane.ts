@@ -70,7 +70,7 @@ const STATIC_TOPICS: readonly HelpTopic[] = [
     lines: [
       ['kill, restart', 'the process; powercut also takes what was not synced'],
       ['sleep, wake', 'freezes a server, like a long garbage collection, and lets it go on'],
-      ['partition, isolate', 'cut the network; cut A -> B one way; heal. A ring partition is something else: a part of the keys'],
+      ['partition, isolate', 'a network partition; cut A -> B one way; heal. A ring partition is something else: a range of keys'],
       ['link A | B delay=50ms', 'slow, lossy, twice, out of order; link clear'],
       ['clock n2 +60s', 'and disk n2 slow=200ms, full, fail, flip'],
       ['chaos start', 'faults at random, as many as the store promises to survive'],

@@ -127,6 +127,9 @@ describe('what a line means', () => {
       nodes: set({ kind: 'home', key: 'my key', place: 2 }),
     })
     expect(parsed('kill homes(city)', inDynamo)).toMatchObject({ nodes: set({ kind: 'homes', key: 'city' }) })
+    expect(parsed('kill replica(city, 2)', inDynamo)).toMatchObject({ nodes: set({ kind: 'home', key: 'city', place: 2 }) })
+    expect(parsed('kill replicas(city)', inDynamo)).toMatchObject({ nodes: set({ kind: 'homes', key: 'city' }) })
+    expect(refused('kill replica', five)).toContain('unknown node or set "replica"')
     expect(refused('kill home(city, 1)', five)).toBe('column 6: home belongs to dynamo; for a new cluster with it, type: reset mode=dynamo')
   })
 

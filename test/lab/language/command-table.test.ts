@@ -88,7 +88,7 @@ describe('the table of commands', () => {
   it('a set takes every word that is left, and one where another argument follows', () => {
     expect(parsed('merkle n1 n2,n3', inDynamo)).toMatchObject({ args: { A: { text: 'n1' }, B: { text: 'n2,n3' } } })
     expect(parsed('keyfor n1 n2 n3', inDynamo)).toMatchObject({ args: { S: { text: 'n1 n2 n3' } } })
-    expect(refused('merkle n1', inDynamo)).toBe('column 10: a node or a set of nodes is missing here, for example n1 or home(city,1)')
+    expect(refused('merkle n1', inDynamo)).toBe('column 10: a node or a set of nodes is missing here, for example n1 or replica(city,1)')
   })
 
   it('a load asks for what the clients of the mode know', () => {

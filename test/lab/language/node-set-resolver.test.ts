@@ -82,7 +82,7 @@ describe('a set is resolved once, when its command runs', () => {
   })
 
   it.each(['leader', 'follower', 'followers(2)'])('%s is refused at once where nobody leads, with what there is instead', (text) => {
-    expect(refused(`kill ${text}`, inDynamo)).toBe('column 6: dynamo has no leader; try home(city,1) or n1')
+    expect(refused(`kill ${text}`, inDynamo)).toBe('column 6: dynamo has no leader; try replica(city,1) or n1')
     expect(refused('kill leder', inDynamo)).not.toContain('leader')
     expect(helpFor('kill', inDynamo)).toMatchObject({ lines: expect.not.arrayContaining([expect.stringContaining('leader')]) })
     expect(complete('kill ', 5, inDynamo, { nodes: [], keys: [], clients: [] }).candidates).not.toContain('leader')
@@ -103,12 +103,12 @@ describe('a set is resolved once, when its command runs', () => {
     expect(new Set(chosen.flatMap((set) => (set.ok ? set.ids : [])))).toEqual(new Set(['n1', 'n4', 'n5']))
   })
 
-  it('knows the homes of a key where the mode has them', () => {
+  it('knows the replicas of a key where the mode has them', () => {
     const command = parsed('log home(city, 2) fallback(city)', inDynamo)
     if (command.name !== 'log') throw new Error('no log')
     const homes = cluster(1, { homes: () => ['n3', 'n5'], fallbacks: () => ['n1'] })
     expect(resolveSet(command.nodes, homes)).toEqual({ ok: true, ids: ['n1', 'n5'], exact: ['n5'], plural: false })
-    expect(resolveSet(command.nodes, cluster())).toEqual({ ok: false, why: 'city has 0 homes, so no home 2' })
+    expect(resolveSet(command.nodes, cluster())).toEqual({ ok: false, why: 'city has 0 replicas, so no replica 2' })
   })
 })
 

@@ -85,7 +85,7 @@ describe('the words of another mode are answered with the right ones', () => {
   it('in every direction', () => {
     expect(refused('kill primary', { ...five, modes: [five.mode, primary] })).toBe('column 6: raft mode has no primary; try leader')
     expect(refused('kill backup', { ...inDynamo, modes: [inDynamo.mode, primary] })).toBe(
-      'column 6: dynamo has no primary; try home(city,1) or n1',
+      'column 6: dynamo has no primary; try replica(city,1) or n1',
     )
   })
 })

@@ -133,7 +133,7 @@ describe('facts about keys, and checks that ask the cluster', () => {
     expect(complete('expect sib', 10, inDynamo, names).candidates).toEqual(['siblings('])
     expect(complete('expect siblings(ca', 18, inDynamo, names).candidates).toEqual(['cart'])
     expect(complete('check con', 9, inDynamo, names).candidates).toEqual(['converged'])
-    expect(complete('kill ho', 7, inDynamo, names).candidates).toEqual(['home(', 'homes('])
+    expect(complete('kill rep', 8, inDynamo, names).candidates).toEqual(['replica(', 'replicas('])
     expect(complete('kill ho', 7, five, names).candidates).toEqual([])
     expect(helpFor('sets', inDynamo)).toMatchObject({ lines: expect.arrayContaining([expect.stringContaining('fallback(K)')]) })
   })

@@ -60,8 +60,8 @@ describe('commands, sets, facts and checks of the mode', () => {
   it('keys name their homes and those that stand in', async () => {
     expect(await say(lab, 'let h = home(cart,2)')).toBe('ok $h is n2')
     expect(await say(lab, 'let f = fallback(cart)')).toBe('ok $f is n3')
-    expect(await say(lab, 'let g = fallback(city)')).toBe('refused: no node stands in for a home of city now')
-    expect(await say(lab, 'let g = home(cart,3)')).toBe('refused: cart has 2 homes, so no home 3')
+    expect(await say(lab, 'let g = fallback(city)')).toBe('refused: city has no fallback node now')
+    expect(await say(lab, 'let g = home(cart,3)')).toBe('refused: cart has 2 replicas, so no replica 3')
   })
 
   it('facts about keys compare', async () => {

@@ -82,20 +82,20 @@ describe('ring or log', () => {
     }))
     expect(drawn('ring or log', { ...scene, nodes }, { columns: 80, rows: 12 })).toMatchInlineSnapshot(`
       [
-        " ring  24 ring partitions by their first home",
+        " ring  24 ring partitions by their first replica",
         " 1──1──1──1──1──1──1──1──1──1──1──1──2──3──2──3──2──3──2──3──2──3──2──3──",
         "   node        share       keys hints",
         " 1 n1          █████  50%     0     2",
         " 2 n2          ██▌    25%     1     2",
         " 3 n3     dead ██▌    25%     2     2",
         "",
-        " keys mentioned last, with their homes",
+        " keys mentioned last, with their replicas",
         "   city  n3 n1  n2 stands in",
       ]
     `)
     expect(drawn('ring or log', { ...scene, nodes }, { columns: 100, rows: 24 })).toMatchInlineSnapshot(`
       [
-        " ring  24 ring partitions by their first home",
+        " ring  24 ring partitions by their first replica",
         "                33331111                   node        share       keys hints",
         "           222223333111111111            1 n1          █████  50%     0     2",
         "        33332222        11111111         2 n2          ██▌    25%     1     2",
@@ -105,7 +105,7 @@ describe('ring or log', () => {
         "  33333                          11111",
         "  2223                            1111",
         "  2222                            1111",
-        " 2222          24 parts            1111",
+        " 2222        24 partitions         1111",
         "  3333          3 nodes           1111",
         "  3332                            1111",
         "  22222                          11111",
@@ -116,13 +116,13 @@ describe('ring or log', () => {
         "           333332222111111111",
         "                22221111",
         "",
-        " keys mentioned last, with their homes",
+        " keys mentioned last, with their replicas",
         "   city  n3 n1  n2 stands in",
       ]
     `)
   })
 
-  it('a node keeps its sign when another leaves, and a long key its distance from its homes', () => {
+  it('a node keeps its sign when another leaves, and a long key its distance from its replicas', () => {
     const left = { nodes: ['n1', 'n3'], owners: [0, 1, 0, 1] }
     const rows = drawn('ring or log', raft(3, { ring: left, keys: [{ key: 'k'.repeat(40), homes: ['n3', 'n1'], fallbacks: [] }] }), {
       columns: 80,
@@ -144,5 +144,5 @@ describe('ring or log', () => {
 
 it('every mode has its own name for the view', () => {
   const names = [...modes].map(([name, { banner }]) => [name, viewLabels(view('ring or log'), banner ?? null).name])
-  expect(Object.fromEntries(names)).toEqual({ raft: 'log', primary: 'log', dynamo: 'ring', sharded: 'parts', jobs: 'tasks' })
+  expect(Object.fromEntries(names)).toEqual({ raft: 'log', primary: 'log', dynamo: 'ring', sharded: 'shards', jobs: 'tasks' })
 })

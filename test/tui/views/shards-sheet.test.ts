@@ -18,10 +18,10 @@ describe('the parts of the keys', () => {
   it('show by group, and what has still to move', () => {
     expect(drawn('ring or log', scene, { columns: 70, rows: 12 })).toMatchInlineSnapshot(`
       [
-        " parts  4 in 2 groups · » has still to move: 1",
+        " shards  4 in 2 groups · » has still to move: 1",
         " 1───»───1───2───",
         "",
-        " group share       parts  leader    entries  servers",
+        " group share      shards  leader    entries  servers",
         " g1    ██████████      3  none           12  n1 n2",
         " g2    ███▍            1  none            5  n3 n4",
       ]

@@ -1,21 +1,49 @@
 /** Matches answers against the output formats of earlier versions, so that existing lab files still pass. */
 import { type AnswerMatch, matchAnswer } from './answer-matching.ts'
+import { withLegacyTerms } from './legacy-terms.ts'
 
 /** No mode runs more checks at once. The limit matters because every permutation is tried. */
 const MAX_CHECKS = 4
+/** The width at which Dynamo mode wrapped its answers when it used the earlier terms. */
+const LEGACY_LINE_WIDTH = 80
 const STATUS = /^(?:(?:fail|unknown) check: )?/
 
 /** Like `matchAnswer`, but also accepts a match with the answer as an earlier version printed it. */
 export function matchWithLegacyForms(expected: readonly string[], actual: readonly string[]): AnswerMatch {
   const match = matchAnswer(expected, actual)
-  return match.ok || ![actual.map(toLegacyLine), ...legacyCheckOutputs(actual)].some((lines) => matchAnswer(expected, lines).ok)
-    ? match
-    : { ok: true }
+  if (match.ok) return match
+  const forms = [actual.map(toLegacyLine), ...legacyCheckOutputs(actual)]
+  return forms.some((lines) => matchAnswer(expected, lines).ok) || matchesLegacyLayout(expected, actual) ? { ok: true } : match
+}
+
+/** The earlier terms had other lengths, so lines wrapped at other words and the columns of tables had other widths. */
+function matchesLegacyLayout(expected: readonly string[], actual: readonly string[]): boolean {
+  if (actual.every((line) => withLegacyTerms(line) === line)) return false
+  const lines = actual
+    .join('\n')
+    .split(/\n(?! {2}\S)/)
+    .flatMap((paragraph) => {
+      const text = paragraph.replaceAll('\n  ', ' ')
+      const before = withLegacyTerms(text)
+      return before === text ? paragraph.split('\n') : text.includes('  ') ? [before] : wrapAsBefore(before)
+    })
+  const collapse = (line: string): string => line.replace(/ +/g, ' ')
+  return matchAnswer(expected.map(collapse), lines.map(collapse)).ok
+}
+
+function wrapAsBefore(text: string): string[] {
+  const lines: string[] = []
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1)
+    if (last !== undefined && last.length + 1 + word.length <= LEGACY_LINE_WIDTH) lines[lines.length - 1] = `${last} ${word}`
+    else lines.push(last === undefined ? word : `  ${word}`)
+  }
+  return lines
 }
 
 const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
   [/^ok changed the clock of /, 'ok bent the clock of '],
-  [/\bnodes stand in for /, 'stand-ins for '],
+  [/\bfallback nodes for /, 'stand-ins for '],
   [/ lack copies; /, ' lack homes; '],
   [/\b(n\d+) thinks (n\d+) is down$/, '$1 takes $2 to be down'],
   [/^1 hint waits\b/, '1 hint wait'],

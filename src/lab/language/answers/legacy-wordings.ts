@@ -1,4 +1,5 @@
 /** Maps answer lines back to the wording of earlier versions, so that the expected answers in existing lab files keep matching. */
+import { withLegacyTerms } from './legacy-terms.ts'
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
@@ -36,8 +37,8 @@ const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
 
 /** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
 export function legacyWordingsOf(line: string): readonly string[] {
-  const wordings: string[] = []
-  let text = line
+  let text = withLegacyTerms(line)
+  const wordings = text === line ? [] : [text]
   for (const [now, before] of WORDING_CHANGES) {
     const older = text.replace(now, before)
     if (older !== text) wordings.push(older)

@@ -25,7 +25,7 @@ export const networkCommands: readonly CoreCommand[] = [
     name: 'partition',
     group: 'network',
     usage: ['partition A B | C D', 'partition halves|bridge|ring'],
-    help: 'cuts the network into groups: nodes hear only those of their own group. Replaces the last partition',
+    help: 'makes a network partition: nodes hear only those of their own group. Replaces the last partition',
     examples: ['partition n1 n2 | rest', 'partition leader c0 | rest c1', 'partition halves'],
     args: [{ name: 'GROUPS', kind: 'groups', choices: TOPOLOGIES }],
     options: NO_OPTIONS,

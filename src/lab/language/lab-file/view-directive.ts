@@ -15,6 +15,8 @@ export function viewKeyOf(name: ViewName): string {
 
 /** Returns null for any other comment, including ordinary prose that starts with `view:`. */
 export function parseViewDirective(comment: string, modes: readonly ModeSyntax[]): ViewName | null {
-  const name = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
+  const written = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
+  // `parts` is the earlier name of the view `shards`.
+  const name = written === 'parts' ? 'shards' : written
   return SHARED_VIEW_KEYS.has(name) || modes.some(({ banner }) => banner?.keeps?.word === name) ? name : null
 }

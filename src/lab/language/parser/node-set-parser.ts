@@ -1,6 +1,6 @@
 /**
  * Parses node sets: `n1 3`, `n1,n2`, `random(2)`, `rest`, `$old`; in leader-based modes `leader` and `followers(2)`; with preference lists
- * `home(K,1)`.
+ * `replica(K,1)`.
  */
 
 import type { LeaderLabels } from '../../../protocol/mode.ts'
@@ -30,10 +30,21 @@ const COMMON_WORDS: readonly SetWord[] = [
 
 /** Set keywords of modes whose keys have preference lists. */
 const REPLICA_WORDS: readonly SetWord[] = [
-  ['home(K,1)', 'the first home of a key; home(K,2) the second'],
-  ['homes(K)', 'the nodes that keep a key'],
-  ['fallback(K)', 'the nodes that stand in for a home of it now'],
+  ['replica(K,1)', 'the first replica of a key; replica(K,2) the second. Also: home(K,1)'],
+  ['replicas(K)', 'the nodes that keep a key. Also: homes(K)'],
+  ['fallback(K)', 'the fallback nodes: they take its writes now for a replica that is down'],
 ]
+
+type ReplicaSetKind = 'home' | 'homes' | 'fallback'
+
+/** The set words that take a key. `home` and `homes` are the earlier names of `replica` and `replicas`. */
+export const REPLICA_SET_KINDS: ReadonlyMap<string, ReplicaSetKind> = new Map([
+  ['replica', 'home'],
+  ['replicas', 'homes'],
+  ['home', 'home'],
+  ['homes', 'homes'],
+  ['fallback', 'fallback'],
+])
 
 const GROUP_WORD: SetWord = ['g1', 'the servers of a group; g2 is the next group']
 
@@ -74,7 +85,7 @@ function namedItem(mode: ModeSyntax, text: string): SetItem | undefined {
 
 /** Whether the word starts a node set in this or any other mode. */
 export function isSetWord(text: string, context: LanguageContext): boolean {
-  if (/^(?:n?\d+|\$.*|home|homes|fallback)$/.test(text)) return true
+  if (/^(?:n?\d+|\$.*)$/.test(text) || REPLICA_SET_KINDS.has(text)) return true
   // A role that is also an `expect` subject, such as `controller`, parses as the subject, which is `none` while no helper is active.
   if (namedItem(context.mode, text) !== undefined) return !context.mode.subjects.some(({ name }) => name === text)
   return setWordsOf(context.mode).some(([word]) => word === text) || roleNamesInOtherMode(context, text) !== undefined
@@ -83,7 +94,7 @@ export function isSetWord(text: string, context: LanguageContext): boolean {
 /** Returns a typical single-node set of this mode, for error messages. */
 export function exampleNodeSet({ leaderLabels: roleNames, replicasOf }: ModeSyntax): string {
   if (roleNames !== undefined) return roleNames.lead
-  return replicasOf === undefined ? 'random' : 'home(city,1)'
+  return replicasOf === undefined ? 'random' : 'replica(city,1)'
 }
 
 export interface SetRules {
@@ -158,12 +169,13 @@ function parseItem(expression: ExpressionLexer, rules: SetRules): SetItem {
       return { kind: 'clients' }
     case 'random':
       return { kind: 'random', count: countArgument(expression, text) ?? 1 }
-    case 'home':
-    case 'homes':
-    case 'fallback':
-      return parseReplicaSet(text, expression, column, rules.context)
-    default:
-      return unknownWord(text, column, rules)
+    default: {
+      const kind = REPLICA_SET_KINDS.get(text)
+      // Without a key, `replica` is the role of primary mode, and no hint should point to Dynamo mode.
+      const isRole = text.startsWith('replica') && rules.context.mode.replicasOf === undefined && expression.peek().text !== '('
+      if (kind === undefined || isRole) return unknownWord(text, column, rules)
+      return parseReplicaSet(text, kind, expression, column, rules.context)
+    }
   }
 }
 
@@ -208,7 +220,8 @@ function countArgument(expression: ExpressionLexer, word: string): number | null
 }
 
 function parseReplicaSet(
-  word: 'home' | 'homes' | 'fallback',
+  word: string,
+  kind: ReplicaSetKind,
   expression: ExpressionLexer,
   column: number,
   context: LanguageContext,
@@ -216,20 +229,20 @@ function parseReplicaSet(
   if (context.mode.replicasOf === undefined) {
     const elsewhere = otherModeHint(context, word, ({ replicasOf }) => replicasOf !== undefined)
     if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
-    reject(`${word} is no set here: ${context.mode.name} gives keys no homes`, column)
+    reject(`${word} is no set here: ${context.mode.name} gives keys no preference list`, column)
   }
   expression.need('(', `${word} takes a key`)
   const key = expression.next()
   if (key.kind !== 'word' && key.kind !== 'quoted') reject(`${word} takes a key`, key.column)
   let place = 1
-  if (word === 'home') {
-    expression.need(',', 'home takes a key and a place, home(K, 1)')
+  if (kind === 'home') {
+    expression.need(',', `${word} takes a key and a place, ${word}(K, 1)`)
     const token = expression.next()
     place = parseCount(token.text) ?? 0
     if (place < 1 || place > MAX_NODES) reject(`the place is a number from 1, not "${token.text}"`, token.column)
   }
   expression.need(')', `after ${word}(…`)
-  return word === 'home' ? { kind: word, key: normalizeKey(key.text), place } : { kind: word, key: normalizeKey(key.text) }
+  return kind === 'home' ? { kind, key: normalizeKey(key.text), place } : { kind, key: normalizeKey(key.text) }
 }
 
 function unknownWord(text: string, column: number, rules: SetRules): never {

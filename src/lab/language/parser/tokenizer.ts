@@ -105,7 +105,7 @@ function isCallName(before: string): boolean {
   return CALL.test(before.length > 50 ? `.${before.slice(-50)}` : before)
 }
 
-/** A call such as `home(my key, 1)` is one token despite its spaces. An unclosed bracket is an ordinary character. */
+/** A call such as `replica(my key, 1)` is one token despite its spaces. An unclosed bracket is an ordinary character. */
 function endOfCall(source: string, open: number): number {
   let depth = 0
   let at = open

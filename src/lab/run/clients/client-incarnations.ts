@@ -42,7 +42,7 @@ export function readClientIncarnations(folder: string): IncarnationCounters | nu
   const file = counterFileIn(folder)
   if (!existsSync(file)) return null
   const { clients, loads } = JSON.parse(readFileSync(file, 'utf8'))
-  if (!Number.isSafeInteger(clients) || !Number.isSafeInteger(loads)) throw new RangeError(`${file} has no numbers of lives`)
+  if (!Number.isSafeInteger(clients) || !Number.isSafeInteger(loads)) throw new RangeError(`${file} has no incarnation numbers`)
   return { clients, loads }
 }
 

@@ -20,7 +20,7 @@ export const dynamoCommands: readonly ViewCommandSpec[] = [
   {
     name: 'keyfor',
     usage: ['keyfor S'],
-    help: 'a key whose first homes are these nodes, in this order if some key has it',
+    help: 'a key whose first replicas are these nodes, in this order if some key has it',
     examples: ['keyfor n1 n2 n3', 'keyfor n4'],
     args: [{ name: 'S', kind: 'nodes' }],
     run: (port, { S }) => keyFor(port, nodesIn(S)),
@@ -28,7 +28,7 @@ export const dynamoCommands: readonly ViewCommandSpec[] = [
   {
     name: 'hints',
     usage: ['hints'],
-    help: 'copies that stand-ins keep for homes that were away',
+    help: 'copies that fallback nodes keep for replicas that were away',
     examples: ['hints'],
     args: [],
     run: (port) => showHints(port),
@@ -55,7 +55,7 @@ export const dynamoCommands: readonly ViewCommandSpec[] = [
   {
     name: 'strategies',
     usage: ['strategies'],
-    help: "the three ways to cut a ring: how evenly they spread and what they cost, beside the paper's Figure 8, and what a join would move here",
+    help: "the three ways to partition a ring: how evenly they spread and what they cost, beside the paper's Figure 8, and what a join would move here",
     examples: ['strategies'],
     args: [],
     run: (port) => showStrategies(port),

@@ -22,7 +22,10 @@ export async function keyFor(port: ClusterInspector, wanted: readonly EndpointId
   const replicas = ring.replicasOf(ring.partitionOf(found.key))
   const others = list.slice(replicas.length)
   const order = found.inOrder ? '' : ' (no key has them in the order asked)'
-  return { ok: true, lines: [found.key, `homes ${replicas.join(' ')}${order}${others.length === 0 ? '' : `, then ${others.join(' ')}`}`] }
+  return {
+    ok: true,
+    lines: [found.key, `replicas ${replicas.join(' ')}${order}${others.length === 0 ? '' : `, then ${others.join(' ')}`}`],
+  }
 }
 
 function refused(why: string): ViewCommandResult {

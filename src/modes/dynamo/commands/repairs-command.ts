@@ -13,7 +13,7 @@ type RepairCause = 'hint' | 'read-repair' | 'merkle' | 'transfer'
 
 /** Each repair cause with its column heading and its description. */
 const REPAIR_CAUSES: readonly (readonly [cause: RepairCause, heading: string, description: string])[] = [
-  ['hint', 'hint', 'a hint that came home'],
+  ['hint', 'hint', 'a hinted handoff'],
   ['read-repair', 'read', 'a read that found it stale'],
   ['merkle', 'trees', 'compared trees'],
   ['transfer', 'moved', 'its partition, which moved here'],

@@ -39,11 +39,11 @@ export async function showRing(port: ClusterInspector): Promise<ViewCommandResul
 function describePartitioning(ring: PartitionedRing, settings: Settings): string {
   switch (parseDynamoOptions(settings).strategy) {
     case 1:
-      return `${plural(ring.partitions, 'random token')}, a part each (strategy 1)`
+      return `${plural(ring.partitions, 'random token')}, a partition each (strategy 1)`
     case 2:
-      return `${plural(ring.partitions, 'equal part')}, placed by ${plural(ring.tokenCount, 'token')} (strategy 2)`
+      return `${plural(ring.partitions, 'partition')}, placed by ${plural(ring.tokenCount, 'token')} (strategy 2)`
     case 3:
-      return `${plural(ring.partitions, 'equal part')}, dealt to nodes (strategy 3)`
+      return `${plural(ring.partitions, 'partition')}, dealt to nodes (strategy 3)`
   }
 }
 
@@ -120,6 +120,6 @@ function transferLines(reports: readonly ReportedStatus[], counting: string): st
   return reports.flatMap(({ id, status: { incoming, uncounted = 0, outgoing } }) => [
     ...(incoming > 0 ? [`${id} waits for ${plural(incoming, 'partition')}`] : []),
     ...(uncounted > 0 ? [`${id} does not count in ${counting} of ${plural(uncounted, 'partition')} until then`] : []),
-    ...(outgoing > 0 ? [`${id} keeps ${plural(outgoing, 'copy', 'copies')} until their new homes confirm them`] : []),
+    ...(outgoing > 0 ? [`${id} keeps ${plural(outgoing, 'copy', 'copies')} until their new replicas confirm them`] : []),
   ])
 }

@@ -37,8 +37,8 @@ function formatPreferenceList(ring: PartitionedRing, partition: number, fallback
   const replicas = ring.replicasOf(partition)
   const others = ring.preferenceListOf(partition).slice(replicas.length)
   const after = others.length === 0 ? '' : `; next in line ${others.join(' ')}`
-  const fallbackNote = fallbacks.map(([fallback, replica]) => `; ${fallback} stands in for ${replica}`).join('')
-  return `homes ${replicas.join(' ')}${after}${fallbackNote}`
+  const fallbackNote = fallbacks.map(([fallback, replica]) => `; ${fallback} is the fallback for ${replica}`).join('')
+  return `replicas ${replicas.join(' ')}${after}${fallbackNote}`
 }
 
 /** Returns role labels for the replicas, the fallback nodes, and any other node that holds the key. */
@@ -48,9 +48,9 @@ function rolesOf(
   fallbacks: readonly FallbackPair[],
   copies: ReadonlyMap<EndpointId, KeyPeek>,
 ): ReadonlyMap<EndpointId, string> {
-  const roles = new Map<EndpointId, string>(ring.replicasOf(partition).map((replica, i) => [replica, `home ${i + 1}`]))
+  const roles = new Map<EndpointId, string>(ring.replicasOf(partition).map((replica, i) => [replica, `replica ${i + 1}`]))
   for (const [fallback, replica] of fallbacks) roles.set(fallback, `for ${replica}`)
-  for (const [id, { siblings, hinted }] of copies) if (!roles.has(id) && (siblings > 0 || hinted !== null)) roles.set(id, 'no home')
+  for (const [id, { siblings, hinted }] of copies) if (!roles.has(id) && (siblings > 0 || hinted !== null)) roles.set(id, 'no replica')
   return roles
 }
 
@@ -84,7 +84,7 @@ function divergentViewLines(port: ClusterInspector, ring: PartitionedRing, nodes
     if (status.mapDigest === ring.digest) continue
     const own = ringSeenBy(status, port.settings)
     const theirs = own.replicasOf(own.partitionOf(key)).join(' ')
-    const view = `map ${shortDigest(status.mapDigest)}: homes ${theirs === '' ? 'none' : theirs}`
+    const view = `map ${shortDigest(status.mapDigest)}: replicas ${theirs === '' ? 'none' : theirs}`
     if (theirs !== replicas) views.set(view, [...(views.get(view) ?? []), id])
   }
   return [...views].flatMap(([view, ids]) => wrapText(`${ids.join(' ')} ${ids.length === 1 ? 'goes' : 'go'} by ${view}`))

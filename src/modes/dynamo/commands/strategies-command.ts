@@ -79,7 +79,7 @@ function currentClusterLines(port: ClusterInspector, history: readonly RingChang
   const now = `strategy ${options.strategy}, T = ${options.tokens}, Q = ${options.partitions}`
   return [
     ...wrapText(`here: ${plural(members.length, 'node')}, N = ${options.n} (${now}), and if ${newcomer} joined:`),
-    ...formatTable(['strategy', 'parts', 'tokens', 'efficiency', 'copies moved', 'parts cut anew'], rows),
+    ...formatTable(['strategy', 'partitions', 'tokens', 'efficiency', 'copies moved', 'partitions split'], rows),
     `a newcomer's even share would be ${formatPercent(1 / (members.length + 1))} of all copies`,
   ]
 }

@@ -229,7 +229,10 @@ export class DynamoInvariantChecker implements InvariantChecker {
     for (const replica of ring.replicasOf(ring.partitionOf(key)))
       for (const op of writeIdsOf(tombstone))
         if (!this.#tombstones.has(`${replica} ${op}`))
-          throw new Violation('all homes before reaping', `${node} reaped ${op} of ${key}, and its home ${replica} never had that delete`)
+          throw new Violation(
+            'all homes before reaping',
+            `${node} reaped ${op} of ${key}, and its replica ${replica} never had that delete`,
+          )
   }
 
   #checkHintIsJustified(node: EndpointId, { home, key }: { readonly home: EndpointId; readonly key: string }): void {

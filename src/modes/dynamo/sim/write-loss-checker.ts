@@ -195,7 +195,7 @@ export class WriteLossChecker {
       if (replica === node.node || disk === undefined || lost.includes(replica) || this.#droppedEra.has(`${replica} ${key}`)) continue
       for (const op of writeIdsOf(before)) {
         if (this.#mustSurvive(key, op) && this.#disks.coverageOn(disk, key, op) === 'uncovered')
-          throw new Violation('source deletes last', `${node.node} dropped ${key} before its home ${replica} had ${op} on its disk`)
+          throw new Violation('source deletes last', `${node.node} dropped ${key} before its replica ${replica} had ${op} on its disk`)
       }
     }
     this.#excuseConfirmed(key, before, lost)

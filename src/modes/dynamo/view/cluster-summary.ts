@@ -59,15 +59,15 @@ export const dynamoSubjects: readonly SubjectSpec[] = [
     },
   },
   nodeSubject('keys', 'keys of which it keeps a copy, deleted ones that are not reaped among them', ({ keys }) => keys),
-  nodeSubject('hints', 'copies it keeps for homes that were away', totalHintsOf),
+  nodeSubject('hints', 'copies it keeps for replicas that were away', totalHintsOf),
   nodeSubject('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
-  nodeSubject('incoming', 'partitions it became a home of and has not received whole', ({ incoming }) => incoming),
+  nodeSubject('incoming', 'partitions it became a replica of and has not received whole', ({ incoming }) => incoming),
   nodeSubject(
     'uncounted',
     'partitions of its own in which reads do not count it yet, or strict writes: too few others have told it what they have',
     ({ uncounted }) => uncounted ?? 0,
   ),
-  nodeSubject('outgoing', 'copies it keeps until their new homes confirm them', ({ outgoing }) => outgoing),
+  nodeSubject('outgoing', 'copies it keeps until their new replicas confirm them', ({ outgoing }) => outgoing),
   nodeSubject('unsynced', 'writes in its buffer, not on the disk yet', ({ unsynced }) => unsynced),
   nodeSubject('map', 'its map, by the first digits of its digest', ({ mapDigest }) => shortDigest(mapDigest)),
 ]
@@ -147,7 +147,7 @@ function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly Dynam
       if (reached < minReached) [minReached, all] = [reached, replicas.length]
     }
   }
-  return { name: 'worst', value: `ring partition ${minReached}/${all} homes`, ...(minReached < all ? { warn: true } : {}) }
+  return { name: 'worst', value: `ring partition ${minReached}/${all} replicas`, ...(minReached < all ? { warn: true } : {}) }
 }
 
 /** Returns the members that at least one other node considers down. */
@@ -183,7 +183,7 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
   const uncounted = refillingNodesOf(statuses)
   if (unavailable.length > 0) {
     const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
-    return { kind: 'degraded', why: `nodes stand in for ${describeDownNodes(statuses, unavailable)}${also}` }
+    return { kind: 'degraded', why: `fallback nodes for ${describeDownNodes(statuses, unavailable)}${also}` }
   }
   if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: copies still come` }
   const waiting = new Map<EndpointId, number>()

@@ -42,7 +42,7 @@ export function describePendingWork(id: EndpointId, { hints, incoming, outgoing 
   const backlog = Object.entries(hints).find(([, count]) => count > 0)
   if (backlog !== undefined) return `${id} keeps ${plural(backlog[1], 'hint')} for ${backlog[0]}`
   if (incoming > 0) return `${id} waits for ${plural(incoming, 'partition')}`
-  if (outgoing > 0) return `${id} keeps ${plural(outgoing, 'copy', 'copies')} that their new homes have not confirmed`
+  if (outgoing > 0) return `${id} keeps ${plural(outgoing, 'copy', 'copies')} that their new replicas have not confirmed`
   return null
 }
 
@@ -70,10 +70,10 @@ export function findMisplacedCopies(ring: PartitionedRing, copies: DigestsByNode
   for (const key of allKeysOf(copies)) {
     const replicas = ring.replicasOf(ring.partitionOf(key))
     const lacking = replicas.filter((replica) => copies.get(replica)?.has(key) !== true)
-    if (lacking.length > 0) return `${formatKey(key)} is not on its ${lacking.length === 1 ? 'home' : 'homes'} ${lacking.join(' ')}`
+    if (lacking.length > 0) return `${formatKey(key)} is not on its ${lacking.length === 1 ? 'replica' : 'replicas'} ${lacking.join(' ')}`
     const nonReplicas = [...copies].flatMap(([id, stored]) => (stored.has(key) && !replicas.includes(id) ? [id] : []))
     if (nonReplicas.length > 0)
-      return `${formatKey(key)} is on ${nonReplicas.join(' ')}, whose it is not: its homes are ${replicas.join(' ')}`
+      return `${formatKey(key)} is on ${nonReplicas.join(' ')}, whose it is not: its replicas are ${replicas.join(' ')}`
   }
   return null
 }

@@ -14,7 +14,7 @@ const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent
   'peers-down': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as down: ${pluralizeReason(peers, String(why))}`,
   'peers-up': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as up again: ${pluralizeReason(peers, String(why))}`,
   map: (node, { members, digest }) => `${node} goes by map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
-  arrived: (node) => `${node} has received all partitions it is a home of`,
+  arrived: (node) => `${node} has received all partitions it is a replica of`,
   'handed-over': (node, { partition, keys }) => `${node} handed ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
   sync: (node, { peer, partition, cause, moved, whole }) =>
     `${node} and ${peer} exchanged ${plural(Number(moved), 'copy', 'copies')} of ${partition}${cause === 'transfer' ? ', which moves' : ''}${whole === true ? '' : ', not all yet'}`,

@@ -177,8 +177,8 @@ function describeHealth(health: Exclude<PartitionHealth, 'uncounted'>, partition
   switch (health) {
     case 'healthy':
       return n === 1
-        ? `every partition's home linked; ${formatFaultTolerance(spare, 'whole')}`
-        : `all ${n} homes linked everywhere; ${formatFaultTolerance(spare, 'whole')}`
+        ? `every partition's replica linked; ${formatFaultTolerance(spare, 'whole')}`
+        : `all ${n} replicas linked everywhere; ${formatFaultTolerance(spare, 'whole')}`
     case 'lacking':
       return `${partitions} lack copies; ${formatFaultTolerance(spare, 'broken')}`
     case 'no-data':

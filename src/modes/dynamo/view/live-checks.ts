@@ -33,7 +33,7 @@ export const dynamoLiveChecks: readonly LiveCheckSpec[] = [
   },
   {
     name: 'placement',
-    help: 'each key is kept by exactly its N homes',
+    help: 'each key is kept by exactly its N replicas',
     withinMs: convergenceBoundMs,
     evaluate: (port) => runCheck(port, checkPlacement),
   },
@@ -127,7 +127,7 @@ async function findRecentRepair(port: ClusterInspector, members: readonly Endpoi
 function checkPlacement({ ring, copies }: ClusterSnapshot): CheckResult {
   const problem = findMisplacedCopies(ring, copies, formatKey)
   return problem === null
-    ? { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}, each on its homes and nowhere else` }
+    ? { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}, each on its replicas and nowhere else` }
     : failure(problem)
 }
 

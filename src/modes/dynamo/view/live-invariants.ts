@@ -18,7 +18,7 @@ const MAX_MAPS = 1_000
 export class DynamoLiveInvariants implements InvariantWatch {
   readonly #historyGrows = new LiveInvariant('nodes forget no member of the ring', 'no node has said what it knows')
   readonly #ringIsDeterministic = new LiveInvariant('nodes with the same news agree', 'no node has said which map it goes by')
-  readonly #replicasAreDistinct = new LiveInvariant('homes are different nodes', 'no node has said whom it lists as homes')
+  readonly #replicasAreDistinct = new LiveInvariant('replicas are different nodes', 'no node has said whom it lists as replicas')
   readonly #noHintsForSelf = new LiveInvariant('a node keeps hints only for others', 'no node has said what it keeps')
   readonly #countersAreMonotonic = new LiveInvariant('counters never go back', 'no node has said how far it is')
   /** The history seen for each map digest, and the digest seen for each history. */
@@ -62,7 +62,8 @@ export class DynamoLiveInvariants implements InvariantWatch {
 
   /** A preference list must name distinct nodes, or one failure would lose several copies (Dynamo §4.3). */
   #checkDistinctReplicas({ id, doubled, members }: DynamoStatus): void {
-    if (doubled > 0) this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the homes of ${plural(doubled, 'partition')}`)
+    if (doubled > 0)
+      this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the replicas of ${plural(doubled, 'partition')}`)
     if (members.length > 0) this.#replicasAreDistinct.markHeld(`of ${plural(members.length, 'member')} none stands twice in a list`)
   }
 
@@ -74,9 +75,10 @@ export class DynamoLiveInvariants implements InvariantWatch {
   }
 
   #checkMonotonic(id: EndpointId, before: DynamoStatus, now: DynamoStatus): void {
-    if (now.life < before.life) this.#countersAreMonotonic.markViolated(`${id} went back from life ${before.life} to life ${now.life}`)
+    if (now.life < before.life)
+      this.#countersAreMonotonic.markViolated(`${id} went back from incarnation ${before.life} to incarnation ${now.life}`)
     if (now.life !== before.life) return
-    this.#countersAreMonotonic.markHeld('within each life of each node')
+    this.#countersAreMonotonic.markHeld('within each incarnation of each node')
     for (const [cause, count] of Object.entries(before.repairs)) {
       const current = Object.hasOwn(now.repairs, cause) ? (now.repairs[cause as keyof typeof now.repairs] ?? 0) : 0
       if (current < count) this.#countersAreMonotonic.markViolated(`${id} counted ${count} repairs by ${cause}, and now ${current}`)

@@ -142,7 +142,7 @@ export class RaftLiveInvariants implements InvariantWatch {
         if (status[name] < before[name]) this.#monotonicity.markViolated(`${id} went back from ${name} ${before[name]} to ${status[name]}`)
       }
     }
-    this.#monotonicity.markHeld('within each life of each node')
+    this.#monotonicity.markHeld('within each incarnation of each node')
   }
 }
 

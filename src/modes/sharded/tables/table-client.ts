@@ -156,7 +156,7 @@ export class TableClient implements Machine {
 
   #startStatement({ operation, f }: QueuedStatement): void {
     if (isDirectoryPlacement(this.#placement)) {
-      const why = `placement=${this.#placement} puts each key in a part of its own, and the rows of a table need parts that hold many: use placement=slots`
+      const why = `placement=${this.#placement} puts each key in a shard of its own, and the rows of a table need shards that hold many: use placement=slots`
       this.#finish(operation, { outcome: 'fail', code: 'unsupported', why })
       return
     }

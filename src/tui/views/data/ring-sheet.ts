@@ -25,7 +25,7 @@ const MAX_KEY_CELLS = 20
 export function ringSheet(request: SheetRequest): Sheet {
   const { scene, area, style } = request
   const { ring } = scene
-  const partitions = ring === null ? '' : `${ring.owners.length} ring partitions by their first home`
+  const partitions = ring === null ? '' : `${ring.owners.length} ring partitions by their first replica`
   const keys = preferenceListRows(scene)
   const table = tableRows(request)
   const beside = area.columns - Math.max(...table.map(rowWidth)) - GAP
@@ -70,7 +70,7 @@ function ownerOf({ nodes, owners }: RingLayout, partition: number): EndpointId |
 function circleRows(ring: RingLayout, rows: number): readonly StyledRow[] {
   const middle = (rows - 1) / 2
   const count = ring.owners.length
-  const centreLabels = [`${count} parts`, `${ring.nodes.length} nodes`]
+  const centreLabels = [`${count} partitions`, `${ring.nodes.length} nodes`]
   return Array.from({ length: rows }, (_, y): StyledRow => {
     const cells: ScreenCell[] = []
     for (let x = 0; x < rows * 2; x++) {
@@ -190,7 +190,7 @@ function preferenceListRows({ keys, nodes, ring }: Scene): readonly StyledRow[] 
         ...(fallbacks.length === 0 ? [] : [span(` ${fallbacks.join(' ')} ${fallbacks.length === 1 ? 'stands' : 'stand'} in`, 'warn')]),
       ],
     )
-  return [[], [span('keys mentioned last, with their homes', 'dim')], ...rows]
+  return [[], [span('keys mentioned last, with their replicas', 'dim')], ...rows]
 }
 
 function replicaTone(id: EndpointId, nodes: readonly NodeScene[], ring: RingLayout | null): Tone {

@@ -30,13 +30,13 @@ export function shardsSheet({ scene, area, style }: SheetRequest, shards: ShardL
   const heads = [
     fitColumn('group', GROUP_CELLS),
     fitColumn('share', BAR_CELLS),
-    fitColumn('parts', SHARDS_CELLS, 'right'),
+    fitColumn('shards', SHARDS_CELLS, 'right'),
     `  ${fitColumn('leader', LEADER_CELLS)}`,
     fitColumn('entries', WRITES_CELLS, 'right'),
     '  servers',
   ]
   return {
-    head: [sheetTitle('parts', subtitle, style), ...bandRows(cells, area.columns, style), []],
+    head: [sheetTitle('shards', subtitle, style), ...bandRows(cells, area.columns, style), []],
     body: [[span(heads.join(''), 'dim')], ...groups.map((_, at) => groupRow(shards, at, scene.nodes, style))],
     foot: [],
   }

@@ -33,7 +33,7 @@ describe('ring', () => {
     cluster.node('n4').down = ['n2']
     cluster.node('n2').state = 'dead'
     const shown = await lines(cluster, 'ring')
-    expect(shown[0]).toMatch(/^5 nodes, N = 3; 64 equal parts, dealt to nodes \(strategy 3\); all on map [0-9a-f]{4}$/)
+    expect(shown[0]).toMatch(/^5 nodes, N = 3; 64 partitions, dealt to nodes \(strategy 3\); all on map [0-9a-f]{4}$/)
     expect(
       shown
         .slice(2, 6)
@@ -68,7 +68,7 @@ describe('ring', () => {
     expect(shown.find((line) => line.startsWith('n5 '))).toMatch(/not in the ring/)
     expect(shown.slice(-4)).toEqual([
       expect.stringMatching(/^n2 n3 n4 n5: map [0-9a-f]{4}, members n1 n2 n3 n4 n5$/),
-      'n1 keeps 7 copies until their new homes confirm them',
+      'n1 keeps 7 copies until their new replicas confirm them',
       'n3 waits for 2 partitions',
       'n3 does not count in reads of 1 partition until then',
     ])
@@ -84,7 +84,7 @@ describe('ring', () => {
 })
 
 describe('ring K, on real nodes', () => {
-  it('shows homes, stand-ins, and what each node has: siblings, hints and whoever is away', async () => {
+  it('shows replicas, fallback nodes, and what each node has: siblings, hints and whoever is away', async () => {
     const cluster = new DynamoCluster()
     const port = portOf(cluster)
     const key = cluster.keyFor(['n1', 'n2', 'n3'])
@@ -98,9 +98,9 @@ describe('ring K, on real nodes', () => {
     cluster.run(200)
     const shown = await lines(port, 'ring', { K: key })
     expect(shown[0]).toMatch(new RegExp(`^${key} lies at [0-9a-f]{12}, \\d+\\.\\d % around: partition p\\d+$`))
-    expect(shown[1]).toBe(`homes n1 n2 n3; next in line ${after.join(' ')}; ${after[0]} stands in for n2`)
+    expect(shown[1]).toBe(`replicas n1 n2 n3; next in line ${after.join(' ')}; ${after[0]} is the fallback for n2`)
     expect(shown.filter((line) => /\(n1,[123]\) .* (eggs|milk|tea)$/.test(line))).toHaveLength(9)
-    expect(shown).toContainEqual(expect.stringMatching(/^n2 +home 2 +dead$/))
+    expect(shown).toContainEqual(expect.stringMatching(/^n2 +replica 2 +dead$/))
     expect(shown).toContainEqual(expect.stringMatching(new RegExp(`^${after[0]} +for n2 +no copy$`)))
     expect(shown).toContainEqual(expect.stringMatching(/^ +its hint .*(eggs|milk|tea)$/))
     expect(placementOf(port, key)).toEqual({ homes: ['n1', 'n2', 'n3'], fallbacks: [after[0]] })
@@ -121,7 +121,7 @@ describe('ring K, on real nodes', () => {
 })
 
 describe('keyfor', () => {
-  it('answers a key whose homes these are, in the order asked if there is one', async () => {
+  it('answers a key whose replicas these are, in the order asked if there is one', async () => {
     const cluster = new FakeCluster(5, { partitions: '256' })
     const { ring } = cluster.node('n1')
     for (const wanted of [['n4'], ['n3', 'n1'], ['n1', 'n2', 'n3'], ['n5', 'n4', 'n3', 'n2', 'n1']]) {
@@ -212,18 +212,18 @@ describe('repairs', () => {
     cluster.put('n1', key, 'three')
     cluster.run(500)
     cluster.restart('n2')
-    cluster.eventually('the hint is home', () => cluster.status('n2').repairs.hint !== undefined)
+    cluster.eventually('the hint is delivered', () => cluster.status('n2').repairs.hint !== undefined)
     cluster.run(3_000)
     expect(await healed()).toBe('hint')
     expect(await lines(port, 'repairs', { K: key })).toEqual([
       expect.stringMatching(/^node {2}got .* by +when$/),
-      expect.stringMatching(/^n2 +a hint that came home +[34] s ago$/),
+      expect.stringMatching(/^n2 +a hinted handoff +[34] s ago$/),
       '1 repair',
     ])
     const all = await lines(port, 'repairs')
     expect(all).toContainEqual(expect.stringMatching(/^n2 +1 +0 +0 +0$/))
     expect(all).toContain('1 copy mended since the nodes started; the newest:')
-    expect(all.at(-1)).toMatch(new RegExp(`^[34] s ago +n2 +a hint that came home +${key}$`))
+    expect(all.at(-1)).toMatch(new RegExp(`^[34] s ago +n2 +a hinted handoff +${key}$`))
   })
 
   it('names each way once, and the newest repair first', async () => {
@@ -286,13 +286,16 @@ describe('live checks on real nodes', () => {
     for (let i = 0; i < 30; i++) cluster.put('n1', `key${i}`, `v${i}`)
     cluster.run(2_000)
     expect(await look('converged', cluster)).toEqual({ holds: true, why: '30 keys: all replicas on 5 nodes are equal' })
-    expect(await look('placement', cluster)).toEqual({ holds: true, why: '30 keys, each on its homes and nowhere else' })
+    expect(await look('placement', cluster)).toEqual({ holds: true, why: '30 keys, each on its replicas and nowhere else' })
   })
 
   it('bug same-node-replicas: placement finds the copy that is missing', async () => {
     const cluster = new DynamoCluster({ bug: 'same-node-replicas' })
     for (let i = 0; i < 30; i++) cluster.put('n1', `key${i}`, `v${i}`)
     cluster.run(5_000)
-    expect(await look('placement', cluster)).toMatchObject({ holds: false, why: expect.stringMatching(/^key\d+ is not on its homes? n\d/) })
+    expect(await look('placement', cluster)).toMatchObject({
+      holds: false,
+      why: expect.stringMatching(/^key\d+ is not on its replicas? n\d/),
+    })
   })
 })

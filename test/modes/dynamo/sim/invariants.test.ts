@@ -285,7 +285,7 @@ describe('disks', () => {
     store('n1', { kind: 'map', history, arriving: [] })
     store('n1', record(copyOf(['c1.1 n1:1'])))
     answer('c1.1')
-    expect(() => store('n1', { kind: 'drop', key: KEY, reaped: null })).toThrow(/before its home n\d had c1.1|on no disk any more/)
+    expect(() => store('n1', { kind: 'drop', key: KEY, reaped: null })).toThrow(/before its replica n\d had c1.1|on no disk any more/)
   })
 
   test('what its only home had, and lost with its disk, the source may drop; what that home never had, it may not', () => {
@@ -321,7 +321,7 @@ describe('disks', () => {
     }
     expect(dropsAfter(({ live }) => live('n2', 15))).not.toThrow()
     expect(dropsAfter(({ sleep }) => sleep(60))).not.toThrow()
-    expect(dropsAfter(({ live }) => live('n2', 25))).toThrow('n2 dropped k before its home n1 had c1.1 on its disk')
+    expect(dropsAfter(({ live }) => live('n2', 25))).toThrow('n2 dropped k before its replica n1 had c1.1 on its disk')
   })
 
   test('a tombstone that goes is no loss', () => {
@@ -391,6 +391,6 @@ test('a tombstone is reaped only after every home had it', () => {
     for (const home of homes) store(home, record(deleted))
     store('n1', { kind: 'drop', key: KEY, reaped: deleted })
   }
-  expect(reapAfter(['n1', 'n2'])).toThrow('n1 reaped c1.1 of k, and its home n3 never had that delete')
+  expect(reapAfter(['n1', 'n2'])).toThrow('n1 reaped c1.1 of k, and its replica n3 never had that delete')
   expect(reapAfter(NODES)).not.toThrow()
 })

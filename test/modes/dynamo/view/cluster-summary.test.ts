@@ -64,8 +64,8 @@ describe('subjects', () => {
   })
 })
 
-describe('homes and stand-ins of a key', () => {
-  it('as many stand in as homes are away, in the order of the list', () => {
+describe('replicas and stand-ins of a key', () => {
+  it('as many stand in as replicas are away, in the order of the list', () => {
     const cluster = new FakeCluster(6)
     const { ring } = cluster.node('n1')
     const list = ring.preferenceListOf(ring.partitionOf('city'))
@@ -109,7 +109,7 @@ describe('what is not whole', () => {
   it.each<[string, (cluster: FakeCluster) => void, object]>([
     ['nothing', () => {}, { kind: 'none' }],
     ['nobody speaks', (c) => each(c, () => ({ statusAgeMs: 9_000 })), { kind: 'unclear', why: 'no node says what it sees' }],
-    ['a stand-in is in use', (c) => Object.assign(c.node('n1'), { down: ['n3'] }), { kind: 'degraded', why: 'nodes stand in for n3' }],
+    ['a stand-in is in use', (c) => Object.assign(c.node('n1'), { down: ['n3'] }), { kind: 'degraded', why: 'fallback nodes for n3' }],
     ['one hint', (c) => Object.assign(c.node('n1').hints, { n2: 1 }), { kind: 'degraded', why: '1 hint waits for n2' }],
     [
       'hints of several',
@@ -125,7 +125,7 @@ describe('what is not whole', () => {
       { kind: 'degraded', why: 'partitions still come to n4' },
     ],
     [
-      'a home that reads do not count yet',
+      'a replica that reads do not count yet',
       (c) => Object.assign(c.node('n4'), { incoming: 3, uncounted: 2 }),
       { kind: 'degraded', why: 'reads do not count n4 yet: copies still come' },
     ],
@@ -135,7 +135,7 @@ describe('what is not whole', () => {
         Object.assign(c.node('n4'), { incoming: 3, uncounted: 2 })
         c.node('n1').down = ['n3']
       },
-      { kind: 'degraded', why: 'nodes stand in for n3; reads do not count n4' },
+      { kind: 'degraded', why: 'fallback nodes for n3; reads do not count n4' },
     ],
     // It left: nobody stands in for it.
     [
@@ -152,19 +152,19 @@ describe('what is not whole', () => {
     const told = () => summarizeDynamoCluster(cluster.nodes()).concern
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = ['n1', 'n2']
-    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for each other' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'fallback nodes for each other' })
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = []
-    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n3 n4 n5' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'fallback nodes for n3 n4 n5' })
   })
 
   it('one that is cut off is named, and not those whom it misses', () => {
     const cluster = new FakeCluster(5)
     const told = () => summarizeDynamoCluster(cluster.nodes()).concern
     cluster.node('n2').down = ['n3', 'n5']
-    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n2' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'fallback nodes for n2' })
     cluster.node('n2').down = ['n1', 'n3', 'n4', 'n5']
     for (const id of ['n1', 'n3', 'n4', 'n5']) cluster.node(id).down = ['n2']
-    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n2' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'fallback nodes for n2' })
   })
 
   it('a version alone counts as no sibling', () => {
@@ -209,15 +209,15 @@ describe('what is not whole', () => {
     ])
   })
 
-  it('the worst partition is the one of which some node reaches the fewest homes', () => {
+  it('the worst partition is the one of which some node reaches the fewest replicas', () => {
     const cluster = new FakeCluster(5)
     const worst = () => summarizeDynamoCluster(cluster.nodes(), cluster.settings).facts?.[0]
-    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 3/3 homes' })
+    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 3/3 replicas' })
     cluster.node('n3').state = 'dead'
-    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 2/3 homes', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 2/3 replicas', warn: true })
     cluster.node('n3').state = 'live'
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
-    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 0/3 homes', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 0/3 replicas', warn: true })
     for (const node of cluster.all) node.state = 'dead'
     expect(worst()).toEqual({ name: 'hints', value: '0' })
   })
@@ -225,7 +225,7 @@ describe('what is not whole', () => {
   it('ten words at most, however many are away', () => {
     const cluster = new FakeCluster(30)
     for (const id of ['n1', 'n2']) cluster.node(id).down = cluster.all.slice(2, 20).map(({ id: away }) => away)
-    expect(summarizeDynamoCluster(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'nodes stand in for n3 n4 and 16 more' })
+    expect(summarizeDynamoCluster(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'fallback nodes for n3 n4 and 16 more' })
     for (const id of ['n1', 'n2']) cluster.node(id).down = []
     for (const { id } of cluster.all) cluster.node('n1').hints[id] = 7
     const { concern } = summarizeDynamoCluster(cluster.nodes())

@@ -51,7 +51,7 @@ const partitionsWhere = (test: (homes: readonly EndpointId[]) => boolean): numbe
   Array.from({ length: 64 }, (_, p) => ring.replicasOf(p)).filter(test).length
 
 describe('five nodes, N = 3, R = W = 2, sloppy', () => {
-  it('without hinted handoff no stand-in takes a write: W needs homes', () => {
+  it('without hinted handoff no stand-in takes a write: W needs replicas', () => {
     const [dead, lacking] = [['n1', 'n2'], partitionsWhere((homes) => homes.includes('n1') && homes.includes('n2'))]
     expect(predictDynamoHealth(view({ dead })).state).toBe('degraded')
     const off = { 'hinted-handoff': 'off' }
@@ -98,11 +98,11 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
     expect(predictDynamoHealth(view({ cut: nodes.map((id) => ['b0', id]) })).state).toBe('healthy')
   })
 
-  it('is uncertain while a home that came back empty does not count in reads', () => {
+  it('is uncertain while a replica that came back empty does not count in reads', () => {
     expect(predictDynamoHealth(refilling(view({ histories: histories(5) }), 'n3'))).toMatchObject({ state: 'healthy', uncertain: true })
   })
 
-  it('says which home quorums do not count, and for whom it waits, where too few others are left', () => {
+  it('says which replica quorums do not count, and for whom it waits, where too few others are left', () => {
     const dead = ['n2']
     const told = (nodes: number, settings: Settings) =>
       predictDynamoHealth(refilling(view({ nodes, dead, histories: histories(nodes), settings }), 'n3'))
@@ -122,11 +122,11 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
       state: 'healthy',
       uncertain: false,
       spare: 2,
-      why: 'all 3 homes linked everywhere; can lose 2',
+      why: 'all 3 replicas linked everywhere; can lose 2',
     })
   })
 
-  it('one down is degraded, for the partitions that it is a home of', () => {
+  it('one down is degraded, for the partitions that it is a replica of', () => {
     const lacking = partitionsWhere((homes) => homes.includes('n2'))
     expect(predictDynamoHealth(view({ dead: ['n2'] }))).toEqual({
       state: 'degraded',
@@ -136,7 +136,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
     })
   })
 
-  it('three down: two are enough to answer, but not with the data of partitions whose homes are gone', () => {
+  it('three down: two are enough to answer, but not with the data of partitions whose replicas are gone', () => {
     const gone = ['n1', 'n2', 'n3']
     const without = partitionsWhere((homes) => homes.every((home) => gone.includes(home)))
     expect(without).toBeGreaterThan(0)

@@ -33,7 +33,7 @@ describe('converged (C4)', () => {
     })
   })
 
-  it('so is one that has the same values by other clocks, and a home without its copy', async () => {
+  it('so is one that has the same values by other clocks, and a replica without its copy', async () => {
     const clocks = filled()
     const [first] = clocks.put('city', copyOf('Bergen', 'Oslo'))
     clocks.node(first ?? '').copies.set('city', copyOf('Oslo', 'Bergen'))
@@ -51,7 +51,7 @@ describe('converged (C4)', () => {
     [
       'what still goes',
       (cluster: FakeCluster) => Object.assign(cluster.node('n2'), { outgoing: 7 }),
-      'n2 keeps 7 copies that their new homes have not confirmed',
+      'n2 keeps 7 copies that their new replicas have not confirmed',
     ],
     ['a dead node', (cluster: FakeCluster) => Object.assign(cluster.node('n3'), { state: 'dead' }), 'n3 cannot be asked'],
   ])('not with %s', async (_, spoil, why) => {
@@ -139,19 +139,19 @@ describe('repairs that do not stop (C4)', () => {
 })
 
 describe('placement (C5)', () => {
-  it('holds when each key is on its homes and nowhere else', async () => {
-    expect(await look('placement', filled())).toEqual({ holds: true, why: '40 keys, each on its homes and nowhere else' })
+  it('holds when each key is on its replicas and nowhere else', async () => {
+    expect(await look('placement', filled())).toEqual({ holds: true, why: '40 keys, each on its replicas and nowhere else' })
   })
 
   it('a copy too few or too many is named (bug same-node-replicas keeps too few)', async () => {
     const few = filled()
     const homes = few.put('city', copyOf('Oslo'))
     few.node(homes[2] ?? '').copies.delete('city')
-    expect(await look('placement', few)).toEqual({ holds: false, why: `city is not on its home ${homes[2]}` })
+    expect(await look('placement', few)).toEqual({ holds: false, why: `city is not on its replica ${homes[2]}` })
     const many = filled()
     const others = many.all.map(({ id }) => id).filter((id) => !many.put('city', copyOf('Oslo')).includes(id))
     many.node(others[0] ?? '').copies.set('city', copyOf('Oslo'))
-    expect((await look('placement', many)).why).toMatch(new RegExp(`^city is on ${others[0]}, whose it is not: its homes are `))
+    expect((await look('placement', many)).why).toMatch(new RegExp(`^city is on ${others[0]}, whose it is not: its replicas are `))
   })
 })
 

@@ -61,11 +61,11 @@ describe('rules', () => {
       [view('n1'), view('n2', { history: 'n1 n2' })],
       'n2 goes by map aaaa, which others have from another history',
     ],
-    ['homes are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the homes of 2 partitions'],
+    ['replicas are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the replicas of 2 partitions'],
     ['a node keeps hints only for others', [view('n1', { hints: { n1: 1 } })], 'n1 keeps 1 hint for itself'],
     ['a node keeps hints only for others', [view('n1', { down: ['n1'] })], 'n1 thinks that it is down itself'],
     ['counters never go back', [view('n1', { repairs: {} })], 'n1 counted 2 repairs by hint, and now 0'],
-    ['counters never go back', [view('n1', { life: 0 })], 'n1 went back from life 1 to life 0'],
+    ['counters never go back', [view('n1', { life: 0 })], 'n1 went back from incarnation 1 to incarnation 0'],
   ] as const)('%s: alone is red, and stays so', (name, nodes, why) => {
     const red = [...rowsAfter([view('n1')], nodes, [view('n1')]).values()].filter(({ holds }) => holds === false)
     expect(red).toEqual([{ name, holds: false, why }])
@@ -96,7 +96,7 @@ describe('on a cluster', () => {
 
   test('preference lists that do not skip whom they have show at once', () => {
     expect(redOn('same-node-replicas')).toEqual([
-      ['homes are different nodes', expect.stringMatching(/^n1 lists a node twice among the homes of \d+ partitions?$/)],
+      ['replicas are different nodes', expect.stringMatching(/^n1 lists a node twice among the replicas of \d+ partitions?$/)],
     ])
     expect(redOn('none')).toEqual([])
   })

@@ -92,7 +92,7 @@ export class ShardLedger {
 
   #checkServesOnlyIfOpen(group: string, key: string, serves: boolean): void {
     if (serves === (this.ownerOf(key)?.group === group)) return
-    throw new Violation('one owner', `${group} ${serves ? 'serves' : 'refuses'} ${key}, whose part is ${serves ? 'not ' : ''}open there`)
+    throw new Violation('one owner', `${group} ${serves ? 'serves' : 'refuses'} ${key}, whose shard is ${serves ? 'not ' : ''}open there`)
   }
 
   #applyCommand(groupState: GroupShardState, probe: ReplayProbe, command: StoreCommand): StoreResponse {
@@ -152,7 +152,7 @@ export class ShardLedger {
     for (const [key] of keys.rowsOf(() => true)) {
       const position = this.#positionOf(key)
       if (!parts.some((part) => part.standing !== 'coming' && shardContains(part, position)))
-        throw new Violation('no stray keys', `${group} holds ${key}, but not its part`)
+        throw new Violation('no stray keys', `${group} holds ${key}, but not its shard`)
     }
   }
 

@@ -44,12 +44,12 @@ export class ReplayProbe {
     restored.restore(parts.snapshot())
     const state = fingerprint(parts)
     if (fingerprint(restored) !== state)
-      throw new Violation('restored alike', `a snapshot of ${group} does not restore the parts that it has`)
+      throw new Violation('restored alike', `a snapshot of ${group} does not restore the shards that it has`)
     check(restored)
     for (const late of this.#commands.filter(({ key }, i) => i === 0 || key === command.key || i >= count - RECENT_COMMANDS)) {
       const [answer, restoredAnswer] = [parts.apply(late), restored.apply(late)]
       if (fingerprint(parts) !== state)
-        throw new Violation('late orders', `a late copy of ${late.f} ${late.key} would change the parts of ${group}`)
+        throw new Violation('late orders', `a late copy of ${late.f} ${late.key} would change the shards of ${group}`)
       if (answer.status === restoredAnswer.status && answer.value === restoredAnswer.value) continue
       const answers = `${answer.status}, but after a snapshot and a restore ${restoredAnswer.status}`
       throw new Violation('restored alike', `${group} answers a late copy of ${late.f} ${late.key} with ${answers}`)

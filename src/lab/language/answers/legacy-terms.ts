@@ -1,0 +1,26 @@
+/** Maps the terms shard, replica, fallback node, partition and incarnation back to the words that earlier versions printed. */
+
+/** Each rule names its context, because a key or a value may be one of these words too. */
+const TERM_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
+  [/(?<=^map \d+: \d+ |\bare one |\bno |\bneeds (?:a|the) |\bof the new |\bkey (?:is|in) a |\brefused: the |\bmoving: the )shard/g, 'part'],
+  [/\b(shows all|opened all|all|other|\d+|need) shards(?=$| are | move| still| yet| that hold)/g, '$1 parts'],
+  [/\bthe shard of (?=this key)/, 'the part of '],
+  [/(?<=^|map \w+: )replicas (?=n\d|none)/g, 'homes '],
+  [/(?<=\b(?:their new|on its|: its|knows the|among the|first|with their|all \d+|has \d+|\d\/\d+|partition's) )replica/g, 'home'],
+  [/^(n\d+ +(?:no )?)replica\b/, '$1home'],
+  [/(?<=so no |it is a )replica\b/, 'home'],
+  [/\breplicas are different nodes/, 'homes are different nodes'],
+  [/(?<=n\d+) is the fallback for /g, ' stands in for '],
+  [/\bfallback nodes for /, 'nodes stand in for '],
+  [/(\S+) has no fallback node now/, 'no node stands in for a home of $1 now'],
+  [/\ba hinted handoff\b/, 'a hint that came home'],
+  [/(?<=\d )partition(?=s?, (?:placed by|dealt to))/, 'equal part'],
+  [/, a partition each\b/, ', a part each'],
+  [/^(strategy +)partitions( .*)partitions split$/, '$1parts$2parts cut anew'],
+  [/(?<=each |from |to )incarnation(?= \d| of each node)/g, 'life'],
+  [/(?<=(?:n1 or|try) )replica\(/, 'home('],
+]
+
+export function withLegacyTerms(line: string): string {
+  return TERM_CHANGES.reduce((text, [now, before]) => text.replace(now, before), line)
+}

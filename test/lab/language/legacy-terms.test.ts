@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { matchWithLegacyForms } from '../../../src/lab/language/answers/legacy-matching.ts'
+import { displayedReason } from '../../../src/lab/language/answers/reason-wording.ts'
+
+test.each([
+  ['map 1: 64 parts in 2 groups', 'map 1: 64 shards in 2 groups'],
+  ['ok p7 and p8 are one part', 'ok p7 and p8 are one shard'],
+  ['fail no-part: no part has k yet', 'fail no-part: no shard has k yet'],
+  ['*needs a part like p7, not an empty text', 'fail refused: move P G needs a shard like p7, not an empty text'],
+  ['*v0 down: no part can move', 'healthy: v0 down: no shard can move'],
+  ['homes n2 n3 n4, then n1 n5', 'replicas n2 n3 n4, then n1 n5'],
+  ['*each on its homes and nowhere else', 'ok 40 keys, each on its replicas and nowhere else'],
+  ['*whose it is not: its homes are n1 n2', 'city is on n4, whose it is not: its replicas are n1 n2'],
+  ['*all 3 homes linked everywhere*', 'healthy: all 3 replicas linked everywhere; can lose 2'],
+  ['*ring partition 2/3 homes', 'worst ring partition 2/3 replicas'],
+  ['degraded: nodes stand in for n3', 'degraded: fallback nodes for n3'],
+  ['degraded: stand-ins for n3', 'degraded: fallback nodes for n3'],
+  ['refused: cart has 2 homes, so no home 3', 'refused: cart has 2 replicas, so no replica 3'],
+  ['refused: no node stands in for a home of city now', 'refused: city has no fallback node now'],
+  ['*within each life of each node', 'holds: within each incarnation of each node'],
+])('a lab that expects "%s" accepts the new term', (expected, actual) => {
+  expect(matchWithLegacyForms([expected], [actual]).ok).toBe(true)
+})
+
+test.each([
+  ['home', 'replica'],
+  ['part', 'shard'],
+  ['homes n1 n2 n3', 'replicas n1 n2 n4'],
+])('"%s" does not match "%s"', (expected, actual) => {
+  expect(matchWithLegacyForms([expected], [actual]).ok).toBe(false)
+})
+
+test('earlier line breaks and column widths still match, and other values do not', () => {
+  const before = [
+    'homes n1 n2 n3; next in line n4 n5; n4 stands in for n2; n5 stands in for n3',
+    'node  is      copy  value',
+    'n1    home 1  ab12  Oslo',
+    'n4    for n2  ab12  Oslo',
+  ]
+  const now = (value: string): string[] => [
+    'replicas n1 n2 n3; next in line n4 n5; n4 is the fallback for n2; n5 is the',
+    '  fallback for n3',
+    'node  is         copy  value',
+    'n1    replica 1  ab12  Oslo',
+    `n4    for n2     ab12  ${value}`,
+  ]
+  expect(matchWithLegacyForms(before, now('Oslo')).ok).toBe(true)
+  expect(matchWithLegacyForms(before, now('Bergen')).ok).toBe(false)
+})
+
+test.each([
+  ['there is no part p99; shards shows all parts', 'there is no shard p99; shards shows all shards'],
+  ['with placement=round-robin each key is a part of its own', 'with placement=round-robin each key is a shard of its own'],
+  ['the part of this key is on its way to another group', 'the shard of this key is on its way to another group'],
+])('"%s" is shown with the term shard, and still matches', (sent, shown) => {
+  expect(displayedReason(sent)).toBe(shown)
+  expect(matchWithLegacyForms([`fail refused: ${sent}`], [`fail refused: ${shown}`]).ok).toBe(true)
+})
