@@ -91,7 +91,7 @@ export async function untilInterrupt(context: CliContext, work: () => Promise<nu
 export async function withStopSignal<T>(context: CliContext, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const abort = new AbortController()
   const unsubscribe = context.onStop(() => {
-    if (abort.signal.aborted) context.exit(130)
+    if (abort.signal.aborted) context.exit(exit.interrupted)
     abort.abort()
     printLine(context.stderr, 'stopping; ctrl-c again leaves at once')
   })

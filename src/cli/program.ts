@@ -2,21 +2,17 @@
 
 import { Command } from 'commander'
 import type { ModeSyntax } from '../lab/language/language-context.ts'
-import { DEFAULT_MODE } from '../modes/default-mode.ts'
-import type { SimReport } from '../sim/cli/json-report.ts'
-import type { CiSlice } from '../util/ci-slice.ts'
 import { invocationNote } from '../util/io/command-hint.ts'
 import type { JoinFlags } from './commands/join.ts'
 import { addLabFlags, openLabCommand } from './commands/lab.ts'
 import { type CliContext, printLine, requireModule, untilInterrupt } from './context.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
-import { parseCiSliceFlag, parseJobCount, parseSeedRangeFlag } from './flags/number-parsers.ts'
 import { addPlayFlags } from './flags/play-flags.ts'
 import { addReplayFlags } from './flags/replay-flags.ts'
 import { addRunFlags } from './flags/run-flags.ts'
+import { addSimFlags } from './flags/sim-flags.ts'
 import { addTopFlags } from './flags/top-flags.ts'
 import type { ResumedCluster } from './module-interfaces.ts'
-import { checkWritable, writeOutput } from './output/output-files.ts'
 
 const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can break, and checkers that say whether the store kept its promise
 
@@ -162,23 +158,6 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   mark.action(async (files: readonly string[]) => done(await (await import('./commands/mark.ts')).markCommand(context, files, mark.opts())))
 }
 
-interface SimFlags {
-  readonly mode: string
-  readonly seeds?: string
-  readonly bug: string
-  readonly jobs?: number
-  readonly trace?: true
-  readonly minimise?: true
-  readonly mutants?: true
-  readonly coverage?: true
-  readonly transcript?: string
-  readonly shard?: CiSlice
-  readonly json?: string
-}
-
-/** The seed budget within which every known-bad variant must be caught. */
-const MUTANT_SEEDS = '1..1000'
-
 function addVerificationCommands(program: Command, { context, done }: ProgramOptions): void {
   program
     .command('check')
@@ -189,39 +168,9 @@ function addVerificationCommands(program: Command, { context, done }: ProgramOpt
     .action(async (file: string, { model }: { model: string }) =>
       done(await (await import('./commands/check.ts')).checkCommand(context, file, model)),
     )
-  const sim = program
-    .command('sim')
-    .description('many nodes in virtual time under one seed, with invariants')
-    .option('--mode <name>', 'the protocol', DEFAULT_MODE)
-    .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
-    .option('--bug <name>', 'a known-bad variant', 'none')
-    .option('--jobs <count>', 'worker threads; all cores by default', parseJobCount)
-    .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', parseCiSliceFlag)
-    .option('--json <file>', 'what the seeds came to, for splitbrain join')
-    .option('--coverage', "count the mode's rare situations, and exit 1 if one never occurred")
-    .option('--trace', 'every row of a single seed')
-    .option('--minimise', 'leave out of a failing seed what it does not need, and print the rest')
-    .option('--transcript <file>', 'play a text file of commands, and say where it tells something else than what happens')
-    .option('--mutants', `run every known-bad variant until a rule catches it (seeds ${MUTANT_SEEDS} by default)`)
-  sim.action(async ({ mode, bug, jobs, transcript, ...flags }: SimFlags) => {
-    const print = (text: string): void => printLine(context.stdout, text)
-    if (transcript !== undefined) {
-      done(await requireModule(context, 'playTranscript')(transcript, print))
-      return
-    }
-    const seeds = flags.seeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
-    const { trace = false, minimise = false, mutants = false, coverage = false } = flags
-    if (flags.json !== undefined && (trace || minimise || mutants))
-      sim.error('error: --json tells of a range of seeds, and of nothing else')
-    if (coverage && (trace || minimise || mutants))
-      sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --mutants')
-    const slice = flags.shard === undefined ? {} : { shard: flags.shard }
-    const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, coverage, ...slice }
-    const { json } = flags
-    if (json !== undefined) checkWritable([json])
-    const writeJson = json === undefined ? undefined : (report: SimReport) => writeOutput(json, `${JSON.stringify(report, null, 2)}\n`)
-    done(await untilInterrupt(context, () => requireModule(context, 'simulate')(request, print, writeJson)))
-  })
+  const sim = program.command('sim').description('many nodes in virtual time under one seed, with invariants')
+  addSimFlags(sim)
+  sim.action(async () => done(await (await import('./commands/sim.ts')).simCommand(context, sim)))
   program
     .command('bench')
     .description('measure: start, failover, shim, floor, raft, dynamo, sharded, jobs, nodes, screen')

@@ -1,9 +1,11 @@
 /** Draws the dashboard with blessed. Every snapshot redraws all panes, and blessed writes only the cells that changed. */
+
 import type { ReadStream, WriteStream } from 'node:tty'
 import blessed, { type Widgets } from 'blessed'
 import type { AttachSnapshot, DashboardScene } from '../lab/attach/attach-protocol.ts'
 import { formatLatencyMs } from '../tui/draw/number-format.ts'
 import { healthTimelineRows } from '../tui/panes/health-timeline.ts'
+import type { Area } from '../tui/screen/types.ts'
 import { type Style, type StyledRow, span } from '../tui/style/styled-text.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
 import { suspendProcessGroup } from '../tui/terminal/terminal.ts'
@@ -12,7 +14,7 @@ import { LineChart } from './charts/line-chart.ts'
 import { type GaugeCurves, type GaugeName, ResourceHistory } from './charts/resource-history.ts'
 import { type TimeSeries, throughputSeries } from './charts/time-series.ts'
 import { type DashboardLayout, dashboardLayout, MIN_TERMINAL_SIZE } from './layout.ts'
-import { activeFaultRows, faultLogRows, formatRate, messageRateRows, type PaneSize, ruledRows } from './panes/list-panes.ts'
+import { activeFaultRows, faultLogRows, formatRate, messageRateRows, ruledRows } from './panes/list-panes.ts'
 import { maxScroll, nodeTableRows } from './panes/node-table.ts'
 import { keyHelpRow, type TitleView, titleRows } from './panes/title-bar.ts'
 
@@ -166,7 +168,7 @@ export class DashboardScreen {
     const { nodes, messages, faults, log, ribbon, ruled } = layout
     const style = this.#style
     this.#drawCharts(picture, layout)
-    const scrolled = (area: PaneSize): readonly StyledRow[] => nodeTableRows(picture, area, this.#scroll, style)
+    const scrolled = (area: Area): readonly StyledRow[] => nodeTableRows(picture, area, this.#scroll, style)
     this.#setPane('nodes', ruled ? ruledRows('nodes', nodes, style, scrolled) : scrolled(nodes))
     this.#setPane(
       'messages',

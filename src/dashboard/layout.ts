@@ -1,10 +1,9 @@
 /** Computes the rectangle of each dashboard pane from the terminal size. */
+import type { Area } from '../tui/screen/types.ts'
 
-export interface Rect {
+export interface Rect extends Area {
   readonly left: number
   readonly top: number
-  readonly columns: number
-  readonly rows: number
 }
 
 export interface DashboardLayout {

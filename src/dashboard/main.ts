@@ -4,6 +4,7 @@
  */
 
 import type { ReadStream, WriteStream } from 'node:tty'
+import { exit, SIGNAL_EXIT_CODES } from '../report/exit-codes.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
 import { BackgroundQuery } from '../tui/terminal/background-query.ts'
 import { commandHint } from '../util/io/command-hint.ts'
@@ -29,9 +30,6 @@ export interface DashboardExit {
   readonly words: string
 }
 
-/** Shell convention: 128 plus the signal number. */
-const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGHUP: 129, SIGTERM: 143 } as const
-const ENVIRONMENT_EXIT_CODE = 3
 /** Silence after which the title warns. A busy lab may skip a snapshot or two. */
 const SILENT_MS = 2_500
 const REDRAW_INTERVAL_MS = 1_000
@@ -49,7 +47,7 @@ export async function runDashboard(options: DashboardOptions): Promise<Dashboard
   }
   const watcher = new LabWatcher({ folder: options.folder, target: options.target, now, changed: draw })
   const connectError = await watcher.connect()
-  if (connectError !== null && !options.wait) return { code: ENVIRONMENT_EXIT_CODE, words: connectError }
+  if (connectError !== null && !options.wait) return { code: exit.environment, words: connectError }
   const { input, output, look } = options
   const query = new BackgroundQuery(look)
   const stopFiltering = filterBackgroundReply(input, query, () => screen?.recolour())

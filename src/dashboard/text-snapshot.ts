@@ -1,11 +1,13 @@
 /** Renders one dashboard snapshot as plain text, for pipes and screen readers. */
+
 import type { DashboardScene } from '../lab/attach/attach-protocol.ts'
 import { formatLatencyMs } from '../tui/draw/number-format.ts'
+import type { Area } from '../tui/screen/types.ts'
 import { renderRow, type Style, type StyledRow, span } from '../tui/style/styled-text.ts'
 import { throughputSeries } from './charts/time-series.ts'
 import type { LabTarget } from './connection/lab-discovery.ts'
 import { LabWatcher, type WatcherView } from './connection/lab-watcher.ts'
-import { activeFaultRows, faultLogRows, formatRate, messageRateRows, type PaneSize, ruledRows } from './panes/list-panes.ts'
+import { activeFaultRows, faultLogRows, formatRate, messageRateRows, ruledRows } from './panes/list-panes.ts'
 import { nodeTableRows } from './panes/node-table.ts'
 import { titleRows } from './panes/title-bar.ts'
 
@@ -49,7 +51,7 @@ export async function snapshotText({
 }
 
 function bodyRows(picture: DashboardScene, style: Style): readonly StyledRow[] {
-  const area = (rows: number): PaneSize => ({ columns: COLUMNS, rows })
+  const area = (rows: number): Area => ({ columns: COLUMNS, rows })
   return [
     throughputRow(picture, style),
     [],

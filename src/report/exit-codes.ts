@@ -5,6 +5,9 @@ import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from '
 export const exit = { passed: 0, failed: 1, usage: 2, environment: 3, unknown: 4, timeLimit: 124, interrupted: 130 } as const
 export type ExitCode = (typeof exit)[keyof typeof exit]
 
+/** Shell convention: 128 plus the signal number. */
+export const SIGNAL_EXIT_CODES = { SIGINT: exit.interrupted, SIGHUP: 129, SIGTERM: 143 } as const
+
 /** Exit codes from highest to lowest priority. Any unlisted code still outranks `passed`. */
 const PRECEDENCE: readonly number[] = [exit.interrupted, exit.usage, exit.environment, exit.failed, exit.unknown, exit.timeLimit]
 

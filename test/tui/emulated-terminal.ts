@@ -1,12 +1,14 @@
 /** A terminal of cells, without a process behind it: what the prompt writes, a person would see here. */
+
 import xterm from '@xterm/headless'
-import type { Terminal, TerminalHandlers, TerminalSize } from '../../src/tui/terminal/terminal.ts'
+import type { Area } from '../../src/tui/screen/types.ts'
+import type { Terminal, TerminalHandlers } from '../../src/tui/terminal/terminal.ts'
 
 /** The cells of an emulator as text; trailing blanks and trailing empty rows dropped. */
 export class Cells {
   readonly emulator: InstanceType<typeof xterm.Terminal>
 
-  constructor(size: TerminalSize) {
+  constructor(size: Area) {
     this.emulator = new xterm.Terminal({ cols: size.columns, rows: size.rows, allowProposedApi: true, scrollback: 1000 })
   }
 
@@ -38,14 +40,14 @@ export class Cells {
 
 export class ScreenTerminal implements Terminal {
   readonly cells: Cells
-  size: TerminalSize
+  size: Area
   ready = true
   started = false
   suspended: (() => void) | null = null
   written = ''
   #handlers: TerminalHandlers | null = null
 
-  constructor(size: TerminalSize) {
+  constructor(size: Area) {
     this.size = size
     this.cells = new Cells(size)
   }
@@ -72,7 +74,7 @@ export class ScreenTerminal implements Terminal {
     this.#handlers?.input(new TextEncoder().encode(text))
   }
 
-  resize(size: TerminalSize): void {
+  resize(size: Area): void {
     this.size = size
     this.cells.emulator.resize(size.columns, size.rows)
     this.#handlers?.resize()

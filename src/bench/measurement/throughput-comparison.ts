@@ -1,5 +1,6 @@
 /** Applies the same load to several clusters in interleaved slices, and formats the comparison as a table row. */
 
+import { plural } from '../../util/plural.ts'
 import type { BenchOperation } from '../kv-load/worker-messages.ts'
 import type { ClosedLoopResult } from './closed-loop.ts'
 import { measureInterleaved, median, ratios } from './interleaved-rounds.ts'
@@ -85,7 +86,7 @@ function totalCpuSeconds(pids: readonly number[]): number {
 
 export function formatThroughputRow({ f, clients, sides: systems }: ThroughputRow): string[] {
   return systems.map(({ name, perSecond: rate, p50Ms, cpuUs, notOk, ratios: all }, i) => {
-    const head = i === 0 ? `${f}s, ${clients} ${clients === 1 ? 'client' : 'clients'}` : ''
+    const head = i === 0 ? `${f}s, ${plural(clients, 'client')}` : ''
     const cpu = Number.isNaN(cpuUs) ? '' : `, processor ${cpuUs.toFixed(0)} µs each`
     const times = i === 0 ? '' : `; ${systems[0]?.name} has ${formatFixed(median(all))} times as many (${all.map(formatFixed).join(' ')})`
     const bad = notOk === 0 ? '' : `; ${notOk} not answered ok`

@@ -2,6 +2,7 @@
  * Runs the built CLI on a pseudo-terminal. util-linux's `script` provides the terminal, because the package ships no native code. A shell
  * sets its size, prints its pid and execs the lab.
  */
+
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
@@ -9,17 +10,13 @@ import { StringDecoder } from 'node:string_decoder'
 import { execaSync } from 'execa'
 import type { StartedProcess, StartProcess } from '../../cluster/process/process-starter.ts'
 import { packagePath } from '../../package.ts'
+import type { Area } from '../../tui/screen/types.ts'
 import { processExists } from '../../util/io/process-identity.ts'
 import { type FrameCounts, FrameReader } from './frame-reader.ts'
 
-export interface TerminalSize {
-  readonly columns: number
-  readonly rows: number
-}
-
 export interface TerminalLabOptions {
   readonly start: StartProcess
-  readonly size: TerminalSize
+  readonly size: Area
   /** A private folder for this lab's runs, state and command history. */
   readonly folder: string
   readonly args?: readonly string[]

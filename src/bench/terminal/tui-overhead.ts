@@ -2,15 +2,17 @@
  * `bench screen`: measures the TUI's terminal output, screen clears, CPU, memory, start time and key echo latency. Line mode (`--plain`) is
  * the baseline.
  */
+
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import { processStarter } from '../../cluster/process/process-starter.ts'
+import type { Area } from '../../tui/screen/types.ts'
 import { median } from '../measurement/interleaved-rounds.ts'
 import { cpuSeconds, memoryMb } from '../measurement/process-usage.ts'
 import { quantile } from '../measurement/quantiles.ts'
 import { createScratchFolder } from '../measurement/scratch-folder.ts'
-import { hasScript, TerminalLab, type TerminalSize } from './terminal-lab.ts'
+import { hasScript, TerminalLab } from './terminal-lab.ts'
 
 export interface ScreenBenchOptions {
   /** Duration of one measurement window. */
@@ -29,8 +31,8 @@ interface OutputRates {
   readonly cpu: number
 }
 
-const SMALL: TerminalSize = { columns: 120, rows: 40 }
-const LARGE: TerminalSize = { columns: 200, rows: 50 }
+const SMALL: Area = { columns: 120, rows: 40 }
+const LARGE: Area = { columns: 200, rows: 50 }
 const RATE = 200
 /** Time for JIT warm-up and the first frames of a new state, which is not measured. */
 const WARM_UP_MS = 3_000
@@ -58,7 +60,7 @@ export async function benchScreen(print: Print, options: ScreenBenchOptions = {}
   }
 }
 
-async function withLab<T>(size: TerminalSize, folder: string, args: readonly string[], work: (lab: TerminalLab) => Promise<T>): Promise<T> {
+async function withLab<T>(size: Area, folder: string, args: readonly string[], work: (lab: TerminalLab) => Promise<T>): Promise<T> {
   const lab = new TerminalLab({ start: await processStarter(), size, folder, args })
   try {
     const result = await work(lab)
@@ -89,7 +91,7 @@ interface TuiRunOptions {
   readonly print: Print
 }
 
-async function measureTui(lab: TerminalLab, { columns, rows }: TerminalSize, { ms, letters, print }: TuiRunOptions): Promise<void> {
+async function measureTui(lab: TerminalLab, { columns, rows }: Area, { ms, letters, print }: TuiRunOptions): Promise<void> {
   await lab.until('healthy', isHealthy)
   await pause(WARM_UP_MS)
   const memory = [memoryMb(lab.pid, 'Rss')]

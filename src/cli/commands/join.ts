@@ -22,6 +22,7 @@ import { parseJsonObject } from '../../util/io/json-lines.ts'
 import { type CliContext, printLine, printLines, requireModule } from '../context.ts'
 import { readTableText } from '../output/marks-file.ts'
 import { checkWritable, writeOutput } from '../output/output-files.ts'
+import { uniqueFileName } from '../output/unique-name.ts'
 
 export interface JoinFlags {
   readonly report?: string
@@ -139,13 +140,5 @@ function copyPages(from: string, was: string, to: string, file: string): void {
   const [old, now] = [parse(was).name, parse(file).name]
   for (const name of readdirSync(from)) {
     if (name === was || name.startsWith(`${old}-before-reset-`)) copyFileSync(join(from, name), join(to, name.replace(old, now)))
-  }
-}
-
-function uniqueFileName(page: string, taken: ReadonlySet<string>): string {
-  const { name, ext } = parse(page)
-  for (let count = 1; ; count++) {
-    const free = `${name}${count === 1 ? '' : `-${count}`}${ext}`
-    if (!taken.has(free)) return free
   }
 }

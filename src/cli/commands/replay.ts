@@ -13,6 +13,7 @@ import { views } from '../../tui/views/registry.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { plural } from '../../util/plural.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, requireModule } from '../context.ts'
 import type { ReplayFlags } from '../flags/replay-flags.ts'
 import { formatReplayPosition, parseReplayPosition, type ReplayPosition } from '../flags/replay-position.ts'
@@ -107,7 +108,7 @@ async function openWithProgress({ stderr, terminal }: CliContext, path: string):
 /** Describes the events that were left out of the recording. Returns null if there are none. */
 function omissionNotice({ left }: Recording): string | null {
   const parts = [
-    left.lines === 0 ? '' : `${left.lines} line${left.lines === 1 ? '' : 's'} of events.jsonl could not be read`,
+    left.lines === 0 ? '' : `${plural(left.lines, 'line')} of events.jsonl could not be read`,
     left.landmarks === 0 ? '' : `${left.landmarks} more events than can be stepped to`,
   ].filter((part) => part !== '')
   return parts.length > 0 ? parts.join('; ') : null

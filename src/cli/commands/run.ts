@@ -13,6 +13,7 @@ import { formatVerdictTable, progressLines } from '../../report/formats/terminal
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { plural } from '../../util/plural.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, requireModule, type TextOutput, withStopSignal } from '../context.ts'
 import { baseDirOption } from '../flags/folder-flag.ts'
 import type { RunFlags } from '../flags/run-flags.ts'
@@ -96,7 +97,7 @@ async function listOnly(context: CliContext, request: RunCommandRequest, humanOu
   const all = await requireModule(context, 'listLabs')(request)
   const labs = ciSliceOf(all, request.shard)
   if (all.length === 0) throw new UsageError(noLabsMessage(request))
-  printLines(humanOutput, names ? formatLabList(labs) : [`${labs.length} ${labs.length === 1 ? 'lab' : 'labs'} parsed, nothing wrong`])
+  printLines(humanOutput, names ? formatLabList(labs) : [`${plural(labs.length, 'lab')} parsed, nothing wrong`])
   return 0
 }
 

@@ -1,4 +1,5 @@
 /** A progress line on standard error for terminal users. It is redrawn in place, erased around other output, and removed at the end. */
+import { formatClock } from '../../tui/draw/time-format.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
 import { type CliContext, type TextOutput, usesScreenReader } from '../context.ts'
 
@@ -72,8 +73,7 @@ export class ProgressLine {
     const [name = '', ...others] = this.#running
     const more = others.length === 0 ? '' : ` and ${others.length} more`
     const ms = performance.now() - this.#startedMs
-    const seconds = Math.floor(ms / 1000)
-    const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+    const time = formatClock(Math.floor(ms / 1000))
     const counted = this.#total === null ? `${this.#done} done` : `${this.#done} of ${this.#total} done`
     // Truncate, because a wrapped line cannot be erased. The counts come first, since names may be long.
     const text = ellipsize(

@@ -9,6 +9,7 @@ import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import type { CliModules } from '../module-interfaces.ts'
 import { writeOutput } from './output-files.ts'
+import { uniqueFileName } from './unique-name.ts'
 
 export class ReportPageWriter {
   readonly #directory: string
@@ -72,15 +73,12 @@ export class ReportPageWriter {
   #nameFor({ file, mode, round }: SuiteResult): string {
     const lab = file === '-' ? 'standard-input' : basename(file).replace(/\.md$/, '')
     const suffix = `${mode}${round > 1 ? `-round-${round}` : ''}`
-    const choices = [`${lab}-${suffix}`, `${basename(dirname(file))}-${lab}-${suffix}`]
-    const candidates = choices.map((name) => `${name.replace(/[^\w.-]+/g, '-')}.html`)
-    for (let i = 2; ; i++) {
-      const free = candidates.find((name) => !this.#usedNames.has(name))
-      if (free !== undefined) {
-        this.#usedNames.add(free)
-        return free
-      }
-      candidates.push(`${choices[1]?.replace(/[^\w.-]+/g, '-')}-${i}.html`)
-    }
+    const pageName = (name: string): string => `${name.replace(/[^\w.-]+/g, '-')}.html`
+    const short = pageName(`${lab}-${suffix}`)
+    const name = this.#usedNames.has(short)
+      ? uniqueFileName(pageName(`${basename(dirname(file))}-${lab}-${suffix}`), this.#usedNames)
+      : short
+    this.#usedNames.add(name)
+    return name
   }
 }

@@ -1,13 +1,14 @@
 /** A framed time-series chart: braille lines drawn by blessed-contrib, or ASCII bars on terminals without braille. */
+
 import blessed, { type Widgets } from 'blessed'
 import line, { type LineWidget } from 'blessed-contrib/lib/widget/charts/line.js'
-import { sparkRows } from '../../tui/draw/sparkline.ts'
+import { peakValue, sparkRows } from '../../tui/draw/sparkline.ts'
 import type { PaletteName } from '../../tui/style/palette.ts'
 import type { Style } from '../../tui/style/styled-text.ts'
 import type { TerminalTheme } from '../../tui/style/theme.ts'
 import { cutToWidth, textWidth } from '../../util/text-width.ts'
 import type { Rect } from '../layout.ts'
-import { roundAxisMax, seriesMax, type TimeSeries } from './time-series.ts'
+import { roundAxisMax, type TimeSeries } from './time-series.ts'
 
 export interface ChartCurve {
   readonly series: TimeSeries
@@ -78,7 +79,7 @@ export class LineChart {
   draw(titles: readonly string[], curves: readonly ChartCurve[]): void {
     const { colour, palette = 'dark' } = this.#style
     if (colour) this.#box.style.border.fg = BORDER_COLOURS[palette]
-    const top = roundAxisMax(seriesMax(...curves.map(({ series }) => series)))
+    const top = roundAxisMax(peakValue(curves.flatMap(({ series }) => series)))
     // ASCII bars have no y-axis, so the title gives the scale.
     const fullTitles = this.#line === null ? titles.map((title) => `${title}, top ${top}`) : titles
     this.#box.setLabel(` ${fitTitle(fullTitles, Number(this.#box.width) - FRAME_CELLS)} `)

@@ -69,7 +69,3 @@ export function roundAxisMax(max: number): number {
   const power = 10 ** Math.floor(Math.log10(max))
   return power * ([2, 4, 8].find((factor) => factor * power >= max) ?? 20)
 }
-
-export function seriesMax(...series: readonly TimeSeries[]): number {
-  return series.flat().reduce<number>((max, value) => Math.max(max, value ?? 0), 0)
-}

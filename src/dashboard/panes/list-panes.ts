@@ -1,23 +1,15 @@
 /** The dashboard's list panes: message rates by type, the log of faults and health changes, and active faults. */
+
 import type { DashboardScene, FaultLogLine } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
+import { formatElapsed } from '../../tui/draw/time-format.ts'
+import type { Area } from '../../tui/screen/types.ts'
 import { glyphFor, healthTones } from '../../tui/style/glyphs.ts'
 import { fitRow, type Style, type StyledRow, span, type Tone } from '../../tui/style/styled-text.ts'
 import { printable, textWidth } from '../../util/text-width.ts'
-import { formatElapsed } from './title-bar.ts'
-
-export interface PaneSize {
-  readonly columns: number
-  readonly rows: number
-}
 
 /** Puts a horizontal rule with the pane's name above its rows. */
-export function ruledRows(
-  name: string,
-  area: PaneSize,
-  style: Style,
-  rows: (area: PaneSize) => readonly StyledRow[],
-): readonly StyledRow[] {
+export function ruledRows(name: string, area: Area, style: Style, rows: (area: Area) => readonly StyledRow[]): readonly StyledRow[] {
   const rule = style.ascii ? '-' : '─'
   const left = `${rule}${rule} `
   const right = ` ${rule.repeat(Math.max(0, area.columns - left.length - name.length - 1))}`
@@ -28,7 +20,7 @@ export function ruledRows(
 const MAX_TYPE_CELLS = 22
 
 /** One row per message type, most frequent first, with bars scaled to the highest rate. */
-export function messageRateRows({ rates }: Pick<DashboardScene, 'rates'>, { columns, rows }: PaneSize, style: Style): readonly StyledRow[] {
+export function messageRateRows({ rates }: Pick<DashboardScene, 'rates'>, { columns, rows }: Area, style: Style): readonly StyledRow[] {
   if (rates.length === 0) return [[span('none in the last seconds', 'dim')]].slice(0, rows)
   const [, maxRate] = rates[0] ?? ['', 1]
   const shown = rates.slice(0, rows)
@@ -50,7 +42,7 @@ export function formatRate(rate: number): string {
 }
 
 /** The newest log lines that fit, oldest first. */
-export function faultLogRows({ log }: Pick<DashboardScene, 'log'>, { columns, rows }: PaneSize, style: Style): readonly StyledRow[] {
+export function faultLogRows({ log }: Pick<DashboardScene, 'log'>, { columns, rows }: Area, style: Style): readonly StyledRow[] {
   if (log.length === 0) return [[span('nothing has happened yet', 'dim')]].slice(0, rows)
   const shown = log.slice(-Math.max(0, rows))
   const timeCells = Math.max(0, ...shown.map(({ atNs }) => formatElapsed(atNs).length))
@@ -82,7 +74,7 @@ function formatLogLine(
 /** Lists violated invariants and active faults. */
 export function activeFaultRows(
   picture: Pick<DashboardScene, 'faults' | 'moreFaults' | 'broken' | 'rules' | 'unjudged'>,
-  area: PaneSize,
+  area: Area,
   style: Style,
 ): readonly StyledRow[] {
   const { faults, moreFaults, broken, rules, unjudged } = picture

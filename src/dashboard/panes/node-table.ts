@@ -1,10 +1,12 @@
 /** The dashboard's node table: role, CPU, memory and the mode's own facts for each node. */
+
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
+import { localFaultText } from '../../tui/panes/scene-text.ts'
+import type { Area } from '../../tui/screen/types.ts'
 import { glyphFor, nodeGlyph } from '../../tui/style/glyphs.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../../tui/style/styled-text.ts'
 import { printable } from '../../util/text-width.ts'
-import type { PaneSize } from './list-panes.ts'
 
 type SnapshotNode = DashboardScene['nodes'][number]
 
@@ -20,7 +22,7 @@ const NUMBER = /^[\d.–-]*$/
 /** The header, then the nodes from index `scroll` on. If some do not fit, the last row counts them. */
 export function nodeTableRows(
   { nodes }: Pick<DashboardScene, 'nodes'>,
-  { columns, rows }: PaneSize,
+  { columns, rows }: Area,
   scroll: number,
   style: Style,
 ): readonly StyledRow[] {
@@ -70,7 +72,7 @@ function fixedCells(node: SnapshotNode, hasFaultColumn: boolean, bars: number, f
     [span(glyphFor(glyph.sign, style), glyph.tone)],
     [span(node.id, node.weight === 'lead' ? 'bold' : 'plain')],
     [node.state === 'live' ? span(printable(node.role ?? 'live'), roleTone(node)) : span(node.state, glyph.tone)],
-    ...(hasFaultColumn ? [localFaultCell(node)] : []),
+    ...(hasFaultColumn ? [[span(localFaultText(node), 'warn')]] : []),
     isDown || cpu === null ? none : gauge(cpu / FULL_CPU, `${cpu} %`.padStart(5), 'hue2', bars, style),
     isDown || rssMb === null ? none : gauge(rssMb / fullMb, `${rssMb} MB`.padStart(6), 'hue1', bars, style),
   ]
@@ -114,10 +116,4 @@ function alignColumns(lines: readonly (readonly StyledRow[])[]): readonly Styled
 
 function textOf(row: StyledRow): string {
   return row.map(({ text }) => text).join('')
-}
-
-/** The node's disk fault and clock skew, if any. */
-function localFaultCell({ disk, clock }: SnapshotNode): StyledRow {
-  const text = [...(disk === null ? [] : [`disk ${disk}`]), ...(clock === null ? [] : [`clock ${clock}`])]
-  return [span(text.map(printable).join(', '), 'warn')]
 }

@@ -4,10 +4,13 @@ import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protoc
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { HealthState } from '../../protocol/mode.ts'
+import { formatElapsed } from '../../tui/draw/time-format.ts'
 import { healthBadge } from '../../tui/panes/health-badge.ts'
+import { leaderAndTerm } from '../../tui/panes/scene-text.ts'
 import { glyphFor } from '../../tui/style/glyphs.ts'
 import { justifyRow, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
+import { plural } from '../../util/plural.ts'
 import { printable } from '../../util/text-width.ts'
 
 const LONG_HELP_COLUMNS = 110
@@ -62,15 +65,13 @@ export function observedHealth({ observed, ribbon }: Pick<DashboardScene, 'obser
 /** Formats `5 nodes`. Helpers are not counted. */
 export function formatNodeCount({ nodes }: Pick<DashboardScene, 'nodes'>): string {
   const servers = nodes.filter(({ id }) => isNode(id)).length
-  return `${servers} ${servers === 1 ? 'node' : 'nodes'}`
+  return plural(servers, 'node')
 }
 
 /** The leader and its term, or the mode's cluster-wide facts if it has no terms. */
 function leaderText({ leader, term, led = DEFAULT_LEADER_LABELS, facts }: DashboardScene, style: Style): string {
-  const leaderLabel = leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`
-  const leaderParts = term === null ? [] : [printable(`${leaderLabel}, ${led.term} ${term}`)]
-  const factParts = facts?.map(({ name, value }) => `${printable(name)} ${printable(value)}`) ?? []
-  return (leaderParts.length > 0 ? leaderParts : factParts).join(` ${dot(style)} `)
+  if (term !== null) return printable(leaderAndTerm({ leader, term, led }).join(', '))
+  return (facts ?? []).map(({ name, value }) => `${printable(name)} ${printable(value)}`).join(` ${dot(style)} `)
 }
 
 function faultSpans({ faults, moreFaults, faultCount, broken }: DashboardScene, style: Style): StyledRow {
@@ -94,14 +95,6 @@ export function keyHelpRow(columns: number, style: Style): StyledRow {
   const legend = [span(low, 'good'), span(' healthy  ', 'dim'), span(half, 'warn'), span(' degraded  ', 'dim'), span(full, 'bad')]
   const keys = columns >= LONG_HELP_COLUMNS ? 'q leaves   space freezes the picture   up, down scroll the nodes' : 'q leaves  space freezes'
   return justifyRow([span(keys, 'dim')], [...legend, span(' unhealthy', 'dim')], columns)
-}
-
-/** Formats the time since the start of the run as `4:05` or `1:02:33`. */
-export function formatElapsed(ns: number): string {
-  const seconds = Math.max(0, Math.floor(ns / 1e9))
-  const pad2 = (value: number): string => String(value).padStart(2, '0')
-  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60]
-  return hours > 0 ? `${hours}:${pad2(minutes)}:${pad2(seconds % 60)}` : `${minutes}:${pad2(seconds % 60)}`
 }
 
 function dot(style: Style): string {

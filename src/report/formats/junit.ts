@@ -5,8 +5,8 @@
 
 import { unreachable } from '../../protocol/assert.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
-import { escapeControls } from '../../util/control-characters.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from '../result.ts'
 import { tableCells, verdictTableOf } from '../verdict-table.ts'
 import {
@@ -227,17 +227,9 @@ function seconds(ms: number): string {
   return (ms / 1000).toFixed(3)
 }
 
-const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
-
-/** Escapes for both text and attributes. XML 1.0 cannot represent most control characters, so they become visible escape sequences. */
+/** Escapes for both text and attributes. */
 export function escapeXml(text: string): string {
-  return escapeControls(text)
-    .replace(/[&<>"]/g, (char) => entities[char] ?? char)
-    .replace(/[\t\n]/g, characterReference)
-}
-
-function characterReference(char: string): string {
-  return `&#${char.charCodeAt(0)};`
+  return escapeMarkup(text, /[&<>"\t\n]/g)
 }
 
 /** Keeps line feeds literal for readability. That is safe only in text: in an attribute they would become spaces. */

@@ -1,5 +1,7 @@
 /** A tagged template for HTML that escapes every interpolated value unless it is already `Html`. The output is also well-formed XML. */
-import { escapeControls, escapeJsonControls } from '../../util/control-characters.ts'
+
+import { escapeJsonControls } from '../../util/control-characters.ts'
+import { escapeMarkup } from '../markup-escaping.ts'
 
 export class Html {
   readonly source: string
@@ -11,11 +13,9 @@ export class Html {
 
 export type HtmlPart = string | number | Html | null | readonly HtmlPart[]
 
-const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
-
 /** Escapes for both text and quoted attributes. */
 export function escapeHtml(text: string): string {
-  return escapeControls(text).replace(/[&<>"']/g, (char) => entities[char] ?? char)
+  return escapeMarkup(text, /[&<>"']/g)
 }
 
 export function html(literals: TemplateStringsArray, ...parts: readonly HtmlPart[]): Html {

@@ -16,9 +16,3 @@ function roundToTwoDigits(value: number): number {
 export function formatLatencyMs(ms: number): string {
   return ms < 9.95 ? ms.toFixed(1) : String(Math.round(ms))
 }
-
-/** Formats `12 s`, `3 min` or `2 h`. */
-export function formatRoughDuration(seconds: number): string {
-  if (seconds < 60) return `${Math.floor(seconds)} s`
-  return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`
-}

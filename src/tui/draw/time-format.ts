@@ -3,6 +3,29 @@
 /** From this many seconds on, tenths are omitted to save width. */
 const WITHOUT_TENTHS_S = 6_000
 
+/** Formats whole seconds as `4:05`. */
+export function formatClock(seconds: number): string {
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+}
+
+/** Formats the time since the start of the run as `4:05` or `1:02:33`. */
+export function formatElapsed(ns: number): string {
+  const seconds = Math.max(0, Math.floor(ns / 1e9))
+  return seconds < 3600 ? formatClock(seconds) : `${Math.floor(seconds / 3600)}:${formatClock(seconds % 3600).padStart(5, '0')}`
+}
+
+/** Formats `12 s`, `3 min` or `2 h`. */
+export function formatRoughDuration(seconds: number): string {
+  if (seconds < 60) return `${Math.floor(seconds)} s`
+  return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`
+}
+
+/** Formats `12 s` or `3 min 5 s`. */
+export function formatMinutes(ms: number): string {
+  const seconds = Math.round(ms / 1000)
+  return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
+}
+
 /** Formats `12.3s`, `3:05.2` or `100:05`. With `fine`, shows milliseconds. */
 export function formatRunTime(ns: number, fine = false): string {
   const digits = fine ? 3 : 1
@@ -11,7 +34,7 @@ export function formatRunTime(ns: number, fine = false): string {
   const seconds = Math.floor(units / scale)
   const part = String(units % scale).padStart(digits, '0')
   if (seconds < 100) return `${seconds}.${part}s`
-  const whole = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+  const whole = formatClock(seconds)
   return seconds < WITHOUT_TENTHS_S || fine ? `${whole}.${part}` : whole
 }
 

@@ -8,6 +8,7 @@ import type { BlockProgress, StepProgress } from '../../course/lessons/player/st
 import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'
 import { isBookkeeping } from '../../lab/language/command-classification.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import { plural } from '../../util/plural.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
 import { fitRow, rowWidth, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { blockMark, lessonGlyph, STEP_MARKS } from './lesson-glyphs.ts'
@@ -50,8 +51,7 @@ export function blockRows(block: LabBlock, progress: BlockProgress | undefined, 
     else rows.push(...groupRows(group, options, progress === undefined))
   }
   const omitted = markedSteps.length - executed.length
-  if (omitted > 0)
-    rows.push([span(`${MARGIN}${lessonGlyph('dot', style)} ${omitted} more ${omitted === 1 ? 'command' : 'commands'} did not run`, 'dim')])
+  if (omitted > 0) rows.push([span(`${MARGIN}${lessonGlyph('dot', style)} ${plural(omitted, 'more command')} did not run`, 'dim')])
   return { rows, focus }
 }
 
@@ -108,7 +108,7 @@ function checkRows(group: readonly StepProgress[], options: BlockRowOptions, isU
   const { sign, tone, words } = STEP_MARKS[status]
   const names = group.flatMap(({ command, answer }) => (command.startsWith('let ') ? describeBinding(command, answer, status) : []))
   const checks = group.filter(({ command }) => /^(?:expect|always)\b/.test(command)).length
-  const says = group[0]?.says ?? (checks === 0 ? '' : checks === 1 ? '1 check' : `${checks} checks`)
+  const says = group[0]?.says ?? (checks === 0 ? '' : plural(checks, 'check'))
   const text = [says, ...(says === '' || status === 'passed' ? names : [])].filter((part) => part !== '').join(' · ')
   // A group with only `mark` commands has nothing to show.
   if (text === '') return []

@@ -3,6 +3,7 @@
 import { isStarting } from '../../events/health-intervals.ts'
 import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
+import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
 import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
 import { type SparkValue, sparkline } from '../draw/sparkline.ts'
@@ -79,7 +80,7 @@ function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): S
   const dot = ` ${glyphFor('dot', style)} `
   return [
     ...modeLabel(scene, style),
-    span(`${dot}${servers} node${servers === 1 ? '' : 's'}`, 'dim'),
+    span(`${dot}${plural(servers, 'node')}`, 'dim'),
     ...(tolerates === null ? [] : [span(`${dot}f=${tolerates}`, 'dim')]),
   ]
 }
@@ -110,7 +111,7 @@ function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
 /** Returns the active faults in full and as a count. */
 function faultParts({ faults }: Scene, style: Style): readonly StyledRow[] {
   if (faults.length === 0) return [[]]
-  const labels = [faults.map(printable).join(` ${glyphFor('dot', style)} `), `${faults.length} fault${faults.length === 1 ? '' : 's'}`]
+  const labels = [faults.map(printable).join(` ${glyphFor('dot', style)} `), plural(faults.length, 'fault')]
   return labels.map((label) => [span(`${glyphFor('fault', style)} ${label}`, 'warn')])
 }
 

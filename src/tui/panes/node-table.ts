@@ -6,6 +6,7 @@ import type { Area } from '../screen/types.ts'
 import { glyphFor, nodeGlyph } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { logNameOf, logStripRow, ringShareRow, type StripWindow, stripWindows } from './log-strip.ts'
+import { localFaultText } from './scene-text.ts'
 
 export interface NodeTableInput {
   readonly scene: Pick<Scene, 'nodes' | 'ring' | 'nowNs'>
@@ -165,11 +166,4 @@ function nodeRow(node: NodeScene, columns: ColumnWidths, chosen: boolean, style:
     spans.push(span(` ${(node.rssMb === null ? '' : `${Math.round(node.rssMb)} MB`).padStart(columns.memory)}`, 'dim'))
   if (columns.trouble > 0) spans.push(span(`  ${ellipsize(localFaultText(node), columns.trouble).padEnd(columns.trouble)}`, 'warn'))
   return spans
-}
-
-function localFaultText({ disk, clock }: NodeScene): string {
-  return [disk === null ? '' : `disk ${disk}`, clock === null ? '' : `clock ${clock}`]
-    .filter((word) => word !== '')
-    .map(printable)
-    .join(', ')
 }

@@ -2,8 +2,9 @@
  * The output stream given to Ink. It diffs each frame against the previous one and writes only the changed rows at absolute positions, so
  * the screen never clears or scrolls. The cursor is set separately, because Ink trims trailing spaces.
  */
+
 import { EventEmitter } from 'node:events'
-import type { TerminalSize } from '../terminal/terminal.ts'
+import type { Area } from '../screen/types.ts'
 
 /** Minimum interval between paints (about 30 per second). */
 export const PAINT_MS = 33
@@ -21,7 +22,7 @@ export interface CursorPosition {
 }
 
 export interface FrameSinkPort {
-  readonly size: TerminalSize
+  readonly size: Area
   write(text: string): void
   /** False while earlier output is still buffered. A slow connection then gets fewer frames, never stale ones. */
   readonly ready: boolean

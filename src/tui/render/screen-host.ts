@@ -2,19 +2,21 @@
  * Hosts a full-screen UI on a terminal: reads keys, draws frames, suspends on ctrl-z and restores the terminal. Render errors go to the
  * delegate.
  */
+
 import { createElement } from 'react'
 import type { ScreenFrame } from '../screen/frame.ts'
 import { Screen } from '../screen/Screen.tsx'
+import type { Area } from '../screen/types.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { Keyboard } from '../terminal/keyboard.ts'
-import type { Terminal, TerminalSize } from '../terminal/terminal.ts'
+import type { Terminal } from '../terminal/terminal.ts'
 import { FrameSink } from './frame-sink.ts'
 import { type MountedInk, mountInk } from './ink-mount.tsx'
 
 export interface ScreenDelegate {
   keys(keys: readonly Key[]): void
   /** Returns the current frame; called on every draw. */
-  frame(size: TerminalSize): ScreenFrame
+  frame(size: Area): ScreenFrame
   /** Called when the terminal has disconnected. */
   hungUp(): void
   /** Called if a frame cannot be drawn. The delegate should exit, because nothing more will be shown. */

@@ -3,8 +3,8 @@
 import type { LabEvent } from '../../events/event-types.ts'
 import type { CommandScene, Scene } from '../../events/scene/scene.ts'
 import { mergeEvent } from '../transcript/event-merging.ts'
+import type { TranscriptItem } from '../transcript/transcript-items.ts'
 import { isAnswer, isSmallStall } from '../transcript/transcript-log.ts'
-import type { TranscriptItem } from '../transcript/transcript-rows.ts'
 
 /** Authors whose commands are shown. Chaos commands are omitted, because they appear as fault events. */
 const SHOWN_AUTHORS: readonly string[] = ['person', 'lab']

@@ -1,4 +1,5 @@
 /** A pure function from a recorded run and the playback state to the frame on screen. */
+
 import type { Scene } from '../../events/scene/scene.ts'
 import { promptRow } from '../panes/prompt-rows.ts'
 import type { CursorPosition } from '../render/frame-sink.ts'
@@ -7,7 +8,8 @@ import { screenLayout } from '../screen/layout.ts'
 import { viewState } from '../screen/screen-state.ts'
 import type { Area, BodyView } from '../screen/types.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'
-import { type TranscriptItem, transcriptRows } from '../transcript/transcript-rows.ts'
+import type { TranscriptItem } from '../transcript/transcript-items.ts'
+import { transcriptRows } from '../transcript/transcript-rows.ts'
 import { viewLabels } from '../views/view-labels.ts'
 import { playbackStatusRow, type RunOverview, replayKeysRow, runTimelineRows } from './playback-bar.ts'
 import type { PlaybackState } from './playback-state.ts'

@@ -1,13 +1,15 @@
 /** The full-screen replay viewer. Keys and the playback timer move the cursor, and each frame shows the scene at the cursor. */
+
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
+import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
 import { ScreenHost } from '../render/screen-host.ts'
 import { type ScreenFrame, scrollRangeOf } from '../screen/frame.ts'
-import type { BodyView } from '../screen/types.ts'
+import type { Area, BodyView } from '../screen/types.ts'
 import type { Style } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
-import type { Terminal, TerminalSize } from '../terminal/terminal.ts'
-import type { TranscriptItem } from '../transcript/transcript-rows.ts'
+import type { Terminal } from '../terminal/terminal.ts'
+import type { TranscriptItem } from '../transcript/transcript-items.ts'
 import { replayHelpView } from './help-view.ts'
 import { advancePlayback, initialPlaybackState, type PlaybackContext, type PlaybackState, reducePlayback } from './playback-state.ts'
 import { recordedTranscript } from './recorded-transcript.ts'
@@ -51,7 +53,7 @@ export class ReplayScreen {
     this.#host = new ScreenHost(terminal, {
       keys: (keys) => this.#handleKeys(keys),
       frame: (size) => this.#frameOf(size),
-      hungUp: () => this.leave(129),
+      hungUp: () => this.leave(SIGNAL_EXIT_CODES.SIGHUP),
       failed: options.failed,
       now: options.now,
     })
@@ -72,7 +74,7 @@ export class ReplayScreen {
 
   /** A single ctrl-c quits, because a replay has no state to lose. */
   interrupt(): void {
-    this.leave(130)
+    this.leave(SIGNAL_EXIT_CODES.SIGINT)
   }
 
   leave(code: number): void {
@@ -168,7 +170,7 @@ export class ReplayScreen {
     }, FRAME_INTERVAL_MS)
   }
 
-  #frameOf(size: TerminalSize): ScreenFrame {
+  #frameOf(size: Area): ScreenFrame {
     this.#options.recording.seek(this.#state.cursorNs)
     this.#scheduleTick()
     return replayFrame(this.#model(), size, this.#options.style)

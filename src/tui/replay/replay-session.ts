@@ -1,7 +1,8 @@
 /** Runs the replay viewer on a real terminal, handles signals, and restores the terminal on every exit path. */
+
 import type { ReadStream, WriteStream } from 'node:tty'
-import { installTerminalExitHandlers } from '../session/interactive-session.ts'
 import type { TerminalTheme } from '../style/theme.ts'
+import { installTerminalExitHandlers } from '../terminal/exit-handlers.ts'
 import { TtyTerminal } from '../terminal/terminal.ts'
 import { views } from '../views/registry.ts'
 import type { Recording } from './recording.ts'

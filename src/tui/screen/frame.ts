@@ -2,12 +2,14 @@
 
 import { networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
+import { plural } from '../../util/plural.ts'
 import { hintRow, keysRow, promptRow } from '../panes/prompt-rows.ts'
 import { bannerLines, ghostText, nextTourStep, tipText } from '../prompt/suggestions.ts'
 import type { TourProgress } from '../prompt/tour-tracker.ts'
 import type { CursorPosition } from '../render/frame-sink.ts'
 import type { Style } from '../style/styled-text.ts'
-import { type TranscriptItem, transcriptRows } from '../transcript/transcript-rows.ts'
+import type { TranscriptItem } from '../transcript/transcript-items.ts'
+import { transcriptRows } from '../transcript/transcript-rows.ts'
 import { type ScreenLayout, screenLayout } from './layout.ts'
 import type { ScreenProps } from './Screen.tsx'
 import { type ScreenState, viewState } from './screen-state.ts'
@@ -64,7 +66,7 @@ const ALL_ROWS = 1_000_000
 function currentTip({ scene, state, done, guide }: ScreenModel, hidden: number, { ascii }: Style): string {
   const { filter } = viewState(state)
   if (filter !== '' && state.focus !== 'filter') return `only what has: ${filter} · / changes it, Esc there shows everything`
-  if (hidden > 0 && state.view === '1') return `${ascii ? '^' : '↑'} ${hidden} more row${hidden === 1 ? '' : 's'} above: PgUp`
+  if (hidden > 0 && state.view === '1') return `${ascii ? '^' : '↑'} ${plural(hidden, 'more row')} above: PgUp`
   if (guide === null) return tipText(scene, done)
   if (state.view === '1' || state.view !== guide.view) return ''
   return `the lesson shows view ${state.view}${guide.takesDigits === true ? '' : '; 1 shows the servers'}`

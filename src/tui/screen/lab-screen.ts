@@ -6,6 +6,7 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
 import { DOUBLE_INTERRUPT_MS } from '../prompt/input-line.ts'
 import { type EditorEffect, takeEffects } from '../prompt/line-editor.ts'
 import { MAX_PENDING, PendingCommands } from '../prompt/pending-commands.ts'
@@ -15,9 +16,10 @@ import { ScreenHost } from '../render/screen-host.ts'
 import { newSessionCounts, type SessionCounts } from '../session/exit-summary.ts'
 import type { LabPort } from '../session/lab-port.ts'
 import type { Key } from '../terminal/key-parser.ts'
-import type { Terminal, TerminalSize } from '../terminal/terminal.ts'
+import type { Terminal } from '../terminal/terminal.ts'
+import type { TranscriptItem } from '../transcript/transcript-items.ts'
 import { TranscriptLog } from '../transcript/transcript-log.ts'
-import { anchoredScrollOffset, type TranscriptItem } from '../transcript/transcript-rows.ts'
+import { anchoredScrollOffset } from '../transcript/transcript-rows.ts'
 import { buildFrame, promptSuggestion, type ScreenFrame, type ScreenModel, scrollRangeOf } from './frame.ts'
 import {
   commitHotkey,
@@ -30,7 +32,7 @@ import {
   viewState,
   withTranscriptScroll,
 } from './screen-state.ts'
-import type { LabScreenOptions } from './types.ts'
+import type { Area, LabScreenOptions } from './types.ts'
 
 /** Time allowed for the lab to stop its nodes. The lab's watchdog kills any that remain. */
 const CLOSE_TIMEOUT_MS = 5000
@@ -76,7 +78,7 @@ export class LabScreen {
     this.#host = new ScreenHost(terminal, {
       keys: (keys) => this.#handleKeys(keys),
       frame: (size) => this.#frameOf(size),
-      hungUp: () => this.leave(129),
+      hungUp: () => this.leave(SIGNAL_EXIT_CODES.SIGHUP),
       failed: options.failed,
       now: options.now,
     })
@@ -123,7 +125,7 @@ export class LabScreen {
   interrupt(cleared = false): void {
     const now = this.#options.now()
     if (now < this.#quitArmedUntilMs) {
-      this.leave(130)
+      this.leave(SIGNAL_EXIT_CODES.SIGINT)
       return
     }
     this.#quitArmedUntilMs = now + DOUBLE_INTERRUPT_MS
@@ -321,7 +323,7 @@ export class LabScreen {
     this.#guideView = view
   }
 
-  #frameOf(size: TerminalSize): ScreenFrame {
+  #frameOf(size: Area): ScreenFrame {
     const nowMs = this.#options.now()
     this.#transcript.reportSuppressed(nowMs)
     this.#keepScrollPosition(nowMs)

@@ -2,7 +2,16 @@
  * Single-letter hotkeys for the selected node. Each submits an ordinary command, which teaches the language. Heuristics detect a user who
  * is typing a whole command instead.
  */
-import type { KeyContext } from './screen-state.ts'
+import type { NodeScene, Scene } from '../../events/scene/scene.ts'
+import type { Completer } from '../prompt/line-editor.ts'
+
+export interface HotkeyContext {
+  readonly complete: Completer
+  readonly nodes: readonly Pick<NodeScene, 'id' | 'state' | 'weight'>[]
+  readonly bent: Scene['bent']
+  /** Monotonic milliseconds. Absent in a replay. */
+  readonly nowMs?: number
+}
 
 /** A letter that was just pressed, and may be a hotkey or the start of a command. */
 export interface PendingHotkey {
@@ -16,7 +25,7 @@ export interface PendingHotkey {
 /** Two keys within this interval come from a paste or a program, not from two deliberate presses. */
 const PASTE_INTERVAL_MS = 40
 
-export function isCommandPrefix(text: string, { complete }: Pick<KeyContext, 'complete'>): boolean {
+export function isCommandPrefix(text: string, { complete }: HotkeyContext): boolean {
   const [word = ''] = text.split(' ')
   return word !== '' && complete(word, word.length).candidates.length > 0
 }
@@ -25,7 +34,7 @@ export function isCommandPrefix(text: string, { complete }: Pick<KeyContext, 'co
 const UNDONE_BY: Readonly<Record<string, string>> = { k: 'r', r: 'k', s: 's', p: 'ph', h: 'p' }
 
 /** Whether `text` after the letter shows that the user is typing a command. */
-export function continuesAsCommand(hotkey: PendingHotkey, text: string, context: KeyContext): boolean {
+export function continuesAsCommand(hotkey: PendingHotkey, text: string, context: HotkeyContext): boolean {
   const isFast = (context.nowMs ?? 0) - hotkey.atMs < PASTE_INTERVAL_MS
   return isFast || isCommandPrefix(`${hotkey.char}${text}`, context) || isMistyped(hotkey, text)
 }
@@ -35,7 +44,7 @@ function isMistyped({ char, command }: PendingHotkey, text: string): boolean {
   return command !== null && /^[a-z]$/.test(text) && !`i${UNDONE_BY[char] ?? ''}`.includes(text)
 }
 
-export function hotkeyCommand(node: string | null, char: string, { nodes, bent }: Pick<KeyContext, 'nodes' | 'bent'>): string | null {
+export function hotkeyCommand(node: string | null, char: string, { nodes, bent }: HotkeyContext): string | null {
   if (node === null) return null
   const isPaused = nodes.find(({ id }) => id === node)?.state === 'asleep'
   switch (char) {
@@ -57,7 +66,7 @@ export function hotkeyCommand(node: string | null, char: string, { nodes, bent }
 /**
  * Whether the node is cut off from all others in both directions. One blocked link is not enough: every peer of an isolated node has one.
  */
-function isIsolated(node: string, nodes: KeyContext['nodes'], bent: KeyContext['bent']): boolean {
+function isIsolated(node: string, nodes: HotkeyContext['nodes'], bent: HotkeyContext['bent']): boolean {
   const cut = new Set(bent.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))
   const others = nodes.filter(({ id }) => id !== node)
   return others.length > 0 && others.every(({ id }) => cut.has(`${node}>${id}`) && cut.has(`${id}>${node}`))

@@ -3,12 +3,11 @@
  * returned as editor effects.
  */
 
-import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-line.ts'
-import { type Completer, type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
+import { type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
 import type { Tone } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
-import { continuesAsCommand, hotkeyCommand, isCommandPrefix, type PendingHotkey } from './node-hotkeys.ts'
+import { continuesAsCommand, type HotkeyContext, hotkeyCommand, isCommandPrefix, type PendingHotkey } from './node-hotkeys.ts'
 import type { ViewState } from './types.ts'
 
 /** The part of the screen that receives keys. */
@@ -36,18 +35,13 @@ export interface ScreenState {
 }
 
 /** The read-only context that key handling needs. */
-export interface KeyContext {
-  readonly complete: Completer
+export interface KeyContext extends HotkeyContext {
   /** Returns the syntax error in the line's completed words, or null. Absent in a replay. */
   wrongSoFar?(line: string, cursor: number): string | null
-  readonly nodes: readonly Pick<NodeScene, 'id' | 'state' | 'weight'>[]
-  readonly bent: Scene['bent']
   /** Digits of all views, including the lab view. */
   readonly digits: readonly string[]
   /** The suggestion shown as dim text after the input. */
   readonly ghost: string | null
-  /** Monotonic milliseconds. Absent in a replay. */
-  readonly nowMs?: number
   /** Number of rows that PgUp and PgDn scroll. */
   readonly page: number
   /** Returns the end at which the current view is anchored, and how far it can scroll from there. */

@@ -8,6 +8,8 @@ import type { InvariantRow } from '../../protocol/display-types.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
+import { formatMinutes } from '../draw/time-format.ts'
+import { leaderAndTerm } from '../panes/scene-text.ts'
 import type { LabPort, LabSetup } from './lab-port.ts'
 
 /** Command and fault counts of a session. `refused` includes lines that did not parse. */
@@ -119,7 +121,7 @@ function uncheckedVerdict(invariants: readonly InvariantRow[], { ok }: SessionCo
 
 function leaderOrFacts({ facts, leader, term, led }: Scene): readonly string[] {
   if (facts !== null) return facts.map(({ name, value }) => `${name} ${value}`)
-  return [leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`, ...(term === null ? [] : [`${led.term} ${term}`])]
+  return leaderAndTerm({ leader, term, led })
 }
 
 /** The command line that opens the same lab again, including its seed. */
@@ -131,9 +133,4 @@ function rerunLine({ mode, nodes, seed, settings }: LabSetup): string {
   ])
   for (const { name, value } of settings) flags.set(name, value)
   return ['splitbrain', ...[...flags].map(([name, value]) => `--${name} ${value}`)].join(' ')
-}
-
-function formatMinutes(ms: number): string {
-  const seconds = Math.round(ms / 1000)
-  return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
 }

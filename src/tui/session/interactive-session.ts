@@ -12,6 +12,7 @@ import { LabScreen } from '../screen/lab-screen.ts'
 import { LiveSceneSource } from '../screen/live-scene-source.ts'
 import type { Guide } from '../screen/types.ts'
 import { TerminalTheme } from '../style/theme.ts'
+import { installTerminalExitHandlers } from '../terminal/exit-handlers.ts'
 import { TtyTerminal } from '../terminal/terminal.ts'
 import { views } from '../views/registry.ts'
 import { exitSummaryOf } from './exit-summary.ts'
@@ -35,9 +36,6 @@ export interface InteractiveSessionEnd {
   /** The lesson to play next, if the user left with `play`. */
   readonly lesson: string | null
 }
-
-/** Shell convention: 128 plus the signal number. */
-const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGTERM: 143 } as const
 
 /** Paints the screen first and then opens the lab. Resolves, with the lab closed, when the user quits or the lab fails to open. */
 export async function runInteractiveSession(
@@ -95,30 +93,4 @@ export async function runInteractiveSession(
 /** Yields to the timer that paints the first frame, because opening the lab blocks this thread for a while. */
 function afterFirstPaint(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, 1))
-}
-
-/** The operations that signal handlers invoke on a screen. */
-export interface Interruptible {
-  interrupt(): void
-  resume(): void
-  leave(code: number): void
-}
-
-/** Handles signals, exit and uncaught errors, so that the shell is never left in raw mode. Returns a function that removes the handlers. */
-export function installTerminalExitHandlers(
-  screen: Interruptible,
-  terminal: Pick<TtyTerminal, 'stop'>,
-  fail: (error: unknown) => void,
-): () => void {
-  const interrupt = (): void => screen.interrupt()
-  const resume = (): void => screen.resume()
-  const stop = (): void => terminal.stop()
-  const leave = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => ({ signal, listener: (): void => screen.leave(code) }))
-  process.on('SIGINT', interrupt).on('SIGCONT', resume).on('exit', stop).on('uncaughtException', fail).on('unhandledRejection', fail)
-  for (const { signal, listener } of leave) process.on(signal, listener)
-  return () => {
-    process.off('SIGINT', interrupt).off('SIGCONT', resume).off('exit', stop)
-    process.off('uncaughtException', fail).off('unhandledRejection', fail)
-    for (const { signal, listener } of leave) process.off(signal, listener)
-  }
 }

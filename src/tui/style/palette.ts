@@ -2,7 +2,13 @@
  * SGR codes of each tone for dark and light backgrounds. The colours come from the fixed part of the 256-colour palette, and have a
  * contrast of at least 4.5:1 (WCAG 2), so that they stay legible on a projector.
  */
-import type { Tone } from './styled-text.ts'
+
+/** Hues only distinguish things such as terms and nodes, and imply neither good nor bad. */
+type Hue = `hue${0 | 1 | 2 | 3 | 4 | 5}`
+type Severity = 'good' | 'warn' | 'bad'
+
+/** A semantic text style. A badge uses its tone's colour as the background. */
+export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | 'reverse' | Severity | Hue | `${Severity | Hue}-badge`
 
 /** `sixteen` is for 16-colour terminals, which define the actual colours themselves. */
 export type PaletteName = 'dark' | 'light' | 'sixteen'

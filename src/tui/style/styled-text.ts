@@ -1,33 +1,8 @@
 /** Styled text as rows of spans, so that truncating a row never cuts an escape sequence. */
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
-import { type PaletteName, palettes } from './palette.ts'
+import { type PaletteName, palettes, type Tone } from './palette.ts'
 
-/** A semantic text style. `hue0` to `hue5` only distinguish things such as terms and nodes, and imply neither good nor bad. */
-export type Tone =
-  | 'plain'
-  | 'dim'
-  | 'bold'
-  | 'good'
-  | 'warn'
-  | 'bad'
-  | 'accent'
-  | 'reverse'
-  /** Badges use the tone's colour as the background. */
-  | 'good-badge'
-  | 'warn-badge'
-  | 'bad-badge'
-  | 'hue0'
-  | 'hue1'
-  | 'hue2'
-  | 'hue3'
-  | 'hue4'
-  | 'hue5'
-  | 'hue0-badge'
-  | 'hue1-badge'
-  | 'hue2-badge'
-  | 'hue3-badge'
-  | 'hue4-badge'
-  | 'hue5-badge'
+export type { Tone }
 
 export interface Span {
   readonly text: string

@@ -2,14 +2,11 @@
  * The terminal interface and its TTY implementation. Every `start` needs a `stop`, or raw mode and the alternate screen outlive the
  * process.
  */
+
 import type { ReadStream, WriteStream } from 'node:tty'
+import type { Area } from '../screen/types.ts'
 import type { TerminalTheme } from '../style/theme.ts'
 import { BackgroundQuery, type PendingReply } from './background-query.ts'
-
-export interface TerminalSize {
-  readonly columns: number
-  readonly rows: number
-}
 
 export interface TerminalHandlers {
   input(bytes: Uint8Array): void
@@ -19,7 +16,7 @@ export interface TerminalHandlers {
 }
 
 export interface Terminal {
-  readonly size: TerminalSize
+  readonly size: Area
   /** Whether all earlier output has been flushed, which takes a while on a slow connection. */
   readonly ready: boolean
   write(text: string): void
@@ -57,7 +54,7 @@ export class TtyTerminal implements Terminal {
   }
 
   /** Falls back to 80 × 24 if the terminal reports a size of 0. */
-  get size(): TerminalSize {
+  get size(): Area {
     return { columns: this.#output.columns || 80, rows: this.#output.rows || 24 }
   }
 

@@ -1,7 +1,8 @@
 /** Merges identical events from several nodes into one transcript line, e.g. when every peer reports the same node as down. */
+
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { compareIds } from '../../protocol/endpoint-ids.ts'
-import type { EventItem, TranscriptItem } from './transcript-rows.ts'
+import type { EventItem, TranscriptItem } from './transcript-items.ts'
 
 /** Events merge into a line up to this long after its first event. */
 const MERGE_WINDOW_NS = 3e9

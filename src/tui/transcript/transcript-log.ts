@@ -9,7 +9,7 @@ import { isCommandEcho } from './answer-text.ts'
 import { declaredDurationMs } from './command-duration.ts'
 import { mergeEvent } from './event-merging.ts'
 import { EventRateLimiter } from './event-rate-limiter.ts'
-import type { CommandItem, TranscriptItem } from './transcript-rows.ts'
+import type { CommandItem, TranscriptItem } from './transcript-items.ts'
 
 /** Older items are dropped; `events.jsonl` keeps everything. */
 export const MAX_TRANSCRIPT_ITEMS = 2000

@@ -13,33 +13,12 @@ import { parseRowFilter } from '../views/row-filter.ts'
 import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from './answer-rows.ts'
 import { answerText } from './answer-text.ts'
 import { mergedEventText } from './event-merging.ts'
+import type { CommandItem, EventItem, TranscriptItem } from './transcript-items.ts'
 
 /** Maximum rows per item; the rest are only counted. */
 const MAX_ITEM_ROWS = 400
 const BAR_CELLS = 20
 const MIN_BAR_CELLS = 4
-
-export interface CommandItem {
-  readonly type: 'command'
-  readonly line: string
-  readonly sinceMs: number
-  /** Set once the command is running, if its duration is known in advance. */
-  readonly run?: { readonly fromMs: number; readonly lengthMs: number }
-  readonly outcome: CommandOutcome | null
-}
-
-export interface EventItem {
-  readonly type: 'event'
-  readonly event: LabEvent
-  /** Other nodes that reported the same event, in order of arrival. */
-  readonly others: readonly string[]
-}
-
-export type TranscriptItem =
-  | CommandItem
-  | EventItem
-  /** `command` is a shell command to copy, shown after the text. */
-  | { readonly type: 'note'; readonly text: string; readonly command?: string }
 
 export interface TranscriptView {
   /** Scroll offset, in rows from the end. */

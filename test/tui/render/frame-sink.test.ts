@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest'
 import { FrameSink, PAINT_MS } from '../../../src/tui/render/frame-sink.ts'
-import type { TerminalSize } from '../../../src/tui/terminal/terminal.ts'
+import type { Area } from '../../../src/tui/screen/types.ts'
 import { Cells } from '../emulated-terminal.ts'
 
-function start(size: TerminalSize = { columns: 10, rows: 4 }) {
+function start(size: Area = { columns: 10, rows: 4 }) {
   const cells = new Cells(size)
   const port = {
     size,

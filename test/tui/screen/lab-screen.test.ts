@@ -1,19 +1,19 @@
 /** The screen with a lab that answers what the test tells it to, on a terminal of cells. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
 import { LessonLab } from '../../../src/tui/lesson/lesson-lab.ts'
 import { LabScreen } from '../../../src/tui/screen/lab-screen.ts'
 import { LiveSceneSource } from '../../../src/tui/screen/live-scene-source.ts'
-import type { Guide } from '../../../src/tui/screen/types.ts'
+import type { Area, Guide } from '../../../src/tui/screen/types.ts'
 import { OpeningLab } from '../../../src/tui/session/opening-lab.ts'
-import type { TerminalSize } from '../../../src/tui/terminal/terminal.ts'
 import { views } from '../../../src/tui/views/registry.ts'
 import { ScreenTerminal } from '../emulated-terminal.ts'
 import { FakeLab, healthyScene, ok } from '../fake-lab.ts'
 
 const open: LabScreen[] = []
 
-function start(size: TerminalSize = { columns: 100, rows: 26 }, guide: Guide | null = null, lab = new FakeLab()) {
+function start(size: Area = { columns: 100, rows: 26 }, guide: Guide | null = null, lab = new FakeLab()) {
   const terminal = new ScreenTerminal(size)
   const remembered: string[] = []
   const failed: unknown[] = []

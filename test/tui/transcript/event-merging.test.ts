@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { LabEvent } from '../../../src/lab/answer-types.ts'
 import { mergedEventText, mergeEvent } from '../../../src/tui/transcript/event-merging.ts'
-import type { EventItem, TranscriptItem } from '../../../src/tui/transcript/transcript-rows.ts'
+import type { EventItem, TranscriptItem } from '../../../src/tui/transcript/transcript-items.ts'
 
 const says = (node: string, words: string, seconds = 1): LabEvent => ({ time: seconds * 1e9, type: 'node', node, text: `${node} ${words}` })
 const item = (event: LabEvent): EventItem => ({ type: 'event', event, others: [] })

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/lab/usage-error.ts'
 import { rowWidth, type StyledRow } from '../../../src/tui/style/styled-text.ts'
+import type { TranscriptItem } from '../../../src/tui/transcript/transcript-items.ts'
 import { MAX_TRANSCRIPT_ITEMS, TranscriptLog } from '../../../src/tui/transcript/transcript-log.ts'
-import { anchoredScrollOffset, type TranscriptItem, transcriptRows } from '../../../src/tui/transcript/transcript-rows.ts'
+import { anchoredScrollOffset, transcriptRows } from '../../../src/tui/transcript/transcript-rows.ts'
 import { BadLine, ok } from '../fake-lab.ts'
 import { slowdown } from '../scaling-ratio.ts'
 

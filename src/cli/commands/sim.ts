@@ -1,0 +1,23 @@
+/** The command `splitbrain sim`: checks that its flags fit together, and runs the simulator. */
+import type { Command } from 'commander'
+import type { SimReport } from '../../sim/cli/json-report.ts'
+import { type CliContext, printLine, requireModule, untilInterrupt } from '../context.ts'
+import { MUTANT_SEEDS, type SimFlags } from '../flags/sim-flags.ts'
+import { checkWritable, writeOutput } from '../output/output-files.ts'
+
+export async function simCommand(context: CliContext, sim: Command): Promise<number> {
+  const { mode, bug, jobs, transcript, ...flags } = sim.opts<SimFlags>()
+  const print = (text: string): void => printLine(context.stdout, text)
+  if (transcript !== undefined) return requireModule(context, 'playTranscript')(transcript, print)
+  const seeds = flags.seeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
+  const { trace = false, minimise = false, mutants = false, coverage = false } = flags
+  if (flags.json !== undefined && (trace || minimise || mutants)) sim.error('error: --json tells of a range of seeds, and of nothing else')
+  if (coverage && (trace || minimise || mutants))
+    sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --mutants')
+  const slice = flags.shard === undefined ? {} : { shard: flags.shard }
+  const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, coverage, ...slice }
+  const { json } = flags
+  if (json !== undefined) checkWritable([json])
+  const writeJson = json === undefined ? undefined : (report: SimReport) => writeOutput(json, `${JSON.stringify(report, null, 2)}\n`)
+  return untilInterrupt(context, () => requireModule(context, 'simulate')(request, print, writeJson))
+}

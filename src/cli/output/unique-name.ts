@@ -1,0 +1,10 @@
+import { parse } from 'node:path'
+
+/** Returns `page.html`, or else the first of `page-2.html`, `page-3.html`, … that is not taken. */
+export function uniqueFileName(page: string, taken: ReadonlySet<string>): string {
+  const { name, ext } = parse(page)
+  for (let count = 1; ; count++) {
+    const free = `${name}${count === 1 ? '' : `-${count}`}${ext}`
+    if (!taken.has(free)) return free
+  }
+}

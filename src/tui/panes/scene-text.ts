@@ -1,0 +1,13 @@
+/** Text about a scene that the lab's screen and the dashboard share. */
+import type { NodeScene, Scene } from '../../events/scene/scene.ts'
+import { printable } from '../../util/text-width.ts'
+
+/** The node's disk fault and clock skew; empty if it has neither. */
+export function localFaultText({ disk, clock }: Pick<NodeScene, 'disk' | 'clock'>): string {
+  return [...(disk === null ? [] : [`disk ${disk}`]), ...(clock === null ? [] : [`clock ${clock}`])].map(printable).join(', ')
+}
+
+/** Returns `leader n2` or `no leader`, and `term 3` if there is one, in the mode's own words. */
+export function leaderAndTerm({ leader, term, led }: Pick<Scene, 'leader' | 'term' | 'led'>): readonly string[] {
+  return [leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`, ...(term === null ? [] : [`${led.term} ${term}`])]
+}
