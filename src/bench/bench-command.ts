@@ -45,7 +45,7 @@ const formatRatio = (ratio: number): string => ratio.toFixed(2)
 
 /** Runs the named benchmarks, or all if none is named, and returns the exit code. Rejects with UsageError for an unknown name. */
 export async function runBench(names: readonly string[], print: Print): Promise<number> {
-  const unknown = names.find((name) => !(name in BENCHES))
+  const unknown = names.find((name) => !Object.hasOwn(BENCHES, name))
   if (unknown !== undefined) {
     throw new UsageError(`there is no bench ${unknown}; there are ${Object.keys(BENCHES).join(', ')}`)
   }

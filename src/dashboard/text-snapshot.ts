@@ -21,8 +21,10 @@ export interface TextSnapshotOptions {
 const COLUMNS = 110
 const LINES = { messages: 12, log: 20, nodes: 130 } as const
 const SECONDS = 10
+/** A lab sends a snapshot right after its hello, so one that stays silent this long is stopped. */
+const SNAPSHOT_TIMEOUT_MS = 5_000
 
-/** Returns the text, or the reason why no lab was found. */
+/** Returns the text, or the reason why there is none. With `wait`, it waits until some lab has sent a snapshot. */
 export async function snapshotText({
   folder,
   target,
@@ -34,17 +36,21 @@ export async function snapshotText({
     resolveFirst = resolve
   })
   const changed = (view: WatcherView): void => {
-    if (view.snapshot !== null) resolveFirst(view)
+    if (view.snapshot !== null || (!wait && view.phase === 'waiting')) resolveFirst(view)
   }
   const watcher = new LabWatcher({ folder, target, now: () => performance.now(), changed })
   const missing = await watcher.connect()
   if (missing !== null && !wait) return { missing }
   if (missing !== null) watcher.pollUntilConnected(missing)
-  const { hello, snapshot } = await first
+  const timer = wait ? undefined : setTimeout(() => resolveFirst(watcher.view), SNAPSHOT_TIMEOUT_MS)
+  const { hello, snapshot, phase } = await first
+  clearTimeout(timer)
   watcher.close()
+  if (snapshot === null)
+    return { missing: phase === 'waiting' ? 'the lab ended before it sent a picture' : 'the lab sends no picture; is it stopped?' }
   const view = { hello, note: null, silentSeconds: 0, paused: false }
-  const picture = snapshot?.picture ?? null
-  const rows = [...titleRows({ ...view, picture }, COLUMNS, style), ...(picture === null ? [] : bodyRows(picture, style))]
+  const picture = snapshot.picture
+  const rows = [...titleRows({ ...view, picture }, COLUMNS, style), ...bodyRows(picture, style)]
   return {
     text: rows.map((row) => renderRow(row, style).trimEnd()).join('\n'),
   }

@@ -1,4 +1,5 @@
 /** Which lab a dashboard stays with, against labs' real sockets. */
+
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -7,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { attachToLab } from '../../src/dashboard/connection/lab-connection.ts'
 import { type LabTarget, parseLabTarget } from '../../src/dashboard/connection/lab-discovery.ts'
 import { LabWatcher } from '../../src/dashboard/connection/lab-watcher.ts'
+import { snapshotText } from '../../src/dashboard/text-snapshot.ts'
 import { AttachServer } from '../../src/lab/attach/attach-server.ts'
 import { LineSplitter } from '../../src/util/io/line-splitter.ts'
 import { scene } from './scene-fixtures.ts'
@@ -181,5 +183,19 @@ describe('lines', () => {
         lines.push(...Array.from(splitter.feed(text.slice(at, at + size)), (line) => line.text))
       expect(lines).toEqual(['one', 'two', '', 'three'])
     }
+  })
+})
+
+describe('a text snapshot of a lab that sends only its hello', () => {
+  const take = () => snapshotText({ folder, target: { kind: 'newest' }, wait: false, style: { colour: false, ascii: true } })
+
+  it('gives up when the lab ends', async () => {
+    await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.end(hello({})))
+    expect(await take()).toEqual({ missing: 'the lab ended before it sent a picture' })
+  })
+
+  it('gives up when the lab stays silent', async () => {
+    await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.write(hello({})))
+    expect(await take()).toEqual({ missing: 'the lab sends no picture; is it stopped?' })
   })
 })

@@ -1,6 +1,6 @@
 /** Rewrites result paths relative to the repository root, which CI systems need in order to link a failure to its line. */
 import { realpathSync } from 'node:fs'
-import { isAbsolute, relative, resolve } from 'node:path'
+import { isAbsolute, relative, resolve, sep } from 'node:path'
 import type { RunResult } from '../result.ts'
 
 export function repositoryRoot({ GITHUB_WORKSPACE, CI_PROJECT_DIR }: Readonly<Record<string, string | undefined>>): string | null {
@@ -15,7 +15,7 @@ export function withRepositoryPaths(run: RunResult, root: string | null, cwd = p
     if (file === '-') return file
     const path = resolve(cwd, file)
     const inside = relative(from, realPathOrSelf(path))
-    return inside.startsWith('..') || isAbsolute(inside) ? path : inside
+    return inside.split(sep)[0] === '..' || isAbsolute(inside) ? path : inside
   }
   return {
     ...run,

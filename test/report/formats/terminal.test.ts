@@ -216,6 +216,8 @@ describe('GitHub', () => {
     expect(at('raft.md', '/home/runner/work/course/labs')).toBe('::error file=labs/raft.md,line=22,')
     expect(at('/home/runner/work/course/labs/raft.md', '/home/runner/work/course/tools')).toBe('::error file=labs/raft.md,line=22,')
     expect(at('/usr/lib/node_modules/splitbrain/labs/smoke.md', '/home/runner/work/course')).toBe('::error ')
+    expect(at('..x/raft.md', '/home/runner/work/course')).toBe('::error file=..x/raft.md,line=22,')
+    expect(at('../raft.md', '/home/runner/work/course')).toBe('::error ')
     expect(at('-', '/home/runner/work/course')).toBe('::error ')
     expect(withRepositoryPaths(run(bad), null)).toEqual(run(bad))
   })

@@ -8,9 +8,9 @@ import { type ChartRow, renderLaneChart } from '../charts/lane-chart.ts'
 import { formatNsDuration, formatRunTime, ordinalTimeAxis, type TimeAxis } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, slug, truncateText } from '../html.ts'
 
-/** Returns `A`, `B`, …, `Z`, then `A1`, `B1` and so on. */
+/** Returns `A`, `B`, …, `Z`, then `AA`, `AB` and so on. It has no digits, because the operation's number follows it. */
 function letterOf(index: number): string {
-  return String.fromCharCode(65 + (index % 26)) + (index < 26 ? '' : String(Math.floor(index / 26)))
+  return (index < 26 ? '' : letterOf(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + (index % 26))
 }
 
 /** Labels every witness operation. An operation that is part of two violations keeps its first label. */
