@@ -1,5 +1,7 @@
 /** The package's entry point: exposes the lab to TypeScript tests. */
+
 import type * as Api from './api-types.ts'
+import { bundledCourse } from './course/bundled-course.ts'
 import type { Lab } from './lab/lab.ts'
 import { quote, quoteIfNeeded } from './lab/language/parser/tokenizer.ts'
 import { openLabFor } from './lab/open-lab.ts'
@@ -24,7 +26,7 @@ export class LabFailure extends Error implements Api.LabFailure {
 }
 
 export const openLab: typeof Api.openLab = async (options = {}) => {
-  const lab = await openLabFor(options)
+  const lab = await openLabFor({ ...options, course: bundledCourse })
   await lab.ready()
   return {
     folder: lab.folder,

@@ -1,9 +1,14 @@
 /** Implements `CliModules` with dynamic imports. Each import path is a literal, so that the bundler puts it in a chunk of its own. */
 
+import type { Course } from '../lab/lab-services.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import type { CliModules } from './module-interfaces.ts'
 import { unknownWordMessage } from './spelling-suggestions.ts'
+
+async function loadCourse(): Promise<Course> {
+  return (await import('../course/bundled-course.ts')).bundledCourse
+}
 
 export const lazyModules: Partial<CliModules> = {
   modes: async () => [...(await import('../modes/registry.ts')).modes.values()],
@@ -12,6 +17,7 @@ export const lazyModules: Partial<CliModules> = {
     return openLabFor({
       mode,
       settings,
+      course: await loadCourse(),
       ...(baseDir === undefined ? {} : { baseDir }),
       ...(resume === undefined ? {} : { resume }),
       ...(nodes === null ? {} : { nodes }),
@@ -22,7 +28,8 @@ export const lazyModules: Partial<CliModules> = {
     const { mode, members } = await (await import('../lab/resume/recorded-run.ts')).loadRecordedRun(baseDir, run)
     return { mode, servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds) }
   },
-  runLabs: async (request, report, signal) => (await import('../lab/suites/run-labs.ts')).runLabs(request, report, signal),
+  runLabs: async (request, report, signal) =>
+    (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse() }, report, signal),
   listLabs: async (request) => {
     const { readLabs } = await import('../lab/suites/lab-loader.ts')
     return readLabs(request).map(({ file, lab }) => ({

@@ -5,7 +5,8 @@
 
 import type { Readable } from 'node:stream'
 import type { Verdict } from '../checkers/checker.ts'
-import type { MarkRequest, MarkResult, StudentMarked } from '../course/marking/mark-labs.ts'
+import type { MarkResult } from '../course/marking/mark-labs.ts'
+import type { MarkRequest, StudentMarked } from '../course/marking/mark-request.ts'
 import type { ModeSyntax } from '../lab/language/language-context.ts'
 import type { RunLabsRequest } from '../lab/suites/run-labs.ts'
 import type { SuitePage } from '../report/page/index-page.ts'

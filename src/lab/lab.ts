@@ -6,7 +6,6 @@
 import { performance } from 'node:perf_hooks'
 import type { Verdict } from '../checkers/checker.ts'
 import { checkers } from '../checkers/registry.ts'
-import { lessonNames } from '../course/lessons/catalogue.ts'
 import { emptyScene, type Scene } from '../events/scene/scene.ts'
 import { modes } from '../modes/registry.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
@@ -25,6 +24,8 @@ import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './expect/checks/verdict-coverage.ts'
 import { newestKeys } from './expect/history-queries.ts'
+import type { LabPort } from './lab-port.ts'
+import type { LabServices } from './lab-services.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
 import { innermostCommand, mayStillHappenSuffix, typedNameOf } from './language/command-classification.ts'
 import type { SessionToSave as SavedSession } from './language/lab-file/session-export.ts'
@@ -54,7 +55,9 @@ export interface ExecuteOptions {
   readonly commandId?: number
 }
 
-export class Lab {
+export class Lab implements LabPort {
+  /** Those of the first run, which also apply after a `reset`. */
+  readonly services: LabServices
   readonly session: Session
   readonly always: AlwaysMonitor
   /** Run folders of the most recent clusters that `reset` replaced, newest last. */
@@ -84,6 +87,7 @@ export class Lab {
 
   private constructor(run: Run) {
     this.#run = run
+    this.services = run.options.services ?? {}
     this.session = new Session(run.options.patience)
     this.always = new AlwaysMonitor(() => this.#scope(this.#stopping.signal, 'lab'))
     this.#subscribeTo(run)
@@ -124,6 +128,7 @@ export class Lab {
       nodes: this.#run.cluster.ids,
       variables: [...this.session.variables.keys()],
       checkers: [...checkers.values()],
+      courseTerms: this.services.course?.terms ?? [],
     }
   }
 
@@ -238,7 +243,7 @@ export class Lab {
       clients: this.#run.clientIds,
       variables: [...this.session.variables.keys()],
       events: this.#run.picture.book.newestNames(),
-      files: /^\s*(play|run)\s/.test(line) ? lessonNames() : [],
+      files: /^\s*(play|run)\s/.test(line) ? (this.services.course?.lessonNames() ?? []) : [],
     })
   }
 

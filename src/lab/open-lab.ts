@@ -5,6 +5,7 @@ import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { findMode, modes } from '../modes/registry.ts'
 import type { Mode } from '../protocol/mode.ts'
 import { Lab } from './lab.ts'
+import type { Course } from './lab-services.ts'
 import type { SettingChange } from './language/command-ast.ts'
 import { nearestWord } from './language/spelling-suggestions.ts'
 import { loadRecordedRun, type RecordedRun } from './resume/recorded-run.ts'
@@ -29,6 +30,7 @@ export interface LabRequest {
   /** Whether `splitbrain top` may attach. Defaults to true. */
   readonly attach?: boolean
   readonly signal?: StopSignal
+  readonly course?: Course
 }
 
 /** Rejects with UsageError for unknown or invalid settings, and with EnvironmentFailure if the host cannot run the cluster. */
@@ -58,6 +60,8 @@ export function runOptionsOf(request: LabRequest, goesOnFrom?: RecordedRun): Run
     baseDir: request.baseDir ?? process.cwd(),
     patience: request.patience ?? 1,
     attach: request.attach ?? true,
+    // The suite runner is loaded on first use, to keep start-up short.
+    services: { course: request.course, runLabFile: async (...args) => (await import('./suites/run-labs.ts')).runLabFile(...args) },
   }
 }
 

@@ -84,7 +84,14 @@ export class NetworkPlan {
     const { cuts, sides, note } = buildTopology(name, nodes)
     const links = new Set(cuts.flatMap(([a, b]) => [`${a}>${b}`, `${b}>${a}`]))
     const head = name === 'halves' ? 'partition' : `partition ${name}:`
-    this.#partition = { owner: USER, prefix: head, sides: { groups: sides, separator: '|' }, suffix: note, links }
+    this.#partition = {
+      owner: USER,
+      prefix: head,
+      ...(name !== 'halves' && { command: `partition ${name}` }),
+      sides: { groups: sides, separator: '|' },
+      suffix: note,
+      links,
+    }
   }
 
   /** Blocks all links of these endpoints, including those to each other and to later endpoints. Earlier isolations remain. */
@@ -219,10 +226,19 @@ export class NetworkPlan {
 
   /** Formats each active fault as a command of the lab language. */
   describe(): string[] {
+    return this.#list(formatLinkBlock)
+  }
+
+  /** Returns the commands that recreate the active faults. */
+  commands(): string[] {
+    return this.#list((block) => block.command ?? formatLinkBlock(block))
+  }
+
+  #list(format: (block: LinkBlock) => string): string[] {
     const isolatedIds = new Set(this.#isolated.map(({ id }) => id))
     const isolated = isolatedIds.size > 0 ? [`isolate ${[...isolatedIds].join(' ')}`] : []
     const block = [...(this.#partition === null ? [] : [this.#partition]), ...this.#cuts, ...this.#holds]
-    return [...isolated, ...block.map(formatLinkBlock), ...[...this.#impairments.values()].flatMap((impairments) => impairments.describe())]
+    return [...isolated, ...block.map(format), ...[...this.#impairments.values()].flatMap((impairments) => impairments.describe())]
   }
 
   #blockState(from: EndpointId, to: EndpointId): { cut: boolean; hold: boolean } {

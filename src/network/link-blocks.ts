@@ -13,6 +13,8 @@ export interface LinkBlock {
   readonly prefix: string
   readonly sides: FaultSides
   readonly suffix: string
+  /** The command that creates the fault, if it differs from the displayed text. */
+  readonly command?: string
   /** The creator of the fault, so that an owner can heal its own faults only. */
   readonly owner: string
   /** Directed links as `from>to`. */

@@ -1,8 +1,10 @@
 /** A real small lab in a folder of its own, shared by the tests of a file. */
+
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll } from 'vitest'
+import { bundledCourse } from '../../src/course/bundled-course.ts'
 import type { LabEvent } from '../../src/lab/answer-types.ts'
 import type { Lab } from '../../src/lab/lab.ts'
 import { formatAnswer } from '../../src/lab/language/answers/answer-format.ts'
@@ -21,7 +23,14 @@ export function stillOpen(folder: string): string[] {
 /** Three quick nodes unless told otherwise. */
 export function openSmall(request: LabRequest = {}): Promise<Lab> {
   const { settings, ...rest } = request
-  return openLabFor({ nodes: 3, seed: 7, baseDir: freshFolder(), ...rest, settings: { preset: 'fast', ...settings } })
+  return openLabFor({
+    nodes: 3,
+    seed: 7,
+    course: bundledCourse,
+    baseDir: freshFolder(),
+    ...rest,
+    settings: { preset: 'fast', ...settings },
+  })
 }
 
 export interface Shared {

@@ -1,6 +1,6 @@
 /** `splitbrain mark`: marks student submissions against the teacher's answer key. */
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
-import type { MarkRequest, StudentMarked } from '../../course/marking/mark-labs.ts'
+import type { MarkRequest, StudentMarked } from '../../course/marking/mark-request.ts'
 import { formatMarksTable, formatStudentResult } from '../../course/marking/terminal-output.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'

@@ -1,5 +1,7 @@
 /** Loads a lesson, opens its lab, and runs the full-screen session with the lesson panel. */
+
 import { resolve } from 'node:path'
+import { bundledCourse } from '../../course/bundled-course.ts'
 import { lessonList, nextLesson, readLesson } from '../../course/lessons/catalogue.ts'
 import { PACE_MS } from '../../course/lessons/duration-estimates.ts'
 import { chooseRun, createLesson, findHeadingIndex } from '../../course/lessons/lesson.ts'
@@ -29,7 +31,10 @@ export async function playSession(context: CliContext, terminal: RealTerminal, f
   const labRun = chooseRun(source, flags.mode ?? null)
   const lesson = createLesson(source, labRun)
   const until = flags.until === undefined ? null : findHeadingIndex(lesson, flags.until)
-  const run = runOptionsForLab({ source, labRun }, { seed: flags.seed ?? null, patience: flags.patience, ...baseDirOption(flags) })
+  const run = runOptionsForLab(
+    { source, labRun },
+    { seed: flags.seed ?? null, patience: flags.patience, course: bundledCourse, ...baseDirOption(flags) },
+  )
   const saver = createProgressSaver(context, source)
   const player = new LessonPlayer({ source, labRun, run, until, paceMs: PACE_MS, ...saver })
   const open = async (): Promise<LessonLab> => {

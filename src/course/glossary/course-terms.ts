@@ -1,13 +1,5 @@
 /** Glossary of distributed-systems terms that apply in every mode. Each has a definition, an example and a lesson that demonstrates it. */
-import type { GlossaryEntry } from '../../protocol/mode.ts'
-
-export interface CourseTerm extends GlossaryEntry {
-  /** Synonyms. */
-  readonly also?: readonly string[]
-  readonly example: string
-  /** The lesson's name as `play` accepts it, or null if no lesson covers the term. */
-  readonly lesson: string | null
-}
+import { type CourseTerm, findTerm } from '../../lab/language/course-term.ts'
 
 export const COURSE_TERMS: readonly CourseTerm[] = [
   {
@@ -675,20 +667,6 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
 ]
 
-/** Shown instead of a lesson name for a term that has no lesson. */
-export const NO_LESSON = 'no lesson shows it, and Splitbrain does not run it'
-
-/** Ignores case, hyphens and a plural s: `stale reads`, `stale-read` and `Stale read` all match. */
-export function matchesTerm(query: string, word: string): boolean {
-  const normalise = (text: string): string =>
-    text
-      .trim()
-      .toLowerCase()
-      .replaceAll(/[\s-]+/g, '-')
-  // `fs` is not the plural of `f`.
-  return normalise(query) === normalise(word) || (word.length > 1 && normalise(query) === `${normalise(word)}s`)
-}
-
 export function findCourseTerm(query: string): CourseTerm | undefined {
-  return COURSE_TERMS.find(({ word, also = [] }) => [word, ...also].some((name) => matchesTerm(query, name)))
+  return findTerm(COURSE_TERMS, query)
 }

@@ -1,8 +1,9 @@
 /** Produces the output of `learn`: the lessons and the user's progress. */
+import { NO_LESSON } from '../../lab/language/course-term.ts'
+import { allDefinitions } from '../../lab/language/screen-terms.ts'
 import { modes } from '../../modes/registry.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
-import { findCourseTerm, NO_LESSON } from '../glossary/course-terms.ts'
-import { allDefinitions } from '../../lab/language/screen-terms.ts'
+import { findCourseTerm } from '../glossary/course-terms.ts'
 import { type LessonInfo, lessonLines, lessonList, nextLesson, playLine, themesOf, weekOrThemeLines } from './catalogue.ts'
 import { progressFolder, readProgress } from './progress-store.ts'
 

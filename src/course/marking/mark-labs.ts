@@ -1,10 +1,12 @@
 /** The engine behind `splitbrain mark`: runs each student's blocks inside the answer key, several students at a time. */
+
 import { realpathSync } from 'node:fs'
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { combineExitCodes, exit } from '../../report/exit-codes.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { readAnswerKey } from './answer-key.ts'
+import type { MarkRequest, StudentMarked } from './mark-request.ts'
 import type { MarkRow } from './mark-row.ts'
 import { concurrencyLimitsFor } from './runs/concurrency-limits.ts'
 import { RunnerPool } from './runs/runner-pool.ts'
@@ -13,37 +15,6 @@ import { runSubmission } from './runs/single-run.ts'
 import { type MarkedSubmission, SubmissionGroup } from './runs/submission-group.ts'
 import { findSubmissions } from './submissions/file-discovery.ts'
 import { groupIdentical, type ParsedSubmission, parseSubmission } from './submissions/parsed-submission.ts'
-
-export interface MarkRequest {
-  /** Submission files, or folders that contain them. */
-  readonly solutions: readonly string[]
-  readonly key: string
-  /** Whether the first seed is derived from the submission's file name. Otherwise all students get the key's seeds. */
-  readonly seedFromName: boolean
-  /** Number of seeds per submission. By default, only as many as are needed. */
-  readonly seeds?: number
-  /** Number of students marked concurrently, or null to adapt to the host. */
-  readonly jobs: number | null
-  readonly patience: number
-  /** The output file, which must not be one of the inputs. Null for standard output. */
-  readonly csv: string | null
-  /** The `MarkRow.work` hashes of submissions that are already marked and are skipped. */
-  readonly marked?: ReadonlySet<string>
-  /** Mark only this CI slice of the submissions. */
-  readonly shard?: CiSlice
-  /** The parent folder for run folders. Defaults to the working directory. */
-  readonly baseDir?: string
-}
-
-export interface StudentMarked {
-  readonly student: string
-  readonly rows: readonly MarkRow[]
-  /** Environment problems that occurred. They do not cost points. */
-  readonly incidents: readonly string[]
-  /** Commands that reproduce the run, one per mode. */
-  readonly reproduceCommands: readonly string[]
-  readonly ms: number
-}
 
 export interface MarkResult {
   /** Rows grouped by student, in submission order. */

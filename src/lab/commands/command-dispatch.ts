@@ -1,6 +1,6 @@
 /** Dispatches a parsed command to the function that executes it. */
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
-import type { Lab } from '../lab.ts'
+import type { LabPort } from '../lab-port.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { isDataCommand } from '../language/command-classification.ts'
 import { executeAssertion } from './assertion-commands.ts'
@@ -19,7 +19,7 @@ import { executeModeCommand } from './mode-view-command.ts'
 import { executeHelp, executeLearn, executeReset, executeRunFile, executeSave } from './session-commands.ts'
 import { executeTime } from './timing-commands.ts'
 
-export async function dispatchCommand(lab: Lab, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
+export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
   if (isDataCommand(command)) return executeData(scope, command)
   switch (command.name) {
     case 'kill':
@@ -87,11 +87,11 @@ export async function dispatchCommand(lab: Lab, scope: CommandScope, command: Pa
     case 'save':
       return executeSave(lab, command)
     case 'run':
-      return executeRunFile(scope, command)
+      return executeRunFile(lab, scope, command)
     case 'help':
       return executeHelp(lab, command.topic)
     case 'learn':
-      return executeLearn(command.theme)
+      return executeLearn(lab, command.theme)
     case 'play':
       // The TUI handles `play` itself, so this case is reached only without it.
       return refused(`a lesson needs the full screen; from a shell: ${commandHint(`splitbrain play ${shellQuote(command.lesson)}`)}`)

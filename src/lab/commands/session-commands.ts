@@ -8,7 +8,7 @@ import type { SuiteResult } from '../../report/result.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { systemReasonOf } from '../../util/io/errors.ts'
 import type { DashboardEndpoint } from '../attach/dashboard-endpoint.ts'
-import type { Lab } from '../lab.ts'
+import type { LabPort } from '../lab-port.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
@@ -23,7 +23,7 @@ import type { CommandScope } from './command-scope.ts'
 
 type ResetCommand = Extract<ParsedCommand, { name: 'reset' }>
 
-export function executeHelp(lab: Lab, topic: string | null): CommandOutcome {
+export function executeHelp(lab: LabPort, topic: string | null): CommandOutcome {
   const help = helpFor(topic, lab.language)
   const dashboardLines = topic === null && lab.dashboard !== null ? ['', ...dashboardHelpLines(lab.dashboard)] : []
   if (help.ok) return value([...help.lines, ...dashboardLines].join('\n'))
@@ -35,20 +35,19 @@ function dashboardHelpLines({ command, words }: DashboardEndpoint): readonly str
   return command === null ? [`dashboard: ${words}`] : ['dashboard, in another terminal:', command]
 }
 
-/** Imports the lesson code lazily, on first use. */
-export async function executeLearn(theme: string | null): Promise<CommandOutcome> {
-  const { learnAbout } = await import('../../course/lessons/learn-command.ts')
-  const overview = learnAbout(process.env, theme)
+export async function executeLearn({ services: { course } }: LabPort, theme: string | null): Promise<CommandOutcome> {
+  if (course === undefined) return refused('this lab was opened without lessons')
+  const overview = await course.learn(theme)
   return 'why' in overview ? refused(overview.why) : value(overview.lines.join('\n'))
 }
 
 /** Keeps the current settings, including changes by `set`, except those that the command names. A new mode starts from its own defaults. */
-export async function executeReset(lab: Lab, command: ResetCommand): Promise<CommandOutcome> {
+export async function executeReset(lab: LabPort, command: ResetCommand): Promise<CommandOutcome> {
   await lab.reset(() => optionsAfterReset(lab, command))
   return ok(`${lab.run.cluster.ids.length} fresh nodes, seed ${lab.run.options.seed}`)
 }
 
-function optionsAfterReset(lab: Lab, command: ResetCommand): RunOptions {
+function optionsAfterReset(lab: LabPort, command: ResetCommand): RunOptions {
   const { options, changed } = lab.run
   const { baseDir, patience, holdFolder, files } = options
   const mode = command.mode === null ? options.mode : findMode(command.mode)
@@ -69,7 +68,7 @@ function refuseOnUsageError<T>(make: () => T): T {
   }
 }
 
-export async function executeSave(lab: Lab, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
+export async function executeSave(lab: LabPort, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
   const file = resolve(command.file)
   if (existsSync(file) && !command.force) throw new Refusal(`${command.file} exists; save ${command.file} force overwrites it`)
   const written = lab.handout === null ? saveLab(sessionToSave(lab), labContext) : { ok: true as const, text: lab.handout() }
@@ -85,7 +84,7 @@ export async function executeSave(lab: Lab, command: Extract<SessionCommand, { n
 }
 
 /** A command that is still pending is saved with an unknown outcome. */
-function sessionToSave({ run, session, setup }: Lab): SavedSession {
+function sessionToSave({ run, session, setup }: LabPort): SavedSession {
   const nowMs = run.clock.nowNs() / 1e6
   return {
     title: `A session of ${new Date().toISOString().slice(0, 10)}`,
@@ -102,23 +101,15 @@ function sessionToSave({ run, session, setup }: Lab): SavedSession {
 }
 
 /** Runs a lab file on a separate cluster, and leaves the session's cluster untouched. */
-export async function executeRunFile(scope: CommandScope, command: Extract<SessionCommand, { name: 'run' }>): Promise<CommandOutcome> {
-  const { runLabs } = await import('../suites/run-labs.ts')
+export async function executeRunFile(
+  { services: { course, runLabFile } }: LabPort,
+  scope: CommandScope,
+  command: Extract<SessionCommand, { name: 'run' }>,
+): Promise<CommandOutcome> {
+  if (runLabFile === undefined) return refused('this lab cannot run lab files')
   const { events, options } = scope.run
-  const result = await runLabs(
-    {
-      paths: [command.file],
-      stdin: null,
-      tags: [],
-      jobs: 1,
-      repeat: 1,
-      untilFail: false,
-      bail: false,
-      patience: scope.session.patience,
-      seed: null,
-      update: false,
-      within: options.files,
-    },
+  const result = await runLabFile(
+    { file: command.file, patience: scope.session.patience, within: options.files, course },
     (event) => {
       if (event.type === 'case-end')
         events.emit('lab', `${event.result.status} ${event.result.heading}${event.result.why === null ? '' : `: ${event.result.why}`}`)

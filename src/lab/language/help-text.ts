@@ -1,16 +1,16 @@
 /** Generates the text of `help TOPIC` from the command table and the glossary, in lines of about 100 columns at most. */
 
-import { COURSE_TERMS, type CourseTerm, findCourseTerm, NO_LESSON } from '../../course/glossary/course-terms.ts'
-import { definitionsInModes, findScreenTerms, glossaryOf } from './screen-terms.ts'
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
 import { commandsOf, hasCommand } from './commands/command-table.ts'
+import { type CourseTerm, findTerm, NO_LESSON } from './course-term.ts'
 import type { LanguageContext, ModeSyntax } from './language-context.ts'
 import { describedChecks, modesOf, otherModeHint } from './language-context.ts'
 import { parseLine } from './parser/command-parser.ts'
 import { COMMON_SUBJECTS } from './parser/expectation-parser.ts'
 import { setWordsOf } from './parser/node-set-parser.ts'
 import { withModeRoleNames } from './role-names.ts'
+import { definitionsInModes, findScreenTerms, glossaryOf } from './screen-terms.ts'
 import { allSettings } from './setting-parser.ts'
 import { COMMAND_SYNONYMS, nearestWord } from './spelling-suggestions.ts'
 
@@ -27,9 +27,9 @@ const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
 /** Every topic that `help TOPIC` knows. */
 export function helpTopics(context: LanguageContext): string[] {
   const groups = groupsOf(context.mode).map((group) => group.replaceAll(' ', '-'))
-  const words = [...glossaryTermsOf(context.mode).map(({ word }) => word), ...describedChecks(context).map(({ name }) => name)]
+  const words = [...glossaryTermsOf(context).map(({ word }) => word), ...describedChecks(context).map(({ name }) => name)]
   const others = [
-    ...COURSE_TERMS.flatMap(({ also = [] }) => also),
+    ...(context.courseTerms ?? []).flatMap(({ also = [] }) => also),
     ...modesOf(context).flatMap(({ glossary = [] }) => glossary.map(({ word }) => word)),
   ]
   return [...new Set([...commandsOf(context.mode).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
@@ -62,7 +62,7 @@ export function helpFor(topic: string | null, context: LanguageContext): HelpRes
     }
   const group = groupsOf(context.mode).find((item) => item === word || item.replaceAll(' ', '-') === word)
   if (group !== undefined) return { ok: true, lines: groupHelp(group, context.mode) }
-  if (word === 'words') return { ok: true, lines: twoColumns(glossaryTermsOf(context.mode).map(({ word, means }) => [word, means])) }
+  if (word === 'words') return { ok: true, lines: twoColumns(glossaryTermsOf(context).map(({ word, means }) => [word, means])) }
   const elsewhere = otherModeHint(context, word, (mode) => hasCommand(mode, word))
   const lines = [...(elsewhere === undefined ? [] : [elsewhere]), ...wordHelp(word, context)]
   if (lines.length > 0) return { ok: true, lines }
@@ -72,7 +72,7 @@ export function helpFor(topic: string | null, context: LanguageContext): HelpRes
 
 /** Explains a term from the mode's glossary, else from the course glossary, else from other modes. Returns no lines for an unknown term. */
 function wordHelp(word: string, context: LanguageContext): readonly string[] {
-  const course = findCourseTerm(word)
+  const course = findTerm(context.courseTerms ?? [], word)
   const own = findScreenTerms(context.mode, word)
   const terms = own.length > 0 || course === undefined ? own : [course]
   const lines = [...terms.map(formatTerm), ...(course === undefined ? [] : [exampleOf(course), lessonOf(course)])]
@@ -86,14 +86,14 @@ function wordHelp(word: string, context: LanguageContext): readonly string[] {
 }
 
 /** Returns the mode's glossary, plus the course terms that it lacks. */
-function glossaryTermsOf(mode: ModeSyntax): readonly GlossaryEntry[] {
+function glossaryTermsOf({ mode, courseTerms = [] }: LanguageContext): readonly GlossaryEntry[] {
   const terms = glossaryOf(mode)
-  return [...terms, ...COURSE_TERMS.filter(({ word }) => !terms.some((term) => term.word === word))]
+  return [...terms, ...courseTerms.filter(({ word }) => !terms.some((term) => term.word === word))]
 }
 
 /** Returns the glossary entry for a command whose name is also a course term. */
 function glossaryLinesFor({ name }: CommandSpec, context: LanguageContext): readonly string[] {
-  const course = findCourseTerm(name)
+  const course = findTerm(context.courseTerms ?? [], name)
   if (course === undefined) return []
   // An example that parses as a command is already listed among the command's examples.
   const example = canBeTyped(course.example, context) ? [] : [exampleOf(course)]
@@ -158,7 +158,7 @@ function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {
   const { mode } = context
   const lines = [...spec.usage, `  ${withModeRoleNames(mode, spec.help)}`, ...(spec.also === undefined ? [] : [`  ${spec.also}`])]
   if (spec.options.length > 0) lines.push(...twoColumns(spec.options.map((option): [string, string] => [`${option.name}=`, option.help])))
-  const course = findCourseTerm(spec.name)
+  const course = findTerm(context.courseTerms ?? [], spec.name)
   // Omit examples that do not parse in this mode, such as `kill leader` in a leaderless one.
   const examples = [...spec.examples, ...(course === undefined ? [] : [course.example])]
     .map((line) => withModeRoleNames(mode, line))

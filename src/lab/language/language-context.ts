@@ -1,4 +1,5 @@
 /** The context that a line is parsed in: the mode's additions to the language, and the known nodes, variables and checkers. */
+
 import type { EndpointId } from '../../protocol/machine.ts'
 import type {
   BugSpec,
@@ -15,6 +16,7 @@ import type {
   SettingSpec,
   ViewCommandSpec,
 } from '../../protocol/mode.ts'
+import type { CourseTerm } from './course-term.ts'
 
 /** The syntax of a fact that a mode adds to `expect` and `let`, without the code that reads it. */
 export interface SubjectSyntax {
@@ -71,6 +73,8 @@ export interface LanguageContext {
   readonly variables?: readonly string[]
   /** All history checkers. If omitted, only the mode's own are known. */
   readonly checkers?: readonly CheckDescription[]
+  /** The course's glossary, for `help WORD`. If omitted, only the terms of the modes and the screen are known. */
+  readonly courseTerms?: readonly CourseTerm[]
 }
 
 /** A check's name, and a description of what a `valid` verdict means. */

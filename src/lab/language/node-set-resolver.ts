@@ -44,8 +44,6 @@ export type SetResolution =
       readonly ids: readonly EndpointId[]
       /** The ids that were named individually. If the command cannot apply to one of them it is refused; other ids are just skipped. */
       readonly exact: readonly EndpointId[]
-      /** Whether all ids come from plural words such as `followers`, `dead` or `all`. */
-      readonly plural: boolean
     }
   | { readonly ok: false; readonly why: string }
 
@@ -66,7 +64,7 @@ export function resolveSet(set: SetExpr, context: SetContext): SetResolution {
       if (isExact(item, picked.ids)) exact.add(id)
     }
   }
-  return { ok: true, ids: ids.sort(compareIds), exact: [...exact].sort(compareIds), plural: exact.size === 0 }
+  return { ok: true, ids: ids.sort(compareIds), exact: [...exact].sort(compareIds) }
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Glossary of the terms shown on screen: those common to all modes, plus each mode's own. */
 
-import type { ModeSyntax } from './language-context.ts'
 import type { GlossaryEntry } from '../../protocol/mode.ts'
-import { matchesTerm } from '../../course/glossary/course-terms.ts'
+import { matchesTerm } from './course-term.ts'
+import type { ModeSyntax } from './language-context.ts'
 
 const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'node', means: 'one server: a process of its own on this machine' },

@@ -2,13 +2,13 @@
 
 import { finalReadClients } from '../../history/final-reads.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
-import type { Run } from '../run/run.ts'
+import type { RunPort } from '../run/run-port.ts'
 
 /** One deadline for all reads, so that an unavailable store does not keep the user from the prompt. */
 const TOTAL_TIMEOUT_MS = 10_000
 
 /** Keys that could not be read in time are missing from the result. */
-export async function readInitialValues(run: Run, keys: readonly string[]): Promise<ReadonlyMap<string, OperationResult>> {
+export async function readInitialValues(run: RunPort, keys: readonly string[]): Promise<ReadonlyMap<string, OperationResult>> {
   const found = new Map<string, OperationResult>()
   const waiting = [...keys]
   const endNs = run.clock.nowNs() + TOTAL_TIMEOUT_MS * run.options.patience * 1e6

@@ -7,9 +7,8 @@ import type { Verdict } from '../../checkers/checker.ts'
 import { finalReadClients } from '../../history/final-reads.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
-import { checkInThread } from '../expect/checks/checker-thread.ts'
+import { CHECK_LIMITS, checkInThread } from '../expect/checks/checker-thread.ts'
 
-const LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
 /** Process numbers for the appended reads start above any that a recorder assigns. */
 const FIRST_PROCESS = 2 ** 32
 /** How far back to search for the last line feed. Only a line with a very large value is longer. */
@@ -28,7 +27,7 @@ export async function checkEarlierWrites(file: string, found: ReadonlyMap<string
     ]
   })
   appendFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
-  return checkInThread({ path: file, checker: 'nothing-lost', limits: LIMITS })
+  return checkInThread({ path: file, checker: 'nothing-lost', limits: CHECK_LIMITS })
 }
 
 /** Removes an incomplete last line, which a lab leaves if it is killed during a write. */

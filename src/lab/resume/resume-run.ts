@@ -7,7 +7,7 @@ import { existsSync, rmSync } from 'node:fs'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'
-import type { Run } from '../run/run.ts'
+import type { RunPort } from '../run/run-port.ts'
 import { earlierHistoryPath } from './data-copy.ts'
 import { buildInitialWrites } from './initial-history.ts'
 import { readInitialValues } from './initial-reads.ts'
@@ -16,7 +16,7 @@ import type { RecordedRun } from './recorded-run.ts'
 import { recordedWrites } from './recorded-writes.ts'
 
 /** Rejects if the earlier history cannot be read, or a client cannot open a socket. */
-export async function resumeRun(run: Run, { name, cutOff }: RecordedRun): Promise<void> {
+export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Promise<void> {
   const file = earlierHistoryPath(run.folder.path)
   const hasHistory = existsSync(file)
   const keys = new Set<string>()
@@ -40,7 +40,7 @@ export async function resumeRun(run: Run, { name, cutOff }: RecordedRun): Promis
   })
 }
 
-function summary({ cluster, mode }: Run, found: ReadonlyMap<string, OperationResult>, unread: number): string {
+function summary({ cluster, mode }: RunPort, found: ReadonlyMap<string, OperationResult>, unread: number): string {
   const keyCount = [...found.values()].filter(({ value }) => value !== null && value !== undefined).length
   const servers = `${cluster.ids.length} ${cluster.ids.length === 1 ? 'server' : 'servers'}`
   const parts = [`${servers}, ${mode.name}, ${keyCount} ${keyCount === 1 ? 'key' : 'keys'}`]
@@ -53,7 +53,7 @@ function summary({ cluster, mode }: Run, found: ReadonlyMap<string, OperationRes
 }
 
 /** Runs in the background while the user continues. */
-async function reportLostWrites(run: Run, file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<void> {
+async function reportLostWrites(run: RunPort, file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<void> {
   const { verdict, why, missed } = await checkEarlierWrites(file, found, endNs)
   rmSync(file, { force: true })
   if (verdict !== 'invalid') return

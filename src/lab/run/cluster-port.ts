@@ -1,8 +1,8 @@
 /** Adapts a run to `ClusterPort`, the read-only view that a mode's commands, key subjects and live checks use. */
 import type { ClusterInspector } from '../../protocol/mode.ts'
-import type { Run } from './run.ts'
+import type { RunPort } from './run-port.ts'
 
-export function clusterPortOf(run: Run): ClusterInspector {
+export function clusterPortOf(run: RunPort): ClusterInspector {
   return {
     nodes: () => run.views(),
     refresh: async () => {

@@ -3,6 +3,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
+import type { LabServices } from '../lab-services.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import type { RecordedRun } from '../resume/recorded-run.ts'
 
@@ -30,6 +31,7 @@ export interface RunOptions {
   readonly holdFolder?: boolean | undefined
   /** The stack of lab files being run, each started by a `run` command in the previous one. The last is this run's file. */
   readonly files?: readonly string[] | undefined
+  readonly services?: LabServices
   /** Overrides the program and arguments of a node process. */
   readonly command?: readonly string[]
 }

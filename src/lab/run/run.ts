@@ -22,7 +22,6 @@ import { CleanupStack } from '../../util/cleanup-stack.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/errors.ts'
 import { KeyedMutex } from '../../util/io/semaphore.ts'
 import type { Client, LoadPlan } from '../../workload/types.ts'
-import type { ChaosRunner } from '../commands/chaos/chaos-runner.ts'
 import type { TimedVerdict } from '../expect/checks/verdict-coverage.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { membershipCommands } from '../language/commands/membership-syntax.ts'
@@ -41,11 +40,12 @@ import { makeRunFolder, type RunFolder, releaseRunFolder, removeRunFolder } from
 import { SceneTracker } from './recording/scene-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
 import type { RunOptions } from './run-options.ts'
+import type { ActiveChaos, RunPort } from './run-port.ts'
 
 /** A stall of the lab this long indicates CPU contention, not its own work, so the nodes' priority is lowered. */
 const LONG_STALL_MS = 200
 
-export class Run {
+export class Run implements RunPort {
   readonly options: RunOptions
   readonly folder: RunFolder
   readonly clock: RunClock
@@ -63,7 +63,7 @@ export class Run {
   readonly checked = new Map<string, TimedVerdict>()
   /** Set once a lesson has written its result, so that the session result does not overwrite it. */
   judged = false
-  chaos: ChaosRunner | null = null
+  chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)

@@ -9,6 +9,7 @@ import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
 import type { LabEvent } from '../answer-types.ts'
+import { ChangeDetector } from './change-detector.ts'
 import { type HistoryPrefix, IncrementalChecker } from './incremental-checker.ts'
 
 /** Checkers that can judge a prefix of the history and need no final reads. */
@@ -29,7 +30,7 @@ export class InvariantSampler {
   readonly #verdicts: readonly IncrementalChecker[]
   readonly #noCrashRule = new LiveInvariant('no server crashes on its own', '')
   readonly #healthRule = new LiveInvariant('works as well as the faults allow', '')
-  #lastJson = ''
+  readonly #changes = new ChangeDetector()
   #lastStatuses = ''
   #lastSampleMs = Number.NEGATIVE_INFINITY
   readonly #reportedViolations = new Set<string>()
@@ -59,10 +60,8 @@ export class InvariantSampler {
     const rows = this.#rows()
     const statuses = rows.map(({ holds }) => holds).join()
     if (statuses === this.#lastStatuses && nowMs - this.#lastSampleMs < DETAIL_REFRESH_MS) return null
-    const json = JSON.stringify(rows)
-    if (json === this.#lastJson) return null
+    if (this.#changes.ifChanged(rows) === null) return null
     this.#lastStatuses = statuses
-    this.#lastJson = json
     this.#lastSampleMs = nowMs
     return { type: 'invariants', rows }
   }

@@ -1,8 +1,10 @@
 /** Samples each node's copy of the most recently used key. Nodes include it in their status, so sampling sends no queries. */
+
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ReplicaValues, SampleEvent } from '../../events/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import { ChangeDetector } from './change-detector.ts'
 
 export interface KeyCopySource {
   readonly mode: Pick<Mode, 'readSource'>
@@ -13,7 +15,7 @@ export interface KeyCopySource {
 
 export class KeyCopySampler {
   #key: string | null = null
-  #lastJson = ''
+  readonly #changes = new ChangeDetector()
 
   watchKey(run: KeyCopySource, key: string): void {
     if (run.mode.readSource === undefined || key === this.#key) return
@@ -32,10 +34,7 @@ export class KeyCopySampler {
     if (reported.length === 0 && live.length > 0) return null
     const held = reported.flatMap(({ id, value, elsewhere }) => (elsewhere ? [] : [[id, value] as const]))
     const copies: ReplicaValues = { key, readsFrom: mode.readSource(settings), held }
-    const json = JSON.stringify(copies)
-    if (json === this.#lastJson) return null
-    this.#lastJson = json
-    return { type: 'copies', copies }
+    return this.#changes.ifChanged({ type: 'copies', copies })
   }
 }
 

@@ -2,13 +2,14 @@
 
 import type { KeyPlacement, SampleEvent } from '../../events/event-types.ts'
 import type { ClusterInspector, Mode } from '../../protocol/mode.ts'
+import { ChangeDetector } from './change-detector.ts'
 
 const MAX_KEYS = 5
 
 export class RingSampler {
   /** Recently mentioned keys, newest first. */
   #keys: readonly string[] = []
-  #lastJson = ''
+  readonly #changes = new ChangeDetector()
 
   mention(keys: readonly string[]): void {
     for (const key of keys) this.#keys = [key, ...this.#keys.filter((other) => other !== key)].slice(0, MAX_KEYS)
@@ -22,9 +23,6 @@ export class RingSampler {
     if (ring === undefined && replicasOf === undefined) return null
     const keys = replicasOf === undefined ? [] : this.#keys.map((key): KeyPlacement => ({ key, ...replicasOf(port, key) }))
     const sample = { type: 'ring', ring: ring?.(port.nodes(), port.settings) ?? null, keys } as const
-    const json = JSON.stringify(sample)
-    if (json === this.#lastJson) return null
-    this.#lastJson = json
-    return sample
+    return this.#changes.ifChanged(sample)
   }
 }

@@ -8,16 +8,15 @@ import type { ShimReport } from '../../network/types.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'
 import { emitSample, emitViolation } from '../run/recording/event-emitters.ts'
 import type { EventStream } from '../run/recording/event-stream.ts'
-import type { Run } from '../run/run.ts'
+import type { RunPort } from '../run/run-port.ts'
+import { ChangeDetector } from './change-detector.ts'
 import { InvariantSampler } from './invariant-sampler.ts'
 import { KeyCopySampler } from './key-copy-sampler.ts'
 import { LinkFaultSampler } from './link-fault-sampler.ts'
 import { MessageSampler } from './message-sampler.ts'
 import { RingSampler } from './ring-sampler.ts'
 import { SentMessageCounter } from './sent-message-counter.ts'
-import { ShardMapSampler } from './shard-map-sampler.ts'
 import { StatusRowSampler } from './status-row-sampler.ts'
-import { TaskSampler } from './task-sampler.ts'
 import { ThroughputMeter } from './throughput-meter.ts'
 import { TrafficMeter } from './traffic-meter.ts'
 
@@ -36,7 +35,7 @@ export function reportEveryMs(nodes: number): number {
 }
 
 export class RunSampler {
-  readonly #run: Run
+  readonly #run: RunPort
   readonly #events: EventStream
   readonly #timer: NodeJS.Timeout
   readonly #statusRows = new StatusRowSampler()
@@ -45,18 +44,18 @@ export class RunSampler {
   readonly #traffic = new TrafficMeter()
   readonly #sent = new SentMessageCounter()
   readonly #ring = new RingSampler()
-  readonly #shardMap = new ShardMapSampler()
-  readonly #tasks = new TaskSampler()
+  readonly #shardMap = new ChangeDetector({ type: 'parts', parts: null })
+  readonly #tasks = new ChangeDetector({ type: 'tasks', tasks: null })
   readonly #copies = new KeyCopySampler()
   readonly #invariants: InvariantSampler
   readonly #messages: MessageSampler
   readonly #unlisten: readonly (() => void)[]
-  #lastClusterJson = ''
+  readonly #changes = new ChangeDetector()
   #throughputMs = performance.now()
   #trafficMs = performance.now()
 
   /** The run must be open, with its cluster, health monitor and shim running. */
-  constructor(run: Run) {
+  constructor(run: RunPort) {
     this.#run = run
     this.#events = run.events
     this.#invariants = new InvariantSampler({ settings: run.settings, mode: run.mode, damage: (id) => run.damaged.get(id) })
@@ -78,8 +77,8 @@ export class RunSampler {
     this.#emit(this.#sampleCluster())
     this.#emit(this.#links.sample(run.plan))
     this.#emit(this.#ring.sample(run.mode, clusterPortOf(run)))
-    this.#emit(this.#shardMap.sample(run.mode, run.processViews(), run.settings))
-    this.#emit(this.#tasks.sample(run.mode, run.processViews()))
+    this.#emit(this.#shardMap.ifChanged({ type: 'parts', parts: run.mode.shardLayout?.(run.processViews(), run.settings) ?? null }))
+    this.#emit(this.#tasks.ifChanged({ type: 'tasks', tasks: run.mode.jobProgress?.(run.processViews()) ?? null }))
     this.#emit(this.#copies.sample(run))
     const { path, bytes } = run.history
     this.#emit(this.#invariants.sample(run.views(), { path, bytes, events: run.history.writtenEvents().length }, nowMs))
@@ -137,10 +136,7 @@ export class RunSampler {
       faults: this.#run.faults(),
       answering: this.#run.health.answering,
     } as const
-    const json = JSON.stringify(sample)
-    if (json === this.#lastClusterJson) return null
-    this.#lastClusterJson = json
-    return sample
+    return this.#changes.ifChanged(sample)
   }
 
   #emit(sample: SampleEvent | null): void {

@@ -5,7 +5,6 @@
 
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
-import type { Lab } from '../lab.ts'
 import { withNestedCommands } from '../language/command-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
@@ -42,7 +41,7 @@ export class IncidentCollector {
   }
 
   /** Returns a function that unsubscribes. */
-  subscribe(lab: Lab): () => void {
+  subscribe(lab: { readonly run: Run; on(name: 'event', listener: (event: LabEvent) => void): () => void }): () => void {
     this.#catchUp(lab.run)
     return lab.on('event', (event) => {
       // After a reset, replay the events that the new run emitted before the lab subscribed to it.

@@ -8,6 +8,7 @@ import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { type CiSlice, ciSliceOf, formatCiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { Refusal } from '../commands/command-outcome.ts'
+import type { Course, LabFileRequest } from '../lab-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-matching.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
@@ -36,6 +37,7 @@ export interface RunLabsRequest extends LabSelection {
   readonly holdFolders?: boolean
   /** The lab files that are already running. None may be started again, which prevents infinite recursion. */
   readonly within?: readonly string[] | undefined
+  readonly course?: Course | undefined
 }
 
 /** The round limit of `--until-fail` without `--repeat`. */
@@ -69,6 +71,16 @@ export async function runLabs(request: RunLabsRequest, report: (event: RunEvent)
     ...(request.shard === undefined ? {} : { shards: [formatCiSlice(request.shard)] }),
     ms: performance.now() - startedMs,
   }
+}
+
+/** Runs one lab file once, for the command `run FILE`. */
+export function runLabFile(
+  { file, ...request }: LabFileRequest,
+  report: (event: RunEvent) => void,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const once = { jobs: 1, repeat: 1, untilFail: false, bail: false, seed: null, update: false }
+  return runLabs({ paths: [file], stdin: null, tags: [], ...once, ...request }, report, signal)
 }
 
 /** Runs the tasks on `jobs` concurrent workers, until none is left or the run must stop. */
@@ -145,13 +157,19 @@ function collectWriteError(write: () => void): readonly string[] {
 /** Without an explicit seed, each call draws a new one. Throws a UsageError that names the file. */
 export function runOptionsForLab(
   { source, labRun }: Pick<SuiteTask, 'source' | 'labRun'>,
-  { seed, patience, baseDir, holdFolders }: Pick<RunLabsRequest, 'seed' | 'patience' | 'baseDir' | 'holdFolders'>,
+  { seed, patience, baseDir, holdFolders, course }: Pick<RunLabsRequest, 'seed' | 'patience' | 'baseDir' | 'holdFolders' | 'course'>,
 ): RunOptions {
   const mode = findMode(labRun.mode)
   if (mode === null) throw new UsageError(`${source.file}: there is no mode ${labRun.mode}`)
   const given = seed === null ? labRun.given : [...labRun.given, { name: 'seed', value: seed }]
   try {
-    return { ...optionsFromSettings(mode, given), baseDir: baseDir ?? process.cwd(), patience, holdFolder: holdFolders }
+    return {
+      ...optionsFromSettings(mode, given),
+      baseDir: baseDir ?? process.cwd(),
+      patience,
+      holdFolder: holdFolders,
+      services: { course, runLabFile },
+    }
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${source.file}: ${error.message}`) : error
   }

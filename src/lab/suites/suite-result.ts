@@ -1,9 +1,10 @@
 /** Builds the `SuiteResult` of a lab that was run or played. */
+
 import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
 import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
-import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { BlockState } from './block-state.ts'
 import type { IncidentCollector } from './incident-collector.ts'
@@ -61,12 +62,12 @@ export function reproductionCommand(file: string, seed: string, patience: number
 }
 
 /** Counts the operations of users and loads since the last `reset`, by outcome. */
-export function operationCountsOf({ run }: Pick<Lab, 'run'>): SuiteResult['operations'] {
+export function operationCountsOf({ run }: { readonly run: Run }): SuiteResult['operations'] {
   const history = run.history.events()
   const count = (type: 'ok' | 'fail' | 'info'): number => history.count(type) - countSyntheticEvents(history, type)
   return { ok: count('ok'), fail: count('fail'), info: count('info') }
 }
 
-export function healthTimelineOf({ run }: Pick<Lab, 'run'>, fromNs: number): HealthSpan[] {
+export function healthTimelineOf({ run }: { readonly run: Run }, fromNs: number): HealthSpan[] {
   return run.health.timeline.since(fromNs, run.clock.nowNs()).map(({ state, fromNs, toNs }) => ({ state, ms: (toNs - fromNs) / 1e6 }))
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { localeCsvSeparator } from '../../../src/cli/output/locale-csv-separator.ts'
-import { toCsv } from '../../../src/course/marking/csv/writer.ts'
 import { type MarkRow, sanitiseLine } from '../../../src/course/marking/mark-row.ts'
+import { toCsv } from './to-csv.ts'
 
 const row = (changes: Partial<MarkRow>): MarkRow => ({
   student: 'ada',

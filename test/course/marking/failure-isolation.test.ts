@@ -1,7 +1,8 @@
 /** What goes wrong with one student, or with the disk, costs nobody else's marks. */
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { markLabs, type StudentMarked } from '../../../src/course/marking/mark-labs.ts'
+import { markLabs } from '../../../src/course/marking/mark-labs.ts'
+import type { StudentMarked } from '../../../src/course/marking/mark-request.ts'
 import { EnvironmentFailure } from '../../../src/util/io/errors.ts'
 import { freshFolder } from '../../lab/real-lab.ts'
 import { fence, keyText, papers } from './submission-fixtures.ts'

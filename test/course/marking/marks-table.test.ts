@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
 import { joinMarks } from '../../../src/course/marking/csv/table-merge.ts'
-import { toCsv } from '../../../src/course/marking/csv/writer.ts'
 import type { MarkRow } from '../../../src/course/marking/mark-row.ts'
+import { toCsv } from './to-csv.ts'
 
 const COMMAS = { separator: ',', excel: false } as const
 const row = (student: string, changes: Partial<MarkRow> = {}): MarkRow => ({

@@ -73,11 +73,12 @@ test('a flipped bit keeps it down, which the lab knows to be its own doing; a wi
 })
 
 test('a cluster that goes on has it as it was, and none goes on without its data', async () => {
-  await must(lab, 'set tally=3')
+  await must(lab, 'at 1ms set tally=3')
   await counts(1, true)
   const { folder } = lab
   await lab.close()
   const goesOnFrom = await loadRecordedRun(baseDir, 'latest')
+  expect(goesOnFrom.settings.tally).toBe('3')
   expect(goesOnFrom.members.get('v0')).toMatchObject({ lostDisk: true, hasFiles: true })
   lab = await open({ resumeFrom: goesOnFrom })
   await counts(1, true)

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkers } from '../../../src/checkers/registry.ts'
 import { COURSE_TERMS, findCourseTerm } from '../../../src/course/glossary/course-terms.ts'
-import { findScreenTerms } from '../../../src/lab/language/screen-terms.ts'
 import { learnAbout } from '../../../src/course/lessons/learn-command.ts'
 import { hasCommand } from '../../../src/lab/language/commands/command-table.ts'
 import { helpFor } from '../../../src/lab/language/help-text.ts'
 import type { ModeSyntax } from '../../../src/lab/language/language-context.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { findScreenTerms } from '../../../src/lab/language/screen-terms.ts'
 import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
 import { modes as registry } from '../../../src/modes/registry.ts'
 import type { NodeView } from '../../../src/protocol/mode.ts'
@@ -20,7 +20,7 @@ const dynamo = registry.get('dynamo') as ModeSyntax
 
 /** Throws for what is refused. */
 function lines(topic: string, mode = raft): readonly string[] {
-  const context = { mode, modes, checkers: [...checkers.values()] }
+  const context = { mode, modes, courseTerms: COURSE_TERMS, checkers: [...checkers.values()] }
   expect(parseLine(`help ${topic}`, context).ok, topic).toBe(true)
   const help = helpFor(topic, context)
   if (!help.ok) throw new Error(`${mode.name}: ${help.message}`)

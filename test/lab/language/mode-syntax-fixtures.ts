@@ -1,5 +1,6 @@
 /** What the tests read lines against: Raft as it is, and a second mode made of data alone. */
 
+import { COURSE_TERMS } from '../../../src/course/glossary/course-terms.ts'
 import type { ParsedCommand } from '../../../src/lab/language/command-ast.ts'
 import type { LanguageContext, ModeCommandSyntax, ModeSyntax } from '../../../src/lab/language/language-context.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
@@ -104,7 +105,13 @@ export const primary: ModeSyntax = {
   finalChecks: ['nothing-lost'],
 }
 
-export const five: LanguageContext = { mode: raft, modes: [raft, dynamo], nodes: nodeIds(5), variables: ['old', 'c'] }
+export const five: LanguageContext = {
+  mode: raft,
+  modes: [raft, dynamo],
+  nodes: nodeIds(5),
+  variables: ['old', 'c'],
+  courseTerms: COURSE_TERMS,
+}
 export const inDynamo: LanguageContext = { ...five, mode: dynamo }
 export const inPrimary: LanguageContext = { ...five, mode: primary, modes: [raft, dynamo, primary] }
 

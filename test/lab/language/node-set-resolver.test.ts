@@ -44,23 +44,23 @@ function cluster(seed = 1, changes: Partial<SetContext> = {}): SetContext {
 
 describe('a set is resolved once, when its command runs', () => {
   it.each([
-    ['n5 n1', ['n1', 'n5'], ['n1', 'n5'], false],
-    ['1 n1', ['n1'], ['n1'], false],
-    ['leader', ['n1'], ['n1'], false],
-    ['followers', ['n4', 'n5'], [], true],
-    ['followers(2)', ['n4', 'n5'], [], true],
-    ['dead', ['n3'], [], true],
-    ['asleep', ['n2'], [], true],
-    ['last', ['n3'], [], true],
-    ['all', ['n1', 'n2', 'n3', 'n4', 'n5'], [], true],
-    ['dead n1', ['n1', 'n3'], ['n1'], false],
-    ['$old', ['n4'], ['n4'], false],
-    ['$text', ['n2'], ['n2'], false],
-    ['$pair', ['n3', 'n4'], [], true],
-    ['n4 follower', ['n4', 'n5'], ['n4', 'n5'], false],
-    ['random(3)', ['n1', 'n4', 'n5'], [], true],
-  ])('%s', (text, ids, exact, plural) => {
-    expect(resolveSet(setOf(text), cluster())).toEqual({ ok: true, ids, exact, plural })
+    ['n5 n1', ['n1', 'n5'], ['n1', 'n5']],
+    ['1 n1', ['n1'], ['n1']],
+    ['leader', ['n1'], ['n1']],
+    ['followers', ['n4', 'n5'], []],
+    ['followers(2)', ['n4', 'n5'], []],
+    ['dead', ['n3'], []],
+    ['asleep', ['n2'], []],
+    ['last', ['n3'], []],
+    ['all', ['n1', 'n2', 'n3', 'n4', 'n5'], []],
+    ['dead n1', ['n1', 'n3'], ['n1']],
+    ['$old', ['n4'], ['n4']],
+    ['$text', ['n2'], ['n2']],
+    ['$pair', ['n3', 'n4'], []],
+    ['n4 follower', ['n4', 'n5'], ['n4', 'n5']],
+    ['random(3)', ['n1', 'n4', 'n5'], []],
+  ])('%s', (text, ids, exact) => {
+    expect(resolveSet(setOf(text), cluster())).toEqual({ ok: true, ids, exact })
   })
 
   it('a process beside the nodes can have a name too', () => {
@@ -107,7 +107,7 @@ describe('a set is resolved once, when its command runs', () => {
     const command = parsed('log home(city, 2) fallback(city)', inDynamo)
     if (command.name !== 'log') throw new Error('no log')
     const homes = cluster(1, { homes: () => ['n3', 'n5'], fallbacks: () => ['n1'] })
-    expect(resolveSet(command.nodes, homes)).toEqual({ ok: true, ids: ['n1', 'n5'], exact: ['n5'], plural: false })
+    expect(resolveSet(command.nodes, homes)).toEqual({ ok: true, ids: ['n1', 'n5'], exact: ['n5'] })
     expect(resolveSet(command.nodes, cluster())).toEqual({ ok: false, why: 'city has 0 replicas, so no replica 2' })
   })
 })

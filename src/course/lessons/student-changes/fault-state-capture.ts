@@ -14,7 +14,7 @@ export function captureFaultState(run: Run, starts: LastStartCommands): FaultSta
   return {
     cluster: run.folder.path,
     nodes: run.processViews().map((view) => captureNode(run, view)),
-    network: run.plan.describe().map(asCommand),
+    network: run.plan.commands(),
     chaos: run.chaos === null ? null : starts.chaos,
     load: run.load.running ? starts.load : null,
     settings: run.settings,
@@ -28,9 +28,4 @@ function captureNode(run: Run, { id, state }: NodeView): NodeFaultState {
 /** Treats a starting or restarting node as live. */
 function steadyState(state: NodeView['state']): NodeFaultState['state'] {
   return state === 'dead' || state === 'asleep' ? state : 'live'
-}
-
-/** Recovers the command from a description: `partition ring: n1 n2 n3 n4, …` becomes `partition ring`. */
-function asCommand(line: string): string {
-  return /^partition (?:bridge|ring)(?=:)/.exec(line)?.[0] ?? line
 }

@@ -1,5 +1,6 @@
 /** Compares two snapshots of the active faults, and derives the commands that undo a student's changes. */
 
+import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 
@@ -109,16 +110,16 @@ function diffBackground(name: 'chaos' | 'load', from: FaultState, to: FaultState
 }
 
 /** For each kind of network fault, the command that clears all faults of that kind. */
-const NETWORK_UNDO_COMMANDS: readonly { readonly of: RegExp; readonly end: string }[] = [
-  { of: /^(?:partition|isolate|cut) /, end: 'heal' },
-  { of: /^hold /, end: 'release' },
-  { of: /^link /, end: 'link clear' },
+const NETWORK_UNDO_COMMANDS: readonly { readonly of: readonly string[]; readonly end: string }[] = [
+  { of: ['partition', 'isolate', 'cut'], end: 'heal' },
+  { of: ['hold'], end: 'release' },
+  { of: ['link'], end: 'link clear' },
 ]
 
 function diffNetwork(from: FaultState, to: FaultState): Diff {
   const parts = NETWORK_UNDO_COMMANDS.map(({ of, end }): Diff => {
-    const before = from.network.filter((line) => of.test(line))
-    const after = to.network.filter((line) => of.test(line))
+    const before = from.network.filter((line) => of.includes(commandNameOfLine(line)))
+    const after = to.network.filter((line) => of.includes(commandNameOfLine(line)))
     const made = after.filter((line) => !before.includes(line))
     const lifted = before.filter((line) => !after.includes(line))
     const commands = made.length > 0 ? [end, ...before] : lifted

@@ -30,18 +30,6 @@ export interface CsvDialect {
   readonly excel: boolean
 }
 
-const DEFAULT_DIALECT: CsvDialect = { separator: ',', excel: false }
-
-export function toCsv(rows: readonly MarkRow[], dialect: CsvDialect = DEFAULT_DIALECT): string {
-  return (
-    formatCsvHeader(dialect) +
-    formatCsvRows(
-      rows.map((row) => ({ handin: 1, ...row })),
-      dialect,
-    )
-  )
-}
-
 export function formatCsvHeader({ separator, excel }: CsvDialect, columns: readonly string[] = MARK_COLUMNS, sepLine = false): string {
   return `${excel ? '\ufeff' : ''}${sepLine ? `sep=${separator}\r\n` : ''}${formatCsvLine(columns, separator)}`
 }

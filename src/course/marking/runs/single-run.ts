@@ -4,6 +4,7 @@ import type { RunOptions } from '../../../lab/run/run-options.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
 import { runSuite, type SuiteOutcome } from '../../../lab/suites/suite-runner.ts'
+import { bundledCourse } from '../../bundled-course.ts'
 import { watchCpuStarvation } from './cpu-starvation.ts'
 import { predictFirstLeader } from './seed-selection.ts'
 
@@ -33,7 +34,7 @@ export const runSubmission: SubmissionRunner = async ({ source, mode, namesServe
   const labRun = source.lab.runs.find((one) => one.mode === mode)
   if (labRun === undefined) throw new Error(`${source.file} does not run in ${mode} mode`)
   let wasStarved = (): boolean => false
-  const run = runOptionsForLab({ source, labRun }, rest)
+  const run = runOptionsForLab({ source, labRun }, { ...rest, course: bundledCourse })
   for (let starts = 1; ; starts++) {
     let unfit: string | null = null
     const outcome = await runSuite({

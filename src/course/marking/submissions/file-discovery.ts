@@ -119,7 +119,7 @@ function readContent(path: string): SubmissionFile['content'] {
   } catch (error) {
     if (error instanceof TextDecodingError)
       return error.kind === 'binary' ? noText : { ok: false, why: error.line === 0 ? `it ${error.why}` : error.message }
-    return { ok: false, why: `it cannot be read: ${errorCodeOf(error)}` }
+    return { ok: false, why: `it cannot be read: ${systemCodeOrMessageOf(error)}` }
   }
 }
 
@@ -128,11 +128,11 @@ function statOf(path: string): Stats | string | null {
   try {
     return statSync(path, { throwIfNoEntry: false }) ?? null
   } catch (error) {
-    return errorCodeOf(error)
+    return systemCodeOrMessageOf(error)
   }
 }
 
-function errorCodeOf(error: unknown): string {
+function systemCodeOrMessageOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : messageOf(error)
 }
 

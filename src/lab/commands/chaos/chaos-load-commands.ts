@@ -1,6 +1,8 @@
 /** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
+
 import { seededRandom } from '../../../protocol/random.ts'
 import { CHAOS_FAULTS, type DisturbanceCommand } from '../../language/command-ast.ts'
+import type { ActiveChaos } from '../../run/run-port.ts'
 import { type CommandOutcome, fail, ok, Refusal } from '../command-outcome.ts'
 import type { CommandScope } from '../command-scope.ts'
 import { ChaosPlanner, isFaultPossible } from './chaos-planner.ts'
@@ -32,7 +34,7 @@ export async function executeChaos(
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
 }
 
-function chaosStopOutcome({ injected, stuck }: ChaosRunner): CommandOutcome {
+function chaosStopOutcome({ injected, stuck }: ActiveChaos): CommandOutcome {
   if (stuck.length === 0) return ok(`${injected} faults made and undone`)
   return fail('stuck', `${injected} faults made, ${stuck.length} not undone: ${stuck.join('; ')}`)
 }

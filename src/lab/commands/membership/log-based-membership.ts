@@ -74,7 +74,7 @@ async function promote(
   const node = await resolveOneNode(scope, nodes, 'promote')
   const result = await requestChange(scope, 'promote', node, timeoutMs)
   if (result.outcome === 'ok') return ok(`${node} votes`)
-  return result.outcome === 'fail' ? fail(errorCodeOf(result), errorReasonOf(result)) : unknown(errorCodeOf(result), errorReasonOf(result))
+  return (result.outcome === 'fail' ? fail : unknown)(errorCodeOf(result), errorReasonOf(result))
 }
 
 async function transfer(
@@ -89,7 +89,7 @@ async function transfer(
   if (before === node) throw new Refusal(`${node} leads already`)
   const result = await requestChange(scope, 'transfer', node, timeoutMs)
   if (result.outcome === 'ok') return ok(`${node} leads${before === null ? '' : `; undo: transfer ${before}`}`)
-  return result.outcome === 'fail' ? fail(errorCodeOf(result), errorReasonOf(result)) : unknown(errorCodeOf(result), errorReasonOf(result))
+  return (result.outcome === 'fail' ? fail : unknown)(errorCodeOf(result), errorReasonOf(result))
 }
 
 function requestChange(

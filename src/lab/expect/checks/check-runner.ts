@@ -14,12 +14,10 @@ import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { ModeStore } from '../../../protocol/mode-store.ts'
 import type { Run } from '../../run/run.ts'
 import { UsageError } from '../../usage-error.ts'
-import { checkInThread } from './checker-thread.ts'
+import { CHECK_LIMITS, checkInThread } from './checker-thread.ts'
 import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-keys.ts'
 import { checkReplicasConverge, checkRetryAdvice, findLiveCheck, runLiveCheck } from './live-checks.ts'
 import type { TimedVerdict } from './verdict-coverage.ts'
-
-const LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
 
 /** Returns the mode's checkers whose data model the history uses. An empty history selects the key-value checkers. */
 export function checksInUse(run: Run): readonly string[] {
@@ -69,7 +67,7 @@ async function judgeOnce(run: Run, checker: Checker): Promise<TimedVerdict> {
   const acknowledged = history.count('ok') > countFinalReads(history, 'ok')
   const scene = checker.wantsScene === true ? { scene: await checkerSceneOf(run, atNs) } : {}
   const found = acknowledged
-    ? await checkInThread({ path: run.history.path, checker: name, limits: LIMITS, ...scene })
+    ? await checkInThread({ path: run.history.path, checker: name, limits: CHECK_LIMITS, ...scene })
     : emptyHistoryVerdict(name)
   // A running load adds writes that the final reads have not covered.
   const isRetryUseful = acknowledged && checker.wantsReads !== undefined && (!allKeysRead || run.load.running)

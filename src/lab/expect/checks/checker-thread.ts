@@ -4,6 +4,9 @@ import type { Verdict } from '../../../checkers/checker.ts'
 import type { CheckRequest, CheckWorkerMessage } from '../../../checkers/checker-worker.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 
+/** The search budget of a check that a user or a lab waits for. */
+export const CHECK_LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
+
 /** Time allowed beyond the checker's own limit, for the worker to start, read the history and finish. */
 const SLACK_MS = 10_000
 /** Starting a worker costs about 60 ms of CPU, far more than most checks, so an idle one is kept this long for reuse. */

@@ -4,7 +4,7 @@
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, NodeView } from '../../../protocol/mode.ts'
-import type { Run } from '../run.ts'
+import type { RunPort } from '../run-port.ts'
 import { retireNode } from './node-lifecycle.ts'
 
 const POLL_MS = 200
@@ -27,11 +27,11 @@ interface LeavingNode {
 }
 
 export class LeaveTracker {
-  readonly #run: Run
+  readonly #run: RunPort
   readonly #leavers = new Map<EndpointId, LeavingNode>()
   #timer: NodeJS.Timeout | null = null
 
-  constructor(run: Run) {
+  constructor(run: RunPort) {
     this.#run = run
   }
 

@@ -1,6 +1,6 @@
 /** Sends membership changes (join, leave and so on) to the cluster over the network, using dedicated clients. */
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
-import type { Run } from '../run.ts'
+import type { RunPort } from '../run-port.ts'
 
 export type MembershipOperation = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
 
@@ -23,7 +23,7 @@ export interface MembershipRequest {
 }
 
 export class MembershipClient {
-  readonly #run: Run
+  readonly #run: RunPort
   /** Number of pending requests per client. */
   readonly #pendingCounts = new Map<EndpointId, number>()
   /**
@@ -32,7 +32,7 @@ export class MembershipClient {
    */
   readonly #lastContext = new Map<EndpointId, string>()
 
-  constructor(run: Run) {
+  constructor(run: RunPort) {
     this.#run = run
   }
 

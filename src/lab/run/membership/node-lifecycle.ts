@@ -1,12 +1,12 @@
 /** Adds node processes to a running cluster and removes them, keeping the fault plan in step. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { Run } from '../run.ts'
+import type { RunPort } from '../run-port.ts'
 
 /**
  * Starts a node process and connects it to the network; joining the cluster is up to the protocol. If `Cluster.add` rejects, nothing has
  * changed.
  */
-export async function addNode(run: Run, id: EndpointId): Promise<void> {
+export async function addNode(run: RunPort, id: EndpointId): Promise<void> {
   const wasInPlan = run.plan.nodes.includes(id)
   run.plan.addEndpoint(id)
   try {
@@ -20,7 +20,7 @@ export async function addNode(run: Run, id: EndpointId): Promise<void> {
 }
 
 /** Kills a node and removes it, with every fault that names it. Rejects if `Cluster.retire` does. */
-export async function retireNode(run: Run, id: EndpointId): Promise<void> {
+export async function retireNode(run: RunPort, id: EndpointId): Promise<void> {
   await run.cluster.retire(id)
   run.plan.removeEndpoint(id)
   run.last = run.last.filter((other) => other !== id)

@@ -6,8 +6,8 @@ import { reduceScene } from '../../../events/scene/scene-reducer.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
-import type { Run } from '../run.ts'
 import type { RunOptions } from '../run-options.ts'
+import type { RunPort } from '../run-port.ts'
 import type { EventStream } from './event-stream.ts'
 
 export class SceneTracker {
@@ -30,7 +30,7 @@ export class SceneTracker {
   }
 
   /** Starts periodic sampling once the run is open. Returns a function that stops it. */
-  startSampling(run: Run, watch: HostMonitor): () => void {
+  startSampling(run: RunPort, watch: HostMonitor): () => void {
     const sampler = new RunSampler(run)
     this.#sampler = sampler
     watch.onReport((report) => sampler.onShimReport(report))

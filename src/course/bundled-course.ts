@@ -1,0 +1,11 @@
+/** The bundled lessons and glossary, in the form that a lab takes them. */
+import type { Course } from '../lab/lab-services.ts'
+import { COURSE_TERMS } from './glossary/course-terms.ts'
+import { lessonNames } from './lessons/catalogue.ts'
+
+export const bundledCourse: Course = {
+  terms: COURSE_TERMS,
+  lessonNames,
+  // The code of `learn` is loaded on first use.
+  learn: async (theme) => (await import('./lessons/learn-command.ts')).learnAbout(process.env, theme),
+}

@@ -1,0 +1,34 @@
+/** The input of `splitbrain mark`, and its report on each student. */
+import type { CiSlice } from '../../util/ci-slice.ts'
+import type { MarkRow } from './mark-row.ts'
+
+export interface MarkRequest {
+  /** Submission files, or folders that contain them. */
+  readonly solutions: readonly string[]
+  readonly key: string
+  /** Whether the first seed is derived from the submission's file name. Otherwise all students get the key's seeds. */
+  readonly seedFromName: boolean
+  /** Number of seeds per submission. By default, only as many as are needed. */
+  readonly seeds?: number
+  /** Number of students marked concurrently, or null to adapt to the host. */
+  readonly jobs: number | null
+  readonly patience: number
+  /** The output file, which must not be one of the inputs. Null for standard output. */
+  readonly csv: string | null
+  /** The `MarkRow.work` hashes of submissions that are already marked and are skipped. */
+  readonly marked?: ReadonlySet<string>
+  /** Mark only this CI slice of the submissions. */
+  readonly shard?: CiSlice
+  /** The parent folder for run folders. Defaults to the working directory. */
+  readonly baseDir?: string
+}
+
+export interface StudentMarked {
+  readonly student: string
+  readonly rows: readonly MarkRow[]
+  /** Environment problems that occurred. They do not cost points. */
+  readonly incidents: readonly string[]
+  /** Commands that reproduce the run, one per mode. */
+  readonly reproduceCommands: readonly string[]
+  readonly ms: number
+}

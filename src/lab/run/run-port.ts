@@ -1,0 +1,52 @@
+/** The view of a run that its own parts use. They depend on this interface, because `Run` depends on them. */
+
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { HealthMonitor } from '../../cluster/health/health-monitor.ts'
+import type { Fault } from '../../history/event-types.ts'
+import type { RunClock } from '../../history/run-clock.ts'
+import type { NetworkPlan } from '../../network/fault-plan.ts'
+import type { Shim } from '../../network/types.ts'
+import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
+import type { ClusterSummary, Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import type { KeyedMutex } from '../../util/io/semaphore.ts'
+import type { Client } from '../../workload/types.ts'
+import type { EventStream } from './recording/event-stream.ts'
+import type { HistoryLog } from './recording/history-log.ts'
+import type { RunFolder } from './recording/run-folder.ts'
+import type { RunOptions } from './run-options.ts'
+
+/** `Run` documents the members. */
+export interface RunPort {
+  readonly options: RunOptions
+  readonly mode: Mode
+  readonly settings: Settings
+  readonly folder: RunFolder
+  readonly clock: RunClock
+  readonly events: EventStream
+  readonly history: HistoryLog
+  readonly plan: NetworkPlan
+  readonly shim: Shim
+  readonly cluster: Cluster
+  readonly health: HealthMonitor
+  readonly turns: KeyedMutex
+  readonly ending: AbortSignal
+  readonly damaged: Map<EndpointId, string>
+  last: readonly EndpointId[]
+  views(): readonly NodeView[]
+  processViews(): readonly NodeView[]
+  lostForGood(id: EndpointId): boolean
+  summary(): ClusterSummary
+  faults(): readonly string[]
+  refresh(): Promise<void>
+  inspect(id: EndpointId, query: ProcessQuery): Promise<unknown>
+  client(id: EndpointId): Promise<Client>
+  applyNetwork(fault: Fault): Promise<void>
+}
+
+/** A running `chaos start`. */
+export interface ActiveChaos {
+  readonly injected: number
+  readonly stuck: readonly string[]
+  stop(): Promise<void>
+  cancel(): void
+}

@@ -1,0 +1,17 @@
+/** Detects whether a sample differs from the previous one, so that only changes are emitted. */
+export class ChangeDetector {
+  #lastJson: string | undefined
+
+  /** `initial` is the value that counts as already emitted. */
+  constructor(initial?: unknown) {
+    this.#lastJson = JSON.stringify(initial)
+  }
+
+  /** Returns the value and remembers it if it changed; otherwise returns null. */
+  ifChanged<T>(value: T): T | null {
+    const json = JSON.stringify(value)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
+    return value
+  }
+}
