@@ -4,6 +4,7 @@ import { toJson } from '../../../src/report/formats/json.ts'
 import { toJunit } from '../../../src/report/formats/junit.ts'
 import { repositoryRoot, withRepositoryPaths } from '../../../src/report/formats/repository-paths.ts'
 import { formatVerdictTable, progressLines } from '../../../src/report/formats/terminal.ts'
+import { upgradeSuite } from '../../../src/report/recording/saved-result-schema.ts'
 import type { RunEvent, SuiteResult } from '../../../src/report/result.ts'
 import { block, check, failedBlock, run, suite } from '../result-fixtures.ts'
 
@@ -228,9 +229,11 @@ describe('GitHub', () => {
       { ...failed, line: 13, command: 'put city Bergen &', actual: 'unknown timeout: no answer in 5s' },
       { ...failed, line: 14, command: 'expect healthy', actual: 'fail expected: it is not' },
     ]
-    const odd = block({ status: 'failed', why: 'expect healthy: fail expected: it is not', commands })
+    const odd = block({ status: 'failed', why: 'expect healthy: fail expected: it is not', commands, failedIndex: 1 })
     expect(githubAnnotations(run(suite({ cases: [odd] })))[0]).toContain('line=14,')
     expect(toJunit(run(suite({ cases: [odd] })))).toContain('command   expect healthy')
+    const { failedIndex: _, ...ofEarlierVersion } = odd
+    expect(upgradeSuite({ cases: [ofEarlierVersion] }).cases).toEqual([odd])
   })
 
   it('annotates a lab that reached its time limit, though all that it came to had passed', () => {
