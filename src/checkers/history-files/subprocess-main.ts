@@ -1,7 +1,8 @@
-/** Entry point of the subprocess that checks a history on its standard input. The arguments are the model and the history's name. */
+/** Entry point of the subprocess that checks a history on its standard input. The arguments are the model, the history's name and the parent's pid. */
 
 import { BadHistory } from '../../history/bad-history-error.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { exitWithParent } from '../../util/io/exit-with-parent.ts'
 import type { Verdict } from '../checker.ts'
 import { checkHistoryBytes } from './check-file.ts'
 
@@ -10,7 +11,8 @@ export type CheckSubprocessResult =
   | { readonly badHistory: Pick<BadHistory, 'line' | 'why' | 'file'> }
   | { readonly error: string }
 
-const [model = '', name = ''] = process.argv.slice(2)
+const [model = '', name = '', parentPid] = process.argv.slice(2)
+exitWithParent(Number(parentPid))
 process.on('disconnect', () => process.exit(0))
 
 async function runCheck(): Promise<CheckSubprocessResult> {

@@ -37,9 +37,13 @@ export async function checkInSubprocess(history: string | Readable, model: strin
 function spawnChecker(input: number | 'pipe', name: string, model: string): ChildProcess {
   const heapFlags = process.execArgv.filter((flag) => /^--max[-_]/.test(flag))
   // Nearly all of the parser's allocations survive, so a small young generation would be copied many times.
-  return spawn(process.execPath, ['--min-semi-space-size=16', ...heapFlags, bundlePath('check-file.js'), model, name], {
-    stdio: [input, 'ignore', 'pipe', 'ipc'],
-  })
+  return spawn(
+    process.execPath,
+    ['--min-semi-space-size=16', ...heapFlags, bundlePath('check-file.js'), model, name, String(process.pid)],
+    {
+      stdio: [input, 'ignore', 'pipe', 'ipc'],
+    },
+  )
 }
 
 async function verdictOf(child: ChildProcess, input?: Readable): Promise<Verdict> {
@@ -47,7 +51,7 @@ async function verdictOf(child: ChildProcess, input?: Readable): Promise<Verdict
   let stderr = ''
   child.on('message', (message) => (result = message as CheckSubprocessResult))
   child.stderr?.on('data', (chunk) => (stderr += chunk))
-  // Kill the child on a signal: a synchronous search would not notice that its parent has exited.
+  // Kill the child on a signal, so that it is gone before this process is. After a SIGKILL, the child ends itself.
   const stop = (signal: NodeJS.Signals): void => {
     child.kill('SIGKILL')
     process.kill(process.pid, signal)
