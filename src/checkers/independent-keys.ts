@@ -1,39 +1,33 @@
 /** Lifts a checker of one object to a history with many independent keys, like Jepsen's `independent/checker`. */
+
 import type { HistoryEvent } from '../history/event-types.ts'
+import { groupBy } from '../util/group-by.ts'
 import type { Checker, Verdict } from './checker.ts'
 import { checkSubhistory } from './history-filter.ts'
 
 /** Operations of single-object workloads. Checkers handle the keys of key-value operations themselves. */
 const SINGLE_OBJECT_OPERATIONS: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])
 
-/** Applies `checker` to each key separately. A key whose verdict satisfies `isUnused` is ignored, unless all keys do. */
-export function perKey(checker: Checker, isUnused: (verdict: Verdict) => boolean = () => false): Checker {
+/** Applies `checker` to each key separately. An undecided key whose events satisfy `isUnused` is ignored, unless all keys are. */
+export function perKey(checker: Checker, isUnused: (events: readonly HistoryEvent[]) => boolean = () => false): Checker {
   return {
     ...checker,
     check(history, limits, ...rest) {
       if (!history.some(({ f, key }) => key !== null && SINGLE_OBJECT_OPERATIONS.has(f))) return checker.check(history, limits, ...rest)
-      const keys = [...positionsByKey(history)]
+      const keys = [...groupBy(history.keys(), (at) => history[at]?.key ?? '')]
       return mergeVerdicts(
-        keys.map(([key, positions]) => [key, checkSubhistory(checker, history, positions, limits, ...rest)]),
-        isUnused,
+        keys.map(([key, positions]) => {
+          const verdict = checkSubhistory(checker, history, positions, limits, ...rest)
+          return [key, verdict, verdict.verdict === 'unknown' && isUnused(positions.flatMap((at) => history[at] ?? []))]
+        }),
       )
     },
   }
 }
 
-function positionsByKey(history: readonly HistoryEvent[]): Map<string, number[]> {
-  const keys = new Map<string, number[]>()
-  for (const [at, { key }] of history.entries()) {
-    const positions = keys.get(key ?? '')
-    if (positions === undefined) keys.set(key ?? '', [at])
-    else positions.push(at)
-  }
-  return keys
-}
-
 /** Returns the worst verdict, prefixed with its key. */
-function mergeVerdicts(all: readonly (readonly [string, Verdict])[], isUnused: (verdict: Verdict) => boolean): Verdict {
-  const used = all.filter(([, verdict]) => !isUnused(verdict))
+function mergeVerdicts(all: readonly (readonly [key: string, verdict: Verdict, unused: boolean])[]): Verdict {
+  const used = all.filter(([, , unused]) => !unused)
   const verdicts = used.length > 0 ? used : all
   const sum = (count: (verdict: Verdict) => number): number => all.reduce((total, [, verdict]) => total + count(verdict), 0)
   const counts = { operations: sum(({ operations }) => operations), open: sum(({ open }) => open) }

@@ -74,3 +74,8 @@ export function formatElementList(elements: readonly string[]): string {
 export function witnessOf(operations: readonly (HistoryOperation | null | undefined)[]): HistoryEvent[] {
   return eventsOfOperations(operations.filter((operation) => operation != null))
 }
+
+/** Returns a value, or each of its siblings, as text. */
+export function textsOf(value: unknown): (string | null)[] {
+  return (Array.isArray(value) ? value : [value]).map(valueTextOf)
+}

@@ -83,7 +83,9 @@ const SCHEMAS: Readonly<Record<SampleType | NoticeType, TypePredicate>> = {
     p99Ms: nullable(number),
     sent: recordOf(number),
   }),
-  links: fields({ bent: list(fields({ from: text, to: text, cut: boolean, words: text })) }),
+  links: fields({
+    bent: list(fields({ from: text, to: text, cut: boolean, words: text, held: optional(boolean), loss: optional(number) })),
+  }),
   traffic: fields({ ms: number, left: optional(number), links: list(tuple(text, text, number, number)) }),
   messages: fields({ left: number, records: list(tuple(number, text, text, text, text, number, optional(text))) }),
   invariants: fields({ rows: list(fields({ name: text, holds: nullable(boolean), why: text })) }),

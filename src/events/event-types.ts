@@ -66,6 +66,9 @@ export interface ImpairedLink {
   readonly to: EndpointId
   readonly cut: boolean
   readonly words: string
+  /** Absent on cut links and in older recordings, as is `loss`, a probability. */
+  readonly held?: boolean
+  readonly loss?: number
 }
 
 /** A sample of one aspect of the cluster's state. It leaves all other aspects unchanged. */

@@ -2,6 +2,7 @@
 
 import { isHelper, isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
+import { groupBy } from '../util/group-by.ts'
 import type { ImpairedLink } from './event-types.ts'
 
 export interface NetworkSide {
@@ -66,8 +67,13 @@ function computeSides(ids: readonly EndpointId[], impaired: readonly ImpairedLin
   return { sides: [...sides, ...isolatedHelpers], between: helpers.filter(({ sides: reached }) => reached.length > 1) }
 }
 
-function isBlocked({ cut, words }: ImpairedLink): boolean {
-  return cut || words.startsWith('held') || /(?:^|, )100 % loss/.test(words)
+/** Older recordings tell this only in the link's description. */
+export function isHeld({ held, words }: ImpairedLink): boolean {
+  return held ?? words.startsWith('held')
+}
+
+function isBlocked(link: ImpairedLink): boolean {
+  return link.cut || isHeld(link) || (link.loss === undefined ? /(?:^|, )100 % loss/.test(link.words) : link.loss >= 1)
 }
 
 function componentsOf(ids: readonly EndpointId[], linked: LinkTest): readonly (readonly EndpointId[])[] {
@@ -90,13 +96,7 @@ function componentsOf(ids: readonly EndpointId[], linked: LinkTest): readonly (r
 }
 
 function topologyOf(ids: readonly EndpointId[], linked: LinkTest): Pick<NetworkSide, 'groups' | 'shape' | 'apart'> {
-  const byNeighbours = new Map<string, EndpointId[]>()
-  for (const id of ids) {
-    const reached = ids.filter((other) => linked(id, other)).join()
-    const group = byNeighbours.get(reached)
-    if (group === undefined) byNeighbours.set(reached, [id])
-    else group.push(id)
-  }
+  const byNeighbours = groupBy(ids, (id) => ids.filter((other) => linked(id, other)).join())
   const groups = [...byNeighbours.values()]
   const reaches = (a: readonly EndpointId[], b: readonly EndpointId[]): boolean => linked(a[0] ?? '', b[0] ?? '')
   const neighbours = (group: readonly EndpointId[]) => groups.filter((other) => other !== group && reaches(group, other))

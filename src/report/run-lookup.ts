@@ -1,6 +1,8 @@
 /** Resolves a run argument: a folder, a run name, a unique prefix of one, or `latest`. */
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+
+import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
+import { isFolder } from '../util/io/make-folder.ts'
 
 const MAX_LISTED_RUNS = 5
 
@@ -47,8 +49,4 @@ function formatRunNames(names: readonly string[]): string {
 export function requireRunFolder(folder: string): string {
   if (!existsSync(join(folder, 'events.jsonl'))) throw new RunNotFound(`${folder} is no run folder: it has no events.jsonl`)
   return folder
-}
-
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
 }

@@ -2,6 +2,7 @@
  * A string-keyed sorted map with cheap copy-on-write snapshots. Entries are ordered in blocks; a block or entry that a snapshot still
  * references is copied once before it changes. Reading or updating an existing key otherwise costs the same as in a plain Map.
  */
+import { partitionPoint } from './binary-search.ts'
 
 /** A trade-off: an insert shifts half a block on average, and a snapshot copies one reference per block. */
 const MAX_BLOCK_ENTRIES = 256
@@ -81,14 +82,8 @@ export class SortedMap<V> {
 
   /** Returns the index of the block that holds the key or would receive it: the last block whose first key is not greater. */
   #blockOf(key: string): number {
-    let low = 0
-    let high = this.#blocks.length
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((this.#blocks[middle]?.entries[0]?.key ?? '') <= key) low = middle + 1
-      else high = middle
-    }
-    return Math.max(0, low - 1)
+    const count = partitionPoint(this.#blocks.length, (index) => (this.#blocks[index]?.entries[0]?.key ?? '') <= key)
+    return Math.max(0, count - 1)
   }
 
   /** Returns the block at this index, copied first if a snapshot references it. */
@@ -110,14 +105,7 @@ export class SortedMap<V> {
 
 /** Returns the index of the key, or its insertion point. */
 function lowerBound(entries: readonly { readonly key: string }[], key: string): number {
-  let low = 0
-  let high = entries.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((entries[middle]?.key ?? '') < key) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(entries.length, (index) => (entries[index]?.key ?? '') < key)
 }
 
 function* rowsOf<V, R>(blocks: readonly Block<V>[], rowOf: (key: string, value: V) => R): Generator<R, void> {

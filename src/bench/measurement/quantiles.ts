@@ -1,7 +1,9 @@
-/** Returns the `q` quantile (0 to 1) of unsorted samples, by nearest rank. NaN if there are none. */
+import { quantileOfSorted } from '../../util/percentile.ts'
+
+/** Returns the `q` quantile (0 to 1) of unsorted samples. NaN if there are none. */
 export function quantile(samples: readonly number[], q: number): number {
   const sorted = [...samples].sort((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? Number.NaN
+  return quantileOfSorted(sorted, q) ?? Number.NaN
 }
 
 /** Formats samples as `n=30 p50 240 p90 310 max 402 ms`. */

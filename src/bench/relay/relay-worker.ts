@@ -1,9 +1,11 @@
 /** Worker threads of the shim benchmark: a baseline relay without link rules, and a ping traffic generator. */
+
 import type { Socket } from 'node:dgram'
 import { performance } from 'node:perf_hooks'
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../protocol/assert.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
+import { quantileOfSorted } from '../../util/percentile.ts'
 import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } from './worker-messages.ts'
 
 /** Pings that each endpoint keeps in flight in the closed loop. */
@@ -64,7 +66,7 @@ class TrafficGenerator {
     if (paceTimer !== null) clearInterval(paceTimer)
     const seconds = (performance.now() - startMs) / 1000
     const sorted = Float64Array.from(this.#latencies).sort()
-    const quantile = (q: number): number => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))] ?? Number.NaN
+    const quantile = (q: number): number => quantileOfSorted(sorted, q) ?? Number.NaN
     this.#runId++
     return { roundTripsPerSecond: sorted.length / seconds, p50Ms: quantile(0.5), p99Ms: quantile(0.99) }
   }

@@ -1,8 +1,10 @@
 /** Interprets a history as adds and reads on counters. */
+
 import Big from 'big.js'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { computeDecimal, parseDecimal } from '../../util/decimal.ts'
-import { invokedNumber, returnedNumber, valueTextOf } from '../operation-helpers.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { invokedNumber, returnedNumber, textsOf, valueTextOf } from '../operation-helpers.ts'
 import { type VersionGraph, valueOfVersion, versionGraphs } from '../versions/version-graph.ts'
 
 export interface CounterHistory {
@@ -16,14 +18,9 @@ export interface CounterHistory {
 export function counterHistoriesOf(operations: readonly HistoryOperation[]): CounterHistory[] {
   if (isAddAndRead(operations)) return [fromAddAndRead(operations)]
   const graphs = versionGraphs(operations)
-  const byKey = new Map<string, HistoryOperation[]>()
-  for (const operation of operations) {
-    if (operation.key === null) continue
-    const list = byKey.get(operation.key)
-    if (list === undefined) byKey.set(operation.key, [operation])
-    else list.push(operation)
-  }
-  return [...byKey].flatMap(([key, keyOperations]) => fromTextValues(key, keyOperations, graphs.get(key)) ?? [])
+  return [...groupBy(operations, ({ key }) => key)].flatMap(([key, keyOperations]) =>
+    key === null ? [] : (fromTextValues(key, keyOperations, graphs.get(key)) ?? []),
+  )
 }
 
 /** Whether this is Jepsen's counter workload: it has `read` operations, or only adds without a key. */
@@ -101,10 +98,6 @@ function highest(texts: readonly (string | null)[]): Big | null {
     if (value.gt(max)) max = value
   }
   return max
-}
-
-function textsOf(value: unknown): (string | null)[] {
-  return (Array.isArray(value) ? value : [value]).map(valueTextOf)
 }
 
 function parseNumber(value: unknown): Big | null {

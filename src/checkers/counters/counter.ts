@@ -2,6 +2,7 @@ import Big from 'big.js'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { partitionPoint } from '../../util/binary-search.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { unsequencedSendsOf } from '../explain/duplicate-writes.ts'
@@ -90,13 +91,7 @@ function prefixSums(items: readonly { readonly at: number; readonly amount: Big 
   const sums = [new Big(0)]
   for (const { amount } of sorted) sums.push(amount.plus(sums.at(-1) ?? 0))
   return (position) => {
-    let low = 0
-    let high = sorted.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((sorted[middle]?.at ?? 0) < position) low = middle + 1
-      else high = middle
-    }
-    return sums[low] ?? new Big(0)
+    const count = partitionPoint(sorted.length, (index) => (sorted[index]?.at ?? 0) < position)
+    return sums[count] ?? new Big(0)
   }
 }

@@ -1,6 +1,7 @@
 /** Finds the evidence for a stale read: an operation which proves that the value had been overwritten. */
 
 import { isFinalRead } from '../../history/final-reads.ts'
+import { addToGroup } from '../../util/group-by.ts'
 import { isMutation, type KvOperation, type RegisterStep, type RegisterValue } from '../linearizability/register-model.ts'
 
 /** Returns the key's value after the step, or undefined if it is not known. */
@@ -94,9 +95,7 @@ function casSuccessors(value: RegisterValue, steps: readonly KvOperation[]): Set
     if (after === undefined) continue
     written.set(after, (written.get(after) ?? 0) + 1)
     if (operation.step.kind !== 'swap') continue
-    const targets = next.get(operation.step.from)
-    if (targets === undefined) next.set(operation.step.from, [after])
-    else targets.push(after)
+    addToGroup(next, operation.step.from, after)
   }
   const later = new Set<RegisterValue>()
   const queue = [value]

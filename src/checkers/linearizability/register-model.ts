@@ -3,6 +3,7 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { addToGroup } from '../../util/group-by.ts'
 import { eventsOfOperations } from '../explain/value-format.ts'
 import { completionLine } from '../operation-helpers.ts'
 
@@ -58,9 +59,7 @@ export function stepsByKey(operations: readonly HistoryOperation[], semantics: K
     const key = operation.key ?? ''
     const open = operation.outcome === 'info'
     const entry = { operation, step, open, begin: operation.begin, end: operation.end }
-    const list = keys.get(key)
-    if (list === undefined) keys.set(key, [entry])
-    else list.push(entry)
+    addToGroup(keys, key, entry)
   }
   return keys
 }

@@ -1,4 +1,5 @@
 /** Precomputes the tables that the linearizability search uses for one key. */
+import { partitionPoint } from '../../util/binary-search.ts'
 import type { KvOperation, RegisterValue } from './register-model.ts'
 import { ValueTable } from './value-table.ts'
 
@@ -97,7 +98,7 @@ function indeterminateClassesOf(
   const classes = new Map<string, { action: SearchAction; from: number[] }>()
   for (const source of operations) {
     if (!source.open || source.step.kind === 'see' || source.step.kind === 'see-not') continue
-    const from = firstReturnAfter(completed, source.begin)
+    const from = partitionPoint(completed.length, (index) => (completed[index]?.end ?? 0) <= source.begin)
     if (from === completed.length) continue
     const effect = JSON.stringify(source.step)
     const existing = classes.get(effect)
@@ -106,17 +107,6 @@ function indeterminateClassesOf(
   }
   for (const { from } of classes.values()) from.sort((a, b) => a - b)
   return [...classes.values()]
-}
-
-function firstReturnAfter(completed: readonly KvOperation[], begin: number): number {
-  let low = 0
-  let high = completed.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((completed[middle]?.end ?? 0) > begin) high = middle
-    else low = middle + 1
-  }
-  return low
 }
 
 /** Builds `observableUntil`. A read or cas observes one specific value; add, mul, append and a cas mismatch can observe almost any. */

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../util/binary-search.ts'
 import type { KvOperation, RegisterValue } from './register-model.ts'
 import {
   addObservation,
@@ -137,15 +138,7 @@ function findZoneConflict(blocks: readonly CasChain[]): ZoneWitness | null {
 
 /** Returns the last forward zone that starts before `position`. The zones must be disjoint and sorted. */
 function lastBefore(forward: readonly CasChain[], position: number): CasChain | undefined {
-  let low = 0
-  let high = forward.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const zone = forward[middle]
-    if (zone !== undefined && firstEnd(zone) < position) low = middle + 1
-    else high = middle
-  }
-  return forward[low - 1]
+  return forward[partitionPoint(forward.length, (index) => firstEnd(forward[index] as CasChain) < position) - 1]
 }
 
 function firstEnd(block: CasChain): number {

@@ -1,5 +1,7 @@
+import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { parseReceipt } from '../../models/operations.ts'
+import { partitionPoint } from '../../util/binary-search.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatHistoryValue } from '../explain/value-format.ts'
@@ -19,11 +21,9 @@ export const jobQueueChecker: Checker = {
   },
 }
 
-const NO_JOB = 'no job was put in, so none could be lost'
-
-/** Whether the verdict is for a queue that was only inspected. */
-export function isUnusedQueue({ why }: Verdict): boolean {
-  return why === NO_JOB
+/** Whether the queue was only inspected: no job was put in or delivered. */
+export function isUnusedQueue(history: readonly HistoryEvent[]): boolean {
+  return [...jobHistoriesOf(dataOperations(history).operations).values()].every(({ put, taken }) => put === null && taken.length === 0)
 }
 
 interface Delivery {
@@ -54,7 +54,7 @@ function checkJobs(operations: readonly HistoryOperation[], all: readonly JobHis
   if (lost !== null) return lost
   const put = all.filter((job) => job.put !== null).length
   const delivered = all.filter(({ taken }) => taken.length > 0).length
-  if (put + delivered === 0) return { verdict: 'unknown', why: NO_JOB, witness: [] }
+  if (put + delivered === 0) return { verdict: 'unknown', why: 'no job was put in, so none could be lost', witness: [] }
   // The delivered jobs came from an earlier run or from indeterminate pushes.
   if (put === 0)
     return {
@@ -170,16 +170,7 @@ function findShortQueue(operations: readonly HistoryOperation[]): JobVerdict | n
 /** Returns a function that counts the given positions below its argument. */
 function countBefore(positions: readonly number[]): (position: number) => number {
   const sorted = Float64Array.from(positions).sort()
-  return (position) => {
-    let low = 0
-    let high = sorted.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((sorted[middle] ?? 0) < position) low = middle + 1
-      else high = middle
-    }
-    return low
-  }
+  return (position) => partitionPoint(sorted.length, (index) => (sorted[index] ?? 0) < position)
 }
 
 /** Returns a function that finds the last-invoked operation among those completed before a position. */

@@ -1,5 +1,7 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { addToGroup } from '../../util/group-by.ts'
+import { quantileOfSorted } from '../../util/percentile.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatPercentOf } from '../explain/value-format.ts'
@@ -74,11 +76,7 @@ function withKeyPrefix({ key }: SetHistory, why: string): string {
 function findImpossibleRead(set: SetHistory): { readonly why: string; readonly read: HistoryOperation } | null {
   const { additions, reads } = set
   const begins = new Map<string, number[]>()
-  for (const { element, operation } of additions) {
-    const positions = begins.get(element)
-    if (positions === undefined) begins.set(element, [operation.begin])
-    else positions.push(operation.begin)
-  }
+  for (const { element, operation } of additions) addToGroup(begins, element, operation.begin)
   for (const { operation, elements, repeated } of reads) {
     const unexpected = [...elements].filter((element) => (begins.get(element)?.[0] ?? Number.POSITIVE_INFINITY) > operation.end)
     if (unexpected.length > 0)
@@ -166,11 +164,8 @@ function stableLatencyMs({ known, knownNs, lastAbsent, removed }: ElementTimelin
 
 function latencyRows(stable: readonly ElementTimeline[]): string[][] {
   const sorted = stable.toSorted((a, b) => stableLatencyMs(a) - stableLatencyMs(b))
-  const at = (q: number) =>
-    sorted
-      .slice(Math.min(sorted.length - 1, Math.floor(q * sorted.length)))
-      .slice(0, 1)
-      .map(stableLatencyMs)[0] ?? 0
+  const latenciesMs = sorted.map(stableLatencyMs)
+  const at = (q: number): number => quantileOfSorted(latenciesMs, q) ?? 0
   const quantiles = [0, 0.5, 0.95, 0.99, 1].map((q): string[] => [`stays after, quantile ${q}`, `${at(q).toFixed(1)} ms`])
   const worst = sorted.filter((element) => stableLatencyMs(element) > 0).slice(-REPORTED_SLOWEST)
   return [

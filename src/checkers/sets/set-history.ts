@@ -2,9 +2,11 @@
  * Interprets a history as operations on sets. It accepts Jepsen's `add` and `read`, and lists stored as text in the key-value store
  * (`append cart ,eggs` and `get cart`), where the set is the union of all siblings.
  */
+
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { nameOfOperation } from '../explain/value-format.ts'
-import { elementOf, elementsOf, formatElementList, valueTextOf } from '../operation-helpers.ts'
+import { elementOf, elementsOf, formatElementList, textsOf, valueTextOf } from '../operation-helpers.ts'
 import { searchAncestors, type VersionGraph, versionGraphs } from '../versions/version-graph.ts'
 
 export interface SetAddition {
@@ -38,13 +40,7 @@ const NUMERIC_OPERATIONS: ReadonlySet<string> = new Set(['add', 'mul'])
 export function setHistoriesOf(operations: readonly HistoryOperation[]): SetHistory[] {
   if (operations.some(({ f }) => f === 'read')) return [fromAddAndRead(operations)]
   const graphs = versionGraphs(operations)
-  const byKey = new Map<string, HistoryOperation[]>()
-  for (const operation of operations) {
-    const key = operation.key ?? ''
-    const list = byKey.get(key)
-    if (list === undefined) byKey.set(key, [operation])
-    else list.push(operation)
-  }
+  const byKey = groupBy(operations, ({ key }) => key ?? '')
   return [...byKey].flatMap(([key, keyOperations]) =>
     keyOperations.some(({ f }) => NUMERIC_OPERATIONS.has(f)) ? [] : [fromTextValues(key, keyOperations, graphs.get(key))],
   )
@@ -71,7 +67,9 @@ function fromTextValues(key: string, operations: readonly HistoryOperation[], gr
     key,
     additions: writes.flatMap((operation) => splitElements(writtenText(operation)).map((element) => ({ element, operation }))),
     reads: operations.flatMap((operation) =>
-      operation.f === 'get' && operation.outcome === 'ok' ? [readOf(operation, textsOf(operation).map(splitElements), hasSiblings)] : [],
+      operation.f === 'get' && operation.outcome === 'ok'
+        ? [readOf(operation, textsOf(operation.completion?.value).map(splitElements), hasSiblings)]
+        : [],
     ),
     mayBeRemoved: removalTest(writes, graph),
     refused:
@@ -127,11 +125,6 @@ function splitElements(text: string | null): string[] {
 
 function hasSeparator(text: string | null): boolean {
   return text === null || /^[\s,;]|[\s,;]$/.test(text)
-}
-
-function textsOf({ completion }: HistoryOperation): (string | null)[] {
-  const value = completion?.value
-  return (Array.isArray(value) ? value : [value]).map(valueTextOf)
 }
 
 function writtenText({ f, invoke }: HistoryOperation): string | null {

@@ -2,8 +2,10 @@
  * The WARS model of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). It predicts read freshness from four delays between
  * coordinator and replica: the write (W), its acknowledgement (A), the read request (R) and its response (S).
  */
+
 import { assert } from '../../protocol/assert.ts'
 import type { Random } from '../../protocol/random.ts'
+import { partitionPoint } from '../../util/binary-search.ts'
 
 /** Draws one message delay, in milliseconds. */
 export type DelayDistribution = (random: Random) => number
@@ -74,14 +76,7 @@ function sampleVisibilityMs({ w, a, r, s }: WarsDelays, quorum: WarsQuorum, rand
 }
 
 function countUpTo(sorted: Float64Array, limit: number): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((sorted[middle] ?? 0) <= limit) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(sorted.length, (index) => (sorted[index] ?? 0) <= limit)
 }
 
 /** Returns the probability that a read misses the last k versions, if each reached only W replicas: (C(N-W,R)/C(N,R))^k. */

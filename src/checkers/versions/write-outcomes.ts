@@ -1,6 +1,8 @@
 /** Classifies the writes of a key as kept, lost or resurrected, from its version graph and its final read. */
+
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { addToGroup } from '../../util/group-by.ts'
 import {
   findAncestors,
   mayHaveMade,
@@ -84,11 +86,7 @@ function findPossibleSuperseder(graph: VersionGraph, last: VersionRead, accounte
 function descendantsOf({ versions }: VersionGraph, names: readonly string[]): Set<string> {
   const by = new Map<string, string[]>()
   for (const { name, over } of versions.values()) {
-    for (const older of over) {
-      const newer = by.get(older)
-      if (newer === undefined) by.set(older, [name])
-      else newer.push(name)
-    }
+    for (const older of over) addToGroup(by, older, name)
   }
   const found = new Set(names.flatMap((name) => by.get(name) ?? []))
   for (const name of found) for (const newer of by.get(name) ?? []) found.add(newer)

@@ -3,6 +3,7 @@
  * partitions and do not appear in the history.
  */
 
+import { PROBE_GRACE_MS } from '../../events/scene/probe-settling.ts'
 import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
@@ -46,8 +47,6 @@ const MAX_FAILING_PROBES = 8
 /** Average interval between extra probes of failing or unconfirmed nodes. */
 const URGENT_INTERVAL_MS = 30
 const PROBE_TIMEOUT_MS = 1_500
-/** A healthy node replies to a probe within this time after a fault, unless its links are slow. */
-const GRACE_MS = 500
 
 export class HealthProbe {
   readonly #options: ProbeOptions
@@ -125,7 +124,7 @@ export class HealthProbe {
     const nowMs = performance.now()
     if (nowMs - (this.#answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false
     const isProven = (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.#changedMs
-    return isProven || (nowMs - this.#changedMs < GRACE_MS && !this.#failing.has(id))
+    return isProven || (nowMs - this.#changedMs < PROBE_GRACE_MS && !this.#failing.has(id))
   }
 
   /** Invalidates earlier replies after a fault or repair, and probes again. */

@@ -9,9 +9,6 @@ export interface NodeExit {
   readonly damaged?: true
 }
 
-/** The exit code of a node that halts deliberately. The reason is sent over IPC. */
-export const HALT_CODE = 70
-
 export function crashExit(code: number | null, signal: NodeJS.Signals | null, errorLine: string | null): NodeExit {
   const how = signal === null ? `exit code ${code}` : `signal ${signal}`
   return { reason: 'crashed', why: errorLine === null ? how : `${how}: ${errorLine}` }

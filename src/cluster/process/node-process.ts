@@ -7,13 +7,20 @@ import { closeSync, existsSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { EndpointId, MachineEvent, ProcessQuery } from '../../protocol/machine.ts'
-import type { FromChild, HostStatus, NodeConfig, ToChild, WatchedKey } from '../../runtime/process/ipc-messages.ts'
+import {
+  type FromChild,
+  HALT_CODE,
+  type HostStatus,
+  type NodeConfig,
+  type ToChild,
+  type WatchedKey,
+} from '../../runtime/process/ipc-messages.ts'
 import { type Deferred, deferred } from '../../util/deferred.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/errors.ts'
 import { processStat } from '../../util/io/procfs.ts'
 import { CommandMailbox } from './command-mailbox.ts'
-import { crashExit, findErrorLine, HALT_CODE, type NodeExit } from './node-exit.ts'
+import { crashExit, findErrorLine, type NodeExit } from './node-exit.ts'
 import type { OrphanWatchdog } from './orphan-watchdog.ts'
 import type { StartedProcess, StartProcess } from './process-starter.ts'
 import { setStallAwareTimeout } from './stall-aware-timeout.ts'

@@ -2,8 +2,8 @@
 import type { LabEvent } from '../event-types.ts'
 import type { Scene } from './scene.ts'
 
-/** The probe accepts an older reply for this long after a change, unless a newer probe failed. */
-const PROBE_GRACE_NS = 500_000_000
+/** A healthy node replies within this time after a change. Until then the probe accepts an older reply, unless a newer probe failed. */
+export const PROBE_GRACE_MS = 500
 /** The lab has sampled again after this long, so the absence of a new sample means that nothing changed. */
 const SETTLED_NS = 1_000_000_000
 
@@ -16,7 +16,7 @@ export function settlingAfter(before: Scene, after: Omit<Scene, keyof Settling>,
   }
   if (!settling || changedNs === null) return { changedNs, settling: false }
   const sinceNs = after.nowNs - changedNs
-  return { changedNs, settling: sinceNs < (type === 'cluster' ? PROBE_GRACE_NS : SETTLED_NS) }
+  return { changedNs, settling: sinceNs < (type === 'cluster' ? PROBE_GRACE_MS * 1e6 : SETTLED_NS) }
 }
 
 function livenessOrLeaderChanged(before: Pick<Scene, 'nodes'>, after: Pick<Scene, 'nodes'>): boolean {

@@ -2,9 +2,11 @@
  * Counts and latencies read directly from the history columns, without pairing all operations, because expectations poll many times a
  * second. The checkers' final reads and the writes of a resumed run are not counted.
  */
+
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { partitionPoint } from '../../util/binary-search.ts'
 
 /** Counts operations invoked at or after `sinceNs` that ended with `outcome`. A null `client` means all clients. */
 export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'info', sinceNs: number, client: string | null): number {
@@ -35,14 +37,7 @@ export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
 
 /** Binary search; the history is sorted by time. */
 function firstIndexSince(history: EventColumns, sinceNs: number): number {
-  let low = 0
-  let high = history.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (history.timeAt(middle) < sinceNs) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(history.length, (index) => history.timeAt(index) < sinceNs)
 }
 
 /** Returns the distinct keys in the last `events` history events. */

@@ -82,7 +82,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
   closers.push(() => health.close())
   const onFailure = (error: Error): void => context.onFailure(error)
   const load = new LoadRunner(
-    () => ({ ...endpointOptions(), mode: mode.name, onFailure }),
+    () => ({ ...endpointOptions(), mode: mode.name, bug: options.bug, onFailure }),
     history.recorder,
     () => incarnations.next('loads'),
   )

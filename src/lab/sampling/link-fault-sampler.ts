@@ -30,7 +30,8 @@ function impairedLinks(plan: NetworkPlan): readonly ImpairedLink[] {
     for (const to of plan.endpoints) {
       const rules = plan.rules(from, to)
       const words = describeLinkRules(rules)
-      if (words !== null && bent.length < MAX_LINKS) bent.push({ from, to, cut: rules.cut, words })
+      const effects = rules.cut ? {} : { held: rules.hold, loss: rules.loss }
+      if (words !== null && bent.length < MAX_LINKS) bent.push({ from, to, cut: rules.cut, words, ...effects })
     }
   }
   return bent

@@ -1,7 +1,9 @@
 /** The relay's worker thread. Serves the lab's requests, and exits on any unexpected error. */
+
 import { performance } from 'node:perf_hooks'
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert, unreachable } from '../../protocol/assert.ts'
+import { StallProbe } from '../../runtime/process/stall-probe.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
 import { Relay, RelayRequestError } from './relay.ts'
 import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './worker-messages.ts'
@@ -33,25 +35,16 @@ function createRunClock(): () => number {
 
 const nowMs = createRunClock()
 const relay = new Relay(seed, nowMs)
-
-let stallMs = 0
-let probedMs = nowMs()
-setInterval(() => {
-  const now = nowMs()
-  stallMs = Math.max(stallMs, now - probedMs - STALL_PROBE_MS)
-  probedMs = now
-}, STALL_PROBE_MS)
+const stalls = new StallProbe(STALL_PROBE_MS, () => {})
 
 async function report(): Promise<RelayResponses['report']> {
   const drops = await readKernelDrops(relay.virtualPorts())
-  const longest = stallMs
-  stallMs = 0
   return {
     links: relay.counters(),
     strangers: relay.strangers,
     socketErrors: relay.socketErrors,
     kernelDrops: drops,
-    stallMs: longest,
+    stallMs: stalls.take(),
     receiveBufferBytes: relay.receiveBufferBytes(),
   }
 }

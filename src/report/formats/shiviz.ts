@@ -6,6 +6,7 @@
 import type { StampedEvent } from '../../events/causality/stamped-events.ts'
 import { type EventName, parseEventName } from '../../protocol/event-stamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { partitionPoint } from '../../util/binary-search.ts'
 import { escapeControls } from '../../util/control-characters.ts'
 
 /** The value for ShiViz's "log parsing regular expression" field. ShiViz's default would expect the description first. */
@@ -42,14 +43,7 @@ function vectorClockOf({ stamp }: StampedEvent, hosts: ReadonlyMap<EndpointId, r
 }
 
 function countUpTo(events: readonly EventName[], last: EventName): number {
-  let [low, high] = [0, events.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const event = events[middle]
-    if (event !== undefined && compareEvents(event, last) <= 0) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(events.length, (index) => compareEvents(events[index] as EventName, last) <= 0)
 }
 
 function compareEvents(a: EventName, b: EventName): number {

@@ -96,3 +96,6 @@ export type FromChild =
   /** The last message of a node that violated an invariant or whose disk failed. The process then exits with code 70. */
   /** `damaged`: the node cannot read its own write-ahead log. */
   | { readonly type: 'halt'; readonly reason: string; readonly damaged?: true }
+
+/** The exit code of a node that halts deliberately. The reason is sent over IPC. */
+export const HALT_CODE = 70

@@ -14,7 +14,7 @@ import { EMPTY_STREAM, type Turn } from '../node/host-interface.ts'
 import { NodeCore } from '../node/node-core.ts'
 import { DamagedStream } from '../node/wal/recovery.ts'
 import { NodeDisk } from './disk/node-disk.ts'
-import type { HostStatus, NodeConfig, ToChild, WatchedKey } from './ipc-messages.ts'
+import { HALT_CODE, type HostStatus, type NodeConfig, type ToChild, type WatchedKey } from './ipc-messages.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
 import { SkewedClock } from './skewed-clock.ts'
@@ -22,7 +22,6 @@ import { StallProbe } from './stall-probe.ts'
 import { type Addresses, UdpEndpoint } from './udp-endpoint.ts'
 import { toWatchedKey } from './watched-key.ts'
 
-const HALT_CODE = 70
 /** Replaying a shorter log leaves too little garbage to justify a forced collection. */
 const LONG_LOG_BYTES = 1_048_576
 const STALL_CHECKS_PER_STATUS = 5

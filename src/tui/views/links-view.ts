@@ -1,6 +1,7 @@
 /** The links view: a matrix of traffic and faults from sender (row) to receiver (column), with the faults listed below it. */
 
 import type { ImpairedLink } from '../../events/event-types.ts'
+import { isHeld } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { fitColumn } from '../draw/cells.ts'
@@ -154,7 +155,7 @@ interface LinkGlyph {
 function linkGlyph(link: ImpairedLink | undefined, back: ImpairedLink | undefined, { ascii }: Style): LinkGlyph | null {
   if (link === undefined) return null
   if (link.cut) return { text: back?.cut === true ? (ascii ? 'x' : '✗') : ascii ? 'x>' : '✗→', tone: 'bad' }
-  if (link.words.startsWith('held')) return { text: ascii ? '=' : '‖', tone: 'warn' }
+  if (isHeld(link)) return { text: ascii ? '=' : '‖', tone: 'warn' }
   return { text: '~', tone: 'warn' }
 }
 

@@ -14,6 +14,7 @@ import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-mess
 export interface LoadOptions {
   /** Name of the mode, which the worker looks up in the registry. */
   readonly mode: string
+  readonly bug?: string
   readonly settings: Settings
   readonly nodes: readonly EndpointId[]
   /** The number of this load within the run, from 1. Keeps written values unique across loads. */
@@ -57,8 +58,8 @@ class LoadThread {
   #state: 'starting' | 'at-work' | 'over' = 'starting'
 
   constructor(plan: LoadPlan, options: LoadOptions) {
-    const { mode, settings, nodes, epoch, runId, clock } = options
-    const data: LoadWorkerData = { plan, mode, settings, nodes, epoch, runId, startNs: clock.startNs }
+    const { mode, bug = 'none', settings, nodes, epoch, runId, clock } = options
+    const data: LoadWorkerData = { plan, mode, bug, settings, nodes, epoch, runId, startNs: clock.startNs }
     this.#options = options
     this.#worker = new Worker(bundlePath('load.js'), { workerData: data, name: 'load', execArgv: [] })
     const failed = new Promise<never>((_resolve, reject) => {

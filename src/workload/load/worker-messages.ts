@@ -8,6 +8,7 @@ import type { LoadPlan, LoadReport } from '../types.ts'
 export interface LoadWorkerData {
   readonly plan: LoadPlan
   readonly mode: string
+  readonly bug: string
   readonly settings: Settings
   readonly nodes: readonly EndpointId[]
   readonly epoch: number

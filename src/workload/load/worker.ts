@@ -17,7 +17,7 @@ const DRAIN_MS = 500
 /** How long clients then have to report what they know of abandoned operations, such as the write ids that a checker needs. */
 const GIVE_UP_MS = 200
 
-const { plan, mode: modeName, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
+const { plan, mode: modeName, bug, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
 assert(parentPort !== null, 'the load worker runs in a thread')
 const port = parentPort
 const post = (message: FromLoadWorker): void => port.postMessage(message)
@@ -68,7 +68,7 @@ async function addClient(id: EndpointId): Promise<void> {
   const endpoint = await ClientEndpoint.open({
     id,
     runId,
-    machine: mode.createClient({ id, nodes, settings, random }),
+    machine: mode.createClient({ id, nodes, settings, random, bug }),
     // Each load runs in a new thread and reuses the client ids, so its epoch serves as the incarnation.
     incarnation: epoch,
     connect: (client, realPort, onAddresses) =>

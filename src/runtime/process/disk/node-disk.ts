@@ -5,6 +5,7 @@ import type { Stream } from '../../../protocol/machine.ts'
 import { STREAMS } from '../../../protocol/machine.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { syncFolder } from '../../../util/io/fsync-folder.ts'
+import { percentile } from '../../../util/percentile.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../node/host-interface.ts'
 import type { DiskFault, SyncMode } from '../ipc-messages.ts'
 import { lockDataFolder } from './data-folder-lock.ts'
@@ -117,7 +118,7 @@ export class NodeDisk {
   /** The 99th percentile of recent fsync latencies, including injected delay; 0 before the first fsync. */
   syncP99Us(): number {
     const sorted = [...this.#samplesUs].sort((a, b) => a - b)
-    return sorted[Math.max(0, Math.ceil(sorted.length * 0.99) - 1)] ?? 0
+    return percentile(sorted, 0.99) ?? 0
   }
 
   /** Stops background fsyncs. Writes in flight finish but are not reported. */

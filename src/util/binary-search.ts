@@ -1,0 +1,11 @@
+/** Returns the first index below `length` for which `isBefore` is false, or `length`. `isBefore` must hold for a prefix only. */
+export function partitionPoint(length: number, isBefore: (index: number) => boolean): number {
+  let low = 0
+  let high = length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (isBefore(middle)) low = middle + 1
+    else high = middle
+  }
+  return low
+}
