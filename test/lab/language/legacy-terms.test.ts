@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { matchWithLegacyForms } from '../../../src/lab/language/answers/legacy-matching.ts'
 import { displayedReason } from '../../../src/lab/language/answers/reason-wording.ts'
+import { parseViewDirective } from '../../../src/lab/language/lab-file/view-directive.ts'
+import { sharded } from '../../../src/modes/sharded/mode.ts'
 
 test.each([
   ['map 1: 64 parts in 2 groups', 'map 1: 64 shards in 2 groups'],
@@ -55,4 +57,8 @@ test.each([
 ])('"%s" is shown with the term shard, and still matches', (sent, shown) => {
   expect(displayedReason(sent)).toBe(shown)
   expect(matchWithLegacyForms([`fail refused: ${sent}`], [`fail refused: ${shown}`]).ok).toBe(true)
+})
+
+test('the view shards keeps its earlier name', () => {
+  expect(['view: shards', 'view: parts'].map((comment) => parseViewDirective(comment, [sharded]))).toEqual(['shards', 'shards'])
 })
