@@ -34,9 +34,9 @@ describe('what it keeps', () => {
   it('loses nothing of two labs that write at the same time', async () => {
     const file = join(folder, 'shared')
     const program = join(folder, 'writer.mjs')
-    const contents = `import { appendHistory } from './src/tui/prompt/command-history-file.ts'
+    const contents = `import { appendCommandHistory } from './src/tui/prompt/command-history-file.ts'
       process.once('message', (name) => {
-        for (let at = 0; at < 400; at++) appendHistory(${JSON.stringify(file)}, [name + at])
+        for (let at = 0; at < 400; at++) appendCommandHistory(${JSON.stringify(file)}, [name + at])
         process.disconnect()
       })
       process.send('ready')`
