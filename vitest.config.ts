@@ -18,14 +18,14 @@ const pure = [
   'sim',
 ].map((folder) => `test/${folder}/**/*.test.{ts,tsx}`)
 
-/** Calls that change a module or the process for all later files of the same worker. */
-const CHANGES_SHARED_STATE = /\bvi\.(mock|doMock|stub\w+|spyOn|useFakeTimers)\(|\bprocess\.(chdir\(|env\S+ = )/
+/** Calls that change a module or the process for later files of the same worker, or that depend on what earlier files left. */
+const USES_SHARED_STATE = /\bvi\.(mock|doMock|stub\w+|spyOn|useFakeTimers)\(|\bprocess\.(chdir\(|listener|env\S+ = )/
 
 /** Files that get a fresh worker. All others share their worker's imports, which saves about a second a file. */
 const isolated = readdirSync(join(import.meta.dirname, 'test'), { recursive: true, encoding: 'utf8' })
   .map((file) => `test/${file}`)
   .filter((file) => /\.test\.tsx?$/.test(file) && !file.startsWith('test/slow/'))
-  .filter((file) => CHANGES_SHARED_STATE.test(readFileSync(join(import.meta.dirname, file), 'utf8')))
+  .filter((file) => USES_SHARED_STATE.test(readFileSync(join(import.meta.dirname, file), 'utf8')))
 
 export default defineConfig({
   test: {
