@@ -32,6 +32,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['package', 'api-types'],
 ]
 const REGISTRY = 'modes/registry.ts'
+const SIMULATIONS = 'modes/simulations.ts'
 /** The folders of modes/ that run Raft inside: its groups, and the replicated controller. */
 const BUILT_ON_RAFT = ['sharded', 'shared']
 const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|workload|runtime)\//
@@ -66,9 +67,9 @@ const format = ({ from, to }: Import): string => `${from} imports ${to}`
 const filesWhere = (all: Sources, matches: (file: string, text: string) => boolean): string[] =>
   Object.entries(all).flatMap(([file, text]) => (matches(file, text) ? [file] : []))
 
-/** The one import that points up by design: the registry loads a mode's simulation on demand. */
+/** The one import that points up by design: the table of simulations loads a mode's simulation on demand. */
 function loadsSimulation({ from, to, lazy }: Import): boolean {
-  return lazy && from === REGISTRY && /^modes\/\w+\/sim\/simulation\.ts$/.test(to)
+  return lazy && from === SIMULATIONS && /^modes\/\w+\/sim\/simulation\.ts$/.test(to)
 }
 
 function upwardImports(all: Sources): string[] {
@@ -81,7 +82,7 @@ function upwardImports(all: Sources): string[] {
 /** Returns one cycle for each back edge of a depth-first search. */
 function cycles(all: Sources): string[] {
   const targets = new Map(Object.keys(all).map((file): [string, string[]] => [file, []]))
-  for (const edge of importsOf(all)) if (!loadsSimulation(edge)) targets.get(edge.from)?.push(edge.to)
+  for (const edge of importsOf(all)) targets.get(edge.from)?.push(edge.to)
   const found: string[] = []
   const done = new Set<string>()
   const visit = (file: string, path: readonly string[]): void => {
@@ -99,7 +100,8 @@ function importsIntoModes(all: Sources): string[] {
   return importsOf(all)
     .filter(({ from, to }) => {
       const [importer, imported] = [modeFolderOf(from), modeFolderOf(to)]
-      if (imported === undefined || importer === imported || from === REGISTRY || moduleOf(from) === 'bench') return false
+      if (imported === undefined || importer === imported || [REGISTRY, SIMULATIONS].includes(from) || moduleOf(from) === 'bench')
+        return false
       if (importer === undefined) return true
       return imported !== 'shared' && !(imported === 'raft' && BUILT_ON_RAFT.includes(importer))
     })
@@ -160,7 +162,7 @@ describe('the rules find', () => {
     ['workload/a.ts', "import '../../test/a.ts'"],
     ['unknown/a.ts', "import '../util/a.ts'"],
     ['modes/raft/mode.ts', "import('./sim/simulation.ts')"],
-    [REGISTRY, "import { a } from './raft/sim/simulation.ts'"],
+    [SIMULATIONS, "import { a } from './raft/sim/simulation.ts'"],
   ])('an import that does not point down: %s: %s', (file, text) => {
     expect(upwardImports({ [file]: text })).toHaveLength(1)
   })

@@ -9,14 +9,7 @@ import { primary } from './primary/mode.ts'
 import { raft } from './raft/mode.ts'
 import { sharded } from './sharded/mode.ts'
 
-/** A node process imports its `mode.ts` alone. The simulation is attached here, which keeps it out of that process's bundle. */
-const BUILT_IN: readonly Mode[] = [
-  { ...raft, loadSimulation: () => import('./raft/sim/simulation.ts') },
-  { ...dynamo, loadSimulation: () => import('./dynamo/sim/simulation.ts') },
-  { ...primary, loadSimulation: () => import('./primary/sim/simulation.ts') },
-  { ...sharded, loadSimulation: () => import('./sharded/sim/simulation.ts') },
-  { ...jobs, loadSimulation: () => import('./jobs/sim/simulation.ts') },
-]
+const BUILT_IN: readonly Mode[] = [raft, dynamo, primary, sharded, jobs]
 
 export const modes: ReadonlyMap<string, Mode> = new Map(BUILT_IN.map((mode) => [mode.name, withClockBugs(mode)]))
 

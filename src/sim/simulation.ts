@@ -1,8 +1,7 @@
-/** Everything that a mode gives the simulator, and how it is loaded. */
+/** Everything that a mode gives the simulator. */
 import { AssertionFailed } from '../protocol/assert.ts'
 import type { Mode } from '../protocol/mode.ts'
-import { createNoopChecker, Violation } from './invariants/invariant-checker.ts'
-import { drawKvSimTest } from './kv-workload/sim-test.ts'
+import { Violation } from './invariants/invariant-checker.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
 import type { SimTest, SimTestFactory } from './sim-test.ts'
 
@@ -15,24 +14,9 @@ export interface Simulation {
   transcriptRowsMatch?(expected: readonly string[], actual: readonly string[]): boolean
 }
 
-// The member is declared here because protocol/ lies below the simulator and cannot name its types.
-declare module '../protocol/mode.ts' {
-  interface Mode {
-    /** Loads the mode's simulator code, which neither a node process nor a lab needs. */
-    loadSimulation?(): Promise<Simulation>
-  }
-}
-
 /** A mode whose simulation is loaded, so that seeds can run synchronously. */
 export interface SimulatedMode extends Mode {
   readonly simulation: Simulation
-}
-
-/** A mode without a simulation is tested as a linearizable key-value store, by the client oracle and its own assertions. */
-const DEFAULT_SIMULATION: Simulation = { drawTest: drawKvSimTest(createNoopChecker, { fullyReplicated: false, servesAsPredicted: false }) }
-
-export async function withSimulation(mode: Mode): Promise<SimulatedMode> {
-  return { ...mode, simulation: (await mode.loadSimulation?.()) ?? DEFAULT_SIMULATION }
 }
 
 export function drawSimTest(mode: SimulatedMode, seed: number, changes: ScenarioChanges = {}): SimTest {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { modes } from '../../src/modes/registry.ts'
+import { withSimulation } from '../../src/sim/load-simulation.ts'
 import { simulate } from '../../src/sim/simulate.ts'
-import { withSimulation } from '../../src/sim/simulation.ts'
 
 test.each(
   [...modes.values()].flatMap((mode) => ['merge-without-tick', 'tick-without-merge'].map((bug) => [mode.name, bug, mode] as const)),

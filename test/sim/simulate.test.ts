@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { withSimulation } from '../../src/sim/load-simulation.ts'
 import { type SimResult, simulate } from '../../src/sim/simulate.ts'
-import { withSimulation } from '../../src/sim/simulation.ts'
 import { toyMode as plainToyMode } from './toy-mode.ts'
 
 const toyMode = await withSimulation(plainToyMode)

@@ -1,7 +1,8 @@
 /** The built-in modes with their simulations loaded, so that tests can run seeds synchronously. */
 import { findMode } from '../../src/modes/registry.ts'
 import { assert } from '../../src/protocol/assert.ts'
-import { type SimulatedMode, withSimulation } from '../../src/sim/simulation.ts'
+import { withSimulation } from '../../src/sim/load-simulation.ts'
+import type { SimulatedMode } from '../../src/sim/simulation.ts'
 
 export function simulatedMode(name: string): Promise<SimulatedMode> {
   const mode = findMode(name)

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { declareSituations, observeSituations, reached } from '../../src/protocol/situations.ts'
 import { countSituations, coverageTable, isCovered, joinCoverage } from '../../src/sim/cli/situation-coverage.ts'
+import { withSimulation } from '../../src/sim/load-simulation.ts'
 import type { ScriptedFault } from '../../src/sim/nemesis/scripted-fault.ts'
 import { SimRun } from '../../src/sim/runner/sim-run.ts'
 import { simulate } from '../../src/sim/simulate.ts'
-import { drawSimTest, type SimulatedMode, withSimulation } from '../../src/sim/simulation.ts'
+import { drawSimTest, type SimulatedMode } from '../../src/sim/simulation.ts'
 import { SimTrace } from '../../src/sim/world/trace.ts'
 import { toyMode } from './toy-mode.ts'
 

@@ -11,7 +11,7 @@ export function labsFolder(): string {
 /** Returns a name such as `election/split-vote` for a file in the bundled labs folder, or null for any other file. */
 export function bundledLabName(file: string): string | null {
   const name = relative(labsFolder(), file)
-  return name.startsWith('..') ? null : name.replace(/\.md$/, '')
+  return name.startsWith('../') ? null : name.replace(/\.md$/, '')
 }
 
 /** Returns `path` if it exists; otherwise the bundled lab or theme of that name, following renames. */

@@ -112,5 +112,5 @@ function labInFolder(path: string, note: LabSelection['note']): readonly LabFile
 /** Returns the path relative to the working directory if it lies inside it, otherwise unchanged. */
 export function displayPath(path: string): string {
   const short = relative(process.cwd(), path)
-  return short === '' || short.startsWith('..') ? path : short
+  return short === '' || /^\.\.(\/|$)/.test(short) ? path : short
 }

@@ -3,8 +3,8 @@
 import { parentPort } from 'node:worker_threads'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'
+import { withSimulation } from '../load-simulation.ts'
 import { simulate } from '../simulate.ts'
-import { withSimulation } from '../simulation.ts'
 import type { SeedJob } from './seed-pool.ts'
 
 const port = parentPort

@@ -1,7 +1,7 @@
 /** The `tables` checker for histories of table statements. */
 
-import { plural } from '../../../../util/plural.ts'
 import type { ModeStore, RecordedOperation, StoreVerdict } from '../../../../protocol/mode-store.ts'
+import { plural } from '../../../../util/plural.ts'
 import { formatFieldValue } from '../rows/field-syntax.ts'
 import { comparePrimaryKeys, normalizePrimaryKey } from '../rows/row-keys.ts'
 import { columnNames, formatTableRow, parseFragmentScan, primaryKeyColumns, type TableRow } from '../rows/table-row.ts'

@@ -1,0 +1,15 @@
+/** Attaches its simulation to a mode. */
+import { simulations } from '../modes/simulations.ts'
+import type { Mode } from '../protocol/mode.ts'
+import { createNoopChecker } from './invariants/invariant-checker.ts'
+import { drawKvSimTest } from './kv-workload/sim-test.ts'
+import type { SimulatedMode, Simulation } from './simulation.ts'
+
+const LOADERS: ReadonlyMap<string, () => Promise<Simulation>> = new Map(Object.entries(simulations))
+
+/** A mode without a simulation is tested as a linearizable key-value store, by the client oracle and its own assertions. */
+const DEFAULT_SIMULATION: Simulation = { drawTest: drawKvSimTest(createNoopChecker, { fullyReplicated: false, servesAsPredicted: false }) }
+
+export async function withSimulation(mode: Mode): Promise<SimulatedMode> {
+  return { ...mode, simulation: (await LOADERS.get(mode.name)?.()) ?? DEFAULT_SIMULATION }
+}
