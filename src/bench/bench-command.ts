@@ -43,7 +43,6 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)
 
-/** Runs the named benchmarks, or all if none is named, and returns the exit code. Rejects with UsageError for an unknown name. */
 export async function runBench(names: readonly string[], print: Print): Promise<number> {
   const unknown = names.find((name) => !Object.hasOwn(BENCHES, name))
   if (unknown !== undefined) {

@@ -12,7 +12,6 @@ export interface DynamoBenchOptions {
   readonly mode?: string
   readonly rounds?: number
   readonly slices?: number
-  /** Duration of one time slice. */
   readonly ms?: number
 }
 
@@ -26,7 +25,6 @@ export interface DynamoBench {
   readonly p50Ms: number
   readonly bareP50Ms: number
   readonly overMs: number
-  /** Number of puts in Dynamo mode that did not succeed. */
   readonly notOk: number
 }
 

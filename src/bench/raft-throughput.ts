@@ -22,7 +22,6 @@ import { warmUp } from './measurement/warm-up.ts'
 export interface RaftBenchOptions {
   readonly rounds?: number
   readonly slices?: number
-  /** Duration of one time slice. */
   readonly ms?: number
   readonly clients?: readonly number[]
 }

@@ -19,14 +19,11 @@ const MAX_PHASES = 12
 /** Clients with the same network conditions share a row if there are more than this many. */
 const MAX_UNGROUPED_CLIENTS = 3
 
-/** Statistics of the operations that one group of clients invoked in one time interval. */
 export interface AvailabilityCell {
   readonly group: string
   readonly sinceNs: number
   readonly asked: number
-  /** Operations that completed `ok`, including not-found. */
   readonly ok: number
-  /** Reads that found no value. */
   readonly notFound: number
   readonly failed: number
   readonly unknown: number
@@ -34,10 +31,7 @@ export interface AvailabilityCell {
   readonly firstOkNs: number | null
 }
 
-/**
- * `starts` holds the intervals' start times in ascending order, the first at or before all operations. `groupOf` names an operation's
- * client group.
- */
+/** `starts`: the intervals' start times, ascending, the first at or before all operations. `groupOf` gives the client group. */
 export function availabilityOf(
   operations: readonly HistoryOperation[],
   starts: readonly number[],

@@ -7,7 +7,6 @@ import type { CheckContext, CheckLimits, Verdict } from './checker.ts'
 import { checkers } from './registry.ts'
 
 export interface CheckRequest {
-  /** The path of history.jsonl. */
   readonly path: string
   /** Number of bytes to read from a file that is still growing, at least 1. Defaults to the whole file. */
   readonly bytes?: number

@@ -2,14 +2,12 @@
 import type { FaultEvent, HistoryEvent } from '../history/event-types.ts'
 import type { StoreName } from '../models/operations.ts'
 
-/** The name of a store: one that modes share, or a mode-specific one. */
 export type CheckedStore = StoreName | (string & {})
 
 /** Facts about the run that are not in its history. */
 export interface CheckContext {
   /** The time of the check, on the history's clock. Pending operations may still complete. */
   readonly atNs: number
-  /** The mode's settings at the time of the check. */
   readonly settings: Readonly<Record<string, string>>
   /** `sinceMs` is the run time of the last change to the link rules. `samplesMs` holds the node-to-node delays measured since. */
   readonly delays: { readonly sinceMs: number; readonly samplesMs: readonly number[] }

@@ -25,7 +25,6 @@ export function perKey(checker: Checker, isUnused: (events: readonly HistoryEven
   }
 }
 
-/** Returns the worst verdict, prefixed with its key. */
 function mergeVerdicts(all: readonly (readonly [key: string, verdict: Verdict, unused: boolean])[]): Verdict {
   const used = all.filter(([, , unused]) => !unused)
   const verdicts = used.length > 0 ? used : all

@@ -19,7 +19,6 @@ export const locksChecker: Checker = {
   },
 }
 
-/** A response that carried a fencing token. */
 interface TokenObservation {
   readonly lock: string
   readonly token: number

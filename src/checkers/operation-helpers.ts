@@ -60,12 +60,10 @@ export function completionLine({ begin, end }: HistoryOperation): number {
   return (Number.isFinite(end) ? end : begin) + 1
 }
 
-/** Returns a string or number as text, and null for any other value. */
 export function valueTextOf(value: unknown): string | null {
   return typeof value === 'string' ? value : typeof value === 'number' ? String(value) : null
 }
 
-/** Formats up to five elements and counts the rest: `1, 2, 3, 4, 5 and 7 more`. */
 export function formatElementList(elements: readonly string[]): string {
   const shown = elements.slice(0, 5).map(formatHistoryValue).join(', ')
   return elements.length > 5 ? `${shown} and ${elements.length - 5} more` : shown
@@ -75,7 +73,6 @@ export function witnessOf(operations: readonly (HistoryOperation | null | undefi
   return eventsOfOperations(operations.filter((operation) => operation != null))
 }
 
-/** Returns a value, or each of its siblings, as text. */
 export function textsOf(value: unknown): (string | null)[] {
   return (Array.isArray(value) ? value : [value]).map(valueTextOf)
 }

@@ -26,11 +26,9 @@ export interface CliContext {
   /** Standard error, if it is a terminal that can redraw a line. */
   readonly errorTerminal?: { readonly columns: number } | undefined
   readonly modules: Partial<CliModules>
-  /** Whether standard input and standard error are both a TTY. */
   readonly isInteractive?: boolean
   /** Aborted when the reader of standard output has gone away. */
   readonly stdoutClosed: AbortSignal
-  /** Calls `listener` on each ctrl-c. Returns a function that unsubscribes. */
   onInterrupt(listener: () => void): () => void
   /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. Used by work that saves its results before exiting. */
   onStop(listener: (signal: StopSignal) => void): () => void

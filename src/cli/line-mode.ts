@@ -22,7 +22,6 @@ const MAX_BACKGROUND = 1000
 /** Commands whose failure makes the whole script fail. */
 const ASSERTING_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'always', 'run']
 
-/** The answer shown for a command that ctrl-c interrupted. */
 function stoppedAnswer(line: string): Answer {
   return { status: 'unknown', code: 'stopped', text: `you stopped waiting${mayStillHappenSuffix(line)}`, ms: 0 }
 }
@@ -136,7 +135,6 @@ class LineSession {
     this.#stop()
   }
 
-  /** The closing summary for an interactive user, the same as after the TUI. */
   summary(scene: Scene): readonly string[] {
     return exitSummaryOf(this.#options.lab, this.#tally, scene)
   }

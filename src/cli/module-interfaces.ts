@@ -23,7 +23,6 @@ export interface OpenLabRequest {
   readonly seed: string | null
   /** Unparsed setting values, including `bug` and `preset`. The lab rejects a bad value with a usage error. */
   readonly settings: Readonly<Record<string, string>>
-  /** The parent folder of `.splitbrain`. Defaults to the working directory. */
   readonly baseDir?: string
   /** The run to resume, as the user typed it. */
   readonly resume?: string
@@ -45,14 +44,10 @@ export interface SimRequest {
   readonly bug: string
   /** Worker threads; null for all cores. */
   readonly jobs: number | null
-  /** Print every row of a single seed. */
   readonly trace: boolean
-  /** Shrink a failing seed. */
   readonly minimise: boolean
-  /** Run every known-bad variant. */
   readonly mutants: boolean
   readonly coverage: boolean
-  /** Run only this CI slice of the seeds or variants. */
   readonly shard?: CiSlice
 }
 
@@ -87,7 +82,6 @@ export interface CliModules {
     onStart?: (student: string, of: number) => void,
   ): Promise<MarkResult>
   blankLab(key: string): Promise<string>
-  /** The names that `check --model` accepts. */
   models(): Promise<readonly string[]>
   /** `history` is a file, folder or run name, or a stream. An unreadable history is rejected with its file and line. */
   checkHistory(history: string | Readable, model: string): Promise<Verdict>

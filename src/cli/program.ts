@@ -79,7 +79,6 @@ export interface ProgramOptions {
   readonly modes: readonly ModeSyntax[]
   readonly mode: ModeSyntax | null
   readonly resumed?: ResumedCluster | null
-  /** Called with the exit code of the command that ran. */
   done(code: number): void
 }
 

@@ -1,7 +1,6 @@
 /** "Did you mean" suggestions for mistyped commands, modes and models. */
 import { nearestWord } from '../lab/language/spelling-suggestions.ts'
 
-/** Returns null if no word is close enough. */
 export function suggestWord(word: string, words: readonly string[]): string | null {
   // Try anagrams first: swapped letters are the most common typo, but count as two edits in Levenshtein distance.
   const letters = [...word].sort().join('')

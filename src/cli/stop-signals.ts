@@ -7,7 +7,6 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 export type StopSignal = (typeof STOP_SIGNALS)[number]
 
-/** Calls `listener` once per stop request. Returns a function that unsubscribes. */
 export function onStopSignal(listener: (signal: StopSignal) => void): () => void {
   let isDebouncing = false
   const onSignal = (signal: StopSignal): void => {

@@ -33,7 +33,6 @@ export class AddressBook {
     return true
   }
 
-  /** Registers the endpoint's real port with the shim. Rejects with EnvironmentFailure. */
   async attach(id: EndpointId, realPort: number): Promise<void> {
     try {
       await this.#shim.attach(id, realPort)
@@ -42,7 +41,6 @@ export class AddressBook {
     }
   }
 
-  /** Unregisters the endpoint's real port, if it has one. */
   async detach(id: EndpointId): Promise<void> {
     if (this.#ports.has(id)) await this.#shim.detach(id)
   }

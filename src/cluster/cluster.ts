@@ -133,20 +133,15 @@ export class Cluster extends ReadOnlyCluster {
     await this.#removeMember(this.roster.get(id))
   }
 
-  /** Pauses the processes with SIGSTOP, and resolves when they have stopped. */
   async sleep(ids: readonly EndpointId[]): Promise<void> {
     await this.#forEachMember(ids, async (member) => member.nodeProcess?.pause())
   }
 
-  /** Resumes the processes with SIGCONT, and delivers the commands queued meanwhile. */
   async wake(ids: readonly EndpointId[]): Promise<void> {
     await this.#forEachMember(ids, async (member) => member.nodeProcess?.resume())
   }
 
-  /**
-   * Kills the nodes and erases their disks, if they have any. With `amnesiac`, a node is not told that it lost its disk, which is
-   * deliberately unsafe.
-   */
+  /** Kills the nodes and erases any disks. With `amnesiac` a node is not told that it lost its disk: deliberately unsafe. */
   async wipe(ids: readonly EndpointId[], { amnesiac = false }: { readonly amnesiac?: boolean } = {}): Promise<void> {
     await this.#forEachMember(ids, async (member) => {
       await this.#killMember(member)
@@ -221,7 +216,6 @@ export class Cluster extends ReadOnlyCluster {
     return this.#addressBroadcaster.connect(id, realPort, onAddresses)
   }
 
-  /** Kills every process and waits for all to exit. */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
@@ -340,7 +334,6 @@ export class Cluster extends ReadOnlyCluster {
   }
 }
 
-/** Throws NothingSynced for a helper without a disk. */
 function dataDirOf({ id, dataDir }: Member): string {
   if (dataDir === null) throw new NothingSynced(`${id} has no disk`)
   return dataDir

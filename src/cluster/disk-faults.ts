@@ -31,7 +31,6 @@ export interface PowerLoss {
   readonly lostBytes: number
 }
 
-/** Thrown when a disk fault finds no synced data to damage. */
 export class NothingSynced extends Error {
   static override readonly name = 'NothingSynced'
   readonly code = 'nothing-synced'
@@ -51,7 +50,6 @@ export function survivingLength({ begin, size, mark, ends }: StreamExtent, torn:
   return size - syncedEnd >= 2 ? random.between(syncedEnd + 1, size - 1) : syncedEnd
 }
 
-/** Truncates a dead node's streams as a power failure would. */
 export function cutPower(node: EndpointId, dataDir: string, torn: boolean, random: Random): PowerLoss {
   let writtenBytes = 0
   let lostBytes = 0
@@ -74,7 +72,6 @@ export function syncedLogRange(node: EndpointId, dataDir: string, segments = lis
   return [begin, end]
 }
 
-/** Flips one bit of the log's synced part. Throws NothingSynced when there is none. */
 export function flipBit(node: EndpointId, dataDir: string, random: Random): void {
   const segments = listSegmentFiles(dataDir, 'log')
   const [from, to] = syncedLogRange(node, dataDir, segments)

@@ -12,9 +12,7 @@ import { writeFileAtomically } from '../util/io/atomic-write.ts'
 export interface IncarnationRecord {
   /** The latest incarnation number, from 1. */
   readonly incarnation: number
-  /** Whether the node joined a running cluster. */
   readonly joined: boolean
-  /** Whether the node was removed from the cluster. */
   readonly left: boolean
   readonly lostDisk: boolean
   readonly hasFiles: boolean
@@ -26,10 +24,7 @@ export function saveIncarnationRecord(runDir: string, id: EndpointId, record: In
   writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
 }
 
-/**
- * Returns an empty map for a run folder of an older version without these records. Throws RangeError, naming the file, for a malformed
- * record.
- */
+/** Empty for an older version's run folder without these records. Throws RangeError, naming the file, for a malformed one. */
 export function readIncarnationRecords(runDir: string): Map<EndpointId, IncarnationRecord> {
   const names = readdirSync(join(runDir, 'nodes')).filter((name) => name.endsWith(SUFFIX))
   return new Map(names.map((name) => name.slice(0, -SUFFIX.length)).map((id) => [id, readRecord(fileOf(runDir, id))]))

@@ -32,13 +32,11 @@ export class Member {
   readonly logFile: string
   readonly #runDir: string
   incarnation = 0
-  /** Whether the node joined a running cluster instead of starting as an initial member. */
   joined = false
   /** Whether the disk was wiped, other than with `amnesiac`. The node must not vote until it is removed and added again. */
   lostDisk = false
   /** Whether the data folder should hold files: a process has run on it, and the lab has not wiped it since. */
   hasFiles = false
-  /** Whether `disk flip` has corrupted the log since the last wipe. */
   hasFlippedBit = false
   clock: ClockFault = NO_CLOCK_FAULT
   disk: DiskFault = NO_DISK_FAULT
@@ -116,7 +114,6 @@ export class Member {
     }
   }
 
-  /** Forgets the last status, because the disk may have lost data since. */
   discardLastStatus(): void {
     this.#discardedProcess = this.nodeProcess
     this.#lastStatus = null

@@ -27,7 +27,6 @@ export class ReadOnlyCluster {
     return this.roster.ids('helper')
   }
 
-  /** Returns the nodes' status, in numeric order. */
   views(): NodeView[] {
     return this.roster.views('node')
   }
@@ -80,7 +79,6 @@ export class ReadOnlyCluster {
     return this.roster.get(id).nodeProcess?.lastReport?.copy ?? null
   }
 
-  /** Returns the pids of all running and paused processes, including helpers. */
   pids(): Map<EndpointId, number> {
     return this.roster.pids()
   }

@@ -47,7 +47,6 @@ export class Roster {
     return this.#withRole(role).map((member) => member.view())
   }
 
-  /** Returns the pids of all running and paused processes. */
   pids(): Map<EndpointId, number> {
     const pids = new Map<EndpointId, number>()
     for (const { id, nodeProcess } of this.#members.values()) {

@@ -6,6 +6,5 @@ import { lessonNames } from './lessons/catalogue.ts'
 export const bundledCourse: Course = {
   terms: COURSE_TERMS,
   lessonNames,
-  // The code of `learn` is loaded on first use.
   learn: async (theme) => (await import('./lessons/learn-command.ts')).learnAbout(process.env, theme),
 }

@@ -93,7 +93,6 @@ export class DashboardScreen {
     return this.#look.style
   }
 
-  /** Repaints after the palette has changed. */
   recolour(): void {
     this.#repaint()
   }
@@ -109,7 +108,6 @@ export class DashboardScreen {
     this.#draw()
   }
 
-  /** Restores the terminal. */
   close(): void {
     clearTimeout(this.#retryTimer ?? undefined)
     this.#screen.destroy()
@@ -223,7 +221,6 @@ export class DashboardScreen {
     drawGauge('lag', this.#history.backlogName, 'behind')
   }
 
-  /** Recomputes the layout if the terminal size or the node count has changed. */
   #updateLayout(): void {
     const [columns, rows] = [Number(this.#screen.width), Number(this.#screen.height)]
     const nodes = this.#view.picture?.nodes.length ?? 5
@@ -249,13 +246,11 @@ export class DashboardScreen {
   }
 }
 
-/** Formats the newest value of the last RECENT_SECONDS, or `-` if there is none. */
 function formatLatest(series: TimeSeries, format: (value: number) => string): string {
   const value = series.slice(-RECENT_SECONDS).findLast((sample) => sample !== null)
   return value === undefined || value === null ? '-' : format(value)
 }
 
-/** Long and short title of a gauge chart: the highest value, its node, and the mean over all nodes. */
 function gaugeTitles(now: GaugeCurves['now']): readonly string[] {
   if (now === null) return ['-']
   const text = `${formatGauge(now.highest)} (${now.node}), mean ${formatGauge(now.mean)}`

@@ -19,7 +19,6 @@ export interface DashboardOptions {
   readonly output: WriteStream
   readonly folder: string
   readonly target: LabTarget
-  /** Whether to wait for a lab if none is running. */
   readonly wait: boolean
   readonly look: TerminalTheme
 }

@@ -24,7 +24,6 @@ const SECONDS = 10
 /** A lab sends a snapshot right after its hello, so one that stays silent this long is stopped. */
 const SNAPSHOT_TIMEOUT_MS = 5_000
 
-/** Returns the text, or the reason why there is none. With `wait`, it waits until some lab has sent a snapshot. */
 export async function snapshotText({
   folder,
   target,

@@ -126,7 +126,6 @@ const SCHEMAS: Readonly<Record<SampleType | NoticeType, TypePredicate>> = {
 
 const baseEvent = fields({ time: number, type: text, text: optional(text) })
 
-/** Returns the value as an event, or null if it does not match the schema of its type. */
 export function validateEvent(value: unknown): LabEvent | null {
   if (!baseEvent(value)) return null
   const event = value as LabEvent

@@ -133,7 +133,6 @@ export type SampleEvent =
   | { readonly type: 'tasks'; readonly tasks: JobProgress | null }
   /** The replicas' values of the most recently used key. */
   | { readonly type: 'copies'; readonly copies: ReplicaValues }
-  /** The progress of a block in a lab file. */
   | {
       readonly type: 'block'
       readonly file: string

@@ -64,7 +64,6 @@ export function withoutStartup<T extends OpenHealthInterval>({ ribbon: timeline,
   return answeredNs - startedNs < MIN_OUTAGE_NS ? rest : [{ ...first, fromNs: startedNs }, ...rest]
 }
 
-/** Whether the cluster has not replied yet but is still within its startup grace period. */
 export function isStarting(
   scene: HealthTimelineView<OpenHealthInterval> & { readonly observed: { readonly state: HealthState } | null },
 ): boolean {

@@ -13,9 +13,7 @@ export interface SideAvailability {
   readonly asking: boolean
   /** Live servers that do not serve clients although others on this side do. */
   readonly except: readonly EndpointId[]
-  /** The live leaders on this side. */
   readonly leads: readonly EndpointId[]
-  /** The view of the most recently used key; null if there is none. */
   readonly key: SideKeyView | null
 }
 
@@ -25,7 +23,6 @@ export interface SideKeyView {
   readonly reads: ReplicaValueList | null
   /** The distinct values that the replicas on this side hold. */
   readonly copies: ReplicaValueList
-  /** Each value, with the servers that hold it. */
   readonly holders: readonly ValueHolders[]
   /** Whether the key is stored only on other sides. */
   readonly isElsewhere: boolean

@@ -15,7 +15,6 @@ export interface NetworkSide {
   readonly shape: 'whole' | 'chain' | 'circle' | 'mesh'
   /** Pairs of groups that cannot reach each other, as indices into `groups`. */
   readonly apart: readonly (readonly [number, number])[]
-  /** The helpers that reach only this side. */
   readonly helpers: readonly EndpointId[]
   /** All helpers that reach this side, including those that also reach others. */
   readonly reachableHelpers: readonly EndpointId[]

@@ -23,7 +23,6 @@ export function isSyntheticAt(history: EventColumns, at: number): boolean {
   return history.clientAt(at) === EARLIER_RUN_CLIENT || isFinalReadAt(history, at)
 }
 
-/** Counts the writes from an earlier run whose operation name satisfies `matches`. */
 export function countEarlierWrites(history: EventColumns, matches: (f: string) => boolean): number {
   let count = 0
   for (let at = 0; at < history.length; at++) {

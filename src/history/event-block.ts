@@ -26,7 +26,6 @@ export class EventBlock {
   readonly clients: Uint32Array
   readonly nodes: Uint32Array
   readonly errors: Uint32Array
-  /** The end offset of each event's text. */
   readonly #ends: Uint32Array
   readonly #capacity: number
   #text = Buffer.allocUnsafeSlow(INITIAL_TEXT_BYTES)

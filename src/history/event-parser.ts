@@ -22,10 +22,7 @@ function upgradeLegacyFault(text: string): Omit<Fault, 'text'> {
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] }
 
-/**
- * Throws the error from `makeError` for an invalid field. This runs once per line, so it avoids object spreads, which would cost more than
- * parsing the line.
- */
+/** Runs once per line, so it avoids object spreads, which would cost more than parsing the line. */
 export function parseEventFields(
   fields: Record<string, unknown>,
   process: number,

@@ -18,12 +18,10 @@ export function isFinalRead({ client, f }: { readonly client?: string | undefine
   return FINAL_READ_OPERATIONS.includes(f) && client !== undefined && finalReadClients.includes(client)
 }
 
-/** Like `isFinalRead`, without materializing the event. */
 export function isFinalReadAt(history: EventColumns, at: number): boolean {
   return isFinalRead({ client: history.clientAt(at), f: history.fAt(at) })
 }
 
-/** Counts the final-read events of one type, optionally only those of operation `f`. */
 export function countFinalReads(history: EventColumns, type: HistoryEvent['type'], f?: string): number {
   let reads = 0
   for (let at = 0; at < history.length; at++) {

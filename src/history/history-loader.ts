@@ -39,7 +39,6 @@ export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY
   return { events, faults, lines }
 }
 
-/** Streams a file's bytes. Rejects with BadHistory if it cannot be read. */
 export async function* readHistoryBytes(path: string, bytes = Number.POSITIVE_INFINITY): AsyncGenerator<Buffer, void> {
   try {
     yield* createReadStream(path, { end: bytes - 1 })
@@ -61,7 +60,6 @@ export function parseHistoryLine(text: string, line: number, file?: string): His
   return parseEventFields(fields, process, time, makeError)
 }
 
-/** Returns the time in nanoseconds for a line that has no timestamp. */
 export function defaultTimeOfLine(line: number): number {
   return line * NS_PER_MS
 }

@@ -34,7 +34,6 @@ export class ProcessNumbering {
     if (type === 'info') this.#current.delete(client)
   }
 
-  /** Returns the process number for the next event of a sequential client. */
   numberEvent(client: string, type: HistoryEvent['type'], timeNs: number): number {
     if (type === 'invoke') return this.begin(client, timeNs)
     const current = this.#current.get(client)

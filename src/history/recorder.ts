@@ -162,7 +162,6 @@ export class HistoryRecorder {
     return this.#faults
   }
 
-  /** Returns the operations so far, in invocation order. */
   operations(): HistoryOperation[] {
     return pairOperations([...this.events()])
   }

@@ -12,9 +12,7 @@ export interface Answer {
    * restart n3`.
    */
   readonly text?: string
-  /**
-   * The value of a `get` (null if absent), the new value after `add`, `mul` or `append`, or the output lines of a command such as `status`.
-   */
+  /** The value of a `get` (null if absent), the new value after `add`, `mul` or `append`, or a command's output (`status`). */
   readonly value?: string | null
   /** All concurrent values, sorted, if a `get` found more than one. */
   readonly siblings?: readonly string[]

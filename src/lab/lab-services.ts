@@ -2,7 +2,6 @@
 import type { RunEvent, RunResult } from '../report/result.ts'
 import type { CourseTerm } from './language/course-term.ts'
 
-/** The lessons and the glossary, for `learn`, `help WORD` and tab completion. */
 export interface Course {
   readonly terms: readonly CourseTerm[]
   lessonNames(): readonly string[]

@@ -43,7 +43,6 @@ import { UsageError } from './usage-error.ts'
 
 /** Older run folders are pruned anyway. */
 const MAX_EARLIER_FOLDERS = 20
-/** Number of recent history events that supply keys for tab completion. */
 const COMPLETION_KEY_EVENTS = 500
 
 export interface ExecuteOptions {
@@ -97,7 +96,6 @@ export class Lab implements LabPort {
     return this.#run
   }
 
-  /** The endpoint for `splitbrain top`; null if attaching is disabled. */
   get dashboard(): DashboardEndpoint | null {
     return this.#dashboard
   }
@@ -112,7 +110,6 @@ export class Lab implements LabPort {
     return this.#placeholderScene === null ? this.#run.clock.nowNs() : 0
   }
 
-  /** Aborted when the lab closes. */
   get stopped(): AbortSignal {
     return this.#stopping.signal
   }
@@ -219,7 +216,6 @@ export class Lab implements LabPort {
     }
   }
 
-  /** Runs `expect` with the given text, as in `lab.expect('degraded within 2s')`, and returns its answer. */
   expect(text: string): Promise<Answer> {
     return this.do(`expect ${text}`)
   }
@@ -229,7 +225,6 @@ export class Lab implements LabPort {
     return runCheck(this.#run, name)
   }
 
-  /** Returns a function that unsubscribes the listener. */
   on(_name: 'event', listener: (event: LabEvent) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
@@ -251,12 +246,10 @@ export class Lab implements LabPort {
     return errorInPartialLine(line, cursor, this.language)
   }
 
-  /** The current scene, as reduced from the event stream. */
   get scene(): Scene {
     return this.#placeholderScene ?? this.#run.picture.scene
   }
 
-  /** The mode, size, seed and settings needed to open the same lab again. */
   get setup(): Pick<SavedSession, 'mode' | 'nodes' | 'seed' | 'settings'> {
     const { mode, nodes, seed, given } = this.#run.options
     const settings = given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name))
@@ -382,7 +375,6 @@ function interrupted({ text }: ParsedCommand): CommandOutcome {
   return unknown('interrupted', `nobody waits for it any more${mayStillHappenSuffix(text)}`)
 }
 
-/** Returns the client of a data command, or null for any other command. */
 function clientOf(command: ParsedCommand): string | null {
   if (!('options' in command) || command.name === 'mode-command') return null
   return command.options.as ?? FIRST_CLIENT

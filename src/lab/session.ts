@@ -13,9 +13,7 @@ export interface TranscriptLine {
   answer: Answer | null
 }
 
-/** The baseline of counting facts: the start of the block, or the last `mark`. */
 export interface CountBaseline {
-  /** The time of the mark, on the run's clock. */
   ns: number
   /** Number of datagrams delivered between nodes before the mark. */
   messages: number
@@ -31,7 +29,6 @@ export interface PendingCommand {
   readonly work: Promise<unknown>
 }
 
-/** The kind of scheduled work: an `every` loop, or a fault delayed by `after`. */
 export type ScheduleKind = 'every' | 'fault'
 
 export class Session {
@@ -40,7 +37,6 @@ export class Session {
   /** Numeric variables carried over the last `reset`, and so defined before the transcript starts. */
   measured: ReadonlyMap<string, number> = new Map()
   transcript: TranscriptLine[] = []
-  /** Commands that have not ended. */
   readonly pending = new Set<PendingCommand>()
   /** The start of the current block, from which `at 3s` counts. */
   blockNs = 0
@@ -74,7 +70,6 @@ export class Session {
     this.#used = new Set()
   }
 
-  /** Records that the user or a lab file ran this command. */
   noteUsed(command: string): void {
     this.#used.add(command)
   }
@@ -137,7 +132,6 @@ export class Session {
     }
   }
 
-  /** Resets the session to its initial state. */
   forgetAll(): void {
     this.variables.clear()
     this.forgetRun()

@@ -8,7 +8,6 @@ import { QueueStore } from './queue-store.ts'
 import type { SnapshotSection } from './snapshot-encoding.ts'
 import type { ShardOwner, StateMachine, StoreCommand, StoreResponse } from './state-machine.ts'
 
-/** Creates the shard owner for a replica group's key-value store. */
 export type ShardOwnerFactory = (keys: KvStore) => ShardOwner
 
 export class CompositeStore {

@@ -8,13 +8,11 @@ export interface Fence {
   readonly token: number
 }
 
-/** Parses text such as `printer:33`; returns null if it is malformed. */
 export function parseFence(text: unknown): Fence | null {
   const match = typeof text === 'string' ? /^(.+):([1-9]\d{0,14})$/s.exec(text) : null
   return match === null ? null : { lock: match[1] ?? '', token: Number(match[2]) }
 }
 
-/** Returns the reason to reject a write with this token, or null if the token is current. */
 export function fenceRejection({ lock, token }: Fence, newestToken: number): string | null {
   if (token === newestToken) return null
   return token < newestToken ? `${lock} has given out token ${newestToken} since` : `${lock} has not given out token ${token} yet`

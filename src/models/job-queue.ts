@@ -8,7 +8,6 @@ export interface QueuedJob {
   readonly text: string
   /** Log time from which the job may be taken: its push time, or the end of its last visibility timeout. */
   readonly freeMs: number
-  /** Number of times the job was taken. */
   readonly taken: number
   /** The client that took the job last. */
   readonly worker: EndpointId | null

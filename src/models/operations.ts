@@ -6,7 +6,6 @@ import { parseDuration } from '../util/units.ts'
 export type StoreName = 'keys' | 'locks' | 'queues' | 'parts'
 
 interface OperandSchema {
-  /** The expected operand, for error messages. */
   readonly description: string
   accepts(value: unknown): boolean
 }
@@ -53,23 +52,19 @@ export function operationsOf(store: StoreName): readonly string[] {
   return [...OPERATIONS].flatMap(([name, operation]) => (operation.store === store ? [name] : []))
 }
 
-/** Returns null for an unknown operation. */
 export function storeOf(f: string): StoreName | null {
   return OPERATIONS.get(f)?.store ?? null
 }
 
-/** Whether the operation's log entry needs a timestamp. */
 export function needsLogTime(f: string): boolean {
   const store = storeOf(f)
   return store === 'locks' || store === 'queues'
 }
 
-/** Whether `f` is a known operation and `value` is a valid operand for it. */
 export function isOperand(f: string, value: unknown): value is OperationValue {
   return OPERATIONS.get(f)?.value.accepts(value) === true
 }
 
-/** Returns a message such as `done takes a receipt like 1.1`. */
 export function describeOperand(f: string): string {
   return `${f} takes ${OPERATIONS.get(f)?.value.description ?? 'nothing'}`
 }
@@ -89,7 +84,6 @@ export function formatReceipt({ id, taken }: JobReceipt): string {
   return `${id}.${taken}`
 }
 
-/** Returns null if the value is not a receipt. */
 export function parseReceipt(value: unknown): JobReceipt | null {
   const match = typeof value === 'string' ? /^([1-9]\d{0,14})\.([1-9]\d{0,14})$/.exec(value) : null
   return match === null ? null : { id: Number(match[1]), taken: Number(match[2]) }

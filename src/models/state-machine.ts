@@ -5,12 +5,9 @@
 import type { EndpointId, ResultFacts } from '../protocol/machine.ts'
 import type { OperationValue } from '../protocol/size-limits.ts'
 
-/** A client operation, as stored in the log. */
 export interface StoreCommand {
   readonly client: EndpointId
-  /**
-   * The client's session. A client opens a new one after an indeterminate operation, so a command from an older session is a delayed one.
-   */
+  /** A client opens a new session after an indeterminate operation, so a command from an older session is a delayed one. */
   readonly session: number
   readonly f: string
   readonly key: string

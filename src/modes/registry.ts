@@ -22,7 +22,6 @@ export const modeStores: readonly ModeStore[] = BUILT_IN.flatMap(({ stores = [] 
 
 const byOperation = new Map(modeStores.flatMap((store) => store.operations.map((f) => [f, store] as const)))
 
-/** Returns null if the operation belongs to no mode-specific store. */
 export function modeStoreOf(f: string): ModeStore | null {
   return byOperation.get(f) ?? null
 }

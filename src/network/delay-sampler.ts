@@ -8,7 +8,6 @@ import type { Random } from '../protocol/random.ts'
 export interface DelaySample {
   /** Start of the period, in milliseconds since the run began. It lasts until the next one starts. */
   readonly sinceMs: number
-  /** Number of datagrams that passed during the period. */
   readonly passed: number
   /** The sampled times from arrival at the relay to departure, in no order. */
   readonly delaysMs: readonly number[]
@@ -16,7 +15,6 @@ export interface DelaySample {
 
 /** Sample size per period. The 99th percentile then rests on five values. */
 export const MAX_SAMPLED_DELAYS = 512
-/** Number of periods retained; the oldest is dropped first. */
 export const MAX_PERIODS = 8
 
 interface Period {
@@ -35,7 +33,6 @@ export class DelaySampler {
     this.#periods = [{ sinceMs: 0, passed: 0, delaysMs: [] }]
   }
 
-  /** Call when the link's rules change. */
   startPeriod(nowMs: number): void {
     if (this.#periods.at(-1)?.passed === 0) this.#periods.pop()
     this.#periods.push({ sinceMs: nowMs, passed: 0, delaysMs: [] })

@@ -42,7 +42,6 @@ export class NetworkPlan {
     return this.#endpoints.filter(isNode)
   }
 
-  /** The clients, including load clients. */
   get clients(): readonly EndpointId[] {
     return this.#endpoints.filter(isClient)
   }
@@ -124,7 +123,6 @@ export class NetworkPlan {
     this.#cuts = []
   }
 
-  /** Removes only this owner's isolations and cuts. */
   healOwnedBy(owner: string): void {
     this.#isolated = this.#isolated.filter((entry) => entry.owner !== owner)
     this.#cuts = this.#cuts.filter((entry) => entry.owner !== owner)
@@ -154,12 +152,10 @@ export class NetworkPlan {
     impairments.add({ sides: sidesOf(as, bs, oneWay), links, rules })
   }
 
-  /** Removes the impairments of all owners. */
   clearLinks(): void {
     for (const impairments of this.#impairments.values()) impairments.clear()
   }
 
-  /** Returns the effective rules of a directed link. */
   rules(from: EndpointId, to: EndpointId): LinkRules {
     if (isExempt(from, to)) return OPEN_LINK
     const { cut, hold } = this.#blockState(from, to)
@@ -201,19 +197,16 @@ export class NetworkPlan {
     return this.#isolated.some(({ id }) => id === endpoint)
   }
 
-  /** Whether the link is neither blocked nor held in this direction. */
   isOpen(from: EndpointId, to: EndpointId): boolean {
     if (isExempt(from, to)) return true
     const { cut, hold } = this.#blockState(from, to)
     return !cut && !hold
   }
 
-  /** Whether the link is open in both directions. */
   isLinked(a: EndpointId, b: EndpointId): boolean {
     return this.isOpen(a, b) && this.isOpen(b, a)
   }
 
-  /** Whether any link has a delay, jitter, loss, duplicate, reorder, corrupt or rate rule. */
   get isImpaired(): boolean {
     return [...this.#impairments.values()].some(({ isActive: any }) => any)
   }
@@ -224,12 +217,10 @@ export class NetworkPlan {
     return reached.length === nodes.length ? null : reached
   }
 
-  /** Formats each active fault as a command of the lab language. */
   describe(): string[] {
     return this.#list(formatLinkBlock)
   }
 
-  /** Returns the commands that recreate the active faults. */
   commands(): string[] {
     return this.#list((block) => block.command ?? formatLinkBlock(block))
   }

@@ -56,7 +56,6 @@ export function withLinkBlock(all: readonly LinkBlock[], added: LinkBlock): Link
   return [...ofOtherOwners, ...remaining]
 }
 
-/** Removes an endpoint from the block. Returns null if no link remains. */
 export function linkBlockWithout(block: LinkBlock, id: EndpointId): LinkBlock | null {
   const links = linksWithout(block.links, id)
   if (links.size === 0) return null

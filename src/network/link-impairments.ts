@@ -11,7 +11,6 @@ type NumericRule = Exclude<ImpairmentName, 'shape'>
 /** Maximum delay or jitter. A larger value is most likely a typing error. */
 const MAX_DELAY_MS = 600_000
 
-/** Each numeric rule's keyword in the lab language, its maximum and its formatter. */
 const NUMERIC_RULES: readonly { name: NumericRule; word: string; max: number; text: (value: number) => string }[] = [
   { name: 'delayMs', word: 'delay', max: MAX_DELAY_MS, text: (value) => `${formatNumber(value)}ms` },
   { name: 'jitterMs', word: 'jitter', max: MAX_DELAY_MS, text: (value) => `${formatNumber(value)}ms` },
@@ -33,7 +32,6 @@ export interface Impairment {
   readonly rules: Partial<ImpairmentRules>
 }
 
-/** Throws PlanError if a value is out of range, or if no value is given. */
 export function validateImpairment(rules: Partial<ImpairmentRules>): void {
   const given = NUMERIC_RULES.filter(({ name }) => rules[name] !== undefined)
   if (given.length === 0 && rules.shape === undefined) {
@@ -70,7 +68,6 @@ export class LinkImpairments {
     }
   }
 
-  /** Removes the impairments from all links of this endpoint. */
   remove(id: EndpointId): void {
     this.#list = this.#list.flatMap((impairment) => {
       const links = linksWithout(impairment.links, id)
@@ -83,7 +80,6 @@ export class LinkImpairments {
     this.#list = []
   }
 
-  /** Returns the link's rules, applied on top of `base`. */
   rules(from: EndpointId, to: EndpointId, base: ImpairmentRules): ImpairmentRules {
     const link = `${from}>${to}`
     let rules = base

@@ -39,7 +39,6 @@ export interface LinkDatagram {
   readonly damaged: boolean
 }
 
-/** Tracks a queue's datagram and byte counts against their limits. */
 class QueueBudget {
   readonly #maxDatagrams: number
   #datagrams = 0
@@ -130,7 +129,6 @@ export class Link {
     return this.#deferred === null ? Number.POSITIVE_INFINITY : this.#deferredUntilMs
   }
 
-  /** Releases the deferred datagram if nothing overtook it in time. */
   expire(nowMs: number): LinkDatagram[] {
     const deferred = this.#deferred
     if (deferred === null || nowMs < this.#deferredUntilMs) return []
@@ -151,7 +149,6 @@ export class Link {
     return this.#held.length
   }
 
-  /** Counts a datagram that the caller has sent. */
   countPassed(bytes: number): void {
     this.#passed++
     this.#bytes += bytes
@@ -219,10 +216,7 @@ export class Link {
     return [{ ...datagram, releaseAtMs: datagram.releaseAtMs + (this.#backlogBytes / rules.rate) * 1000 }]
   }
 
-  /**
-   * Negative delays are clamped to zero. Uniform delays are rounded to whole milliseconds; exponential ones are not, to keep their
-   * distribution.
-   */
+  /** Clamps negative delays to zero. Uniform delays are rounded to milliseconds; exponential ones are not, to keep their shape. */
   #drawDelay({ delayMs, jitterMs, shape }: LinkRules): number {
     const jitter = jitterMs > 0 ? (2 * this.#random.next() - 1) * jitterMs : 0
     if (shape === 'uniform') return Math.max(0, Math.round(delayMs + jitter))

@@ -52,7 +52,6 @@ export interface LinkCounters {
   readonly dropped: Readonly<Record<string, number>>
 }
 
-/** Datagram counts by fate: `passed` or a drop reason. */
 export type FateCounts = Readonly<Record<string, number>>
 
 export interface TraceRecord {
@@ -65,7 +64,6 @@ export interface TraceRecord {
   readonly fate: string
   /** The first bytes of the datagram, or all of a short one. */
   readonly head: Uint8Array
-  /** Whether the link flipped bits of the datagram. */
   readonly damaged?: true
   /** The departure time of a passed datagram, in nanoseconds since the run began. */
   readonly left?: number
@@ -74,7 +72,6 @@ export interface TraceRecord {
 export interface ShimReport {
   /** Counters by link, keyed `from>to`. */
   readonly links: Readonly<Record<string, LinkCounters>>
-  /** Number of datagrams from ports that belong to no endpoint. */
   readonly strangers: number
   /** Number of errors on the relay's sockets, except send errors, which are counted per link. */
   readonly socketErrors: number

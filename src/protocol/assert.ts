@@ -12,7 +12,6 @@ export function assert(condition: unknown, message: string | (() => string)): as
   if (!condition) throw new AssertionFailed(typeof message === 'string' ? message : message())
 }
 
-/** Marks the default branch of an exhaustive switch. */
 export function unreachable(value: never): never {
   throw new AssertionFailed(`unreachable: ${JSON.stringify(value)}`)
 }

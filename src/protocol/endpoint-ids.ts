@@ -1,7 +1,6 @@
 /** Naming rules for endpoints: the first letter of an id tells a node from a client, a helper or the probe. */
 import type { EndpointId } from './machine.ts'
 
-/** Returns `n1 … nN`, the nodes of a new cluster. */
 export function nodeIds(count: number): EndpointId[] {
   return Array.from({ length: count }, (_, i) => `n${i + 1}`)
 }
@@ -25,10 +24,7 @@ export function isUserClient(id: EndpointId): boolean {
   return id.startsWith('c')
 }
 
-/**
- * Whether the id is that of a helper, such as a load balancer (`b0`) or a monitor (`v0`). Helpers use any letter that nodes, clients and
- * the probe do not.
- */
+/** Helpers, such as a load balancer (`b0`) or a monitor (`v0`), use any letter that nodes, clients and the probe do not. */
 export function isHelper(id: EndpointId): boolean {
   return /^[abd-kmoq-z]\d+$/.test(id)
 }

@@ -33,7 +33,6 @@ export function formatEventName(id: EndpointId, incarnation: number, count: numb
   return incarnation === 1 || id.startsWith('c') ? `${id}:${count}` : `${id}/${incarnation}:${count}`
 }
 
-/** Returns null if the text is not an event name. */
 export function parseEventName(text: string): EventName | null {
   const [, id, incarnation = '1', count] = /^([a-z]\d{1,4})(?:\/([1-9]\d{0,8}))?:([1-9]\d{0,9})$/.exec(text) ?? []
   return id === undefined ? null : { id, incarnation: Number(incarnation), count: Number(count) }
@@ -60,7 +59,6 @@ export function stampCovers(stamp: string, { id, incarnation, count }: EventName
   return newest >= incarnation + TRACKED_INCARNATIONS
 }
 
-/** Returns the causal order of the first stamp's event relative to the second's. */
 export function causalOrderOf(first: string, second: string): CausalOrder {
   const [a, b] = [eventNameOf(first), eventNameOf(second)]
   if (a === b) return 'same'

@@ -74,10 +74,7 @@ export interface DataCommandSpec {
   readonly examples: readonly string[]
   /** Whether the operation has no side effects. */
   readonly readOnly?: true
-  /**
-   * The source of the operation's value: a text after the key, free-form words, or the duration in the option `for`. Omitted if there is no
-   * value.
-   */
+  /** The source of the value: a text after the key, free-form words, or the duration in the option `for`. Omitted if it has none. */
   readonly value?: /** `label` precedes the value in results, and may be typed too. */
     | { readonly kind: 'text'; readonly label?: string }
     /** Any number of words after the key, including `name=value`. The mode receives them as one text, with quotes preserved. */

@@ -1,7 +1,6 @@
 /** A mode's names for its leader, followers and terms, with defaults. */
 import type { LeaderLabels, Mode } from './mode.ts'
 
-/** The labels that views and reports use. */
 export type DisplayLabels = Pick<LeaderLabels, 'lead' | 'term'>
 
 /** Labels for a mode that declares none, and for runs recorded without labels. */

@@ -13,7 +13,6 @@ export class LiveInvariant {
     this.#pendingText = pendingText
   }
 
-  /** Records that the invariant holds, with a summary of what was checked. */
   markHeld(checked: string): void {
     this.#checked = checked
   }

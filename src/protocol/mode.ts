@@ -194,10 +194,7 @@ export interface Mode {
   readonly unsupported?: Readonly<Record<string, string>>
   /** Whether a node that lost its disk counts towards quorums at once, and gets its data back from the others. */
   readonly refillsAfterDiskLoss?: true
-  /**
-   * Without `refillsAfterDiskLoss`: whether this status shows that a wiped node or helper counts towards quorums again. Omitted if it never
-   * does.
-   */
+  /** Without `refillsAfterDiskLoss`: whether a wiped node or helper counts towards quorums again. Omitted if it never does. */
   hasRecoveredFromDiskLoss?(status: unknown): boolean
   /**
    * Whether membership changes are entries in the replicated log: the leader handles them, and a new node catches up before it votes.
@@ -227,10 +224,7 @@ export interface Mode {
    * wiped processes are down. Default: the data is lost if `predictHealth` returns unhealthy.
    */
   findDeadEnd?(view: FaultView, helpers: readonly NodeView[]): DeadEnd | null
-  /**
-   * Returns how long the cluster may take to reach its predicted health, such as a few election timeouts. Omitted if that time is
-   * negligible.
-   */
+  /** How long the cluster may take to reach its predicted health, such as a few election timeouts. Omitted if negligible. */
   settleTimeMs?(settings: Settings): number
   /** Returns how long a stall of the host must last to trigger a leader change. Omitted in a mode without elections. */
   failureTimeoutMs?(settings: Settings): number
@@ -260,9 +254,7 @@ export interface Mode {
   counters?(status: unknown): Readonly<Record<string, number>>
   /** Summarizes the nodes' statuses. Without `settings`, facts that depend on them are omitted. */
   summarize(nodes: readonly NodeView[], settings?: Settings): ClusterSummary
-  /**
-   * Builds a node's status row. `nodes` provides the others, for relative values such as lag. If omitted, only the process state is shown.
-   */
+  /** `nodes` provides the other nodes, for relative values such as lag. If omitted, only the process state is shown. */
   statusRow?(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow
   /** Returns f, the number of failures that a cluster of this size tolerates. Omitted if that depends on which nodes fail. */
   faultTolerance?(nodes: number): number

@@ -31,7 +31,6 @@ export function fixedRpcSetting(only: RpcSemantics, whyNot: string): SettingSpec
   return { ...rpcSetting, choices: [only], defaultValue: only, live: false, unsupportedChoices }
 }
 
-/** Throws RangeError for an invalid value. */
 export function readRpcSemantics(settings: Settings): RpcSemantics {
   return parseChoiceSetting(rpcSetting.name, settings[rpcSetting.name] ?? rpcSetting.defaultValue, RPC_SEMANTICS)
 }

@@ -19,7 +19,6 @@ export function fitsInBytes(text: string, maxBytes: number): boolean {
 
 export type OperationValue = string | readonly [string | null, string | null] | null
 
-/** Whether the key or a value exceeds its limit. Clients check this before sending. */
 export function isTooLarge(key: string, value: OperationValue): boolean {
   if (!fitsInBytes(key, MAX_KEY_BYTES)) return true
   const texts = typeof value === 'string' ? [value] : (value ?? [])

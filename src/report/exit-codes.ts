@@ -82,7 +82,6 @@ export function exitCodeLabel(code: number): string {
 
 const USAGE_ERROR_CODES: readonly unknown[] = ['usage', 'bad-history', 'unknown-model']
 
-/** Maps an uncaught error to an exit code: usage error, invariant violation, or otherwise environment failure. */
 export function exitOfError(error: unknown): ExitCode {
   const code = error instanceof Error && 'code' in error ? error.code : null
   if (USAGE_ERROR_CODES.includes(code)) return exit.usage

@@ -18,7 +18,6 @@ const isRunResult = fields<RunResult>({
   ms: number,
 })
 
-/** Returns null if the text is not a run's `result.json`. */
 export function parseRunResult(source: string): RunResult | null {
   const run = parseJsonObject(source)
   if (!isRunResult(run)) return null

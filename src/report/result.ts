@@ -22,7 +22,6 @@ export interface CommandResult {
   readonly ms: number
 }
 
-/** An unplanned pause of a process, usually caused by host load. */
 export interface Stall {
   /** Nanoseconds since the run began. */
   readonly time: number
@@ -53,7 +52,6 @@ export interface HostLoss {
 export interface CaseResult {
   readonly file: string
   readonly line: number
-  /** The nearest heading above the block. */
   readonly heading: string
   readonly status: CaseStatus
   /** The failure reason in one sentence, or null if the block passed. */
@@ -98,11 +96,9 @@ export interface SuiteResult {
   readonly round: number
   readonly cases: readonly CaseResult[]
   readonly checks: readonly CheckResult[]
-  /** The last verdict of each check that the lab requested during the run. */
   readonly verdicts: readonly NamedVerdict[]
   /** Outcomes of user and load operations since the last `reset`, excluding the checkers' final reads. */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
-  /** The timeline of observed health. */
   readonly ribbon: readonly HealthSpan[]
   readonly stalls: readonly Stall[]
   /** Unplanned failures, in time order. */
@@ -110,9 +106,7 @@ export interface SuiteResult {
   /** Datagrams dropped by the host. Paused nodes are excluded, because their losses are expected. */
   readonly hostLoss: readonly HostLoss[]
   readonly cut: EarlyEnd
-  /** The command line that runs this suite again with the same seed. */
   readonly reproduce: string
-  /** The run folder, or null if the run was not saved. */
   readonly folder: string | null
   /** Run folders of the clusters that `reset` replaced, in order. Absent if there were none. */
   readonly earlier?: readonly string[]

@@ -45,7 +45,6 @@ function formatRunNames(names: readonly string[]): string {
   return names.length > MAX_LISTED_RUNS ? `${shown} and ${names.length - MAX_LISTED_RUNS} more` : shown
 }
 
-/** Returns `folder`. Throws RunNotFound if it has no `events.jsonl`. */
 export function requireRunFolder(folder: string): string {
   if (!existsSync(join(folder, 'events.jsonl'))) throw new RunNotFound(`${folder} is no run folder: it has no events.jsonl`)
   return folder

@@ -16,7 +16,6 @@ export type { ClientRequest }
 
 /** Generates client requests and checks their results. Each client has one operation in flight at a time. */
 export interface Workload {
-  /** Returns the client's next request. */
   next(client: EndpointId, random: Random): ClientRequest
   onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void
   /** Throws Violation if no correct store could have returned this result. */
@@ -27,7 +26,6 @@ export interface Workload {
 export interface RecoveryPhase {
   readonly nowUs: number
   nodeViews(): readonly SimNodeView[]
-  /** Advances virtual time. */
   advance(us: number): void
   /** Runs until no client is waiting and the invariant checker reports a settled cluster. Throws Violation on timeout. */
   settle(withinUs: number, when: string): void
@@ -38,14 +36,12 @@ export interface RecoveryPhase {
   /** Blocks these directed links until `heal`. */
   cut(links: readonly (readonly [from: EndpointId, to: EndpointId])[]): void
   heal(): void
-  /** Returns the current faults as input for `Mode.predictHealth`. */
   faultView(): FaultView
 }
 
 /** The simulator test for one seed. It is stateful, so it can run only once. */
 export interface SimTest {
   readonly scenario: Scenario
-  /** A short description of the cluster. */
   readonly description: string
   readonly checker: InvariantChecker
   readonly workload: Workload
@@ -64,5 +60,4 @@ export interface SimTest {
 /** Draws a seed's test. It does not receive the known-bad variant, so all variants meet the same faults. */
 export type SimTestFactory = (mode: Mode, seed: number, changes: ScenarioChanges) => SimTest
 
-/** The client that sends the requests of the recovery phase. */
 export const FRESH_CLIENT: EndpointId = 'c90'

@@ -13,15 +13,11 @@ import { SimTrace } from './world/trace.ts'
 export interface SimOptions {
   readonly mode: SimulatedMode
   readonly seed: number
-  /** A known-bad variant of the mode. */
   readonly bug?: string
-  /** Receives each row of the trace. */
   onRow?(row: string): void
   /** Faults and operations to replay instead of drawing them. */
   readonly recorded?: SimRecording
-  /** Overrides of the seed's scenario. */
   readonly changes?: ScenarioChanges
-  /** Receives the run's recording at the end. */
   onRecording?(recording: SimRecording): void
 }
 
@@ -37,7 +33,6 @@ export interface SimResult {
   readonly seed: number
   /** `thin`: the run is vacuous, since too few operations succeeded. `unknown`: a checker could not decide. */
   readonly verdict: 'valid' | 'invalid' | 'thin' | 'unknown'
-  /** A short description of the cluster. */
   readonly scenario: string
   readonly violation?: SimViolation
   /** A hash of all events, equal for identical runs. */

@@ -5,7 +5,6 @@ import { Violation } from './invariants/invariant-checker.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
 import type { SimTest, SimTestFactory } from './sim-test.ts'
 
-/** The exports of a mode's `sim/simulation.ts`. */
 export interface Simulation {
   readonly drawTest: SimTestFactory
   /** Scenarios that expose the known-bad variants that random seeds rarely catch, by variant. Each throws Violation if it does. */
@@ -27,10 +26,7 @@ export function hasDirectedScenario({ simulation }: SimulatedMode, bug: string):
   return simulation.directedScenarios?.[bug] !== undefined
 }
 
-/**
- * Runs the directed scenario of `bug` and returns its violation, or null. `activeBug` is the variant to enable; `none` runs the correct
- * protocol.
- */
+/** Returns the violation found by the scenario of `bug`, or null. `activeBug` is the variant to enable; `none` enables none. */
 export function runDirectedScenario({ simulation }: SimulatedMode, bug: string, seed: number, activeBug = bug): Violation | null {
   try {
     simulation.directedScenarios?.[bug]?.(activeBug, seed)

@@ -11,7 +11,6 @@ export function formatCiSlice({ part, of }: CiSlice): string {
   return `${part}/${of}`
 }
 
-/** Returns null if the text is not a valid slice. */
 export function parseCiSlice(text: string): CiSlice | null {
   const [, part = '', of = ''] = /^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []
   return Number(part) < 1 || Number(part) > Number(of) ? null : { part: Number(part), of: Number(of) }

@@ -56,7 +56,6 @@ export class Heap<T> {
     return first
   }
 
-  /** Removes and returns the first item if it is due at `now`. */
   popDue(now: number): T | undefined {
     return this.nextAt <= now ? this.pop()?.item : undefined
   }

@@ -19,7 +19,6 @@ export class RecencyMap<K, V> {
     return this.#entries.size
   }
 
-  /** The least recently set entry; null if the map is empty. */
   get oldest(): { readonly key: K; readonly value: V } | null {
     return this.#oldest
   }

@@ -50,7 +50,6 @@ export function recordOf(predicate: TypePredicate): TypePredicate {
   return (value) => isObject(value) && Object.values(value).every(predicate)
 }
 
-/** A validator for each field of a message. */
 export type MessageSchema = Readonly<Record<string, TypePredicate>>
 
 /** Builds a parser that returns null for any value that matches none of the schemas. */
@@ -78,7 +77,6 @@ export function readText(raw: unknown, maxLength = 1_000): string | undefined {
   return typeof raw === 'string' && raw.length <= maxLength ? raw : undefined
 }
 
-/** Reads a non-negative safe integer. */
 export function readCount(raw: unknown): number | undefined {
   return isCount(raw) ? raw : undefined
 }

@@ -103,7 +103,6 @@ export class SortedMap<V> {
   }
 }
 
-/** Returns the index of the key, or its insertion point. */
 function lowerBound(entries: readonly { readonly key: string }[], key: string): number {
   return partitionPoint(entries.length, (index) => (entries[index]?.key ?? '') < key)
 }

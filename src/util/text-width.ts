@@ -20,7 +20,6 @@ export function textWidth(text: string): number {
   return width
 }
 
-/** Returns the longest prefix of `text` that fits in `cells`. */
 export function cutToWidth(text: string, cells: number): string {
   let width = 0
   let end = 0
@@ -32,7 +31,6 @@ export function cutToWidth(text: string, cells: number): string {
   return text
 }
 
-/** Splits `text` greedily into pieces at most `cells` wide. */
 export function chopToWidth(text: string, cells: number): readonly string[] {
   const pieces: string[] = []
   let width = 0

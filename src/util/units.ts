@@ -42,7 +42,6 @@ export function parseDurationRange(text: string): DurationRange | null {
   return lowMs === null || highMs === null || lowMs > highMs ? null : { lowMs, highMs }
 }
 
-/** Formats a range in milliseconds: `300-600ms`. */
 export function formatDurationRange(range: DurationRange): string {
   return `${range.lowMs}-${range.highMs}ms`
 }
@@ -97,7 +96,6 @@ export function parseOpsRate(text: string): number | null {
   return rate > 0 ? rate : null
 }
 
-/** Parses a non-negative integer without sign, point or unit. */
 export function parseCount(text: string): number | null {
   const count = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   return Number.isSafeInteger(count) ? count : null

@@ -79,7 +79,6 @@ export class ClientEndpoint {
     this.#endpoint.wake()
   }
 
-  /** Passes a changed live setting to the client machine. */
   set(name: string, value: string): void {
     this.#core.control({ type: 'set', name, value })
     this.#endpoint.wake()

@@ -24,7 +24,6 @@ export interface ClientOptions {
   readonly recorder?: OperationRecorder
 }
 
-/** The part of the history recorder that a client uses. */
 export interface OperationRecorder {
   begin(client: EndpointId, request: OperationRequest): { end(result: OperationResult, endNs?: number): void }
 }
@@ -41,7 +40,6 @@ interface QueuedOperation {
   resolve(outcome: TimedResult): void
 }
 
-/** Rejects if no socket can be opened, or if `connect` rejects. */
 export async function openClient(options: ClientOptions): Promise<Client> {
   const { id, mode, settings, nodes, seed, runId, bug = 'none', connect, incarnation } = options
   const queue = new OperationQueue(options)

@@ -17,16 +17,12 @@ export interface Client {
   setReachable(nodes: readonly EndpointId[] | null): void
   /** Ends the in-flight operation with the outcome known so far, without further retries. */
   giveUp(): void
-  /** Passes a changed live setting to the client machine. */
   set(name: string, value: string): void
   /** Ends the in-flight operation as `info stopped` and closes the socket. */
   close(): Promise<void>
 }
 
-/**
- * Skew of the key choice. `hot`: the fraction of operations that go to the first key. `zipf`: the n-th key is chosen 1/n as often as the
- * first.
- */
+/** `hot`: the fraction of operations that go to the first key. `zipf`: the n-th key is chosen 1/n as often as the first. */
 export interface KeyDistribution {
   readonly hot: number
   readonly zipf: boolean
@@ -38,7 +34,6 @@ export interface LoadPlan {
   readonly keys: number
   /** Operations per second over all clients; 0 for a closed loop. */
   readonly rate: number
-  /** Weights by operation. */
   readonly mix: Readonly<Record<string, number>>
   /** The key distribution. Default: uniform. */
   readonly spread?: KeyDistribution

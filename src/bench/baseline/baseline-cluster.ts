@@ -22,7 +22,6 @@ export interface BaselineCluster {
   close(): Promise<void>
 }
 
-/** Starts baseline nodes `f1…` and clients `g1…` on the run's shim, with the V8 flags of the run's mode. */
 export async function openBaselineCluster(
   { mode, shim }: Pick<Run, 'mode' | 'shim'>,
   put: PutProfile,

@@ -27,7 +27,6 @@ class BaselineLog {
     this.#fd = openSync(file, 'a')
   }
 
-  /** Calls `onDurable` after the fsync, with whether this record was the last of its batch. */
   append(onDurable: (last: boolean) => void): void {
     this.#waiting.push(onDurable)
     if (!this.#syncing) setImmediate(() => this.#sync())

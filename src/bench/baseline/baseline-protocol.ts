@@ -3,9 +3,7 @@ import { MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
 
 export type FrameKind = 'put' | 'replicate' | 'ack' | 'done'
 
-/**
- * The minimum work of a put in one mode. Sizes are the means of that mode's messages and log records, so the baseline moves as many bytes.
- */
+/** The minimum work of a put in one mode. Sizes are that mode's mean message and record sizes, so the bytes moved match. */
 export interface PutProfile {
   readonly nodes: number
   /** Number of nodes that accept puts from clients, counted from the first node. */
@@ -44,11 +42,9 @@ export const RAFT_PUT: PutProfile = {
 
 const KINDS: readonly FrameKind[] = ['put', 'replicate', 'ack', 'done']
 
-/** The configuration of a baseline node process, passed as a JSON argument. */
 export interface BaselineNodeConfig {
   readonly file: string
   readonly put: PutProfile
-  /** Virtual ports of the nodes that this node replicates to. */
   readonly replicas: readonly number[]
 }
 

@@ -18,7 +18,6 @@ export interface EtcdBinary {
 
 export interface EtcdCluster {
   readonly pids: readonly number[]
-  /** Waits for a leader and returns its client port. Rejects after a timeout. */
   leader(): Promise<number>
   close(): Promise<void>
 }
@@ -108,7 +107,6 @@ export async function startEtcd({ program }: EtcdBinary, members: number): Promi
   }
 }
 
-/** Returns distinct free ports: all are bound at the same time before any is released. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, async () => {
@@ -132,7 +130,6 @@ interface EtcdStatus {
   readonly header?: { readonly member_id?: string }
 }
 
-/** Queries a member through etcd's JSON gateway. Returns false if the member is not up yet. */
 async function isLeader(url: string): Promise<boolean> {
   try {
     const response = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' })

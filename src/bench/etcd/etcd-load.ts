@@ -14,7 +14,6 @@ export function openEtcdLoad(cluster: EtcdCluster, data: EtcdClientsData): KvLoa
     run: async (clients, ms, f = 'put') => {
       const message: ToEtcdClients = { f, clients, ms, port: await cluster.leader() }
       worker.postMessage(message)
-      // `once` rejects if the worker fails.
       const [result] = await once(worker, 'message')
       return result as ClosedLoopResult
     },

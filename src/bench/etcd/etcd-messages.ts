@@ -5,7 +5,6 @@ import type { ClosedLoopResult } from '../measurement/closed-loop.ts'
 
 export interface EtcdClientsData {
   readonly clients: number
-  /** Number of keys per client. */
   readonly keys: number
   readonly valueBytes: number
 }
@@ -14,7 +13,6 @@ export interface ToEtcdClients {
   readonly f: BenchOperation
   readonly clients: number
   readonly ms: number
-  /** Client port of the current leader. */
   readonly port: number
 }
 

@@ -13,7 +13,6 @@ export interface KvClientsData {
   readonly nodes: readonly EndpointId[]
   readonly runId: number
   readonly clients: readonly EndpointId[]
-  /** Number of keys per client. */
   readonly keys: number
   /** Minimum length of a value. */
   readonly valueBytes: number
@@ -28,6 +27,5 @@ export type ToKvClients =
 export type FromKvClients =
   /** Asks the main thread to attach a client's socket to the network. */
   | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
-  /** All clients are connected. */
   | { readonly type: 'open' }
   | { readonly type: 'result'; readonly result: ClosedLoopResult }

@@ -20,7 +20,6 @@ const STATISTICS: readonly { readonly name: string; of(times: ResponseTimes): nu
 
 export interface PolicyResult {
   readonly name: string
-  /** Response times of several simulated runs, each with a different seed. */
   readonly simulated: readonly ResponseTimes[]
   readonly real: ResponseTimes
   /** Time that each job of the real run spent outside its server. */
@@ -28,11 +27,8 @@ export interface PolicyResult {
 }
 
 export interface JobsBenchPlan extends JobWorkloadSize {
-  /** Number of simulated runs per policy. */
   readonly runs: number
-  /**
-   * Number of real clusters that run concurrently, and so see the same machine noise. Even a mostly idle cluster takes a tenth of a core.
-   */
+  /** Real clusters that run concurrently, and so see the same machine noise. Even a mostly idle one takes a tenth of a core. */
   readonly atOnce: number
 }
 
@@ -96,7 +92,6 @@ export async function benchJobs(print: Print): Promise<void> {
   for (const text of formatPolicyResults(await measureJobs(PLAN, balancerConfigs(PLAN), indented))) indented(text)
 }
 
-/** Formats the result table, and says whether the real runs rank the policies as the simulation does. */
 export function formatPolicyResults(rows: readonly PolicyResult[]): readonly string[] {
   const head = ['from question to answer, in mean jobs', ...STATISTICS.flatMap(({ name }) => [`${name}: simulated`, 'real'])]
   const cells = rows.map(({ name, real, simulated: runs }) => [

@@ -7,7 +7,6 @@ export interface RankedItem {
   readonly measured: number
 }
 
-/** Two names, the first of which has the lower simulated value. */
 export type RankedPair = readonly [lower: string, higher: string]
 
 export interface RankAgreement {
@@ -20,7 +19,6 @@ export interface RankAgreement {
 /** The significance threshold in standard deviations. Equal values differ by more in about 1 of 20 runs. */
 const DEVIATIONS = 2
 
-/** Two values count as equal if their difference is within `noiseMargin`. */
 export function compareRankings(all: readonly RankedItem[]): RankAgreement {
   const sorted = [...all].sort((a, b) => mean(a.simulated) - mean(b.simulated))
   const pairs = sorted.flatMap((lower, index) => sorted.slice(index + 1).map((higher) => [lower, higher] as const))
@@ -33,7 +31,6 @@ export function compareRankings(all: readonly RankedItem[]): RankAgreement {
   }
 }
 
-/** Returns twice the standard deviation of the difference between one run of `a` and one run of `b`. */
 export function noiseMargin(a: RankedItem, b: RankedItem): number {
   return DEVIATIONS * Math.hypot(standardDeviation(a.simulated), standardDeviation(b.simulated))
 }

@@ -60,7 +60,6 @@ export class JobsLab {
     this.#callbacks = callbacks
   }
 
-  /** Returns the times of all jobs, in their order. Rejects if any job fails. */
   run(jobs: readonly BenchJob[]): Promise<readonly JobTimes[]> {
     return new Promise((resolve, reject) => {
       const times: JobTimes[] = []

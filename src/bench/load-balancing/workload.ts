@@ -15,7 +15,6 @@ export interface BalancerConfig {
 }
 
 const SERVERS = 4
-/** Offered load as a fraction of the servers' capacity. */
 const UTILIZATION = 0.85
 /** With `counts=told`, the interval between load reports, in mean job durations. */
 const REPORT_EVERY_JOBS = 20
@@ -33,7 +32,6 @@ export interface BenchJob {
   readonly lengthMs: number
 }
 
-/** Returns the configurations, ordered from the shortest expected wait to the longest. */
 export function balancerConfigs({ meanMs }: JobWorkloadSize): readonly BalancerConfig[] {
   const withFourServers = (policy: string, extra: Settings = {}): BalancerConfig => ({
     name: [policy, ...('counts' in extra ? [`counts=${extra.counts}`] : [])].join(' '),
@@ -67,7 +65,6 @@ export function generateJobs({ jobs, meanMs, seed }: JobWorkloadSize): readonly 
 /** A timeout long enough that no job reaches it. */
 const TIMEOUT_US = 600_000 * MS
 
-/** Returns the client operation for a job: `job j7 for=81.307ms`. */
 export function jobOperation({ lengthMs }: BenchJob, id: number, { speed }: BalancerConfig): Operation {
   return { id, f: 'job', key: `j${id}`, value: formatDuration(lengthMs / speed), timeoutUs: TIMEOUT_US }
 }

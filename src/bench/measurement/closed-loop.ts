@@ -2,7 +2,6 @@
 import { performance } from 'node:perf_hooks'
 
 export interface ClosedLoopResult {
-  /** Number of operations that succeeded. */
   readonly answered: number
   readonly seconds: number
   readonly p50Ms: number

@@ -10,7 +10,6 @@ export function memoryMb(pid: number, field: 'Rss' | 'Pss'): number {
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(rollup)?.[1]) / 1000
 }
 
-/** Returns the total CPU time that these processes have used since they started. */
 export function cpuSeconds(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + (processStat(pid)?.cpuTicks ?? Number.NaN), 0) / TICKS_PER_SECOND
 }

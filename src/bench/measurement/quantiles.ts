@@ -6,7 +6,6 @@ export function quantile(samples: readonly number[], q: number): number {
   return quantileOfSorted(sorted, q) ?? Number.NaN
 }
 
-/** Formats samples as `n=30 p50 240 p90 310 max 402 ms`. */
 export function formatQuantiles(samples: readonly number[]): string {
   const ms = (q: number): string => quantile(samples, q).toFixed(0)
   return `n=${samples.length} p50 ${ms(0.5)} p90 ${ms(0.9)} max ${Math.max(...samples).toFixed(0)} ms`

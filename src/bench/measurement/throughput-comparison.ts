@@ -34,7 +34,6 @@ export interface BenchedSystem {
 export interface RoundPlan {
   readonly rounds: number
   readonly slices: number
-  /** Duration of one time slice. */
   readonly ms: number
 }
 
@@ -78,7 +77,6 @@ export async function measureThroughputRow(
 
 export const throughputOf = ({ answered, seconds }: Pick<ClosedLoopResult, 'answered' | 'seconds'>): number => answered / seconds
 
-/** Returns the CPU time used so far by `pids` and this process. */
 function totalCpuSeconds(pids: readonly number[]): number {
   const { user, system } = process.cpuUsage()
   return cpuSeconds(pids) + (user + system) / 1e6

@@ -17,7 +17,6 @@ export interface ShimBench {
 
 export interface ShimBenchOptions {
   readonly rounds?: number
-  /** Time for which each relay is measured in a round. */
   readonly ms?: number
 }
 

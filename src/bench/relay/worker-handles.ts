@@ -21,7 +21,6 @@ export async function openRelayTraffic(endpoints: number): Promise<RelayTraffic>
   }
 }
 
-/** Starts a relay that only forwards, with no link rules. */
 export async function openBaselineRelay(realPorts: readonly number[]) {
   const worker = startWorker('bare-relay')
   return { virtualPorts: await callWorker<number[]>(worker, { realPorts }), close: (): Promise<unknown> => worker.terminate() }

@@ -7,9 +7,7 @@ export interface ForwardRequest {
   readonly realPorts: readonly number[]
 }
 
-/**
- * A request to the traffic generator. `open` creates endpoints and replies with their real ports; `run` makes each endpoint ping the next.
- */
+/** To the traffic generator: `open` creates endpoints and replies with their real ports; `run` makes each ping the next. */
 export type TrafficRequest =
   | { readonly type: 'open'; readonly endpoints: number }
   | {

@@ -19,7 +19,6 @@ export interface FrameCounts {
   /** Total size of all frames, including their begin and end sequences. */
   readonly frameBytes: number
   readonly largestFrame: number
-  /** Number of screen clears after the first frame. */
   readonly clears: number
 }
 

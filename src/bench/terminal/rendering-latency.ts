@@ -30,7 +30,6 @@ export interface RenderingBench {
 
 export interface RenderingBenchOptions {
   readonly rounds?: number
-  /** Duration of one time slice. */
   readonly ms?: number
 }
 
@@ -78,7 +77,6 @@ export async function benchRendering({ rounds = 5, ms = 1_000 }: RenderingBenchO
   }
 }
 
-/** Shows the real TUI for this lab while `work` runs. */
 async function withScreen<T>(lab: Lab, terminal: Terminal, work: () => Promise<T>): Promise<T> {
   const port = new BorrowedLab(lab)
   const now = (): number => performance.now()

@@ -17,7 +17,6 @@ import { type FrameCounts, FrameReader } from './frame-reader.ts'
 export interface TerminalLabOptions {
   readonly start: StartProcess
   readonly size: Area
-  /** A private folder for this lab's runs, state and command history. */
   readonly folder: string
   readonly args?: readonly string[]
 }
@@ -26,7 +25,6 @@ const COMMAND = packagePath('bin/splitbrain.js')
 const SHELL_LINE = 'stty rows "$ROWS_WANTED" cols "$COLUMNS_WANTED"; echo "lab $$"; exec "$NODE" "$COMMAND" $LAB_ARGS'
 const WAIT_TIMEOUT_MS = 30_000
 const EXIT_TIMEOUT_MS = 10_000
-/** How much line-mode output is kept. */
 const MAX_PLAIN_CHARS = 64_000
 
 /** Whether util-linux's `script` is installed. The BSD version takes different options. */
@@ -96,7 +94,6 @@ export class TerminalLab {
     return this.#execMs
   }
 
-  /** Bytes that the lab has written to the terminal so far. */
   get bytes(): number {
     return this.#bytes
   }
@@ -139,14 +136,12 @@ export class TerminalLab {
     this.type(this.#plain ? `${line}\n` : `\x15${line}\r`)
   }
 
-  /** Enters `quit`. Rejects unless the lab exits with code 0. */
   async quit(): Promise<void> {
     this.enter('quit')
     const code = await this.#waitForExit()
     if (code !== 0) throw new Error(`the lab ended with ${code}; it showed:\n${this.text()}`)
   }
 
-  /** Kills the lab if it is still running. */
   async close(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
     this.#kill()
@@ -173,7 +168,6 @@ export class TerminalLab {
     for (const waiter of [...this.#waiters]) if (waiter.holds(seen)) waiter.resolve(atMs)
   }
 
-  /** Parses the shell's first line, which holds the pid that the lab keeps after exec. */
   #readPidLine(text: string, atMs: number): void {
     this.#preamble += text
     const match = /lab (\d+)\r?\n/.exec(this.#preamble)

@@ -15,11 +15,9 @@ import { createScratchFolder } from '../measurement/scratch-folder.ts'
 import { hasScript, TerminalLab } from './terminal-lab.ts'
 
 export interface ScreenBenchOptions {
-  /** Duration of one measurement window. */
   readonly ms?: number
   readonly starts?: number
   readonly letters?: number
-  /** The program that creates the pseudo-terminal. */
   readonly script?: string
 }
 

@@ -6,7 +6,6 @@ import type { Checker } from '../checker.ts'
 import { describeClientAndTime } from '../explain/violation-phrases.ts'
 import { completionLine, dataOperations, parseBig, witnessOf } from '../operation-helpers.ts'
 
-/** The bank workload: every read must show the same accounts and total as the first read, and no negative balance. */
 export const bankChecker: Checker = {
   name: 'bank',
   help: 'transfer and read of all accounts: the total never changes, no account is in debt',

@@ -23,7 +23,6 @@ export function counterHistoriesOf(operations: readonly HistoryOperation[]): Cou
   )
 }
 
-/** Whether this is Jepsen's counter workload: it has `read` operations, or only adds without a key. */
 function isAddAndRead(operations: readonly HistoryOperation[]): boolean {
   return (
     operations.some(({ f }) => f === 'read') || (operations.length > 0 && operations.every(({ f, key }) => f === 'add' && key === null))

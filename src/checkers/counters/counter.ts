@@ -27,7 +27,6 @@ function checkCounter(history: readonly HistoryEvent[]): Verdict {
   const all = counterHistoriesOf(operations)
   const counters = all.filter(({ additions }) => additions.every(({ amount }) => amount.gte(0)))
   const violations = counters.flatMap((counter) => findOutOfBoundsRead(counter) ?? [])
-  // Prefer other violations to a final read that is too low, which may only have missed a replica.
   const violation = violations.find(({ missed }) => !missed) ?? violations[0]
   if (violation !== undefined) {
     const { counter, read, value, least, most, missed } = violation
@@ -85,7 +84,6 @@ function findOutOfBoundsRead(counter: CounterHistory): BoundsViolation | null {
   return missing
 }
 
-/** Returns a function that sums the amounts before a history position, by binary search. */
 function prefixSums(items: readonly { readonly at: number; readonly amount: Big }[]): (position: number) => Big {
   const sorted = items.toSorted((a, b) => a.at - b.at)
   const sums = [new Big(0)]

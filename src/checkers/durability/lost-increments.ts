@@ -5,10 +5,7 @@ import { describeOperation, describeResult, operationTimeFormatter, withViolatio
 import type { KvOperation } from '../linearizability/register-model.ts'
 import type { KeyViolation } from '../linearizability/write-clusters.ts'
 
-/**
- * Finds an acknowledged append that the final read lacks, or a counter that falls short of the acknowledged adds. Returns null if another
- * write may have replaced the value.
- */
+/** Finds an acknowledged append or add that the final read lacks. Null if another write may have replaced the value. */
 export function findLostIncrement(
   key: string,
   writes: readonly KvOperation[],

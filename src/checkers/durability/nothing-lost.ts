@@ -73,10 +73,7 @@ function lastRead(steps: readonly KvOperation[]): KvOperation | null {
   return last
 }
 
-/**
- * A write is lost if it was invoked after every possible producer of the final value had completed. A value with no producer is reported as
- * a phantom.
- */
+/** A write is lost if invoked after all possible producers of the final value completed. A value with none is a phantom. */
 function findLostWrite(key: string, writes: readonly KvOperation[], steps: readonly KvOperation[], last: KvOperation): KeyViolation | null {
   if (last.step.kind !== 'see') return null
   const { value } = last.step
@@ -106,7 +103,6 @@ function findLostWrite(key: string, writes: readonly KvOperation[], steps: reado
   }
 }
 
-/** Returns the earliest read after the lost write from which all reads return the final value. */
 function firstReadMissing(lost: KvOperation, steps: readonly KvOperation[], last: KvOperation): KvOperation {
   const reads = steps.filter(({ step, operation, begin }) => step.kind === 'see' && operation.f !== 'cas' && begin > lost.end)
   const other = reads.findLastIndex(({ step }) => step.kind === 'see' && last.step.kind === 'see' && step.value !== last.step.value)

@@ -33,7 +33,6 @@ import {
 
 /** The budget for finding an explanation. If it runs out, the explanation is less specific but still true. */
 const LIMITS = { timeMs: 5_000, configurations: 500_000 } as const
-/** Number of recent operations or values that are tried as an explanation. */
 const MAX_CANDIDATES = 20
 
 /**
@@ -102,11 +101,9 @@ interface ViolationContext {
   readonly others: readonly KvOperation[]
   readonly initial: RegisterValue
   isLinearizable(steps: readonly KvOperation[]): boolean
-  /** Returns a generic witness, for explanations that do not select their own. */
   evidence(): readonly KvOperation[]
 }
 
-/** Explains a write that was reported as failed although its value was observed. */
 function explainFailedWriteObserved({ key, others, evidence }: ViolationContext, failed: HistoryOperation): KeyViolation {
   const { f, invoke } = failed
   const value = valueTextOf(f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value)
@@ -128,7 +125,6 @@ function asWitnessOnly(operation: HistoryOperation): KvOperation[] {
   return [{ operation, step: { kind: 'absurd' }, open: false, begin: operation.begin, end: operation.end }]
 }
 
-/** Explains a cas that failed although the key held the expected value in every valid order. */
 function explainSpuriousCasFailure({ key, evidence }: ViolationContext, { operation, step }: KvOperation): KeyViolation | null {
   const { value } = operation.invoke
   if ((step.kind !== 'absurd' && step.kind !== 'see-not') || !Array.isArray(value)) return null
@@ -175,12 +171,10 @@ function writerOf(others: readonly KvOperation[], value: RegisterValue | undefin
   return writers.length === 1 ? writers[0] : writers.find(({ open }) => !open)
 }
 
-/** Whether `value` is the initial value or may have been written. */
 function mayHaveHeld({ others, initial }: ViolationContext, value: RegisterValue | undefined): boolean {
   return value === undefined || value === initial || others.some((candidate) => mayWrite(candidate, value))
 }
 
-/** Explains a value that was never written, written only later, or written only by a failed operation. */
 function explainPhantomValue({ key, all }: ViolationContext, last: KvOperation): KeyViolation | null {
   const value = valueRequiredBy(last.step)
   if (value === undefined || value === null) return null
@@ -202,7 +196,6 @@ function explainPhantomValue({ key, all }: ViolationContext, last: KvOperation):
   return { why: withViolationTitle('nobody', key, why), witness: late ? [last] : [last, ...asWitnessOnly(writer)] }
 }
 
-/** Explains a read of a value that had already been overwritten. */
 function explainStaleRead({ key, others, initial }: ViolationContext, last: KvOperation): KeyViolation | null {
   const value = valueRequiredBy(last.step)
   if (value === undefined) return null
@@ -230,7 +223,6 @@ function explainStaleRead({ key, others, initial }: ViolationContext, last: KvOp
   return { why: withViolationTitle('stale', key, why), witness: [...before.writers, before.by, cas, last] }
 }
 
-/** Returns `c2 had already replaced it with Bergen` or `c9 had already read Bergen, which is newer`. */
 function describeOverwrite(value: RegisterValue, { by }: OverwriteEvidence): string {
   const name = describeClient(by.operation.invoke)
   const left = valueAfter(by.step) ?? null
@@ -284,7 +276,6 @@ function explainWrongResult({ key, others, initial, isLinearizable, evidence }: 
   }
 }
 
-/** Returns the step with the result that it would have if the key held `value`. */
 function stepWithResultFor(step: RegisterStep, value: RegisterValue): RegisterStep[] {
   if (step.kind === 'see') return [{ kind: 'see', value }]
   if (step.kind !== 'change') return []

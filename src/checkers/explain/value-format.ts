@@ -27,7 +27,6 @@ export function formatReadResult(value: unknown): string {
   return Array.isArray(value) ? formatSiblingValues(value) : formatHistoryValue(value)
 }
 
-/** Formats nanoseconds as seconds: `1.204s`. */
 export function formatHistoryTime(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(3)}s`
 }
@@ -46,14 +45,12 @@ export function eventsOfOperations(operations: readonly HistoryOperation[]): His
   return lines.sort((a, b) => a.at - b.at || a.event.time - b.event.time).map(({ event }) => event)
 }
 
-/** Names an operation: `c1's put of Oslo`, `c3's get`. */
 export function nameOfOperation({ f, invoke }: HistoryOperation): string {
   const { value } = invoke
   const wrote = f === 'del' || value === null || value === undefined ? '' : ` of ${formatHistoryValue(value)}`
   return `${clientNameOf(invoke)}'s ${f}${wrote}`
 }
 
-/** Returns text such as `3 of 812 (0.4 %)`. */
 export function formatCountAndPercent(part: number, whole: number): string {
   return `${part} of ${whole} (${formatPercentOf(part, whole)})`
 }
@@ -65,7 +62,6 @@ export function formatPercentOf(part: number, whole: number): string {
   return `${share === 0 || share >= 10 ? Math.round(share) : Number(share.toPrecision(1))} %`
 }
 
-/** Returns text such as `x, y were never read after the last acknowledged write`. */
 export function describeUnreadKeys(keys: readonly string[]): string {
   const shown = keys.slice(0, 5).map(formatHistoryValue).join(', ')
   const more = keys.length > 5 ? ` and ${keys.length - 5} more` : ''

@@ -4,12 +4,10 @@ import type { Verdict } from '../checker.ts'
 import { storeOfOperation } from '../history-filter.ts'
 import { clientNameOf, formatHistoryValue, formatReadResult } from './value-format.ts'
 
-/** Formats a verdict for the terminal: its explanation, its measurements, and its witness as a table. */
 export function formatVerdict(verdict: Verdict): string[] {
   return [`${verdict.verdict}: ${verdict.why}`, ...formatMeasurements(verdict), ...witnessTable(verdict.witness)]
 }
 
-/** Formats the operations of a witness as a table. Returns no lines for an empty witness. */
 export function witnessTable(witness: readonly HistoryEvent[]): string[] {
   if (witness.length === 0) return []
   const rows = [['who', 'asked', 'from ms', 'to ms', 'answer'], ...rowsOf(witness)]
@@ -20,7 +18,6 @@ export function formatMeasurements({ rows = [] }: Verdict): string[] {
   return alignColumns(rows, (column) => column > 0).map((line) => `  ${line}`)
 }
 
-/** Returns one row per operation: client, request, start, end and result. */
 function rowsOf(witness: readonly HistoryEvent[]): readonly (readonly string[])[] {
   const rows: string[][] = []
   const pending = new Map<number, string[]>()
@@ -37,7 +34,6 @@ function rowsOf(witness: readonly HistoryEvent[]): readonly (readonly string[])[
   return rows
 }
 
-/** Formats an invocation as a command: `put city Oslo`. */
 export function formatInvocation({ f, key, value }: HistoryEvent): string {
   const parts = [f, ...(key === null ? [] : [formatHistoryValue(key)])]
   if (Array.isArray(value)) parts.push(...value.map(formatHistoryValue))
@@ -45,7 +41,6 @@ export function formatInvocation({ f, key, value }: HistoryEvent): string {
   return parts.join(' ')
 }
 
-/** Formats a completion: `ok`, a value, or `unknown timeout`. */
 export function formatCompletion({ type, f, value, error, was, facts, about }: HistoryEvent): string {
   switch (type) {
     case 'fail':

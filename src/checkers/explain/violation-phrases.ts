@@ -13,7 +13,6 @@ export function describeClient(invoke: HistoryEvent): string {
   return isFinalRead(invoke) ? `the checker (${clientNameOf(invoke)})` : clientNameOf(invoke)
 }
 
-/** Returns the completion time, or the invocation time if there is no completion. */
 export function displayTimeOf({ invoke, completion }: HistoryOperation): number {
   return completion?.time ?? invoke.time
 }
@@ -33,7 +32,6 @@ export function operationTimeFormatter(operations: readonly HistoryOperation[]):
   return (operation) => format(displayTimeOf(operation))
 }
 
-/** Describes what an operation observed: `c1 read Oslo`, `c2's cas found Oslo`, `c1's add of 5 answered 10`. */
 export function describeResult({ operation, step }: KvOperation): string {
   const name = describeClient(operation.invoke)
   switch (step.kind) {
@@ -52,20 +50,17 @@ export function describeResult({ operation, step }: KvOperation): string {
   }
 }
 
-/** Describes a read: `c3 read eggs | milk`, `c3 read no value`. */
 export function describeRead({ invoke, completion }: HistoryOperation): string {
   const value = completion?.value
   return `${describeClient(invoke)} read ${value === null || value === undefined ? 'no value' : formatReadResult(value)}`
 }
 
-/** Identifies an operation by client and time: `(c3 at 0.050 s)`. */
 export function describeClientAndTime(operation: HistoryOperation): string {
   return `(${describeClient(operation.invoke)} at ${operationTimeFormatter([operation])(operation)})`
 }
 
 const NO_VALUE: ReadonlySet<string> = new Set(['del', 'acquire', 'release'])
 
-/** Describes an operation: `c2's put of Bergen`, `c2's add of 5`. */
 export function describeOperation({ invoke, f }: HistoryOperation): string {
   const { value } = invoke
   const name = `${describeClient(invoke)}'s ${f}`
@@ -73,7 +68,6 @@ export function describeOperation({ invoke, f }: HistoryOperation): string {
   return NO_VALUE.has(f) || value === null || value === undefined ? name : `${name} of ${formatHistoryValue(value)}`
 }
 
-/** Describes a lost write: `c2's put of Bergen was confirmed at 12.7 s, but c1 read Oslo, which is older, at 15.0 s`. */
 export function describeLostWrite(lost: HistoryOperation, read: KvOperation, isPermanent: boolean): string {
   const at = operationTimeFormatter([lost, read.operation])
   const older = read.step.kind === 'see' && read.step.value === null ? '' : ', which is older,'
@@ -102,7 +96,6 @@ const TITLES = {
   order: 'Writes out of order in',
 } as const
 
-/** Prefixes a sentence with a title: `Stale read of city: …`, or `Stale read: …` if the history has no keys. */
 export function withViolationTitle(kind: keyof typeof TITLES, key: string, sentence: string): string {
   const title = TITLES[kind]
   return `${key === '' ? title.slice(0, title.lastIndexOf(' ')) : `${title} ${key}`}: ${sentence}`

@@ -11,7 +11,6 @@ import { normalizeValues } from './value-normalization.ts'
 /** One minute and four million search configurations (about 1 GB). */
 const DEFAULT_LIMITS: CheckLimits = { timeMs: 60_000, configurations: 4_000_000 }
 
-/** Thrown for an unknown model name. The message lists the available models. */
 export class UnknownModel extends Error {
   static override readonly name = 'UnknownModel'
   readonly code = 'unknown-model'

@@ -26,7 +26,6 @@ export function checkInferredKv(history: readonly HistoryEvent[], limits: CheckL
   return withNotes({ ...ignoringResults, verdict: 'unknown', why })
 }
 
-/** Whether some read returned "" that was never written, and no read returned null. */
 function absentReadsAsEmptyString(history: readonly HistoryEvent[]): boolean {
   const reads = history.filter(({ type, f }) => type === 'ok' && READS.has(f))
   if (!reads.some(({ value }) => value === '') || reads.some(({ value }) => value === null)) return false

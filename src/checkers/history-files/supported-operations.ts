@@ -8,10 +8,7 @@ import { storeOfOperation } from '../history-filter.ts'
 const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
 const KEY_VALUE_OPERATIONS = [...STORE_OPERATIONS, 'read', 'write']
 
-/**
- * `asks` lists the workload's own operations. `stored` lists those allowed when it runs on the key-value store, in a history without
- * `read`.
- */
+/** `asks`: the workload's own operations. `stored`: those allowed on the key-value store, in a history without `read`. */
 const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly string[]; readonly stored?: readonly string[] }>> = {
   set: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   'set-full': { asks: ['add', 'read'], stored: STORE_OPERATIONS },
@@ -23,7 +20,6 @@ const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly str
 /** These models look only at whether an operation completed. */
 const ACCEPT_ANY_OPERATION: ReadonlySet<string> = new Set(['availability', 'available'])
 
-/** Throws BadHistory at the first operation that the model does not support. */
 export function rejectUnsupportedOperations(history: readonly HistoryEvent[], model: string): void {
   if (ACCEPT_ANY_OPERATION.has(model)) return
   const { asks, stored } = OPERATIONS_BY_MODEL[model] ?? { asks: KEY_VALUE_OPERATIONS }

@@ -112,9 +112,7 @@ function registerMapper(drafts: readonly DraftEvent[], anyReadHasSiblings: boole
   }
 }
 
-/**
- * Returns the keys with add, mul or append. A store may return their results as numbers or as text, so on these keys 1 and "1" are equal.
- */
+/** Keys with add, mul or append. A store may return their results as numbers or text, so on these keys 1 equals "1". */
 function computedKeys(drafts: readonly DraftEvent[]): ReadonlySet<string | null> {
   return new Set(drafts.filter(({ f }) => COMPUTES.has(f)).map(({ key }) => key))
 }
@@ -154,7 +152,6 @@ function mapList(list: readonly unknown[], convert: Convert): readonly unknown[]
   return converted.every((value, at) => value === list[at]) ? list : converted
 }
 
-/** Wraps `convert` to skip null, which means absence. */
 function unlessNull(convert: Convert): Convert {
   return (value) => (value === null ? null : convert(value))
 }

@@ -9,7 +9,6 @@ import { BUILT_IN_KV, eventsOfSteps, type KvOperation, type KvSemantics, stepsBy
 import { SearchBudget } from './search-budget.ts'
 import { checkKey, checkKeyWithoutSearch, type KeyVerdict } from './single-key.ts'
 
-/** Checks linearizability: every operation must appear to take effect atomically between its invocation and its completion. */
 export const linearizabilityChecker: Checker = {
   name: 'linearizable',
   wantsReads: 'unread-keys',

@@ -34,7 +34,6 @@ export interface KvOperation {
   readonly end: number
 }
 
-/** Conventions in which key-value histories differ. */
 export interface KvSemantics {
   /** The value of a key initially and after a delete. Null in a history stands for this value. */
   readonly initial: RegisterValue

@@ -12,7 +12,6 @@ export class SearchBudget {
     this.#endMs = nowMs() + limits.timeMs
   }
 
-  /** Returns the reason why the check must stop, or null if it may continue. */
   exceeded(configurations = 0): string | null {
     if (configurations > this.#limits.configurations) return `more than ${this.#limits.configurations} configurations to consider`
     if (this.#nowMs() >= this.#endMs) return `no answer within ${this.#limits.timeMs} ms`

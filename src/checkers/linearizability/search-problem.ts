@@ -3,7 +3,6 @@ import { partitionPoint } from '../../util/binary-search.ts'
 import type { KvOperation, RegisterValue } from './register-model.ts'
 import { ValueTable } from './value-table.ts'
 
-/** An operation compiled for the search. */
 export interface SearchAction {
   readonly source: KvOperation
   readonly kind: 'observe' | 'overwrite' | 'update'
@@ -25,10 +24,7 @@ export interface SearchProblem {
   readonly initial: number
   /** The completed operations, in return order. */
   readonly returns: readonly SearchAction[]
-  /**
-   * The operations pending at return r, including r itself, are `pending[pendingFrom[r]] … pending[pendingFrom[r + 1] - 1]`, as indices
-   * into `returns`.
-   */
+  /** Indices into `returns` of the operations pending at return r, r included: from `pendingFrom[r]` to `pendingFrom[r + 1] - 1`. */
   readonly pending: Int32Array
   readonly pendingFrom: Int32Array
   readonly indeterminate: readonly IndeterminateClass[]

@@ -117,7 +117,6 @@ class LinearizationSearch {
     if (free && isHidden) this.#advance(configuration, returning)
   }
 
-  /** Moves past a return and frees the operation's slot. */
   #advance(configuration: SearchConfiguration, returning: SearchAction): void {
     this.#push({
       ...configuration,
@@ -185,7 +184,6 @@ class LinearizationSearch {
     })
   }
 
-  /** Whether a pending or indeterminate operation could apply to this value. */
   #isAwaited(value: number, configuration: SearchConfiguration): boolean {
     const { at, done, used } = configuration
     for (const action of this.#pending(at)) {

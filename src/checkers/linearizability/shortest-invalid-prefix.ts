@@ -8,7 +8,6 @@ type InvalidityTest = (operations: readonly HistoryOperation[]) => boolean | nul
 export interface InvalidPrefix {
   /** The operations invoked within the prefix. Those still pending at its end are indeterminate. */
   readonly operations: readonly HistoryOperation[]
-  /** The operation whose completion makes the prefix invalid. */
   readonly last: HistoryOperation
 }
 

@@ -8,10 +8,7 @@ import { checkZones } from './zone-test.ts'
 
 export type KeyVerdict =
   | { readonly verdict: 'valid' }
-  /**
-   * `witness` holds the operations that show the violation. `stuckAt` is the position of the completion that the search could not
-   * linearize.
-   */
+  /** `witness` shows the violation. `stuckAt` is the position of the completion that the search could not linearize. */
   | { readonly verdict: 'invalid'; readonly witness: readonly KvOperation[]; readonly stuckAt?: number }
   | (SearchResult & { readonly verdict: 'unknown' })
 

@@ -1,7 +1,6 @@
 import { compareDecimals, computeDecimal } from '../../util/decimal.ts'
 import type { RegisterStep, RegisterValue } from './register-model.ts'
 
-/** The result of a step that cannot apply to the current value. */
 export const IMPOSSIBLE = -1
 
 /** Interns register values as small integers, which the search can compare and store cheaply. */
@@ -64,10 +63,7 @@ export class ValueTable {
   }
 }
 
-/**
- * Returns the new value, or undefined if the update fails or contradicts its recorded result. An absent value is 0 for add and mul, and ''
- * for append.
- */
+/** Undefined if the update fails or contradicts its recorded result. An absent value is 0 for add and mul, '' for append. */
 function applyUpdate(step: RegisterStep & { readonly kind: 'change' }, current: RegisterValue): string | undefined {
   if (step.by === 'append') {
     const updated = (current ?? '') + step.operand

@@ -19,7 +19,6 @@ export interface WriteCluster {
   seenBy: KvOperation | null
 }
 
-/** A consistency violation, with the operations that demonstrate it. */
 export interface KeyViolation {
   readonly why: string
   readonly witness: readonly KvOperation[]

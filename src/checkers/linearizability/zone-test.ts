@@ -72,7 +72,6 @@ function buildClusters(clusters: Map<RegisterValue, WriteCluster>, unique: Uniqu
   return null
 }
 
-/** Links each cas to the cluster of its expected value. */
 function linkCasChains(clusters: Map<RegisterValue, WriteCluster>): ZoneWitness | null {
   for (const cluster of clusters.values()) {
     const { writer } = cluster
@@ -108,7 +107,6 @@ function chainOrderWitness(earlier: WriteCluster, later: WriteCluster): ZoneWitn
   return [...chainBetween(earlier, later), lastBegun, firstEnded]
 }
 
-/** Returns cas operations that depend on each other in a cycle. */
 function casCycleWitness(clusters: ReadonlyMap<RegisterValue, WriteCluster>): ZoneWitness {
   const rooted = new Set<WriteCluster>()
   for (const root of clusters.values()) {

@@ -21,7 +21,6 @@ export const jobQueueChecker: Checker = {
   },
 }
 
-/** Whether the queue was only inspected: no job was put in or delivered. */
 export function isUnusedQueue(history: readonly HistoryEvent[]): boolean {
   return [...jobHistoriesOf(dataOperations(history).operations).values()].every(({ put, taken }) => put === null && taken.length === 0)
 }
@@ -167,13 +166,11 @@ function findShortQueue(operations: readonly HistoryOperation[]): JobVerdict | n
   return null
 }
 
-/** Returns a function that counts the given positions below its argument. */
 function countBefore(positions: readonly number[]): (position: number) => number {
   const sorted = Float64Array.from(positions).sort()
   return (position) => partitionPoint(sorted.length, (index) => (sorted[index] ?? 0) < position)
 }
 
-/** Returns a function that finds the last-invoked operation among those completed before a position. */
 function lastBefore(operations: readonly HistoryOperation[]): (position: number) => HistoryOperation | undefined {
   const ended = operations.toSorted((a, b) => a.end - b.end)
   const count = countBefore(ended.map(({ end }) => end))

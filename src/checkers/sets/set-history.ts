@@ -16,7 +16,6 @@ export interface SetAddition {
 
 export interface SetRead {
   readonly operation: HistoryOperation
-  /** The distinct elements of all siblings. */
   readonly elements: ReadonlySet<string>
   /** The count of each duplicated element. Empty if merging siblings could have caused the duplicates. */
   readonly repeated: ReadonlyMap<string, number>
@@ -99,7 +98,6 @@ function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | 
   }
 }
 
-/** Returns `a, which nobody added` or `a before anybody asked to add it`. */
 export function describeUnexpectedElements({ additions }: SetHistory, elements: readonly string[]): string {
   const later = elements.every((element) => additions.some((addition) => addition.element === element))
   return `${formatElementList(elements)}${later ? ' before anybody asked to add it' : ', which nobody added'}`

@@ -5,7 +5,6 @@ import { describeClientAndTime } from '../explain/violation-phrases.ts'
 import { dataOperations, formatElementList, witnessOf } from '../operation-helpers.ts'
 import { describeUnexpectedElements, type SetAddition, type SetHistory, type SetRead, setHistoriesOf } from './set-history.ts'
 
-/** Jepsen's `set` checker: the final read must contain every acknowledged element, and none that was never added. */
 export const setChecker: Checker = {
   name: 'set',
   wantsReads: 'every-key',

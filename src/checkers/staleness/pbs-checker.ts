@@ -41,12 +41,10 @@ export interface PredictedRead {
   /** Time from the write's completion to the start of the read, at the coordinators. */
   readonly tMs: number
   readonly fresh: boolean
-  /** The predicted probability that a read is fresh `tMs` after the write. */
   readonly likely: (tMs: number) => number
 }
 
 export interface PbsComparison {
-  /** Measured and predicted freshness of the immediate reads. */
   readonly atOnce: { readonly reads: number; readonly measured: number; readonly predicted: number }
   /** The factor on the predicted curve's time axis that best fits all reads. */
   readonly stretch: number

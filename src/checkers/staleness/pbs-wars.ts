@@ -35,13 +35,11 @@ export interface FreshnessPrediction {
   timeForProbability(probability: number): number
 }
 
-/** Returns a distribution that draws uniformly from measured delays. */
 export function empiricalDelay(samplesMs: readonly number[]): DelayDistribution {
   assert(samplesMs.length > 0, 'a delay is drawn from what was measured')
   return (random) => random.pick(samplesMs)
 }
 
-/** Estimates freshness by Monte Carlo simulation of `trials` pairs of a write and a read. */
 export function predictFreshness(wars: WarsDelays, quorum: WarsQuorum, trials: number, random: Random): FreshnessPrediction {
   const { n, r, w } = quorum
   assert(r >= 1 && r <= n && w >= 1 && w <= n, `R=${r} and W=${w} are of N=${n}`)
@@ -53,9 +51,7 @@ export function predictFreshness(wars: WarsDelays, quorum: WarsQuorum, trials: n
   }
 }
 
-/**
- * Runs one trial. Returns how long after the write's acknowledgement the read must start to see it; at most 0 if an immediate read does.
- */
+/** One trial: how long after the write's acknowledgement a read must start to see it; at most 0 if an immediate read does. */
 function sampleVisibilityMs({ w, a, r, s }: WarsDelays, quorum: WarsQuorum, random: Random): number {
   const { n, coordinators = 'outside' } = quorum
   const writesAt = coordinators === 'outside' ? -1 : 0

@@ -39,7 +39,6 @@ export interface FreshnessBucket {
   readonly fromMs: number
   readonly reads: number
   readonly fresh: number
-  /** The 95 % confidence interval of P(fresh). */
   readonly interval: readonly [low: number, high: number]
   /** Mean number of missed versions over all reads in the bucket. */
   readonly meanMissed: number
@@ -49,7 +48,6 @@ export function freshnessSamplesOf(operations: readonly HistoryOperation[]): Fre
   return [...versionGraphs(operations).values()].flatMap(samplesOfKey)
 }
 
-/** Groups the samples by time since the write, omitting empty buckets. */
 export function freshnessBuckets(samples: readonly FreshnessSample[], edgesMs: readonly number[] = BUCKET_EDGES_MS): FreshnessBucket[] {
   return edgesMs.flatMap((fromMs, at) => {
     const inside = samples.filter(({ tMs }) => tMs >= fromMs && tMs < (edgesMs[at + 1] ?? Number.POSITIVE_INFINITY))

@@ -39,7 +39,6 @@ interface GuaranteeCount {
   broken: number
 }
 
-/** How often each guarantee was tested and violated, and the first violation of each. */
 export interface SessionReport {
   readonly counts: ReadonlyMap<Guarantee, Readonly<GuaranteeCount>>
   readonly breaches: readonly GuaranteeViolation[]

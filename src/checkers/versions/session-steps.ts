@@ -9,13 +9,11 @@ export type SessionStep =
       readonly read: VersionRead
       /** The client's acknowledged writes, except those that it knows to be superseded. */
       readonly own: readonly string[]
-      /** The client's previous successful read. */
       readonly previous: VersionRead | null
     }
   | {
       readonly kind: 'write'
       readonly version: WrittenVersion
-      /** The client's previous acknowledged write. */
       readonly after: WrittenVersion | null
       readonly previous: VersionRead | null
     }

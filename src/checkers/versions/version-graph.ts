@@ -90,7 +90,6 @@ export function mayHaveMade({ nameless }: VersionGraph, name: string): boolean {
   return nameless.some(({ invoke }) => invoke.client === undefined || invoke.client === client)
 }
 
-/** Returns the given versions and all that they transitively supersede. */
 export function withAncestors(graph: VersionGraph, from: Iterable<string>): Set<string> {
   const reached = new Set(from)
   for (const name of reached) for (const older of graph.versions.get(name)?.over ?? []) reached.add(older)

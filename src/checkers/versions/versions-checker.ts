@@ -71,7 +71,6 @@ function whyUnknown(written: readonly WriteOutcomes[]): string | null {
   return `${key}: ${nameOfOperation(vague.vague)} may have replaced what is missing; it was never answered, so nobody knows what it held`
 }
 
-/** Summarizes the anomalies: `214 of 300 acknowledged appends lost, 71 %; 2 false siblings`. */
 function tallyOf(keys: readonly WriteOutcomes[], operations: readonly HistoryOperation[]): string {
   const sum = (count: (key: WriteOutcomes) => number) => keys.reduce((total, key) => total + count(key), 0)
   const acknowledged = sum((key) => key.acknowledged.length)
@@ -127,7 +126,6 @@ function findLostWrite({ graph, last, lost: [lost] }: WriteOutcomes): VersionVio
 
 const MAX_LOOKBACK_READS = 200
 
-/** Returns the first read from which no read reflects the write. */
 function firstReadMissing(graph: VersionGraph, { name, write }: WrittenVersion, last: VersionRead): VersionRead {
   let since = last
   for (const read of graph.reads.slice(-MAX_LOOKBACK_READS).reverse()) {

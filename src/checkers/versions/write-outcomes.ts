@@ -16,7 +16,6 @@ import {
 /** A version that the final read returns although another returned version supersedes it. */
 export interface SupersededSibling {
   readonly version: WrittenVersion
-  /** Whether the superseding write was a delete. */
   readonly deleted: boolean
 }
 
@@ -82,7 +81,6 @@ function findPossibleSuperseder(graph: VersionGraph, last: VersionRead, accounte
   return unknown === undefined ? null : (graph.nameless[0] ?? null)
 }
 
-/** Returns all versions that transitively supersede one of `names`. */
 function descendantsOf({ versions }: VersionGraph, names: readonly string[]): Set<string> {
   const by = new Map<string, string[]>()
   for (const { name, over } of versions.values()) {
@@ -93,7 +91,6 @@ function descendantsOf({ versions }: VersionGraph, names: readonly string[]): Se
   return found
 }
 
-/** Returns the versions in `seen` that another version in `seen` supersedes. */
 function supersededSiblingsOf(graph: VersionGraph, seen: readonly string[], covered: ReadonlySet<string>): SupersededSibling[] {
   const over = seen.length < 2 ? new Set<string>() : findAncestors(graph, seen, seen)
   if (over.size === 0) return []
@@ -135,7 +132,6 @@ function hadEarlierRun({ versions, nameless }: VersionGraph): boolean {
   return [...[...versions.values()].map(({ write }) => write), ...nameless].some(({ invoke }) => isEarlierWrite(invoke))
 }
 
-/** Returns a version that the read lists without returning its value, or null. */
 function findValueMismatch(graph: VersionGraph, { operation, seen }: VersionRead): string | null {
   const value = operation.completion?.value
   const shown = new Set(Array.isArray(value) ? value : value === null || value === undefined ? [] : [value])

@@ -87,7 +87,6 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
   return codes.length === 0 ? exit.passed : combineExitCodes(codes)
 }
 
-/** Prints the notes and the missing CI slices, and returns the exit code. */
 function reportGaps({ stderr }: CliContext, { missing, notes }: SliceGaps): number {
   for (const text of [...notes, ...missing]) printLine(stderr, `splitbrain: ${text}`)
   return missing.length === 0 ? exit.passed : exit.unknown

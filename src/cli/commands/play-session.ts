@@ -67,7 +67,6 @@ type RealTerminal = NonNullable<CliContext['terminal']>
 interface ProgressSaver {
   saveProgress(progress: LessonProgress): void
   next(): ReturnType<typeof nextLesson>
-  /** Sets the listener that is called the first time progress cannot be saved. */
   onSaveError(reportError: (text: string) => void): void
 }
 

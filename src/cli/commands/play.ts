@@ -4,7 +4,6 @@ import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { type CliContext, usesScreenReader } from '../context.ts'
 import type { PlayFlags } from '../flags/play-flags.ts'
 
-/** Fails before loading the TUI if there is no suitable terminal. */
 export async function playCommand(context: CliContext, file: string | undefined, flags: PlayFlags): Promise<number> {
   if (file === undefined) throw new UsageError(`which lesson? ${commandHint('splitbrain learn')} lists them, and says which comes next`)
   const { terminal } = context

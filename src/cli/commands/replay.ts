@@ -105,7 +105,6 @@ async function openWithProgress({ stderr, terminal }: CliContext, path: string):
   }
 }
 
-/** Describes the events that were left out of the recording. Returns null if there are none. */
 function omissionNotice({ left }: Recording): string | null {
   const parts = [
     left.lines === 0 ? '' : `${plural(left.lines, 'line')} of events.jsonl could not be read`,

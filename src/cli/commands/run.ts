@@ -106,7 +106,6 @@ function noLabsMessage({ paths, tags }: RunCommandRequest): string {
   return `no lab in ${paths.join(' ')}${tags.length === 0 ? '' : ` has the tag ${tags.join(' or ')}`}`
 }
 
-/** Reports the pages that could not be written, without discarding the run's result. Returns an exit code. */
 async function finishPages(context: CliContext, run: RunResult, pages: ReportPageWriter): Promise<number> {
   const problems = await pages.finish(run, (...all) => requireModule(context, 'indexPage')(...all))
   for (const problem of problems) printLine(context.stderr, `splitbrain: ${problem}`)

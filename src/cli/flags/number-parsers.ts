@@ -20,7 +20,6 @@ export const parseJobCount = integerParser(1, 64)
 export const parseRepeatCount = integerParser(1, 1_000_000)
 export const parseSeedCount = integerParser(1, 20)
 
-/** Parses a CI slice such as `2/5`, the second of five. */
 export function parseCiSliceFlag(text: string): CiSlice {
   const slice = parseCiSlice(text)
   if (slice === null) throw new InvalidArgumentError('a part is written 2/5: the second of five.')
@@ -39,7 +38,6 @@ export function parsePatienceFlag(text: string): number {
   return value
 }
 
-/** Validates a range such as `1..1000`, or a single seed, and returns it as text. */
 export function parseSeedRangeFlag(text: string): string {
   if (parseSeedRange(text) === null) throw new InvalidArgumentError('seeds are written A..B, with A at most B.')
   return text

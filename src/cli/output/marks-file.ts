@@ -22,7 +22,6 @@ export class MarksFile {
   /** The expected file contents, used to detect changes by another writer. */
   #written = ''
   #writeError: string | null = null
-  /** Whether there are new rows or a new CI slice column to write. */
   #hasChanges = false
 
   constructor(context: CliContext, file: string | null, dialect: CsvDialect, shard?: CiSlice) {

@@ -9,7 +9,6 @@ const ERASE = '\r\x1b[2K'
 /** An estimate from fewer finished items is unreliable, since the first ones may be short. */
 const MIN_DONE_FOR_ESTIMATE = 3
 
-/** Returns text such as `, about 4 min left`, extrapolated from the finished items, or an empty string if there is no estimate. */
 export function formatTimeLeft(ms: number, done: number, total: number | null): string {
   if (total === null || done < MIN_DONE_FOR_ESTIMATE || done >= total) return ''
   const minutes = Math.round(((ms / done) * (total - done)) / 60_000)
@@ -36,7 +35,6 @@ export class ProgressLine {
       this.#terminal === undefined ? context : { ...context, stdout: this.#wrapOutput(stdout), stderr: this.#wrapOutput(stderr) }
   }
 
-  /** `total` is the overall number of items, or null if unknown. */
   begin(name: string, total: number | null): void {
     this.#running.push(name)
     this.#total = total

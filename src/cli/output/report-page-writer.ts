@@ -34,7 +34,6 @@ export class ReportPageWriter {
     for (const [i, earlierFolder] of earlier.entries()) this.#enqueue(earlierFolder, name.replace(/\.html$/, `-before-reset-${i + 1}.html`))
   }
 
-  /** Adds each suite's page name to the result, for `splitbrain join`. */
   withPageNames(run: RunResult): RunResult {
     const suites = run.suites.map((suite) => {
       const page = this.#names.get(suite) ?? null

@@ -1,6 +1,5 @@
 import { parse } from 'node:path'
 
-/** Returns `page.html`, or else the first of `page-2.html`, `page-3.html`, … that is not taken. */
 export function uniqueFileName(page: string, taken: ReadonlySet<string>): string {
   const { name, ext } = parse(page)
   for (let count = 1; ; count++) {

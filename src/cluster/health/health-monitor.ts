@@ -60,7 +60,6 @@ export class HealthMonitor {
   #predicted: PredictedHealth
   #cachedPrediction: { readonly predicted: PredictedHealth; readonly untilMs: number } | null = null
 
-  /** Starts probing. Rejects if no socket can be opened. */
   static async open(options: HealthOptions): Promise<HealthMonitor> {
     const monitor = new HealthMonitor(options)
     await monitor.#probe.open()
@@ -119,7 +118,6 @@ export class HealthMonitor {
     if (ms >= STALL_MS) this.#outageDetector.reset()
   }
 
-  /** Re-evaluates the health now and emits any changes. */
   evaluate(): void {
     const { clock, cluster, mode, onEvent } = this.#options
     const nowMs = performance.now()

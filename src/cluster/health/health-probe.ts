@@ -23,7 +23,6 @@ export interface ProbeOptions {
 }
 
 export interface ProbeListener {
-  /** Called after each probe result and timer tick, so that health can be re-evaluated. */
   onProgress(): void
   /** Called if the probe's endpoint fails. No results follow. */
   onFailure(why: string): void
@@ -63,7 +62,6 @@ export class HealthProbe {
   #timer: NodeJS.Timeout | null = null
   #nextId = 1
   #roundRobinIndex = 0
-  /** The probed endpoints: the cluster's nodes and proxy helpers. */
   #watched: readonly EndpointId[]
   #changedMs = Number.NEGATIVE_INFINITY
 
@@ -75,7 +73,6 @@ export class HealthProbe {
     this.#machine = new ProbeMachine({ mode, endpoints: this.#watched, settings, seed })
   }
 
-  /** Opens the endpoint and starts probing. Rejects if no socket can be opened. */
   async open(): Promise<void> {
     const { runId, connect } = this.#options
     this.#endpoint = await ClientEndpoint.open({
@@ -106,7 +103,6 @@ export class HealthProbe {
     return this.#answeredMs
   }
 
-  /** Returns the endpoints for which at least one probe has succeeded or failed. */
   probedOnce(): readonly EndpointId[] {
     return this.#watched.filter((id) => this.#answeredMs.has(id) || this.#failing.has(id))
   }
@@ -145,7 +141,6 @@ export class HealthProbe {
     this.#timer = setInterval(() => this.#onTimer(), Math.min(MAX_PROBE_INTERVAL_MS, intervalMs))
   }
 
-  /** Updates the probed endpoints after nodes have joined or left. */
   syncTargets(): void {
     const { mode, cluster } = this.#options
     const ids = probeTargetsOf(mode, cluster)
@@ -180,7 +175,6 @@ export class HealthProbe {
     this.#listener.onProgress()
   }
 
-  /** Sends a probe unless one to this node is already in flight. */
   #sendProbe(node: EndpointId): void {
     const inFlight = [...this.#pending.values()].map((probe) => probe.node)
     if (this.#endpoint === null || inFlight.includes(node)) return

@@ -15,7 +15,6 @@ const WINDOW_ROUNDS = 4 / 3
 export interface ProbeView {
   readonly nowMs: number
   readonly members: readonly EndpointId[]
-  /** The helpers that proxy client requests. */
   readonly helpers: readonly HelperView[]
   /** The time of the last reply through each node or helper. Those that never replied are absent. */
   readonly answeredMs: ReadonlyMap<EndpointId, number>
@@ -37,7 +36,6 @@ export interface ObservedHealth {
   readonly why: string
 }
 
-/** Returns how long a probe reply counts as recent in a cluster of this size. */
 export function answerWindowMs(nodes: number): number {
   return Math.max(ANSWER_WINDOW_MS, WINDOW_ROUNDS * MIN_PROBE_INTERVAL_MS * nodes)
 }
@@ -73,7 +71,6 @@ function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, p
   return nodes === undefined || silent.every((id) => nodes.includes(id)) ? message : why
 }
 
-/** The view of a cluster that the probe and the health prediction need. */
 export interface MonitoredCluster {
   readonly ids: readonly EndpointId[]
   views(): NodeView[]
@@ -83,7 +80,6 @@ export interface MonitoredCluster {
   readonly bent: boolean
 }
 
-/** The active network faults, as the fault plan provides them. */
 export interface NetworkFaults {
   isOpen(from: EndpointId, to: EndpointId): boolean
   isLinked(a: EndpointId, b: EndpointId): boolean

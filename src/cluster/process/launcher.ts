@@ -29,7 +29,6 @@ export interface LauncherOptions {
   readonly addresses: AddressBook
   readonly priorities: NodePriorities
   emit(event: ClusterEvent): void
-  /** Called when a node's process has exited, for any reason. */
   onExit(member: Member, exit: NodeExit): void
 }
 
@@ -49,7 +48,6 @@ export class Launcher {
     this.#settings = context.options.settings
   }
 
-  /** Changes a setting for processes launched from now on. */
   set(name: string, value: string): void {
     this.#settings = { ...this.#settings, [name]: value }
   }
@@ -102,7 +100,6 @@ export class Launcher {
     }
   }
 
-  /** Allows a launched node to send. */
   release(member: Member, nodeProcess: NodeProcess): void {
     nodeProcess.go(this.#context.addresses.all())
     // Resend the faults, which may have changed while the node was starting.
@@ -112,7 +109,6 @@ export class Launcher {
     this.sendNodeList(member)
   }
 
-  /** Sends the current node list to a helper that tracks it. */
   sendNodeList(member: Member): void {
     if (this.#followsNodes(member)) member.nodeProcess?.post({ type: 'control', control: { type: 'nodes', nodes: this.#context.nodes() } })
   }

@@ -17,7 +17,6 @@ const MAX_NICENESS = 19
 const RETRY_MS = 110
 const MAX_TRIES = 600
 
-/** Returns the niceness (0 to 19) at which `nodes` processes together have the scheduler weight `weight`. */
 export function nicenessOf(nodes: number, weight: number): number {
   return Math.min(MAX_NICENESS, Math.max(0, Math.round(Math.log(nodes / weight) / Math.log(WEIGHT_PER_NICE_LEVEL))))
 }

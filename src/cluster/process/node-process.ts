@@ -29,9 +29,7 @@ export type NodeProcessState = 'starting' | 'live' | 'asleep' | 'dead'
 
 export interface NodeProcessOptions {
   readonly config: NodeConfig
-  /** Program and arguments; the config is added as the last argument. */
   readonly command: readonly string[]
-  /** The file that receives the process's stdout and stderr. */
   readonly logFile: string
   readonly start: StartProcess
   readonly watchdog: OrphanWatchdog
@@ -79,7 +77,6 @@ export class NodeProcess {
   #halt: Omit<NodeExit, 'reason'> | null = null
   #lastReport: StatusReport | null = null
 
-  /** Spawns the process. Throws EnvironmentFailure on a system error. */
   constructor(options: NodeProcessOptions) {
     this.#options = options
     this.id = options.config.id
@@ -156,7 +153,6 @@ export class NodeProcess {
       this.#lastReport = { status, host: this.#lastReport?.host ?? null, atMs: performance.now(), copy: this.#lastReport?.copy ?? null }
   }
 
-  /** Sends SIGKILL, which also ends a paused or busy process, and waits for the exit. */
   async kill(): Promise<void> {
     if (this.#state === 'dead') return
     this.#killed = true
@@ -186,7 +182,6 @@ export class NodeProcess {
     }
   }
 
-  /** Sends SIGCONT, and then the queued commands. */
   resume(): void {
     if (this.#state !== 'asleep') return
     this.#state = 'live'
@@ -247,7 +242,6 @@ export class NodeProcess {
     })
   }
 
-  /** Marks the process as dead and releases all callers that wait for it. */
   #markDead(): void {
     this.#state = 'dead'
     if (this.pid !== undefined) this.#options.watchdog.remove(this.pid)

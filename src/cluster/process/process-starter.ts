@@ -21,10 +21,7 @@ export interface SpawnOptions extends Pick<Options, 'cwd' | 'detached' | 'killSi
   readonly stdio: 'ignore' | readonly ('ignore' | 'inherit' | 'ipc' | 'pipe' | number)[]
 }
 
-/**
- * A ChildProcess that is also a promise of its result, and never rejects. If `pid` is undefined the spawn failed, and the result's `cause`
- * says why.
- */
+/** Also a promise of its result that never rejects. If `pid` is undefined the spawn failed; the result's `cause` says why. */
 export type StartedProcess = ResultPromise
 
 export type StartProcess = (command: readonly [program: string, ...args: string[]], options: SpawnOptions) => StartedProcess

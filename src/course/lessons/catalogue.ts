@@ -11,9 +11,7 @@ import { estimateLessonMs } from './duration-estimates.ts'
 import type { NextLesson } from './player/state.ts'
 import { type LessonProgress, learntOf } from './progress-store.ts'
 
-/** The default terminal width. */
 const COLUMNS = 80
-/** Indents a wrapped line slightly further than the lesson name. */
 const CONTINUATION_INDENT = ' '.repeat(12)
 
 export interface LessonInfo {
@@ -30,7 +28,6 @@ export interface LessonInfo {
   readonly progress: LessonProgress | null
 }
 
-/** `progress` is keyed by lesson name. */
 export function lessonList(progress: ReadonlyMap<string, LessonProgress>): readonly LessonInfo[] {
   const before = new Map<string, LessonProgress[]>()
   for (const [old, name] of movedLessons()) {
@@ -75,7 +72,6 @@ export function nextLesson(lessons: readonly LessonInfo[], after: string | null)
   return next === undefined ? null : { name: next.name, title: next.title }
 }
 
-/** Returns the command that starts a lesson, for the lab prompt or for a shell. */
 export function playLine({ name }: Pick<NextLesson, 'name'>, at: 'prompt' | 'shell'): string {
   return at === 'prompt' ? `play ${name}` : commandHint(`splitbrain play ${name}`)
 }
@@ -84,7 +80,6 @@ export function lessonNames(): readonly string[] {
   return readCourseWeeks().flatMap(({ lessons }) => lessons.map(({ name }) => name))
 }
 
-/** Suggests a lesson for a name that is misspelled or lacks its theme. */
 export function suggestLesson(name: string): string | undefined {
   const names = lessonNames()
   return names.find((one) => one.endsWith(`/${name}`)) ?? nearestWord(name, names)
@@ -120,7 +115,6 @@ export function lessonLoadError(file: string): string | null {
   }
 }
 
-/** Formats the whole course by week, with durations, progress, planned lessons and the next lesson. */
 export function lessonLines(lessons: readonly LessonInfo[], course = readCourseWeeks()): readonly string[] {
   const titles = [...new Set([...course.map(({ title }) => title), ...lessons.map(({ week }) => week)])]
   const parts = titles.map((title) => weekRows(lessons, title, course)).filter((rows) => rows.length > 0)

@@ -9,7 +9,6 @@ import { progressFolder, readProgress } from './progress-store.ts'
 
 type Env = Readonly<Record<string, string | undefined>>
 
-/** Lists all lessons, for the shell command. */
 export function learnLines(env: Env): readonly string[] {
   return lessonLines(loadLessons(env))
 }

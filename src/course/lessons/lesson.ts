@@ -47,7 +47,6 @@ export function resumeCommand(lesson: Lesson, partIndex: number): string | null 
   return `${command} --until ${shellQuote(heading.text)}`
 }
 
-/** Finds a heading by its full text or a unique prefix, ignoring case. Throws UsageError with a suggestion. */
 export function findHeadingIndex({ file, parts }: Lesson, wanted: string): number {
   const headings = parts.flatMap((part, at) => (part.kind === 'heading' ? [{ at, text: part.text }] : []))
   const exactMatch = headings.find(({ text }) => text.toLowerCase() === wanted.toLowerCase())
@@ -65,7 +64,6 @@ export function progressOf(state: PlayState, now: string): LessonProgress {
   return { mode: lesson.mode, ...progressCounts(state), at: now, finishedAt: phase.kind === 'done' ? now : null }
 }
 
-/** Counts the passed blocks, and the predictions answered correctly at the first try and in the end. */
 export function progressCounts(state: PlayState): Pick<LessonProgress, 'steps' | 'of' | 'right' | 'asked'> & { readonly learnt: number } {
   return {
     steps: [...state.blocks.values()].filter(({ status }) => status === 'passed').length,

@@ -77,7 +77,6 @@ export function learntOf({ learnt, right }: LessonProgress): number {
   return learnt ?? right
 }
 
-/** Maps `election/split-vote` to `election--split-vote.json`. */
 function progressFileName(name: string): string {
   return `${name.replaceAll('/', '--')}.json`
 }

@@ -11,9 +11,7 @@ export interface AnswerKey {
   readonly source: LabSource
   readonly todos: readonly ExerciseFence[]
   readonly checks: readonly ExerciseFence[]
-  /** Maximum points by todo name, in document order. */
   readonly maxPoints: ReadonlyMap<string, number>
-  /** The prediction questions that precede each todo. */
   readonly predictions: ReadonlyMap<string, readonly Prediction[]>
 }
 

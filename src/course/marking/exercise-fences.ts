@@ -6,7 +6,6 @@ export interface ExerciseFence {
   readonly name: string
   /** The name, prefixed with the mode if the block is specific to one. */
   readonly id: string
-  /** Whether the check is omitted from the handout. */
   readonly hidden: boolean
   readonly fence: Fence
 }

@@ -26,10 +26,7 @@ export interface MarkResult {
   readonly ms: number
 }
 
-/**
- * Rejects with UsageError before anything starts if the key is invalid or a path is missing. `onStart` receives each student's name and the
- * total count.
- */
+/** Rejects with UsageError up front for an invalid key or missing path. `onStart` gets each student's name and the total. */
 export async function markLabs(
   request: MarkRequest,
   report: (event: StudentMarked) => void,

@@ -3,7 +3,6 @@ import type { CiSlice } from '../../util/ci-slice.ts'
 import type { MarkRow } from './mark-row.ts'
 
 export interface MarkRequest {
-  /** Submission files, or folders that contain them. */
   readonly solutions: readonly string[]
   readonly key: string
   /** Whether the first seed is derived from the submission's file name. Otherwise all students get the key's seeds. */
@@ -17,9 +16,7 @@ export interface MarkRequest {
   readonly csv: string | null
   /** The `MarkRow.work` hashes of submissions that are already marked and are skipped. */
   readonly marked?: ReadonlySet<string>
-  /** Mark only this CI slice of the submissions. */
   readonly shard?: CiSlice
-  /** The parent folder for run folders. Defaults to the working directory. */
   readonly baseDir?: string
 }
 
@@ -28,7 +25,6 @@ export interface StudentMarked {
   readonly rows: readonly MarkRow[]
   /** Environment problems that occurred. They do not cost points. */
   readonly incidents: readonly string[]
-  /** Commands that reproduce the run, one per mode. */
   readonly reproduceCommands: readonly string[]
   readonly ms: number
 }

@@ -8,7 +8,6 @@ export interface MarkRow {
   readonly block: string
   /** Null if the points could not be determined; `result` says why. */
   readonly points: number | null
-  /** Maximum points for the block. */
   readonly of: number
   /** The first failure, with file, line and message. Null for full points. */
   readonly failed: string | null

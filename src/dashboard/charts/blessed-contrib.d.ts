@@ -22,7 +22,6 @@ declare module 'blessed-contrib/lib/widget/charts/line.js' {
     readonly x: readonly string[]
     /** NaN leaves a gap in the line. */
     readonly y: readonly number[]
-    /** A colour name or an RGB triple. */
     readonly style: { readonly line: string | readonly [number, number, number] }
   }
 

@@ -12,7 +12,6 @@ import { roundAxisMax, type TimeSeries } from './time-series.ts'
 
 export interface ChartCurve {
   readonly series: TimeSeries
-  /** One of the eight colour names that blessed-contrib accepts. */
   readonly colour: 'cyan' | 'yellow' | 'red' | 'blue' | 'magenta'
 }
 
@@ -34,7 +33,6 @@ function lineColour(palette: PaletteName | undefined, colour: ChartCurve['colour
 
 /** Cells of the top border that the title cannot use: corners, a dash beside each, and padding. */
 const FRAME_CELLS = 6
-/** Distance between labels on the time axis. */
 const LABEL_EVERY_SECONDS = 20
 
 export class LineChart {

@@ -35,7 +35,6 @@ export interface GaugeCurves {
 export class ResourceHistory {
   #samples: readonly ResourceSample[] = []
   #folder = ''
-  /** The current mode's name for the backlog gauge. */
   backlogName = 'lag'
 
   /** Records a snapshot. `folder` identifies the run, and a new run clears the history. */

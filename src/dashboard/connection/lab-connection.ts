@@ -31,7 +31,6 @@ export interface AttachedLab {
 
 export interface AttachRefusal {
   readonly kind: 'refused'
-  /** The reason, to be shown to the user. */
   readonly why: string
 }
 

@@ -7,7 +7,6 @@ export type LabTarget =
   | { readonly kind: 'lab'; readonly pid: number; readonly number: number | null }
   | { readonly kind: 'socket'; readonly path: string }
 
-/** Parses `12345`, `12345-2` or a socket path. Returns null for anything else. */
 export function parseLabTarget(text: string | undefined): LabTarget | null {
   if (text === undefined) return { kind: 'newest' }
   const match = /^(\d{1,10})(?:-(\d{1,6}))?$/.exec(text)

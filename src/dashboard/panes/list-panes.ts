@@ -8,7 +8,6 @@ import { glyphFor, healthTones } from '../../tui/style/glyphs.ts'
 import { fitRow, type Style, type StyledRow, span, type Tone } from '../../tui/style/styled-text.ts'
 import { printable, textWidth } from '../../util/text-width.ts'
 
-/** Puts a horizontal rule with the pane's name above its rows. */
 export function ruledRows(name: string, area: Area, style: Style, rows: (area: Area) => readonly StyledRow[]): readonly StyledRow[] {
   const rule = style.ascii ? '-' : '─'
   const left = `${rule}${rule} `
@@ -19,7 +18,6 @@ export function ruledRows(name: string, area: Area, style: Style, rows: (area: A
 
 const MAX_TYPE_CELLS = 22
 
-/** One row per message type, most frequent first, with bars scaled to the highest rate. */
 export function messageRateRows({ rates }: Pick<DashboardScene, 'rates'>, { columns, rows }: Area, style: Style): readonly StyledRow[] {
   if (rates.length === 0) return [[span('none in the last seconds', 'dim')]].slice(0, rows)
   const [, maxRate] = rates[0] ?? ['', 1]
@@ -36,12 +34,10 @@ export function messageRateRows({ rates }: Pick<DashboardScene, 'rates'>, { colu
 
 const TYPE_TONES: readonly Tone[] = ['hue0', 'hue1', 'hue2', 'hue3', 'hue4', 'hue5']
 
-/** Formats a rate, with one decimal below 10. */
 export function formatRate(rate: number): string {
   return rate >= 10 || rate === 0 ? String(Math.round(rate)) : rate.toFixed(1)
 }
 
-/** The newest log lines that fit, oldest first. */
 export function faultLogRows({ log }: Pick<DashboardScene, 'log'>, { columns, rows }: Area, style: Style): readonly StyledRow[] {
   if (log.length === 0) return [[span('nothing has happened yet', 'dim')]].slice(0, rows)
   const shown = log.slice(-Math.max(0, rows))
@@ -71,7 +67,6 @@ function formatLogLine(
   }
 }
 
-/** Lists violated invariants and active faults. */
 export function activeFaultRows(
   picture: Pick<DashboardScene, 'faults' | 'moreFaults' | 'broken' | 'rules' | 'unjudged'>,
   area: Area,

@@ -16,7 +16,6 @@ const MIN_FULL_MB = 128
 const BARS = { long: 12, short: 6 } as const
 const WARN_FRACTION = 0.8
 const GAP = '  '
-/** Matches a numeric cell, including the dash for an unknown value. */
 const NUMBER = /^[\d.–-]*$/
 
 /** The header, then the nodes from index `scroll` on. If some do not fit, the last row counts them. */
@@ -62,7 +61,6 @@ export function maxScroll(nodes: number, rows: number): number {
   return Math.max(0, nodes - Math.max(0, rows - 2))
 }
 
-/** The cells that every mode has: glyph, id, role, CPU and memory. */
 function fixedCells(node: SnapshotNode, hasFaultColumn: boolean, bars: number, fullMb: number, style: Style): readonly StyledRow[] {
   const glyph = nodeGlyph(node)
   const { cpuPercent: cpu, rssMb } = node
@@ -101,7 +99,6 @@ function widthOf(lines: readonly (readonly StyledRow[])[]): number {
   return widths.reduce((sum, width) => sum + width, 0) + GAP.length * (widths.length - 1) - 1
 }
 
-/** Pads the cells to equal widths. Columns that hold only numbers are right-aligned. */
 function alignColumns(lines: readonly (readonly StyledRow[])[]): readonly StyledRow[] {
   const widths = columnWidths(lines)
   const right = widths.map((_, at) => lines.slice(1).every((line) => NUMBER.test(textOf(line[at] ?? []))))

@@ -62,13 +62,11 @@ export function observedHealth({ observed, ribbon }: Pick<DashboardScene, 'obser
   return observed === null || (observed.state === 'unhealthy' && ribbon.length === 0) ? null : observed.state
 }
 
-/** Formats `5 nodes`. Helpers are not counted. */
 export function formatNodeCount({ nodes }: Pick<DashboardScene, 'nodes'>): string {
   const servers = nodes.filter(({ id }) => isNode(id)).length
   return plural(servers, 'node')
 }
 
-/** The leader and its term, or the mode's cluster-wide facts if it has no terms. */
 function leaderText({ leader, term, led = DEFAULT_LEADER_LABELS, facts }: DashboardScene, style: Style): string {
   if (term !== null) return printable(leaderAndTerm({ leader, term, led }).join(', '))
   return (facts ?? []).map(({ name, value }) => `${printable(name)} ${printable(value)}`).join(` ${dot(style)} `)
@@ -89,7 +87,6 @@ function predictionText({ predicted, observed }: DashboardScene, style: Style): 
   return `${differs}predicted ${predicted.state}${predicted.uncertain ? ' (uncertain)' : ''}${spare}`
 }
 
-/** The bottom row: key bindings and the legend of the health timeline. */
 export function keyHelpRow(columns: number, style: Style): StyledRow {
   const [low, half, full] = style.ascii ? ['_', '=', '#'] : ['▂', '▅', '█']
   const legend = [span(low, 'good'), span(' healthy  ', 'dim'), span(half, 'warn'), span(' degraded  ', 'dim'), span(full, 'bad')]

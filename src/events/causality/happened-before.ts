@@ -16,7 +16,6 @@ export interface CausalOrderExplanation {
   readonly text: string
 }
 
-/** `all` holds the recorded events in which to search for the chain. */
 export function explainCausalOrder(a: StampedEvent, b: StampedEvent, all: readonly StampedEvent[]): CausalOrderExplanation {
   const order = causalOrderOf(a.stamp, b.stamp)
   switch (order) {

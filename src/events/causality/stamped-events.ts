@@ -26,7 +26,6 @@ export function stampedEventOfMessage([atUs, id, to, type, fate, tookUs, stamp]:
   return { name: eventNameOf(stamp), stamp, id, atNs: atUs * 1e3, what: messageKind(type), to, arrivedNs }
 }
 
-/** Returns the logical timestamp of a node's event, or null. */
 export function stampOf({ event }: LabEvent): string | null {
   const stamp = typeof event === 'object' && event !== null && 'stamp' in event ? event.stamp : null
   return typeof stamp === 'string' && stamp !== '' ? stamp : null
@@ -41,7 +40,6 @@ export function stampedEventsOf(event: LabEvent): readonly StampedEvent[] {
   return [{ name, stamp, id, atNs: event.time, what: event.text ?? '', to: null, arrivedNs: null }]
 }
 
-/** A bounded index of the most recent stamped events, by name. */
 export class StampedEventIndex {
   readonly #capacity: number
   readonly #byName = new Map<string, StampedEvent>()
@@ -59,7 +57,6 @@ export class StampedEventIndex {
     return this.#byName.get(name) ?? null
   }
 
-  /** Returns the events in the order in which they were added. */
   all(): readonly StampedEvent[] {
     return [...this.#byName.values()]
   }

@@ -26,7 +26,6 @@ function termsOf({ runs }: LogStrip): readonly number[] {
   return terms
 }
 
-/** How long overwritten entries stay highlighted. */
 const HIGHLIGHT_NS = 2_000_000_000
 
 export function isRecentOverwrite({ atNs }: { readonly atNs: number }, nowNs: number): boolean {

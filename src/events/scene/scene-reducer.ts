@@ -132,13 +132,11 @@ function overwritten(before: NodeScene, row: SampledStatusRow, atNs: number): No
   return range === null ? before.overwritten : { atNs, ...range }
 }
 
-/** Clears the highlights of overwritten log entries once they have expired. */
 function expireOverwrites(nodes: readonly NodeScene[], nowNs: number): readonly NodeScene[] {
   const isExpired = ({ overwritten }: NodeScene): boolean => overwritten !== null && !isRecentOverwrite(overwritten, nowNs)
   return nodes.some(isExpired) ? nodes.map((node) => (isExpired(node) ? { ...node, overwritten: null } : node)) : nodes
 }
 
-/** Attaches an answer to the latest matching command. */
 function applyAnswer(
   commands: readonly CommandScene[],
   notice: LabEvent & Extract<NoticeEvent, { type: 'answer' }>,

@@ -43,7 +43,6 @@ export interface CommandScene {
 }
 
 export interface Scene {
-  /** The time of the latest event. */
   readonly nowNs: number
   readonly mode: string
   readonly seed: number | null
@@ -55,7 +54,6 @@ export interface Scene {
   readonly nodes: readonly NodeScene[]
   readonly leader: EndpointId | null
   readonly term: number | null
-  /** The mode's names for its leader and terms. */
   readonly led: DisplayLabels
   readonly facts: Extract<SampleEvent, { type: 'cluster' }>['facts']
   readonly observed: { readonly state: HealthState; readonly why: string; readonly sinceNs: number } | null
@@ -71,7 +69,6 @@ export interface Scene {
   readonly marks: readonly SceneFaultMark[]
   readonly tempo: readonly ThroughputPoint[]
   readonly bent: readonly ImpairedLink[]
-  /** The latest `traffic` sample. */
   readonly traffic: Extract<SampleEvent, { type: 'traffic' }> | null
   /** The batches of traced messages from the last seconds, oldest first. */
   readonly messages: readonly (readonly MessageRecord[])[]
@@ -87,12 +84,10 @@ export interface Scene {
   /** The events that have display text, oldest first. */
   readonly events: readonly LabEvent[]
   readonly commands: readonly CommandScene[]
-  /** The block of the lab file that is running. */
   readonly block: { readonly heading: string; readonly line: number; readonly file: string } | null
   readonly faultCount: number
 }
 
-/** Returns the scene before the first event, with all nodes in state `starting`. */
 export function emptyScene(mode: string, ids: readonly EndpointId[], banner: ModeBanner | null = null): Scene {
   return {
     nowNs: 0,

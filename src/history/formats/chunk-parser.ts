@@ -1,7 +1,6 @@
 import { LineSplitter } from '../../util/io/line-splitter.ts'
 import { BadHistory } from '../bad-history-error.ts'
 
-/** A streaming parser that receives its text in chunks. */
 export interface ChunkParser {
   push(chunk: string): void
   end(): void

@@ -9,7 +9,6 @@ import { EntryStream, type UnparsedTail } from './syntax/entry-stream.ts'
 import type { HistoryDialect } from './syntax/json-edn-reader.ts'
 import { decodeHistoryText } from './text-decoding.ts'
 
-/** Number of characters needed to detect the format. */
 const DETECTION_CHARS = 4096
 const MAX_LEADING_WHITESPACE = 1_000_000
 

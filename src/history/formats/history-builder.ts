@@ -24,14 +24,12 @@ const READS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue'])
 const CONCATENATED_LOGS_NOTE =
   'the lines of each process stand together and have no time, so the clients are taken to have come one after the other: if they did not, give each line its time'
 
-/** Collects the parsed entries of a file and normalizes them into a history that the checkers accept. */
 export class HistoryBuilder {
   readonly #file: string
   readonly #events: DraftEvent[] = []
   readonly #lines: number[] = []
   readonly #faults: FaultEvent[] = []
   readonly #names = new Map<string, number>()
-  /** The normalized form of each `type` and `f` spelling seen so far. */
   readonly #keywordCache = new Map<string, string>()
   readonly #times = new TimestampParser()
   readonly #notes: string[] = []
@@ -170,7 +168,6 @@ function nameOfProcess(raw: unknown): number | string | null {
   return name.toLowerCase() === 'nemesis' ? 'nemesis' : name
 }
 
-/** Shifts all times so that none is negative. */
 function shiftToZero(entries: readonly { time: number }[]): void {
   const earliest = entries.reduce((min, { time }) => Math.min(min, time), 0)
   for (const entry of entries) entry.time -= earliest

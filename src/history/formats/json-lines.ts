@@ -5,7 +5,6 @@ import type { HistoryBuilder } from './history-builder.ts'
 import { mayHoldLongNumber } from './syntax/exact-number.ts'
 import { BadForm, JsonEdnReader, MAX_NESTING_DEPTH, Unfinished } from './syntax/json-edn-reader.ts'
 
-/** Returns a parser for JSON Lines, with one entry per line. */
 export function jsonLinesParser(builder: HistoryBuilder, file: string): ChunkParser {
   return lineParser(file, (text, line, ended) => {
     if (text.trim() === '') return

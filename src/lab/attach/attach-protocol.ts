@@ -12,7 +12,6 @@ export const ATTACH_PROTOCOL_VERSION = 1
 export const SNAPSHOT_EVERY_MS = 500
 /** Size limit of a snapshot. The oldest entries of each list are dropped to fit. */
 export const MAX_SNAPSHOT_BYTES = 64 * 1024
-/** Size limit of any protocol line, from any lab. */
 export const MAX_LINE_BYTES = 1024 * 1024
 
 export interface AttachHello {
@@ -23,16 +22,13 @@ export interface AttachHello {
   readonly mode: string
   readonly nodes: number
   readonly seed: string
-  /** The run folder. */
   readonly folder: string
   /** ISO 8601. */
   readonly startedAt: string
 }
 
-/** The fields of a throughput sample that the charts need. */
 export type ThroughputSlice = Omit<ThroughputPoint, 'sent'>
 
-/** A line of the dashboard's fault log: a fault, its undoing, a health change or a finding. */
 export interface FaultLogLine {
   readonly atNs: number
   readonly kind: SceneFaultMark['kind'] | HealthState | 'finding'
@@ -47,10 +43,8 @@ export interface DashboardScene
   > {
   /** The mode's names for leader and term. Labs of earlier versions omit the field. */
   readonly led?: Scene['led']
-  /** The status row of each node, without its log strip. */
   readonly nodes: readonly Omit<SampledStatusRow, 'strip'>[]
   readonly faults: readonly string[]
-  /** Number of active faults that did not fit in `faults`. */
   readonly moreFaults: number
   /** The health timeline, without the startup phase. */
   readonly ribbon: readonly OpenHealthInterval[]
@@ -59,9 +53,7 @@ export interface DashboardScene
   /** Messages per second that nodes sent in the last few seconds, by type, most frequent first. */
   readonly rates: readonly (readonly [type: string, perSecond: number])[]
   readonly log: readonly FaultLogLine[]
-  /** Violated invariants, with their evidence. */
   readonly broken: readonly { readonly name: string; readonly why: string }[]
-  /** Number of monitored invariants. */
   readonly rules: number
   /** Number of monitored invariants that have no verdict yet. */
   readonly unjudged: number
@@ -87,10 +79,7 @@ export interface AttachBusy {
 
 export type AttachMessage = AttachHello | AttachSnapshot | AttachBye | AttachBusy
 
-/**
- * Returns null for a line that is no message of this protocol. Fields are not validated, because only the user can write to the socket
- * folder.
- */
+/** Null for a line outside this protocol. Fields are not validated, because only the user can write to the socket folder. */
 export function parseAttachMessage(text: string): AttachMessage | null {
   let line: unknown
   try {

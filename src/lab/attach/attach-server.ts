@@ -32,7 +32,6 @@ let labCount = 0
 
 export class AttachServer {
   readonly path: string
-  /** The command that attaches a dashboard from another terminal. */
   readonly command: string
   readonly #lab: AttachableLab
   readonly #server: Server
@@ -143,7 +142,6 @@ export class AttachServer {
   }
 }
 
-/** Sends a final message and closes the socket, without waiting for the reader. */
 function sendLastMessage(socket: Socket, line: AttachBye | AttachBusy): void {
   socket.end(`${JSON.stringify(line)}\n`)
 }
@@ -155,10 +153,7 @@ function removeOnExit(): void {
   for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, onFatalSignal)
 }
 
-/**
- * An unhandled signal would end the process without an `exit` event. If no other handler exists, remove the sockets and re-raise the
- * signal.
- */
+/** An unhandled signal ends the process without an `exit` event. With no other handler, remove the sockets and re-raise it. */
 function onFatalSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return
   removeOwnSockets()

@@ -90,7 +90,6 @@ function ratesOf({ tempo, nowNs }: Pick<Scene, 'tempo' | 'nowNs'>): readonly (re
     .sort(([a, more], [b, less]) => less - more || (a < b ? -1 : 1))
 }
 
-/** Merges fault commands and observed health changes in time order. */
 function logOf({ marks, events }: Pick<Scene, 'marks' | 'events'>): readonly FaultLogLine[] {
   const healthLines = events.flatMap(healthLine)
   const faults = marks.slice(-LIST_LIMITS.log).map(({ atNs, kind, text }): FaultLogLine => ({ atNs, kind, text: truncate(text) }))

@@ -13,7 +13,6 @@ const MAX_PATH_BYTES = 103
 const STALE_SOCKET_MS = 30 * 24 * 3_600_000
 
 export interface SocketAddress {
-  /** The path to pass to `listen` or `connect`. */
   readonly path: string
   /** Call this once the socket is connected or closed. */
   release(): void
@@ -43,7 +42,6 @@ export interface LabSocket {
   readonly pid: number
   /** The lab's ordinal within its process, from 1. */
   readonly number: number
-  /** The socket's creation time. */
   readonly madeMs: number
 }
 

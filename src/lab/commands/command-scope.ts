@@ -31,7 +31,6 @@ export function hasDisk({ mode }: Run, id: EndpointId): boolean {
   return isNode(id) || helperKindOf(mode, id)?.hasDisk === true
 }
 
-/** Builds the context for set resolution from the cached statuses. */
 export function setContextOf({ run, session }: Pick<CommandScope, 'run' | 'session'>): SetContext {
   const views = new Map(run.processViews().map((view) => [view.id, view]))
   const groups = run.mode.groups?.(run.cluster.ids, run.settings)
@@ -108,7 +107,6 @@ async function awaitLeader({ run, session, signal }: CommandScope): Promise<void
   } while (run.clock.nowNs() < endNs && !signal.aborted)
 }
 
-/** Resolves after `ms`, or as soon as `signal` aborts. */
 export function abortableDelay(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve()

@@ -20,7 +20,6 @@ export async function executeData(scope: CommandScope, command: DataCommand): Pr
   return outcomeOf(command, result, timeoutMs)
 }
 
-/** Invokes an operation as the client in `options.as`, through the node in `options.via`. */
 export async function invokeOperation(
   scope: CommandScope,
   options: DataOptions,

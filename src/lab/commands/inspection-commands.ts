@@ -72,7 +72,6 @@ async function status({ run }: CommandScope): Promise<string[]> {
   ]
 }
 
-/** Formats leader and term under the mode's names for them, or the facts that the mode shows instead. */
 function summaryLines({ leader, term, facts }: ClusterSummary, labels: DisplayLabels): string[] {
   if (facts === undefined) return [`${labels.lead.padEnd(9)} ${leader ?? 'none'}${term === null ? '' : `, ${labels.term} ${term}`}`]
   return facts.map(({ name, value: text }) => `${name.padEnd(9)} ${text}`)
@@ -224,7 +223,6 @@ async function check({ run }: CommandScope, name: string | null): Promise<Comman
   return worst === 'unknown' ? unknown('check', text.join('\n')) : value(text.join('\n'))
 }
 
-/** Writes the HTML report of the run so far. The same folder gives a fuller report after the run ends. */
 async function report({ run }: CommandScope): Promise<CommandOutcome> {
   run.history.settle()
   await run.events.settle()

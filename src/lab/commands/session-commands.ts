@@ -123,7 +123,6 @@ export async function executeRunFile(
   return code === exit.unknown ? unknown('lab', summary) : fail('lab', summary)
 }
 
-/** One line for each reason why the lab did not pass: failed blocks, failed final checks and unexplained incidents. */
 function failureReasons(suite: SuiteResult): readonly string[] {
   return [
     ...suite.cases.filter(({ status }) => status !== 'passed' && status !== 'skipped').map(failureSummary),

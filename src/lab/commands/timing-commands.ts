@@ -10,7 +10,6 @@ import { classifyFaultChange } from './faults/fault-classification.ts'
 
 type EveryCommand = Extract<TimeCommand, { name: 'every' }>
 
-/** Runs a command that is nested in another, as in `at 3s kill n1`. */
 export type NestedCommandRunner = (command: ParsedCommand, signal: AbortSignal) => Promise<CommandOutcome>
 
 export async function executeTime(scope: CommandScope, command: TimeCommand, runInner: NestedCommandRunner): Promise<CommandOutcome> {
@@ -45,7 +44,6 @@ export async function executeTime(scope: CommandScope, command: TimeCommand, run
   }
 }
 
-/** An `at` command that starts within this delay counts as on time. */
 const LATE_TOLERANCE_MS = 50
 
 function neverStarted(command: ParsedCommand): CommandOutcome {

@@ -13,7 +13,6 @@ import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTL
 
 const POLL_MS = 100
 
-/** The final result of one `always` rule. */
 export interface AlwaysResult {
   readonly text: string
   readonly verdict: Verdict['verdict']
@@ -27,14 +26,12 @@ interface ArmedRule {
   /** The rule's evaluator. It is null after a reset, until the node sets are resolved again. */
   evaluate: ClaimEvaluator | null
   brokenSinceNs: number | null
-  /** The latest evaluation; null before the first. */
   lastEvaluation: ClaimEvaluation | null
   /** Whether any evaluation on the current cluster was decidable. */
   wasDecidable: boolean
   judgement: AlwaysResult | null
 }
 
-/** Converts the result of an `always` rule into a check result of the run. */
 export function alwaysResultToCheck({ text, verdict, why }: AlwaysResult): CheckResult {
   return { name: `always ${text}`, verdict, why, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
 }
@@ -74,7 +71,6 @@ export class AlwaysMonitor {
     return judgements
   }
 
-  /** Returns the failures already recorded for this run. */
   brokenIn(run: Run): readonly AlwaysResult[] {
     return this.#rules.flatMap(({ judgement }) => (judgement?.brokenIn === run ? [judgement] : []))
   }
@@ -96,7 +92,6 @@ export class AlwaysMonitor {
     }
   }
 
-  /** Drops all rules without judging them. */
   disarm(): void {
     this.#rules = []
   }

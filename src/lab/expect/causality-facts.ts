@@ -18,13 +18,11 @@ export async function lamportTime(scope: CommandScope, event: string): Promise<n
   return lamportOf(eventOf(scope, event).stamp)
 }
 
-/** Returns the event name of the last message that the endpoint sent, or null if it sent none. */
 export async function lastSentMessage({ run }: CommandScope, id: string): Promise<string | null> {
   await run.picture.catchUp()
   return run.picture.book.newestOf(id)?.name ?? null
 }
 
-/** Throws Refusal if the reference names no recorded event. */
 function eventOf({ run, session }: CommandScope, reference: string): StampedEvent {
   const named = reference.startsWith('$') ? session.variables.get(reference.slice(1)) : reference
   const name = typeof named === 'string' ? named : null

@@ -58,7 +58,6 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
 
 interface TimedEvaluation {
   readonly seen: ClaimEvaluation
-  /** Time since the expectation started. */
   readonly elapsedMs: number
 }
 

@@ -21,7 +21,6 @@ export interface FactObservation {
   readonly silent?: string
 }
 
-/** Reads a fact whose node set is already resolved. It can be called repeatedly. */
 export type FactReader = () => Promise<readonly FactObservation[]>
 
 /** Resolves the fact's node set once. Throws Refusal. */
@@ -173,7 +172,6 @@ function latency({ run, session }: CommandScope, of: LatencyName): FactObservati
   return { of: name, value: Math.round(ns / 1e3) / 1e3 }
 }
 
-/** The quantile of each latency statistic (null for the mean), and the minimum number of samples that it needs. */
 const LATENCY_PERCENTILES: Readonly<Record<LatencyName, readonly [quantile: number | null, minSamples: number]>> = {
   mean: [null, 1],
   p50: [0.5, 2],
@@ -195,7 +193,6 @@ function describeVariable(value: unknown): string {
   return value === undefined ? 'nothing yet' : value === null ? 'none' : String(value)
 }
 
-/** Returns the host and protocol counters of each node since its start. */
 export async function allCounters(run: Run): Promise<readonly { readonly id: EndpointId; readonly counters: MetricCounters }[]> {
   await run.refresh()
   return run

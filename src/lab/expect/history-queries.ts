@@ -21,7 +21,6 @@ export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'i
   return count
 }
 
-/** Returns the latency of each successful operation invoked at or after `sinceNs`, in completion order. */
 export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
   const pending = new Map<number, number>()
   const latencies: number[] = []
@@ -40,7 +39,6 @@ function firstIndexSince(history: EventColumns, sinceNs: number): number {
   return partitionPoint(history.length, (index) => history.timeAt(index) < sinceNs)
 }
 
-/** Returns the distinct keys in the last `events` history events. */
 export function newestKeys(history: EventColumns, events: number): string[] {
   const keys = new Set<string>()
   for (let at = Math.max(0, history.length - events); at < history.length; at++) {
@@ -52,11 +50,9 @@ export function newestKeys(history: EventColumns, events: number): string[] {
 
 export interface ShownOperation {
   readonly invoke: HistoryEvent
-  /** The completion event; null while the operation is pending. */
   readonly completion: HistoryEvent | null
 }
 
-/** Returns the `count` most recently invoked operations, oldest first. */
 export function newestOperations(history: EventColumns, count: number): readonly ShownOperation[] {
   const completions = new Map<number, HistoryEvent>()
   const shown: ShownOperation[] = []

@@ -3,7 +3,6 @@ import type { HealthState } from '../../protocol/mode.ts'
 
 export type SetItem =
   | { readonly kind: 'node' | 'client' | 'helper'; readonly id: string }
-  /** The nodes of a replica group: `g1`. */
   | { readonly kind: 'group'; readonly name: string }
   /** Helpers by role: the active one (`monitor`) or all of them (`monitors`). Their ids begin with `letter`. */
   | { readonly kind: 'role'; readonly name: string; readonly letter: string; readonly all: boolean }
@@ -47,7 +46,6 @@ export type Fact =
   | { readonly kind: 'sent'; readonly from: string }
   /** A latency statistic of the successful operations since the block began or the last `mark`. */
   | { readonly kind: 'latency'; readonly of: LatencyName }
-  /** The quotient of two numeric `let` variables. */
   | { readonly kind: 'ratio'; readonly over: string; readonly under: string }
 
 export const LATENCIES = ['mean', 'p50', 'p90', 'p99', 'p99.9'] as const

@@ -2,7 +2,6 @@
 import { modes } from '../../modes/registry.ts'
 import type { CommandBody, DataCommand, ParsedCommand } from './command-ast.ts'
 
-/** Commands whose answer is a verdict. */
 export const VERDICT_COMMANDS: readonly string[] = ['expect', 'check']
 
 /** Commands without side effects, so abandoning one leaves nothing pending. */
@@ -31,7 +30,6 @@ const DATA_COMMANDS: Readonly<Record<DataCommand['name'], true>> = {
   'mode-data': true,
 }
 
-/** Whether the command is a client operation on data. */
 export function isDataCommand<T extends CommandBody>(command: T): command is T & DataCommand {
   return Object.hasOwn(DATA_COMMANDS, command.name)
 }
@@ -63,7 +61,6 @@ export function commandNameOfLine(line: string): string {
   return words[at] ?? ''
 }
 
-/** Returns the command's name as the user types it. */
 export function typedNameOf(command: CommandBody): string {
   if (command.name === 'mode-command' || command.name === 'mode-data' || command.name === 'mode-cluster') return command.word
   return command.name === 'every-stop' ? 'every' : command.name

@@ -3,7 +3,6 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { ParsedCommand } from './command-ast.ts'
 import { isDataCommand } from './command-classification.ts'
 
-/** Returns the command, followed by those that it schedules with `at`, `after` or `every`. */
 export function withNestedCommands(command: ParsedCommand): readonly ParsedCommand[] {
   return 'command' in command ? [command, ...withNestedCommands(command.command)] : [command]
 }

@@ -2,14 +2,12 @@
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export interface CourseTerm extends GlossaryEntry {
-  /** Synonyms. */
   readonly also?: readonly string[]
   readonly example: string
   /** The lesson's name as `play` accepts it, or null if no lesson covers the term. */
   readonly lesson: string | null
 }
 
-/** Shown instead of a lesson name for a term that has no lesson. */
 export const NO_LESSON = 'no lesson shows it, and Splitbrain does not run it'
 
 /** Ignores case, hyphens and a plural s: `stale reads`, `stale-read` and `Stale read` all match. */

@@ -19,12 +19,10 @@ export type HelpResult =
   | { readonly ok: false; readonly message: string; readonly nearest?: string }
 
 const OTHER_TOPICS = ['settings', 'expect', 'sets', 'faults', 'words'] as const
-/** The command groups that `help faults` lists. */
 const FAULT_GROUPS: readonly string[] = ['processes', 'network', 'clock and disk', 'chaos and load']
 /** Topics whose help pages exist only in the TUI. */
 const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
 
-/** Every topic that `help TOPIC` knows. */
 export function helpTopics(context: LanguageContext): string[] {
   const groups = groupsOf(context.mode).map((group) => group.replaceAll(' ', '-'))
   const words = [...glossaryTermsOf(context).map(({ word }) => word), ...describedChecks(context).map(({ name }) => name)]
@@ -85,13 +83,11 @@ function wordHelp(word: string, context: LanguageContext): readonly string[] {
   return [...lines, 'a check has this name too', `${check.name}: ${check.help}`]
 }
 
-/** Returns the mode's glossary, plus the course terms that it lacks. */
 function glossaryTermsOf({ mode, courseTerms = [] }: LanguageContext): readonly GlossaryEntry[] {
   const terms = glossaryOf(mode)
   return [...terms, ...courseTerms.filter(({ word }) => !terms.some((term) => term.word === word))]
 }
 
-/** Returns the glossary entry for a command whose name is also a course term. */
 function glossaryLinesFor({ name }: CommandSpec, context: LanguageContext): readonly string[] {
   const course = findTerm(context.courseTerms ?? [], name)
   if (course === undefined) return []

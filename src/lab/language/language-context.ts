@@ -18,14 +18,12 @@ import type {
 } from '../../protocol/mode.ts'
 import type { CourseTerm } from './course-term.ts'
 
-/** The syntax of a fact that a mode adds to `expect` and `let`, without the code that reads it. */
 export interface SubjectSyntax {
   readonly name: string
   readonly args: 'none' | 'node'
   readonly help: string
 }
 
-/** The syntax of a mode's command, without the code that runs it. */
 export type ModeCommandSyntax = Omit<ViewCommandSpec, 'run'>
 
 /** Everything that a mode adds to the language, as data. Every `Mode` satisfies this interface. */
@@ -36,11 +34,9 @@ export interface ModeSyntax {
   readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
   readonly defaultNodeCount?: number
   readonly bugs: readonly BugSpec[]
-  /** The data commands that the mode's clients support. */
   readonly operations: readonly string[]
   readonly unsupported?: Readonly<Record<string, string>>
   readonly subjects: readonly SubjectSyntax[]
-  /** The checkers that run at the end of a lab in this mode. */
   readonly finalChecks: readonly string[]
   /** The mode's inspection commands. Their names must differ from the built-in ones. */
   readonly viewCommands?: readonly ModeCommandSyntax[]
@@ -77,18 +73,15 @@ export interface LanguageContext {
   readonly courseTerms?: readonly CourseTerm[]
 }
 
-/** A check's name, and a description of what a `valid` verdict means. */
 export interface CheckDescription {
   readonly name: string
   readonly help: string
 }
 
-/** Returns the names of all history checkers and live checks. */
 export function checkNames(context: LanguageContext): string[] {
   return [...new Set([...liveCheckNames(context.mode), ...context.mode.finalChecks, ...describedChecks(context).map(({ name }) => name)])]
 }
 
-/** Returns the checks that have a help text. */
 export function describedChecks({ mode, checkers = [] }: LanguageContext): readonly CheckDescription[] {
   return [...(mode.liveChecks ?? []), ...checkers]
 }

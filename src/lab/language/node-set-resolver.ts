@@ -21,7 +21,6 @@ export interface SetContext {
   readonly last: readonly EndpointId[]
   /** The lab's seeded random stream, which makes choices reproducible. */
   readonly random: Random
-  /** Returns the value of a `let` variable, or undefined if it is not defined. */
   variable(name: string): readonly EndpointId[] | string | number | null | undefined
   /** Helper processes such as `b0`. A set includes them only if it names them. */
   readonly helpers?: readonly EndpointId[]
@@ -30,7 +29,6 @@ export interface SetContext {
   /** Whether this helper reports that another one of its kind is the active one. */
   isStandby?(id: EndpointId): boolean
   readonly groups?: ReadonlyMap<string, readonly EndpointId[]>
-  /** The clients that currently exist. */
   readonly clients?: readonly EndpointId[]
   /** Returns the key's preference list; `fallbacks` returns its fallback nodes. Both are absent in modes without preference lists. */
   homes?(key: string): readonly EndpointId[]

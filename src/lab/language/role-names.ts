@@ -6,16 +6,13 @@ import { rejectUnavailable } from './parser/parse-errors.ts'
 
 type Role = Exclude<keyof LeaderLabels, 'event'>
 
-/** The roles that denote node sets. */
 const SET_ROLES = ['lead', 'follow', 'followAll'] as const satisfies readonly Role[]
 const ROLES = [...SET_ROLES, 'term'] as const satisfies readonly Role[]
 
-/** Returns the role that the word denotes as a node set in this mode, or undefined. */
 export function setRoleOf({ leaderLabels: led }: ModeSyntax, word: string): (typeof SET_ROLES)[number] | undefined {
   return led === undefined ? undefined : SET_ROLES.find((role) => led[role] === word)
 }
 
-/** Returns the role names of another mode in which the word is a node set, if there is one. */
 export function roleNamesInOtherMode(context: LanguageContext, word: string): LeaderLabels | undefined {
   return modesOf(context).find((mode) => mode !== context.mode && setRoleOf(mode, word) !== undefined)?.leaderLabels
 }

@@ -28,7 +28,6 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'memory', means: 'the column that says how much memory the process of a node uses' },
 ]
 
-/** Returns the mode's terms, followed by the common ones. */
 export function glossaryOf(mode: ModeSyntax): readonly GlossaryEntry[] {
   return [...(mode.glossary ?? []), ...COMMON_TERMS]
 }

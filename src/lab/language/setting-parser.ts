@@ -82,7 +82,6 @@ function withFirst(first: string, names: readonly string[]): string[] {
   return [first, ...names.filter((name) => name !== first)]
 }
 
-/** Returns the general settings, followed by the mode's own. */
 export function allSettings(mode: ModeSyntax, modes?: readonly ModeSyntax[]): Setting[] {
   return [...generalSettings(mode, modes), ...mode.settings]
 }
@@ -215,12 +214,10 @@ function checkRange(
   return parsed
 }
 
-/** Joins words as `a, b or c`. */
 export function joinWithOr(words: readonly string[]): string {
   return words.length < 2 ? (words[0] ?? 'nothing') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`
 }
 
-/** Throws LanguageError for an unknown mode. */
 export function requireMode(modes: readonly ModeSyntax[], name: string, column: number): ModeSyntax {
   const found = modes.find((mode) => mode.name === name)
   if (found !== undefined) return found

@@ -1,7 +1,6 @@
 /** Finds "Did you mean …?" suggestions by edit distance and from a table of synonyms. */
 import levenshtein from 'fastest-levenshtein'
 
-/** Command names that users know from other tools, each with its equivalent here. */
 export const COMMAND_SYNONYMS: Readonly<Record<string, string>> = {
   crash: 'kill',
   pause: 'sleep',
@@ -58,7 +57,6 @@ function isTransposition(a: string, b: string): boolean {
   return at >= 0 && a.charAt(at) === b.charAt(at + 1) && a.charAt(at + 1) === b.charAt(at) && a.slice(at + 2) === b.slice(at + 2)
 }
 
-/** Like `nearestWord`, but checks the command synonyms first. */
 export function nearestCommand(word: string, commands: readonly string[]): string | undefined {
   return Object.hasOwn(COMMAND_SYNONYMS, word.toLowerCase()) ? COMMAND_SYNONYMS[word.toLowerCase()] : nearestWord(word, commands)
 }

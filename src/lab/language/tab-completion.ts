@@ -13,10 +13,8 @@ export interface CompletionNames {
   readonly nodes: readonly string[]
   readonly keys: readonly string[]
   readonly clients: readonly string[]
-  /** Helper process ids, such as `b0`. */
   readonly helpers?: readonly string[]
   readonly variables?: readonly string[]
-  /** Names of the most recent events. */
   readonly events?: readonly string[]
   readonly files?: readonly string[]
 }
@@ -25,7 +23,6 @@ export interface Completion {
   /** Offsets of the part of the line that a candidate replaces. */
   readonly from: number
   readonly to: number
-  /** Candidates that match the text before the cursor, in display order. */
   readonly candidates: readonly string[]
 }
 

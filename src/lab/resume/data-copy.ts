@@ -62,7 +62,6 @@ export class DataCopy {
     writeFileSync(join(this.#folder, OWNER_FILE), ownerMark())
     for (const path of filesOf(from)) {
       makeFolder(dirname(join(this.#folder, path)))
-      // Use a copy-on-write clone where the file system supports it.
       if (!path.endsWith('/')) copyFileSync(join(from, path), join(this.#folder, path), constants.COPYFILE_FICLONE)
       else makeFolder(join(this.#folder, path))
       await nextTurn()

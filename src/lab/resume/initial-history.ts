@@ -5,7 +5,6 @@ import { type RecordedWrite, recordedWrites } from './recorded-writes.ts'
 
 export interface InitialReadResults {
   readonly found: ReadonlyMap<string, OperationResult>
-  /** Keys whose initial read failed. */
   readonly unread: ReadonlySet<string>
   /** Queues of the earlier run, whose jobs may still be delivered. */
   readonly queues: ReadonlySet<string>

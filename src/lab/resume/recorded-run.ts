@@ -17,7 +17,6 @@ import { UsageError } from '../usage-error.ts'
 
 export interface RecordedRun {
   readonly folder: string
-  /** The name of the run folder. */
   readonly name: string
   readonly mode: string
   /** The initial number of nodes. */
@@ -77,7 +76,6 @@ interface EventLogSummary {
   /** The processes that existed at the end of the run. */
   readonly ids: readonly EndpointId[]
   readonly lostDisk: ReadonlySet<EndpointId>
-  /** The settings changed by `set` commands. */
   readonly changed: Readonly<Record<string, string>>
   /** One plus the number of command and fault events. Every restart needs such an event, so no incarnation is higher. */
   readonly maxIncarnations: number

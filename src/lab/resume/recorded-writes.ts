@@ -9,7 +9,6 @@ export interface RecordedWrite {
   readonly invoke: HistoryEvent
   /** The key, or the queue name for a `push`. */
   readonly key: string
-  /** The completion event; null if none was recorded. */
   readonly completion: HistoryEvent | null
 }
 

@@ -29,7 +29,6 @@ export interface RunComponents {
   readonly load: LoadRunner
 }
 
-/** The state and callbacks of a run that its components need. */
 export interface RunContext {
   readonly options: RunOptions
   readonly folder: Pick<RunFolder, 'path'>
@@ -37,13 +36,11 @@ export interface RunContext {
   readonly events: EventStream
   readonly history: HistoryLog
   readonly plan: NetworkPlan
-  /** The id carried in the envelope of every datagram of this run. */
   readonly runId: number
   /** The current settings, including changes by `set`. */
   readonly settings: Settings
   onCluster(event: ClusterEvent): void
   onHealth(event: HealthEvent): void
-  /** Called when the shim, a client or the load generator fails. */
   onFailure(error: Error): void
 }
 
@@ -117,7 +114,6 @@ export function isExcludedByDiskLoss(
   return mode.hasRecoveredFromDiskLoss?.(view?.status ?? view?.lastStatus) !== true
 }
 
-/** Returns the options shared by clients, probe and load, with the current nodes and settings. */
 function endpointOptionsOf({ options, settings, runId, clock }: RunContext, cluster: Cluster) {
   const connect = cluster.connect.bind(cluster)
   return { nodes: cluster.ids, settings, seed: String(options.seed), runId, clock, connect }

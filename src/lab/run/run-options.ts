@@ -17,9 +17,7 @@ export interface RunOptions {
   readonly sync: SyncMode
   readonly bug: string
   readonly bugNodes: readonly EndpointId[]
-  /** The earlier run whose data this cluster resumes from. */
   readonly resumeFrom?: RecordedRun | undefined
-  /** The directory under which run folders are created. */
   readonly baseDir: string
   /** A factor on operation timeouts. */
   readonly patience: number
@@ -36,5 +34,4 @@ export interface RunOptions {
   readonly command?: readonly string[]
 }
 
-/** The prompt's default client. Nodes know its virtual address from the start. */
 export const FIRST_CLIENT = 'c0'

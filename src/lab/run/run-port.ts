@@ -43,7 +43,6 @@ export interface RunPort {
   applyNetwork(fault: Fault): Promise<void>
 }
 
-/** A running `chaos start`. */
 export interface ActiveChaos {
   readonly injected: number
   readonly stuck: readonly string[]

@@ -59,7 +59,6 @@ export class Run implements RunPort {
   last: readonly EndpointId[] = []
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
-  /** The latest verdict of each check, by name. */
   readonly checked = new Map<string, TimedVerdict>()
   /** Set once a lesson has written its result, so that the session result does not overwrite it. */
   judged = false
@@ -145,7 +144,6 @@ export class Run implements RunPort {
     return this.#failure
   }
 
-  /** Aborted when the run closes. */
   get ending(): AbortSignal {
     return this.#ending.signal
   }
@@ -158,12 +156,10 @@ export class Run implements RunPort {
     return this.#components?.cluster.views() ?? []
   }
 
-  /** Whether the node lost its disk and does not count towards quorums, permanently or until it has caught up. */
   lostForGood(id: EndpointId): boolean {
     return isExcludedByDiskLoss(this.options, this.cluster, id)
   }
 
-  /** Returns the views of all nodes and helpers. */
   processViews(): readonly NodeView[] {
     return [...this.views(), ...(this.#components?.cluster.helperViews() ?? [])]
   }
@@ -177,7 +173,6 @@ export class Run implements RunPort {
     return this.mode.summarize(this.views(), this.settings)
   }
 
-  /** Describes the active faults, one per line. */
   faults(): readonly string[] {
     return describeActiveFaults(this.cluster, this.plan, (id) => this.lostForGood(id))
   }
@@ -193,7 +188,6 @@ export class Run implements RunPort {
     return this.cluster.inspect(id, query, INSPECT_TIMEOUT_MS * this.options.patience)
   }
 
-  /** Returns the client with this id, and opens it on first use. */
   client(id: EndpointId): Promise<Client> {
     return this.#openComponents.clients.get(id)
   }
@@ -214,7 +208,6 @@ export class Run implements RunPort {
     this.picture.sampleNow()
   }
 
-  /** Changes a live setting on all nodes, helpers and clients, and on the load. */
   async set(name: string, value: string): Promise<void> {
     this.cluster.set(name, value)
     this.changed.push({ name, value })
@@ -223,14 +216,12 @@ export class Run implements RunPort {
     await this.load.set(name, value)
   }
 
-  /** Records that a process, clock or disk fault was injected or undone. */
   recordFault(fault: Fault): void {
     this.history.recorder.fault(fault)
     this.#components?.health.onFaultsChanged()
     this.picture.sampleNow()
   }
 
-  /** Polls for kernel drops and shim stalls immediately, instead of at the next interval. */
   async pollHost(): Promise<void> {
     await this.#components?.watch.poll()
   }

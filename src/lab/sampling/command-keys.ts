@@ -19,7 +19,6 @@ function keysOfSet(set: unknown): readonly string[] {
 
 const VALUE_COMMANDS: readonly string[] = ['put', 'get', 'del', 'append', 'cas', 'add', 'mul', 'resolve']
 
-/** Returns the key whose value the command reads or writes, or null. */
 export function accessedKeyOf(command: ParsedCommand): string | null {
   if (command.name === 'at' || command.name === 'after' || command.name === 'every') return accessedKeyOf(command.command)
   return VALUE_COMMANDS.includes(command.name) && 'key' in command && typeof command.key === 'string' ? command.key : null

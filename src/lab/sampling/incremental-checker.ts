@@ -16,7 +16,6 @@ export interface HistoryPrefix {
   readonly bytes: number
 }
 
-/** Limits for one incremental check. */
 const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
 /** Short enough for a stale read to show up quickly. */
 const MIN_INTERVAL_MS = 1_500
@@ -90,7 +89,6 @@ export class IncrementalChecker {
     }
   }
 
-  /** The row's text once the history exceeds MAX_EVENTS. */
   #tooLongText(): string {
     const rest = `check ${this.#checker} judges`
     return this.#validOperations === null

@@ -37,7 +37,6 @@ function impairedLinks(plan: NetworkPlan): readonly ImpairedLink[] {
   return bent
 }
 
-/** Returns a label such as `cut`, `held` or `50 ms ± 10, 5 % loss`, or null for an unimpaired link. */
 export function describeLinkRules(rules: LinkRules): string | null {
   if (rules.cut) return 'cut'
   const { hold, delayMs, jitterMs, shape, loss, duplicate, reorder, corrupt, rate } = rules

@@ -7,7 +7,6 @@ import type { HostStatus } from '../../runtime/process/ipc-messages.ts'
 export type ResourceUsage = Pick<SampledStatusRow, 'rssMb' | 'cpuPercent'>
 
 const NO_USAGE: ResourceUsage = { rssMb: null, cpuPercent: null }
-/** The window over which CPU usage is averaged. */
 const WINDOW_MS = 2_000
 /** Smaller changes, in megabytes or percent of a core, are not reported. */
 const MIN_CHANGE = 2

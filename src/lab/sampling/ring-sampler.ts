@@ -7,7 +7,6 @@ import { ChangeDetector } from './change-detector.ts'
 const MAX_KEYS = 5
 
 export class RingSampler {
-  /** Recently mentioned keys, newest first. */
   #keys: readonly string[] = []
   readonly #changes = new ChangeDetector()
 

@@ -24,9 +24,7 @@ const SAMPLE_MS = 250
 /** Large clusters are sampled less often: with a hundred nodes, each reports its status only once a second. */
 const SAMPLE_MS_PER_NODE = 10
 const TRAFFIC_MS = 1_000
-/** The interval of throughput samples while no operation is running. */
 const IDLE_THROUGHPUT_MS = 2_000
-/** Tolerance for timer jitter. */
 const SLACK_MS = 50
 
 /** Returns the interval of shim reports: 500 ms for smooth traffic charts, or 1 s for clusters with many links. */
@@ -69,7 +67,6 @@ export class RunSampler {
     this.sampleNow()
   }
 
-  /** Takes a sample. Called by the timer, and immediately after a fault change. */
   sampleNow(): void {
     const run = this.#run
     const nowMs = performance.now()
@@ -102,7 +99,6 @@ export class RunSampler {
     this.#emit({ type: 'traffic', ms: Math.round(gatheredMs), ...this.#traffic.takeLinks() })
   }
 
-  /** Resolves when all messages sent so far are in the event stream. */
   catchUp(): Promise<void> {
     return this.#messages.catchUp()
   }
@@ -111,7 +107,6 @@ export class RunSampler {
     this.#ring.mention(keys)
   }
 
-  /** Called when a command reads or writes the value of `key`. */
   noteAccessedKey(key: string): void {
     this.#copies.watchKey(this.#run, key)
   }

@@ -22,12 +22,10 @@ const EMPTY_STATUS_ROW: NodeStatusRow = { role: null, weight: 'none', facts: [],
 
 export class StatusRowSampler {
   readonly #resourceUsage = new ResourceUsageTracker()
-  /** The last emitted row of each process, as JSON. */
   readonly #lastJson = new Map<EndpointId, string>()
   #ids = ''
   readonly #started = new Set<EndpointId>()
 
-  /** Returns the rows that changed since the last sample, or null if none did. */
   sample(run: StatusRowSource, nowMs: number): Extract<SampleEvent, { type: 'faces' }> | null {
     const views = run.processViews()
     const ids = views.map(({ id }) => id)
@@ -72,13 +70,11 @@ export class StatusRowSampler {
   }
 }
 
-/** Returns a label such as `slow 200 ms`, `full` or `fails`, or null if the disk has no fault. */
 export function diskFaultLabel({ slowMs, full, fail }: DiskFault): string | null {
   const labels = [...(fail ? ['fails'] : []), ...(full ? ['full'] : []), ...(slowMs > 0 ? [`slow ${slowMs} ms`] : [])]
   return labels.length === 0 ? null : labels.join(', ')
 }
 
-/** Returns a label such as `+60 s`, `-250 ms` or `drift 1 %`, or null if the clock has no fault. */
 export function clockFaultLabel({ skewMs, drift }: ClockFault): string | null {
   const skew = Math.abs(skewMs) >= 1_000 ? `${formatShortDecimal(skewMs / 1_000)} s` : `${skewMs} ms`
   const labels = [

@@ -13,7 +13,6 @@ const MAX_PENDING = 10_000
 const MAX_LATENCY_SAMPLES = 100_000
 
 export class ThroughputMeter {
-  /** The invocation time of each pending operation, by process. */
   readonly #invokedNs = new Map<number, number>()
   #ended = { ok: 0, fail: 0, info: 0 }
   #latenciesNs: number[] = []

@@ -14,7 +14,6 @@ import type { BlockState } from './block-state.ts'
 
 export interface BlockRunnerOptions {
   readonly lab: Lab
-  /** Aborts the running command. */
   readonly signal: AbortSignal
   /** A clock that continues across `reset`, unlike the run's own. */
   nowNs(): number
@@ -79,7 +78,6 @@ export class BlockRunner {
     if (block.over) this.#finish(block)
   }
 
-  /** Resolves when all background commands have ended. */
   async settle(): Promise<void> {
     await Promise.all(this.#background)
   }
@@ -134,7 +132,6 @@ export function emitBlockStatus(
   emitSample(run.events, { type: 'block', file, line, heading, status: status === 'environment' ? 'failed' : status })
 }
 
-/** Fails the block with an error that a command threw. */
 export function failBlockWithError(block: BlockState | undefined, error: unknown): void {
   block?.fail(error instanceof EnvironmentFailure ? 'environment' : 'failed', messageOf(error))
 }

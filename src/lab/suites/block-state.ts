@@ -19,7 +19,6 @@ export type AnswerRule = 'compare' | 'rewrite'
 export class BlockState {
   readonly file: string
   readonly block: LabBlock
-  /** Number of background commands that are still running. */
   waiting = 0
   /** The answers collected for `--update`, except those of `expect` and `check`. */
   readonly answers: RecordedAnswer[] = []

@@ -8,7 +8,6 @@ export function labsFolder(): string {
   return packagePath('labs/')
 }
 
-/** Returns a name such as `election/split-vote` for a file in the bundled labs folder, or null for any other file. */
 export function bundledLabName(file: string): string | null {
   const name = relative(labsFolder(), file)
   return name.startsWith('../') ? null : name.replace(/\.md$/, '')
@@ -36,7 +35,6 @@ function findBundledLab(path: string): string | undefined {
   return name !== '' && found?.endsWith('.md') === true && !hasOwnLabs ? found : undefined
 }
 
-/** Returns the current path of a bundled lab that was renamed. */
 function renamedLabPath(file: string): string | undefined {
   const name = movedLessons().get(bundledLabName(file) ?? '')
   return name === undefined ? undefined : join(labsFolder(), `${name}.md`)

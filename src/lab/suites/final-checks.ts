@@ -52,7 +52,6 @@ export async function runFinalChecks(
   return results
 }
 
-/** Resolves to null if the timeout expires or `signal` aborts first. */
 async function withTimeout<T>(ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
   const done = new AbortController()
   try {

@@ -35,12 +35,10 @@ export class IncidentCollector {
     return [...this.#lost].map(([where, datagrams]) => ({ where, datagrams }))
   }
 
-  /** The latest verdict of each check. */
   get verdicts(): readonly NamedVerdict[] {
     return [...this.#verdicts].map(([name, verdict]) => ({ name, verdict }))
   }
 
-  /** Returns a function that unsubscribes. */
   subscribe(lab: { readonly run: Run; on(name: 'event', listener: (event: LabEvent) => void): () => void }): () => void {
     this.#catchUp(lab.run)
     return lab.on('event', (event) => {
@@ -99,7 +97,6 @@ function explainFinding({ options, changed }: Run): string | null {
   return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`
 }
 
-/** Converts an event of type `stall`. */
 export function stallOf({ ms, where, stopped }: LabEvent, time: number): Stall {
   return { time, ms: Number(ms), where: String(where), ...(stopped === true && { stopped }) }
 }

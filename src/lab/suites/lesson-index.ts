@@ -42,12 +42,10 @@ export function readCourseWeeks(): readonly CourseWeek[] {
   return found.filter(({ lessons, coming }) => lessons.length + coming.length > 0)
 }
 
-/** Maps the old names of renamed lessons to their current names. */
 export function movedLessons(): ReadonlyMap<string, string> {
   return readPairs(MOVED_ROW)
 }
 
-/** Maps each theme's folder to its title. */
 export function themeTitles(): ReadonlyMap<string, string> {
   return readPairs(THEME_ROW)
 }
@@ -61,7 +59,6 @@ function readPairs(row: RegExp): ReadonlyMap<string, string> {
   )
 }
 
-/** Returns the lines of the index section, or none if the README is missing. */
 function indexLines(): readonly string[] {
   try {
     const guide = readFileSync(join(packagePath('labs/'), 'README.md'), 'utf8')

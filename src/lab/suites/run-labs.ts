@@ -25,13 +25,10 @@ export interface RunLabsRequest extends LabSelection {
   readonly untilFail: boolean
   readonly bail: boolean
   readonly patience: number
-  /** Overrides the seed of every lab. */
   readonly seed: string | null
   /** Rewrite the answer lines of the files instead of comparing. */
   readonly update: boolean
-  /** Runs only this CI slice of the labs. */
   readonly shard?: CiSlice
-  /** The directory under which run folders are created. Defaults to the working directory. */
   readonly baseDir?: string
   /** Protects the run folders from pruning. The caller must release each suite's folder, including those from before its resets. */
   readonly holdFolders?: boolean
@@ -73,7 +70,6 @@ export async function runLabs(request: RunLabsRequest, report: (event: RunEvent)
   }
 }
 
-/** Runs one lab file once, for the command `run FILE`. */
 export function runLabFile(
   { file, ...request }: LabFileRequest,
   report: (event: RunEvent) => void,
@@ -83,7 +79,6 @@ export function runLabFile(
   return runLabs({ paths: [file], stdin: null, tags: [], ...once, ...request }, report, signal)
 }
 
-/** Runs the tasks on `jobs` concurrent workers, until none is left or the run must stop. */
 async function runTasks(
   tasks: Generator<SuiteTask, undefined>,
   request: RunLabsRequest,

@@ -13,7 +13,6 @@ import type { LabSource } from './lab-loader.ts'
 export interface SuiteResultInput {
   readonly source: LabSource
   readonly labRun: LabRun
-  /** The options of the cluster that the lab ran on. */
   readonly run: RunOptions
   readonly round: number
   readonly blocks: readonly BlockState[]
@@ -56,7 +55,6 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   }
 }
 
-/** Returns the command line that reproduces the run. */
 export function reproductionCommand(file: string, seed: string, patience: number): string {
   return `splitbrain run ${shellQuote(file)} --seed ${seed}${patience === 1 ? '' : ` --patience ${patience}`}`
 }

@@ -20,14 +20,10 @@ import { buildSuiteResult, healthTimelineOf, operationCountsOf } from './suite-r
 export interface SuiteOptions {
   readonly source: LabSource
   readonly labRun: LabRun
-  /** The options of the cluster to open. */
   readonly run: RunOptions
   readonly round: number
   readonly answers: AnswerRule
-  /**
-   * With `stop`, the first failure ends the lab. With `next`, a failed `todo` or `check` block does not, so a student's other blocks still
-   * count.
-   */
+  /** `stop`: the first failure ends the lab. `next`: a failed `todo` or `check` does not, so a student's other blocks still count. */
   readonly afterFailure: 'stop' | 'next'
   readonly signal: AbortSignal
   /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
@@ -38,7 +34,6 @@ export interface SuiteOptions {
 
 export interface SuiteOutcome {
   readonly result: SuiteResult
-  /** The answers that commands gave, each with its line in the file. */
   readonly answers: readonly RecordedAnswer[]
   /** The time at which the cluster became ready, on the same clock as the stalls; null if it never did. */
   readonly readyNs: number | null
@@ -176,7 +171,6 @@ class SuiteRunner {
     return this.#options.afterFailure === 'next' && block.role.kind !== 'steps' && !broken
   }
 
-  /** A `check` block is skipped if its `todo` block failed. */
   #checksFailedTodo({ block: { role } }: BlockState): boolean {
     if (role.kind !== 'check') return false
     return this.#blocks.some(({ block, wrong }) => wrong && block.role.kind === 'todo' && block.role.name === role.name)

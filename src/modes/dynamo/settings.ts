@@ -176,7 +176,6 @@ export interface DynamoOptions {
   readonly strategy: 1 | 2 | 3
   readonly partitions: number
   readonly tokens: number
-  /** The rack name of each node. */
   readonly racks: ReadonlyMap<EndpointId, string>
   readonly versions: 'dotted' | 'classic' | 'merged' | 'lww'
   readonly clockCap: number
@@ -207,7 +206,6 @@ export interface DynamoOptions {
   readonly foregroundUs: number
 }
 
-/** Parses the settings, with defaults for missing ones. Throws a RangeError that names an invalid setting. */
 export function parseDynamoOptions(given: Settings): DynamoOptions {
   const { text, count, duration, size, onOff, choice } = settingsReader(settings, given)
   return {
@@ -270,7 +268,6 @@ function parseRacks(text: string): ReadonlyMap<EndpointId, string> {
 /** Limit on the partitions or tokens of a ring. Each costs every node a replica list, and a Merkle tree once it holds a key. */
 const MAX_PARTITIONS = 16_384
 
-/** Checks the settings against each other and the cluster size. Returns an error text, or null if they are valid. */
 export function validateDynamoSettings(given: Settings, nodes: number): string | null {
   for (const name of ['racks', 'founders']) {
     const duplicate = parseGroups(given[name] ?? '')

@@ -40,7 +40,6 @@ export class JobsClient extends DisklessMachine {
   /** Index of the balancer to use. Clients start at different balancers, and move on only after a timeout. */
   #preferredBalancer: number
   #rpc: RpcCaller | null = null
-  /** Prefix of request ids, unique to this incarnation of the client. */
   #token = ''
 
   constructor({ id, settings, random }: ClientMachineOptions) {

@@ -39,9 +39,7 @@ export interface JobServerStatus {
   readonly done: number
   readonly refused: number
   readonly failed: number
-  /** Number of jobs completed in the last second. */
   readonly perSecond: number
-  /** The queue's capacity. */
   readonly bound: number
   readonly slots: number
   readonly tasks: MapReduceWorkerStatus
@@ -150,7 +148,6 @@ export class JobServer extends DisklessMachine {
     this.#inbox?.reply(ticket, { type: 'not-done', code, why, maybe: false })
   }
 
-  /** Completes the jobs that are due, in order of end time, and starts queued jobs in their slots. */
   protected override work(): void {
     for (;;) {
       this.#startQueuedJobs()

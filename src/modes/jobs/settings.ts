@@ -155,7 +155,6 @@ export interface JobsOptions {
   readonly backups: boolean
 }
 
-/** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
 export function parseJobsOptions(given: Settings): JobsOptions {
   const { text, count, duration, onOff, choice } = settingsReader(settings, given)
   const list = (name: string): readonly string[] => text(name).split(',')
@@ -180,7 +179,6 @@ export function parseJobsOptions(given: Settings): JobsOptions {
   }
 }
 
-/** Returns why the settings are invalid for a cluster of this size, or null if they are valid. */
 export function validateJobsSettings(given: Settings, nodes: number): string | null {
   const unknownNode = parseJobsOptions(given).broken.find((id) => Number(id.slice(1)) > nodes)
   return unknownNode === undefined ? null : `broken names ${unknownNode}; the nodes are n1 to n${nodes}`

@@ -26,17 +26,14 @@ export class PrimaryClient extends LeaderClient {
   readonly #options: LiveOptions<PrimaryOptions>
   readonly #monitors: readonly EndpointId[]
   #lastWriteUs = Number.NEGATIVE_INFINITY
-  /** The highest log position that this client has observed, for `reads=position`. */
   #seenPosition: SeenPosition = { term: 0, index: 0 }
   #stickyServer: EndpointId | null = null
-  /** The ids of the promote operations that no active monitor has answered yet. */
   readonly #unansweredPromotes = new Set<number>()
   #promoteId: number | null = null
 
   constructor(options: ClientMachineOptions) {
     const liveOptions = new LiveOptions(settings, parsePrimaryOptions, options.settings)
-    // Retry well before a failover would end: that takes a whole lease, and waiting so long after every lost message would stall for
-    // seconds.
+    // Retry well before a failover would end: waiting a whole lease after every lost message would stall for seconds.
     const retryIntervalUs = liveOptions.now.silenceUs / 2
     super(options, {
       mode: 'primary',

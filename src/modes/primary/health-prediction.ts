@@ -63,7 +63,6 @@ function hasMonitor(view: FaultView, id: EndpointId): boolean {
   return canAppoint(view) && monitorsUp(view).some((monitor) => view.isLinked(id, monitor))
 }
 
-/** Whether a majority of the monitors is up. */
 function canAppoint(view: FaultView): boolean {
   return 2 * monitorsUp(view).length > monitorIds(view.settings).length
 }

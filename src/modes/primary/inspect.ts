@@ -17,7 +17,6 @@ export interface FollowerStatus {
   readonly match: number
   /** Whether the follower replied within `silence`. */
   readonly isHeard: boolean
-  /** Progress of the snapshot that is being sent to the follower, or null. */
   readonly copy: { readonly chunks: number; readonly of: number } | null
 }
 
@@ -25,18 +24,15 @@ export interface PrimaryNodeStatus {
   readonly role: PrimaryRole
   readonly epoch: number
   readonly map: RoleMap
-  /** The read replicas. */
   readonly replicas: readonly EndpointId[]
   readonly lost: boolean
   readonly last: number
   readonly lastEpoch: number
   /** The first log index still in memory. */
   readonly first: number
-  /** The last durable log index. */
   readonly durable: number
   /** The commit index; 0 unless this server is the primary. */
   readonly settled: number
-  /** Whether this server is a primary that currently serves clients. */
   readonly serves: boolean
   /** Remaining lease time; null if the server is not the primary or leases are off. */
   readonly leaseMs: number | null
@@ -138,7 +134,6 @@ function tailOf({ log }: ServerState): PrimaryNodeStatus['tail'] {
   return runs
 }
 
-/** Lists the entries starting at `from`, or the newest ones, up to the size limit. */
 function logLines({ log, primaryState }: ServerState, from: number | undefined, limit: number): unknown {
   const count = Math.max(0, Math.min(limit, MAX_LINES, log.last - log.first + 1))
   const first = Math.max(log.first, from ?? log.last - count + 1)

@@ -8,11 +8,9 @@ import { isSnapshotMetadata, type SnapshotMetadata } from './storage/wal-records
 
 export type ServerIncarnation = readonly [id: EndpointId, life: number]
 
-/** A server's heartbeat to the monitor. */
 export interface Ping {
   readonly type: 'ping'
   readonly epoch: number
-  /** The sender's last durable log index. */
   readonly last: number
   readonly lastEpoch: number
   readonly lost: boolean
@@ -68,7 +66,6 @@ export type PrimaryPeerMessage =
       readonly lastEpoch: number
       readonly life: number
     }
-  /** Tells a primary that it has been deposed by a newer role map. */
   | { readonly type: 'deposed'; readonly map: RoleMap }
   /** One snapshot chunk for a follower that cannot catch up from its log position (`last`, `lastEpoch`). */
   | {

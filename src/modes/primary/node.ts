@@ -27,7 +27,6 @@ export class PrimaryNode implements Machine {
   readonly #monitors: readonly EndpointId[]
   readonly #liveOptions: LiveOptions<PrimaryOptions>
 
-  /** Throws RangeError for settings that do not parse and for an unknown bug. */
   constructor(options: NodeMachineOptions) {
     this.#state = new ServerState(options)
     this.#liveOptions = new LiveOptions(settings, parsePrimaryOptions, options.settings)

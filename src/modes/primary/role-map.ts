@@ -29,7 +29,6 @@ export function readReplicasAmong(servers: readonly EndpointId[], count: number)
   return count === 0 ? [] : [...servers].sort(compareIds).slice(-count)
 }
 
-/** All servers except the primary. */
 export function followersIn({ backups, others }: RoleMap): readonly EndpointId[] {
   return [...backups, ...others]
 }

@@ -8,7 +8,6 @@ import { refuseClient } from './serving/client-replies.ts'
 import { PrimaryState } from './serving/primary-state.ts'
 import { situations } from './situations.ts'
 
-/** Adopts a role map if it is newer than the current one. */
 export function applyRoleMap(state: ServerState, map: RoleMap): void {
   if (map.epoch <= state.map.epoch) return
   const wasOrIsCandidate = [state.map, map].some(({ primary, backups }) => primary === state.id || backups.includes(state.id))
@@ -41,7 +40,6 @@ function stepDown(state: ServerState): void {
   }
 }
 
-/** Creates or updates the primary's state after a new role map, if the map names this server as the primary. */
 function updatePrimaryState(state: ServerState): void {
   const { map, log, id } = state
   if (map.primary !== id || map.life !== state.incarnation || state.lost) return
@@ -62,6 +60,5 @@ function updatePrimaryState(state: ServerState): void {
       primaryState.followers.set(follower, new FollowerProgress(follower, log.last + 1, state.nowUs, isBackup))
     else existing.isBackup = isBackup
   }
-  // Announce the new role map to the followers at once.
   primaryState.nextRoundUs = state.nowUs
 }

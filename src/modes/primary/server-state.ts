@@ -21,7 +21,6 @@ export class ServerState {
   readonly bug: PrimaryBug
   readonly random: Random
   readonly store: ReplicatedStore
-  /** The read replicas. */
   readonly replicas: readonly EndpointId[]
   readonly log = new ServerLog()
   readonly attempts = new AttemptTracker()
@@ -34,23 +33,16 @@ export class ServerState {
   map: RoleMap = EMPTY_ROLE_MAP
   /** Whether the disk was lost and the monitor has not yet noted it. The server may then lack entries that it acknowledged. */
   lost = false
-  /** Null unless this server is the primary. */
   primaryState: PrimaryState | null = null
   /** When the primary's lease expires; -Infinity if it has none. */
   leaseUntilUs = Number.NEGATIVE_INFINITY
   nextPingUs = 0
   lastServingHeartbeatUs = Number.NEGATIVE_INFINITY
-  /** The highest index of a write that this server has acknowledged to a client. */
   acknowledgedIndex = 0
-  /**
-   * The highest index that clients may have seen while this server was last the primary: the log that it took over, plus what it committed
-   * since.
-   */
+  /** The highest index that clients may have seen while this server was last primary: the log it took over, plus its commits. */
   promised = 0
   reads = 0
-  /**
-   * Number of entries discarded because a newer primary lacks them; `discardedAnswered` counts those that had been acknowledged to clients.
-   */
+  /** Number of entries discarded because a newer primary lacks them; `discardedAnswered` counts the acknowledged ones. */
   discarded = 0
   discardedAnswered = 0
 
@@ -59,7 +51,6 @@ export class ServerState {
   durable = 0
   /** The id of the newest series of snapshot chunks in the WAL. */
   series = 0
-  /** Bytes of entries logged since the last snapshot. */
   loggedBytes = 0
   snapshotBytes = 0
   snapshot: PrimarySnapshot | null = null

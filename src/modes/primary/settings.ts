@@ -129,7 +129,6 @@ export interface PrimaryOptions {
   readonly keepTail: number
 }
 
-/** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
 export function parsePrimaryOptions(given: Settings): PrimaryOptions {
   const { text, count, duration, onOff, choice } = settingsReader(settings, given)
   return {
@@ -150,7 +149,6 @@ export function parsePrimaryOptions(given: Settings): PrimaryOptions {
   }
 }
 
-/** Returns why the settings contradict each other, or null if they are valid. */
 export function validatePrimarySettings(given: Settings, nodes: number): string | null {
   const { pingUs, silenceUs, leaseUs, replicas } = parsePrimaryOptions(given)
   const ms = (us: number): string => `${us / 1_000}ms`

@@ -15,10 +15,7 @@ export const asPrimaryNodeStatus = statusWith<PrimaryNodeStatus>('role', 'settle
 
 export const asMonitorStatus = statusWith<MonitorStatus>('role', 'waitsFor')
 
-/**
- * Returns the active monitor's report of a state that only an operator can resolve. Its advice is withheld until it knows of every lost
- * disk.
- */
+/** The active monitor's report of a state that needs an operator. Its advice is withheld until it knows of every lost disk. */
 export function deadEnd({ members, isUp: up }: Pick<FaultView, 'members' | 'isUp'>, monitors: readonly NodeView[]): DeadEnd | null {
   const reported = monitors.flatMap(({ state, status }) => (state === 'live' ? (asMonitorStatus(status) ?? []) : []))
   const [active] = reported.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)
@@ -46,7 +43,6 @@ function highestEpoch(nodes: readonly NodeView[]): number | null {
 
 const nodeSubject = nodeSubjectBuilder(asPrimaryNodeStatus)
 
-/** Number of the primary's entries that a server lacks; null if there is no primary. */
 function lagOf({ last }: PrimaryNodeStatus, nodes: readonly NodeView[]): number | null {
   const primary = primaryOf(nodes)
   return primary === null ? null : Math.max(0, primary.status.last - last)

@@ -8,9 +8,7 @@ import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../s
 import { nameField } from '../shared/protocol-fields.ts'
 import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot/snapshot-format.ts'
 
-/**
- * Messages between nodes. In replies, `life` is the sender's incarnation, and `lost` means that it lost its disk and must not be counted.
- */
+/** In replies, `life` is the sender's incarnation, and `lost` means that it lost its disk and must not be counted. */
 export type RaftPeerMessage =
   /** PreVote (Raft dissertation §9.6). `term` is the term that the sender would campaign in; no node changes state. */
   | { readonly type: 'pre-vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }

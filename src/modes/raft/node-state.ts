@@ -37,16 +37,13 @@ import { type DecodedEntry, encodeEntry, encodeHardState, type RaftCommand, type
 
 export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
-/** The state of one election or pre-vote round. */
 export interface Candidacy {
-  /** The term that the node is campaigning for. */
   readonly term: number
   /** The reply of each voter. Keyed by voter, so that a duplicated datagram counts once. */
   readonly votes: Map<EndpointId, boolean>
   /** WAL position of the candidate's own vote, which counts once it is durable; 0 in a pre-vote. */
   ownVoteAt: number
   resendUs: number
-  /** Whether the leader requested this election with TimeoutNow. */
   readonly isTransfer: boolean
 }
 
@@ -60,7 +57,6 @@ export interface WaitingClient {
 
 export interface LeadershipTransfer {
   readonly to: EndpointId
-  /** Id of the client request that started the transfer. */
   readonly request: string
   /** When the leader abandons the transfer and accepts writes again. */
   readonly untilUs: number
@@ -72,7 +68,6 @@ export interface LeadershipTransfer {
 
 export interface LeaderState {
   readonly progress: Map<EndpointId, FollowerProgress>
-  /** The number of the latest heartbeat round. */
   round: number
   nextHeartbeatUs: number
   /** The highest index released for sending to followers, and when it was released. */
@@ -80,7 +75,6 @@ export interface LeaderState {
   releasedUs: number
   /** When the next batched message is due; Infinity if none is waiting. */
   nextSendUs: number
-  /** When the commit index last advanced. */
   committedUs: number
   /** The earliest time from which CheckQuorum measures silence. */
   listeningSinceUs: number
@@ -92,13 +86,10 @@ export interface LeaderState {
   readonly readRounds: ReadRounds
   readonly lease: LeaderLease
   uncommittedBytes: number
-  /** Catch-up progress of the learners that await promotion. */
   readonly catchUps: Map<EndpointId, LearnerCatchUp>
   /** For each removal request, the heartbeat round after which a quorum of the remaining voters must reply. */
   readonly quorumCheckRounds: BoundedMap<string, number>
-  /** Membership requests that were definitely refused, by request id. */
   readonly refusedChanges: BoundedMap<string, ChangeProgress>
-  /** Membership requests for which this leader started a change. */
   readonly begunChanges: BoundedMap<string, true>
   transfer: LeadershipTransfer | null
 }
@@ -127,7 +118,6 @@ export class RaftState {
   term = 0
   vote: EndpointId | null = null
   role: RaftRole = 'follower'
-  /** The leader of the current term, if known. */
   leader: EndpointId | null = null
   candidacy: Candidacy | null = null
   leadership: LeaderState | null = null
@@ -143,7 +133,6 @@ export class RaftState {
   private promiseAt = 0
   /** The promise duration that leaders currently request, and since when it has been unchanged. */
   private requestedPromise = { us: 0, sinceUs: 0 }
-  /** Number of reads served under the leader lease. */
   leaseReads = 0
   electionsStarted = 0
   electionsWon = 0
@@ -155,7 +144,6 @@ export class RaftState {
   bulkDurable = 0
   lastCommitEventUs = Number.NEGATIVE_INFINITY
   reportedCommit = 0
-  /** The log's last index when this incarnation started. */
   recoveredLast = 0
   private isHardStateDirty = false
   private output: Output = emptyOutput()
@@ -233,7 +221,6 @@ export class RaftState {
     this.longestPromiseUs = promiseUs
   }
 
-  /** Records that the votes and acknowledgements of earlier incarnations were lost with the disk. */
   recordDiskLoss(): void {
     this.lostIn = this.incarnation
     this.isHardStateDirty = true
@@ -286,12 +273,10 @@ export class RaftState {
     return this.storeHardState()
   }
 
-  /** Allows the host to discard the stream's records up to this position. */
   compact(stream: Stream, upTo: number): void {
     if (upTo > 0) this.output.compact.push({ stream, upTo })
   }
 
-  /** Appends a new entry in the current term. */
   appendCommand(command: RaftCommand): DecodedEntry {
     const entry = encodeEntry(this.log.last + 1, this.term, command)
     this.appendEntry(entry)

@@ -42,7 +42,6 @@ export class RaftNode implements Machine {
   private readonly raft: RaftState
   private readonly liveOptions: LiveOptions<RaftOptions>
 
-  /** Throws RangeError for settings that do not parse and for an unknown bug. */
   constructor(options: NodeMachineOptions, makeOwner: ShardOwnerFactory | null = null) {
     this.raft = new RaftState(options, makeOwner)
     this.liveOptions = new LiveOptions(settings, parseRaftOptions, options.settings)

@@ -109,7 +109,6 @@ export interface RaftOptions {
   readonly keepTail: number
 }
 
-/** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
 export function parseRaftOptions(given: Settings): RaftOptions {
   const { text, count, duration, size, onOff, choice } = settingsReader(settings, given)
   const election = parseRangeSetting('election', text('election'))

@@ -36,7 +36,6 @@ interface ActiveOperation {
   /** The group that is handling the operation; `askedUs` is when it was sent there. */
   group: string | null
   askedUs: number
-  /** The groups tried before the one that owns the key. */
   readonly detours: Set<string>
   /** Whether an attempt ended without a definite result, so that it may have taken effect. */
   isIndeterminate: boolean
@@ -152,7 +151,6 @@ export class ShardClient extends DisklessMachine {
     this.#nextControllerRequestUs = this.nowUs
   }
 
-  /** Returns the group that owns the key by the cached map, or the group of the `via` server. */
   #groupFor({ key, via }: Operation): string | null {
     if (via !== undefined) return groupOf(via, this.#options.replicas)
     if (key === PROBE_KEY) return this.#groups.keys().next().value ?? null
@@ -275,7 +273,6 @@ export class ShardClient extends DisklessMachine {
     )
   }
 
-  /** Tries the controllers in turn until the active one replies. */
   #sendToController(message: ShardControllerRequest): void {
     const reachable = this.#controllers.filter((id) => this.#reach === null || this.#reach.includes(id) || id.startsWith('v'))
     const to = reachable[this.#controllerRequests++ % reachable.length]

@@ -11,7 +11,6 @@ import { isDirectoryPlacement, keyPosition } from './shard-map/placement.ts'
 import { groupsOf, serversOf, shardAt } from './shard-map/shard-map.ts'
 import { asShardControllerStatus } from './view.ts'
 
-/** Returns the status of the controller with the newest map, or null if none replies. */
 async function fetchNewestControllerStatus(port: ClusterInspector): Promise<ShardControllerStatus | null> {
   const answers = await Promise.all(controllerIds(port.settings).map((id) => port.inspect(id, { what: 'status' })))
   const statuses = answers.flatMap((answer) => asShardControllerStatus(answer) ?? [])
@@ -21,7 +20,6 @@ async function fetchNewestControllerStatus(port: ClusterInspector): Promise<Shar
 /** The list is truncated because directory placement has one shard per key. */
 const MAX_SHOWN_RANGES = 32
 
-/** Formats shard ids as ranges, such as `p0-p31 p40`. */
 function formatShardRanges(shards: readonly string[]): string {
   const numbers = shards.map((id) => Number(id.slice(1))).sort((a, b) => a - b)
   const runs: [first: number, last: number][] = []
@@ -90,10 +88,7 @@ function missingServers(group: string, nodes: readonly EndpointId[], settings: S
   return isPossible ? serversOf(group, replicas).filter((id) => !nodes.includes(id)) : []
 }
 
-/**
- * Rejects an empty or overlong argument here: the controller would drop the message as malformed, and the client would wait until its
- * timeout.
- */
+/** Rejects an empty or overlong argument here: the controller would drop it as malformed, and the client would time out. */
 function validateArguments({ usage, argumentHints: wanted = [] }: ClusterCommandSpec, words: readonly string[]): string | null {
   const at = words.findIndex((word) => !isName(word))
   if (at === -1) return null

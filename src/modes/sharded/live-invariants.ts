@@ -10,7 +10,6 @@ import { viewsByGroup } from './view.ts'
 
 export class ShardedLiveInvariants implements InvariantWatch {
   readonly #groups = new Map<string, RaftLiveInvariants>()
-  /** Number of servers in a group. */
   readonly #replicas: number
 
   constructor(replicas: number) {

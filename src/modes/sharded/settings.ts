@@ -52,7 +52,6 @@ export interface ShardOptions {
   readonly controller: 'one' | 'raft'
 }
 
-/** Throws RangeError, naming the setting, for text that does not parse. */
 export function parseShardOptions(given: Settings): ShardOptions {
   const { count, choice } = settingsReader(shardSettings, given)
   return {

@@ -2,7 +2,6 @@
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('sharded', {
-  // Situations of the controller.
   moveBegun: 'a controller began to move a shard',
   reshapeBegun: 'a controller began to split a shard or to merge two',
   moveResumed: 'a controller took over a move that another incarnation began',
@@ -17,7 +16,6 @@ export const situations = declareSituations('sharded', {
   deposedAsked: 'a deposed controller got a request that only the decider may answer',
   recoveryBegun: 'a controller without its disk began to rebuild the map',
   recoveryFinished: 'a controller rebuilt the map from the groups',
-  // Situations of a replica group.
   partFrozen: 'a group froze a shard',
   pieceStored: 'a group stored a piece of a shard that needs several',
   partArrived: 'a group opened a shard that another group gave it',
@@ -38,7 +36,6 @@ export const situations = declareSituations('sharded', {
   retryAfterReshape: 'a retried write was deduplicated after a merge or a split, and a move',
   restoredAfterDrop: 'a server loaded a snapshot of a group that had dropped a shard',
   restoredInMove: 'a server loaded a snapshot while its group had a frozen or incomplete shard',
-  // Situations of a client.
   redirected: 'a group told a client that it does not have the key',
   leftUnanswered: 'a client left a group for another one without an answer',
   unsureAtTimeout: 'a write with a lost answer timed out while its shard was moving again',

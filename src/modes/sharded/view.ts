@@ -15,7 +15,6 @@ import { groupOf, groupsOf } from './shard-map/shard-map.ts'
 
 export const asShardControllerStatus = statusWith<ShardControllerStatus>('moving')
 
-/** The nodes of each group, in order. */
 export function viewsByGroup(nodes: readonly NodeView[], replicas: number): ReadonlyMap<string, readonly NodeView[]> {
   const groups = groupsOf(
     nodes.map(({ id }) => id),

@@ -3,7 +3,6 @@ import type { BugSpec } from '../../protocol/mode.ts'
 
 export type BugName<Specs extends readonly BugSpec[]> = 'none' | Specs[number]['name']
 
-/** Throws RangeError for a name that the mode does not have. */
 export function parseBugName<Specs extends readonly BugSpec[]>(mode: string, bugs: Specs, name: string): BugName<Specs> {
   if (name === 'none' || bugs.some((bug) => bug.name === name)) return name
   throw new RangeError(`${mode} has no bug ${name}`)

@@ -11,7 +11,6 @@ export const nameField: TypePredicate = (value) => typeof value === 'string' && 
 
 export const nodeIdField: TypePredicate = (value) => typeof value === 'string' && isNode(value)
 
-/** Reads an endpoint id such as `n3` or `c0`. */
 export function readEndpoint(raw: unknown): string | undefined {
   return typeof raw === 'string' && /^[a-z]\d{1,9}$/.test(raw) ? raw : undefined
 }
@@ -20,7 +19,6 @@ export function readKey(raw: unknown): string | undefined {
   return typeof raw === 'string' && fitsInBytes(raw, MAX_KEY_BYTES) ? raw : undefined
 }
 
-/** Reads a stored value, or null for a tombstone. */
 export function readValue(raw: unknown): string | null | undefined {
   if (raw === null) return null
   return typeof raw === 'string' && fitsInBytes(raw, MAX_VALUE_BYTES) ? raw : undefined

@@ -33,7 +33,6 @@ export function settingsReader(specs: readonly SettingSpec[], given: Settings): 
 
 export const NOT_LIVE = 'not a live setting'
 
-/** A machine's current options, which `set` may change at run time. */
 export class LiveOptions<Options> {
   readonly #specs: readonly SettingSpec[]
   readonly #parse: (settings: Settings) => Options

@@ -17,7 +17,6 @@ export function statusWith<Status>(...fields: readonly (keyof Status & string)[]
   return (status) => (isObject(status) && fields.every((field) => field in status) ? (status as Status) : null)
 }
 
-/** Returns the live nodes that have a recent status of this kind. */
 export function withFreshStatus<Status>(
   nodes: readonly NodeView[],
   cast: StatusCast<Status>,
@@ -45,7 +44,6 @@ export function nodeSubjectBuilder<Status>(
   })
 }
 
-/** Formats a count of log entries from an event's untyped field. */
 export function formatEntryCount(count: unknown): string {
   return plural(Number(count), 'entry', 'entries')
 }

@@ -4,9 +4,7 @@ import { Heap, type HeapEntry } from '../../util/heap.ts'
 /** A timer's callback; null once it has run or was cancelled. */
 type Callback = (() => void) | null
 
-/**
- * Most timers are cancelled long before they are due. A heap above this size is compacted when more than half of its entries are cancelled.
- */
+/** Most timers are cancelled long before they are due. A heap above this size is compacted once over half are cancelled. */
 const MIN_COMPACTION_SIZE = 256
 
 export class Timers {
@@ -15,7 +13,6 @@ export class Timers {
   #activeCount = 0
   nowUs = 0
 
-  /** Returns a function that cancels the timer. */
   after(delayUs: number, run: () => void): () => void {
     const entry = this.#heap.push(this.nowUs + Math.max(0, Math.round(delayUs)), run)
     this.#activeCount++
@@ -27,9 +24,7 @@ export class Timers {
     }
   }
 
-  /**
-   * The absolute time of the next timer; Infinity if there is none. Skips cancelled timers, since an idle turn costs as much as a message.
-   */
+  /** The absolute time of the next timer, or Infinity. Skips cancelled timers, since an idle turn costs as much as a message. */
   get deadlineUs(): number {
     const heap = this.#heap
     while (heap.peek()?.item === null) heap.pop()

@@ -3,12 +3,10 @@ import { utf8Length } from '../../protocol/size-limits.ts'
 
 const MAX_REPLY_BYTES = 60_000
 
-/** Limits the number of characters, and marks the cut with an ellipsis. */
 export function truncate(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }
 
-/** Shortens a value only if it would not fit in one reply. */
 export function truncateForReply(value: string | null): string | null {
   return value === null || utf8Length(value) <= MAX_REPLY_BYTES ? value : truncate(value, MAX_REPLY_BYTES / 4)
 }

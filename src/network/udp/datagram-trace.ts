@@ -46,7 +46,6 @@ export class TraceRing {
   readonly #headAt = new Float64Array(TRACE_RECORDS)
   readonly #headBytes = new Uint16Array(TRACE_RECORDS)
   #headsEnd = 0
-  /** Total number of records pushed, and that number at the last `take`. */
   #pushed = 0
   #taken = 0
 
@@ -116,7 +115,6 @@ export class TraceRing {
   }
 }
 
-/** Converts the columns into records, on the main thread. */
 export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost: number } {
   const name = (code: number | undefined): EndpointId => packed.names[code ?? 0] ?? '?'
   const records = Array.from(packed.time, (time, i): TraceRecord => {
@@ -139,7 +137,6 @@ export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost
   return { records, lost: packed.lost }
 }
 
-/** Copies `out.length` values from the ring, starting at record number `first`. */
 function copyFromRing<T extends Float64Array | Uint16Array | Uint8Array>(ring: T, first: number, out: T): T {
   const start = first % TRACE_RECORDS
   const head = ring.subarray(start, Math.min(start + out.length, TRACE_RECORDS))

@@ -31,7 +31,6 @@ export class RelayEndpoint {
   }
 }
 
-/** A link with the relay's state for it. */
 export interface RelayLink {
   readonly link: Link
   /** The sender, whose virtual socket sends the datagrams, and the receiver. Each is null until its socket is open. */
@@ -42,7 +41,6 @@ export interface RelayLink {
   readonly delays: DelaySampler
   /** The send callback, which updates the counters and never throws. */
   readonly onSent: (error: Error | null, bytes: number) => void
-  /** Whether the deadline queue has a reorder timeout for this link. */
   hasReorderTimer: boolean
 }
 
@@ -56,7 +54,6 @@ interface OutgoingDatagram {
 
 export class Egress {
   readonly #trace: TraceRing
-  /** Endpoints whose pacing queue is not empty. */
   readonly #backlogged = new Set<RelayEndpoint>()
 
   constructor(trace: TraceRing) {

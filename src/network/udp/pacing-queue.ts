@@ -18,14 +18,12 @@ export class PacingQueue<T extends { readonly length: number }> {
     return this.#waiting.length === 0 && this.#pacer.trySend(length, toUs(nowMs))
   }
 
-  /** Returns false if the queue is full. */
   enqueue(item: T): boolean {
     if (this.#waiting.length >= MAX_QUEUED) return false
     this.#waiting.push(item)
     return true
   }
 
-  /** Removes and returns the first datagram if it may be sent now. */
   next(nowMs: number): T | undefined {
     const first = this.#waiting.peek()
     if (first === undefined || !this.#pacer.trySend(first.length, toUs(nowMs))) return undefined

@@ -8,7 +8,6 @@ import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
 import { Relay, RelayRequestError } from './relay.ts'
 import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './worker-messages.ts'
 
-/** Interval of the timer that measures event-loop stalls. */
 const STALL_PROBE_MS = 20
 
 assert(parentPort !== null, 'the relay runs in a worker thread')

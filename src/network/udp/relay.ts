@@ -39,7 +39,6 @@ export class Relay {
   #unknownSenders = 0
   #socketErrors = 0
 
-  /** `nowMs` returns milliseconds since the run began. */
   constructor(seed: string, nowMs: () => number) {
     this.#seed = seed
     this.#nowMs = nowMs
@@ -103,7 +102,6 @@ export class Relay {
     return nowMs
   }
 
-  /** Lifts every hold, delivers the held datagrams, and returns their count by fate. */
   release(): FateCounts {
     const nowMs = this.#nowMs()
     const held = [...this.#wires.values()].filter(({ link }) => link.rules.hold)
@@ -117,7 +115,6 @@ export class Relay {
     return Object.fromEntries([...this.#wires].map(([name, { link }]) => [name, link.counters()]))
   }
 
-  /** Returns the delay samples of the links that carried traffic. */
   delays(): Record<string, readonly DelaySample[]> {
     const sampled = [...this.#wires].map(([name, { delays }]) => [name, delays.samples()] as const)
     return Object.fromEntries(sampled.filter(([, samples]) => samples.length > 0))

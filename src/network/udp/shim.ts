@@ -62,7 +62,6 @@ class RelayThread {
   readonly #pending = new Map<number, PendingRequest>()
   readonly #listeners: ((error: Error) => void)[] = []
   #lastTicket = 0
-  /** The error for all further requests, once the shim has closed or failed. */
   #ended: ShimError | null = null
 
   constructor(worker: Worker) {

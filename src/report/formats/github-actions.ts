@@ -28,7 +28,6 @@ interface Annotation {
   readonly message: string
 }
 
-/** Workflow commands for the first ten failures, a line each. */
 export function githubAnnotations(run: RunResult): readonly string[] {
   return run.suites
     .flatMap(annotationsOfSuite)
@@ -73,7 +72,6 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   return [...blocks, ...checks, ...incidents, ...ended]
 }
 
-/** Markdown for the step summary: a row for each suite. */
 export function githubStepSummary(run: RunResult): string {
   const lines = ['| lab | mode | result | time | observed health |', '|---|---|---|---|---|']
   let length = 0
@@ -116,10 +114,7 @@ function modeComparisonTables(run: RunResult, maxChars: number): readonly string
   return lines
 }
 
-/**
- * Matches everything that GitHub Markdown treats as inline markup: emphasis, code, links, images, HTML, entities, tables, math and
- * autolinks.
- */
+/** Matches GitHub Markdown's inline markup: emphasis, code, links, images, HTML, entities, tables, math and autolinks. */
 const MARKUP = /[\\`*_~[\]()!<>&|#$:@]|(?<=www)\./gi
 
 function escapeCell(text: string): string {

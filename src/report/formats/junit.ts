@@ -212,7 +212,6 @@ function outcomeLine(item: TestCase): string | null {
   }
 }
 
-/** Formats each block's commands and answers, followed by the health timeline. */
 function transcript(suite: SuiteResult): string {
   const blocks = suite.cases.flatMap((item) => [`## ${item.heading}`, ...item.commands.flatMap((c) => [`> ${c.command}`, c.actual])])
   return [...blocks, formatHealthTimeline(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join('\n')

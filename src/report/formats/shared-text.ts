@@ -8,7 +8,6 @@ import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Inci
 /** A shorter host stall cannot explain a failure, because election and operation timeouts are longer. */
 const SIGNIFICANT_STALL_MS = 250
 
-/** Returns the stalls that are long enough to have caused a failure. */
 export function significantStalls(stalls: readonly Stall[]): readonly Stall[] {
   return stalls.filter(({ ms }) => ms >= SIGNIFICANT_STALL_MS)
 }
@@ -57,7 +56,6 @@ export function stallLine(stall: Stall): string {
 /** A busy host can produce hundreds of stalls. */
 const MAX_STALLS = 3
 
-/** Lists the longest significant stalls in time order, and counts the rest. */
 export function stallLines(stalls: readonly Stall[]): readonly string[] {
   const significant = significantStalls(stalls)
   const longest = [...significant].sort((a, b) => b.ms - a.ms).slice(0, MAX_STALLS)
@@ -66,7 +64,6 @@ export function stallLines(stalls: readonly Stall[]): readonly string[] {
   return others === 0 ? lines : [...lines, `and ${plural(others, 'more stall')}, all shorter`]
 }
 
-/** Names the requirement that the incident violates. */
 export function incidentTitle({ kind }: Incident): string {
   return kind === 'death' ? 'no node dies by itself' : 'no worse than the faults allow'
 }
@@ -90,7 +87,6 @@ export function describeEarlyEnd(suite: SuiteResult): { readonly title: string; 
   }
 }
 
-/** Returns the command that was running when the suite was interrupted or timed out, or null. */
 export function commandAtEarlyEnd({ cases }: Pick<SuiteResult, 'cases'>): { readonly line: number; readonly text: string } | null {
   const running = cases.flatMap(({ file, status, commands }) => {
     const command = status === 'passed' || status === 'skipped' ? abortedCommand(commands) : null
@@ -99,24 +95,18 @@ export function commandAtEarlyEnd({ cases }: Pick<SuiteResult, 'cases'>): { read
   return running.at(-1) ?? null
 }
 
-/**
- * In a block that did not fail, any command that did not pass was aborted. Returns the last one, since earlier ones ran in the background.
- */
+/** In a block that did not fail, a command that did not pass was aborted. Returns the last; earlier ones ran in the background. */
 export function abortedCommand(commands: readonly CommandResult[]): CommandResult | null {
   return commands.findLast(({ passed }) => !passed) ?? null
 }
 
-/** Returns null if the host dropped no datagrams. */
 export function hostLossLine(losses: readonly HostLoss[]): string | null {
   if (losses.length === 0) return null
   const sum = losses.reduce((all, { datagrams }) => all + datagrams, 0)
   return `this machine dropped ${sum} datagrams that no rule explains (${losses.map((one) => `${one.where} ${one.datagrams}`).join(', ')})`
 }
 
-/**
- * Returns the command that failed the block. That need not be the first failed one in the file, which may have run in the background and
- * failed later.
- */
+/** The command that failed the block. The first failed one in the file may have run in the background and failed later. */
 export function failedCommand({ commands, failedIndex }: CaseResult): CommandResult | null {
   return (failedIndex === undefined ? commands.find(({ passed }) => !passed) : commands[failedIndex]) ?? null
 }
@@ -132,7 +122,6 @@ export function failureSummary(result: CaseResult): string {
   return command === null ? result.status : `${command.command}: ${command.actual}`
 }
 
-/** Formats the details of a failed block: command, expected and actual output, stalls, last events and the reproduction command. */
 export function failureLines(result: CaseResult, suite: Pick<SuiteResult, 'reproduce'>): readonly string[] {
   const command = failedCommand(result)
   const lines: string[] = []

@@ -82,7 +82,6 @@ function renderHeading(level: number, text: string): Html {
   }
 }
 
-/** A single-paragraph item is rendered without `<p>`. */
 function renderListItem(blocks: readonly MarkdownBlock[], fence: DrawFence): Html {
   const [first] = blocks
   return blocks.length === 1 && first?.kind === 'paragraph' ? renderInline(first.text) : renderBlocks(blocks, fence)
@@ -99,7 +98,6 @@ function table([head = [], ...body]: readonly (readonly string[])[]): Html {
 const INLINE =
   /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|\[(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
 
-/** Renders emphasis, code and links. A link that is not http(s) becomes plain text. */
 export function renderInline(text: string): Html {
   const parts: Html[] = []
   let at = 0

@@ -9,7 +9,6 @@ export type ShownCase = Pick<CaseResult, 'line' | 'heading' | 'why' | 'commands'
 
 export interface BlockResults {
   readonly cases: readonly ShownCase[]
-  /** Typed commands that belong to no block. */
   readonly typed: readonly RecordedCommand[]
 }
 
@@ -30,9 +29,7 @@ interface CaseFromEvents extends ShownCase {
   readonly lines: readonly RecordedCommand[]
 }
 
-/**
- * Reconstructs a block from events. Its commands are the scripted ones; for a todo, or if none was scripted, all of the user's commands.
- */
+/** Rebuilds a block from events. Its commands are the scripted ones or, for a todo or if there are none, all of the user's. */
 function caseFromEvents(begun: BlockMark, nextNs: number, { blocks, commands, lastNs }: EventSummary, isTodo: boolean): CaseFromEvents {
   const end = blocks.find(({ line, status, atNs }) => line === begun.line && status !== 'begun' && atNs >= begun.atNs)
   const untilNs = Math.min(nextNs, end?.atNs ?? nextNs)

@@ -1,6 +1,5 @@
 /** Limits on how much of a run a page shows. Anything beyond them is omitted, and the page says how much. */
 export interface DetailBudget {
-  /** Number of space-time diagrams. */
   readonly windows: number
   /** Number of space-time diagrams if violations need more. At least `windows`. */
   readonly violationWindows: number
@@ -10,9 +9,7 @@ export interface DetailBudget {
   readonly operationsPerClient: number
   /** Witness operations, summed over all violations. */
   readonly witness: number
-  /** State changes in the timeline, for health and for each node. */
   readonly changes: number
-  /** Number of network partition periods. */
   readonly cuts: number
   /** Separate limit for each of event lines, commands and faults. */
   readonly lines: number

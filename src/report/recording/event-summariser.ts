@@ -40,7 +40,6 @@ export class EventSummariser {
   readonly #priorityEvents: Readonly<Record<(typeof PRIORITY_EVENT_TYPES)[number], TailBuffer<LogEvent>>>
   /** User commands have their own buffer, so that chaos commands cannot evict them. */
   readonly #commands: { readonly typed: TailBuffer<CommandEntry>; readonly others: TailBuffer<CommandEntry> }
-  /** Commands that await their answer, keyed by time and text. */
   readonly #unanswered = new Map<string, CommandEntry>()
   readonly #blocks = new TailBuffer<BlockMark>(MAX_BLOCKS)
   readonly #checks = new InterimChecks()
@@ -49,7 +48,6 @@ export class EventSummariser {
   #termWord = DEFAULT_LEADER_LABELS.term
   #lastNs = 0
 
-  /** `lines` is the capacity of each event, command and fault buffer. */
   constructor(lines: number) {
     this.#maxLines = lines
     this.#lanes = new NodeLanes(MAX_CHANGES)
@@ -223,7 +221,6 @@ export class EventSummariser {
   }
 }
 
-/** Returns the event's human-readable log line, or null if it has none. */
 export function logEventOf(event: JsonObject): LogEvent | null {
   const [atNs, type, text] = [asFiniteNumber(event.time), asString(event.type), asString(event.text)]
   // Commands are collected separately.

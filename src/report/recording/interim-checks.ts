@@ -24,7 +24,6 @@ export class InterimChecks {
     this.#byName.set(check.name, { last: check, violation })
   }
 
-  /** The retained verdicts in time order. */
   get all(): readonly InterimCheck[] {
     const checks = [...this.#byName.values()].flatMap(({ last, violation }) =>
       violation === null || violation === last ? [last] : [violation, last],

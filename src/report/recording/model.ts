@@ -14,7 +14,6 @@ export interface HealthInterval {
   readonly why: string
 }
 
-/** A node's state from `fromNs` until its next interval. */
 export interface NodeInterval {
   readonly fromNs: number
   readonly state: SampledStatusRow['state']
@@ -27,7 +26,6 @@ export interface NodeLane {
   readonly stretches: readonly NodeInterval[]
 }
 
-/** The leader from `fromNs` on, or null if there was none. */
 export interface LeaderInterval {
   readonly fromNs: number
   readonly leader: EndpointId | null
@@ -41,7 +39,6 @@ export interface FaultMark {
   readonly text: string
 }
 
-/** An event with a human-readable text. */
 export interface LogEvent {
   readonly atNs: number
   readonly type: string
@@ -82,7 +79,6 @@ export interface ShownOperation {
   readonly node: string | null
 }
 
-/** One client's activity, at the resolution of the timeline chart. */
 export interface ClientTrack {
   readonly client: string
   readonly counts: Readonly<Record<ShownOutcome, number>>
@@ -103,7 +99,6 @@ export interface ThroughputBucket {
   readonly p99Ms: number | null
 }
 
-/** A verdict whose witness has been paired into operations. */
 export interface ReportedCheck extends Omit<CheckResult, 'witness'> {
   /** Whether this is an end-of-run check that decides the result. A check made during the run may be an expected violation. */
   readonly final: boolean
@@ -123,7 +118,6 @@ export type SavedResult = SuiteResult & {
   readonly platform?: string
 }
 
-/** A time range that gets a space-time diagram, with the reasons for selecting it. */
 export interface TimeWindow {
   readonly fromNs: number
   readonly toNs: number
@@ -132,12 +126,9 @@ export interface TimeWindow {
   readonly violation: boolean
 }
 
-/** The messages, operations and log events within one time window. */
 export interface WindowDetail {
   readonly window: TimeWindow
-  /** The nodes that have a lane, in the run's node order. */
   readonly nodes: readonly EndpointId[]
-  /** The sampled messages between lanes. */
   readonly messages: readonly MessageRecord[]
   /** Number of recorded messages by type, including those omitted from `messages`. */
   readonly messageCounts: ReadonlyMap<string, number>
@@ -198,14 +189,12 @@ export interface EventSummary {
   readonly lastNs: number
 }
 
-/** The health and node timelines, downsampled for the whole-run chart. */
 export interface TimelineOverview extends Pick<EventSummary, 'observed' | 'predicted' | 'lanes'> {
   /** Number of changes removed by downsampling. */
   readonly changesLeft: number
 }
 
 export interface ReportData {
-  /** The base name of the run folder. */
   readonly name: string
   readonly endNs: number
   readonly result: SavedResult | null

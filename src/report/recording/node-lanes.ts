@@ -16,12 +16,10 @@ export class NodeLanes {
   readonly #maxChanges: number
   #order: readonly EndpointId[] = []
 
-  /** `maxChanges` is the limit per node. */
   constructor(maxChanges: number) {
     this.#maxChanges = maxChanges
   }
 
-  /** Whether the stream contained any node status. */
   get drawn(): boolean {
     return this.#lanes.size > 0
   }

@@ -8,7 +8,6 @@ import type { ShownOperation } from './model.ts'
 const MAX_PENDING = 100_000
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const
 
-/** Takes history events in order, and returns each operation when its completion arrives. */
 export class OperationPairer {
   readonly #pending = new Map<number, HistoryEvent>()
 

@@ -14,7 +14,6 @@ import type { JsonObject } from '../../util/io/json-lines.ts'
 import { TailBuffer } from '../../util/tail-buffer.ts'
 
 export interface PartitionSide extends SideAvailability, Pick<NetworkSide, 'groups' | 'shape' | 'helpers'> {
-  /** The side's processes that were not running. */
   readonly down: readonly EndpointId[]
 }
 
@@ -31,7 +30,6 @@ interface OpenPeriod {
   readonly fromNs: number
   /** Encodes which sides are available. Null until that is known. */
   readonly answered: string | null
-  /** The latest scene of the period. */
   readonly scene: Scene
 }
 
@@ -63,7 +61,6 @@ export class PartitionTracker {
     return { stretches: this.#periods.all, left: this.#periods.left }
   }
 
-  /** The topology is unchanged: starts a new period if the set of available sides has changed. */
   #updateAvailability(atNs: number): void {
     const [scene, current, before] = [this.#scene, this.#current, this.#previous]
     const answered = availabilityKey(scene)
@@ -111,7 +108,6 @@ function sidesIn({ nodes, bent }: Scene): readonly NetworkSide[] {
   ).sides.filter(({ groups }) => groups.length > 0)
 }
 
-/** Returns a string that changes whenever the partition's sides change. */
 function topologyKey(scene: Scene): string {
   return sidesIn(scene)
     .map(({ groups }) => groups.map((group) => group.join()).join('-'))

@@ -68,7 +68,6 @@ function mergeWithinSlices<T extends { readonly fromNs: number }>(changes: reado
     const last = result.at(-1)
     if (last === undefined || !same(last, one)) result.push({ ...one, fromNs: Math.round(fromNs) })
   }
-  /** Total duration of each state in the current slice. */
   let turns: { readonly one: T; ns: number }[] = []
   let cursorNs = firstNs
   const endSlice = (): void => {

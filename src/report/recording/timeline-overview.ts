@@ -4,7 +4,6 @@ import type { EventSummary, HealthInterval, TimelineOverview } from './model.ts'
 import { isSameNodeState } from './node-lanes.ts'
 import { downsampleTimeline } from './state-timeline.ts'
 
-/** `maxChanges` applies to each health timeline and to each node. */
 export function overviewOf({ observed, predicted, lanes, changesLeft }: EventSummary, maxChanges: number): TimelineOverview {
   const health = (intervals: readonly HealthInterval[]): readonly HealthInterval[] =>
     downsampleTimeline(intervals, isSameHealth, maxChanges)

@@ -19,7 +19,6 @@ export interface WindowBudget {
   readonly operations: number
 }
 
-/** Accumulates one window during the second pass over the run's files. */
 export class WindowCollector {
   readonly window: TimeWindow
   readonly #budget: WindowBudget
@@ -38,7 +37,6 @@ export class WindowCollector {
     this.#budget = budget
   }
 
-  /** Adds a `messages` sample taken at `atNs`, ignoring messages sent outside the window. */
   addMessages(event: JsonObject, atNs: number): void {
     const { fromNs, toNs } = this.window
     const records = asArray(event.records)
@@ -56,7 +54,6 @@ export class WindowCollector {
     else this.#logEventsDropped += 1
   }
 
-  /** A witness operation is always kept, regardless of the limits. */
   addOperation(operation: ShownOperation, isWitness: boolean): void {
     const { fromNs, toNs } = this.window
     if (operation.beginNs > toNs || (operation.endNs ?? Number.POSITIVE_INFINITY) < fromNs) return
@@ -131,9 +128,7 @@ export function sampleByType(byType: ReadonlyMap<string, readonly MessageRecord[
   return selected
 }
 
-/**
- * Keeps whole clients while they fit, because a sampled lane would show pauses that never happened. Clients in `first` are always included.
- */
+/** Keeps whole clients while they fit, since a sampled lane would show false pauses. Clients in `first` are always included. */
 export function sampleByClient(operations: readonly ShownOperation[], first: readonly string[], limit: number): readonly ShownOperation[] {
   const clients = [...new Set([...first, ...operations.map(({ client }) => client).sort(compareIds)])]
   const selected: ShownOperation[] = []

@@ -14,7 +14,6 @@ const MAX_WAITING = 64
 export interface OffsetSample {
   /** How far the other clock is ahead, milliseconds. */
   readonly offsetMs: number
-  /** The round-trip delay. */
   readonly delayMs: number
 }
 
@@ -30,7 +29,6 @@ interface PeerSamples {
 
 export class ClockOffsetProbe {
   readonly #peers = new Map<EndpointId, PeerSamples>()
-  /** The frames received since the last turn, and the peers to probe in the next. */
   #received: { readonly from: EndpointId; readonly payload: Uint8Array }[] = []
   #toProbe: EndpointId[] = []
 

@@ -22,10 +22,7 @@ export interface CoreCounters {
    */
   readonly dropped: Readonly<Record<string, number>>
   readonly messagesOut: Readonly<Record<string, number>>
-  /**
-   * Number of datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time. The latter is 0 with a correct
-   * clock.
-   */
+  /** Datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time (0 with a correct clock). */
   readonly receivedBeforeSent: number
   readonly receivedBeforeSentLamport: number
 }

@@ -12,7 +12,6 @@ export function isLate(nowUs: number, deadlineUs: number): boolean {
   return nowUs - deadlineUs > LATE_US
 }
 
-/** Decides in each event-loop iteration whether the host runs a turn or keeps reading. */
 export class DrainPolicy {
   #turns = 0
 

@@ -9,7 +9,6 @@ export interface HeldMessage {
   readonly to: EndpointId
   readonly type: string
   readonly bytes: Uint8Array
-  /** The record position that must be durable first. */
   readonly upTo: number
 }
 
@@ -18,7 +17,6 @@ export class DurabilityBarrier {
   readonly #waiting = new Fifo<HeldMessage>()
   #bytes = 0
 
-  /** Returns false if the barrier is full. */
   hold(message: HeldMessage): boolean {
     if (this.#bytes + message.bytes.length > MAX_HELD_BYTES) return false
     this.#waiting.push(message)
@@ -26,7 +24,6 @@ export class DurabilityBarrier {
     return true
   }
 
-  /** Removes and returns the leading messages whose records are durable. */
   release(durable: number): HeldMessage[] {
     const released: HeldMessage[] = []
     for (let first = this.#waiting.peek(); first !== undefined && first.upTo <= durable; first = this.#waiting.peek()) {

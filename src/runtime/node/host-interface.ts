@@ -64,10 +64,8 @@ export interface SegmentStart {
   readonly records: number
 }
 
-/** The result of recovering a stream. */
 export interface RecoveredStream {
   readonly records: readonly Uint8Array[]
-  /** The segment starts, oldest first. */
   readonly segments: readonly SegmentStart[]
   /** Data before this offset may have been deleted. Some can remain, if a crash interrupted the deletion. */
   readonly dropped: number
@@ -75,6 +73,5 @@ export interface RecoveredStream {
   readonly length: number
   /** CRC of the last good batch, which the next batch repeats. */
   readonly lastCrc: number
-  /** Size of the torn tail, for the `torn-tail` event. */
   readonly tornBytes: number
 }

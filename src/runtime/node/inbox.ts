@@ -37,7 +37,6 @@ export class Inbox {
     return this.#waiting.length
   }
 
-  /** Queues the contents of a validated envelope. */
   add(header: EnvelopeHeader, payload: Uint8Array): void {
     const { from, incarnation } = header
     if (header.kind === 'fragment') {

@@ -41,10 +41,7 @@ const MAX_ENTRY_BYTES = 24
 const MAX_VECTOR_ENTRIES = 300
 const SAVED_HEADER = 22
 
-/**
- * Returns an endpoint's 16-bit code in the vector clock, or null if it has no entry. The probe has none, since it carries no information
- * between nodes.
- */
+/** Returns an endpoint's 16-bit vector clock code, or null. The probe has none, since it carries no information between nodes. */
 export function vectorCodeOf(id: EndpointId): number | null {
   const number = Number(id.slice(1))
   if (number >= NUMBERS || !hasVectorEntry(id)) return null
@@ -88,12 +85,10 @@ export class LogicalClock {
     return this.#lamport
   }
 
-  /** Number of events in this incarnation. */
   get count(): number {
     return this.#count
   }
 
-  /** Counts a local event. */
   tick(): void {
     this.#count++
     this.#lamport++

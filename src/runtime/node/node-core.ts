@@ -50,18 +50,14 @@ export interface NodeCoreOptions {
   readonly crc32: Crc32
   /** Whether the host has a disk. Without one, the machine must not store records. */
   readonly durable: boolean
-  /** Target size of a write-ahead log segment. Default: SEGMENT_BYTES. */
   readonly segmentBytes?: number
-  /** A known-bad variant of the logical clock. Default: none. */
   readonly clockBug?: ClockBug
-  /** Whether to add a logical timestamp (`stamp`) to each machine event. */
   readonly stampEvents?: true
 }
 
 /** Instructions for the host before the first turn: truncate each stream to `keep`, fsync it, and write its sync mark. */
 export interface RecoveryResult {
   readonly keep: Readonly<Record<Stream, number>>
-  /** Bytes of torn tail, both streams together. */
   readonly tornBytes: number
   readonly marks: Readonly<Record<Stream, Uint8Array>>
 }
@@ -159,7 +155,6 @@ export class NodeCore {
     if (upTo > before) this.#pushPriorityInput({ kind: 'stored', stream, upTo })
   }
 
-  /** Number of inputs waiting for a turn. */
   get pending(): number {
     return this.#priorityInputs.length + this.#inbox.length
   }
@@ -245,8 +240,7 @@ export class NodeCore {
 
   #queueMessages(output: Output, streams: Readonly<Record<Stream, WalWriter>>): void {
     if (output.send.length === 0 && output.sendAfter.length === 0) return
-    // Encode a broadcast only once. Encode immediately, so that later mutation of the object cannot change a message that waits for an
-    // fsync.
+    // Encode a broadcast only once, and immediately, so that a later mutation cannot change a message that waits for an fsync.
     const encoded = new Map<Message, Uint8Array>()
     const bytesOf = (message: Message): Uint8Array => {
       const bytes = encoded.get(message) ?? encodeTransient(message)

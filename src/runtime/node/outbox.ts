@@ -22,7 +22,6 @@ export interface OutboxOptions {
   readonly group: number
   readonly incarnation: number
   readonly crc32: Crc32
-  /** The endpoint's logical clock. Default: a new one. */
   readonly clock?: LogicalClock
 }
 
@@ -44,7 +43,6 @@ class DestinationQueue {
 export class Outbox {
   readonly #options: OutboxOptions
   readonly #queues = new Map<EndpointId, DestinationQueue>()
-  /** The queues that have something to send. */
   #busy: DestinationQueue[] = []
   readonly #slab = new SlabAllocator()
   readonly #clock: LogicalClock
@@ -61,7 +59,6 @@ export class Outbox {
     return this.#nextUs
   }
 
-  /** Queues an encoded message, or returns the reason for dropping it. */
   add(to: EndpointId, message: Uint8Array): 'taken' | 'too-large' | 'outbox-full' {
     if (message.length > MAX_MESSAGE_BYTES) return 'too-large'
     const queue = this.#activateQueue(to)
@@ -122,7 +119,6 @@ export class Outbox {
     }
   }
 
-  /** Removes all messages from the queue and packs them into datagrams. */
   #datagramsOf(to: EndpointId, queue: DestinationQueue): readonly Uint8Array[] {
     const { messages, messageBytes } = queue
     queue.messages = []
@@ -133,7 +129,6 @@ export class Outbox {
     return together <= capacity ? [this.#pack(to, messages, together)] : this.#packMany(to, messages, capacity)
   }
 
-  /** Packs the messages into several datagrams, and fragments those that exceed one. */
   #packMany(to: EndpointId, messages: readonly Uint8Array[], capacity: number): Uint8Array[] {
     const datagrams: Uint8Array[] = []
     let together: Uint8Array[] = []

@@ -41,7 +41,6 @@ export interface ClockFault {
 }
 
 export interface DiskFault {
-  /** Delay added to each fsync, in milliseconds. */
   readonly slowMs: number
   readonly full: boolean
   readonly fail: boolean
@@ -80,11 +79,9 @@ export interface HostStatus extends CoreCounters {
 /** A node's local copy of the watched key. Long values are truncated. */
 export interface WatchedKey {
   readonly key: string
-  /** The local value, or null if the node has none. */
   readonly value: string | null
   /** The value that the node holds as a hint for another node. */
   readonly hinted: string | null
-  /** Whether the key belongs to another replica group. */
   readonly elsewhere: boolean
 }
 

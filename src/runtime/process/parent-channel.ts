@@ -13,7 +13,6 @@ export class ParentChannel {
   #statusOutstanding = false
   #eventsLost = 0
 
-  /** Drops the message when the channel is full. */
   send(message: FromChild): void {
     if (this.#outstanding < MAX_OUTSTANDING) this.#post(message, () => {})
   }

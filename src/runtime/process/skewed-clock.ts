@@ -2,7 +2,6 @@
 import { type ClockFault, NO_CLOCK_FAULT } from './ipc-messages.ts'
 
 export interface HostClock {
-  /** Monotonic integer microseconds. */
   nowUs(): number
   wallMs(): number
   /** Real milliseconds until `nowUs` reaches this value; negative if it has passed. */

@@ -1,6 +1,5 @@
 /** Measures event-loop stalls, so that a run can tell a stalled node from a partitioned one. */
 
-/** Longer stalls are reported as events. */
 export const STALL_MS = 50
 
 export class StallProbe {

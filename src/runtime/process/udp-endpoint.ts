@@ -44,7 +44,6 @@ export class UdpEndpoint {
   #timer: NodeJS.Timeout | null = null
   #timerAtMs = Number.POSITIVE_INFINITY
 
-  /** Binds a new port on 127.0.0.1. Rejects with the system's error. */
   static async open(options: UdpEndpointOptions): Promise<UdpEndpoint> {
     return new UdpEndpoint(options, await openSocket())
   }
@@ -167,9 +166,7 @@ export class UdpEndpoint {
     if (error !== null) this.#dropped.add('code' in error ? String(error.code) : error.message)
   }
 
-  /**
-   * Keeps the running timer if the deadline moved later, as it does on every heartbeat. The timer checks the deadline again when it fires.
-   */
+  /** Keeps the running timer if the deadline moved later, as it does on every heartbeat. The timer rechecks it when it fires. */
   #armTimer(): void {
     const { deadlineUs } = this.#core
     if (deadlineUs === Number.POSITIVE_INFINITY || this.#state !== 'turning') return

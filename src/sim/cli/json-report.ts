@@ -8,7 +8,6 @@ import type { SituationCount } from './situation-coverage.ts'
 export interface SimReport {
   readonly kind: 'sim'
   readonly mode: string
-  /** `none` or a known-bad variant. */
   readonly bug: string
   /** The inclusive range `A..B`; `none` for an empty CI slice. */
   readonly seeds: string
@@ -67,7 +66,6 @@ export function findSimSliceGaps(given: readonly { readonly file: string; readon
   )
 }
 
-/** Formats one row per report, and a total. */
 export function simTable(reports: readonly SimReport[]): readonly string[] {
   const sum = (pick: (report: SimReport) => number): number => reports.reduce((all, report) => all + pick(report), 0)
   const formatSeeds = (seeds: readonly number[]): string => (seeds.length === 0 ? '0' : `${seeds.length} (${seeds.join(' ')})`)

@@ -18,21 +18,14 @@ export interface SimCommandArgs {
   readonly seeds: string
   readonly bug?: string
   readonly jobs?: number
-  /** Whether to print the full trace of a single seed. */
   readonly trace?: boolean
-  /** Whether to shrink a single failing seed and print the result. */
   readonly minimise?: boolean
-  /** Whether to run every known-bad variant of the mode until it is caught. */
   readonly mutants?: boolean
   /** Whether to count the mode's rare situations, and fail if one never occurred. */
   readonly coverage?: boolean
-  /** The CI slice of the seeds or variants to run. */
   readonly shard?: CiSlice
-  /** Receives the report for a range of seeds. */
   onReport?(report: SimReport): void
-  /** Overrides the bundled worker script. */
   readonly workerFile?: string
-  /** Prints one line. Default: standard output. */
   print?(line: string): void
 }
 
@@ -44,9 +37,7 @@ const MAX_SEEDS = 10_000_000
 /** If more than this fraction of the seeds is vacuous, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
 
-/**
- * Resolves to the exit code: 0 passed, 1 violation found, 2 usage error, 4 undecided (a checker gave up, or too many seeds were vacuous).
- */
+/** Resolves to the exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a checker gave up, or too many vacuous seeds). */
 export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const print = args.print ?? ((line: string) => console.log(line))
   const allSeeds = parseSeeds(args.seeds)
@@ -103,7 +94,6 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   return simExitCode(summary)
 }
 
-/** Returns null for an invalid range, or one with too many seeds. */
 export function parseSeeds(text: string): readonly [number, number] | null {
   const range = parseSeedRange(text)
   return range !== null && range[1] - range[0] < MAX_SEEDS ? range : null
@@ -119,7 +109,6 @@ function traceSeed(args: Pick<SimOptions, 'mode' | 'bug'>, seed: number, print: 
   return verdict === 'invalid' ? VIOLATION_FOUND : verdict === 'valid' ? PASSED : UNKNOWN
 }
 
-/** Prints a line after each tenth of the seeds, and whenever a seed fails. */
 function createProgressPrinter(print: (line: string) => void, total: number): (done: number, invalid: readonly number[]) => void {
   let [reportedTenth, reportedInvalid] = [0, 0]
   return (done, invalid) => {
@@ -153,7 +142,6 @@ function formatSummary({ done, valid, invalid, thin, unknown, seconds, totals }:
   ]
 }
 
-/** Formats counters as `12 joins, 3 leaves`. */
 function formatCounters(marks: Readonly<Record<string, number>>): string {
   return Object.entries(marks)
     .map(([name, count]) => `${count} ${name}`)

@@ -8,7 +8,6 @@ export interface SituationCount extends Situation {
   readonly seeds: number
 }
 
-/** The coverage of one mode over `seeds` seeds. */
 export interface ModeCoverage {
   readonly mode: string
   readonly seeds: number

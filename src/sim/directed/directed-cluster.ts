@@ -35,7 +35,6 @@ export class DirectedCluster {
     return this.#recorder.history
   }
 
-  /** Sends a request without waiting, and returns its operation id. */
   send(
     client: EndpointId,
     f: string,

@@ -12,7 +12,6 @@ import { World } from '../world/world.ts'
 
 export const CLIENTS: readonly EndpointId[] = ['c1', 'c2', 'c3', 'c4', 'c5']
 
-/** Limit on the virtual time that a scenario waits for a condition. */
 const MAX_WAIT_US = 40 * SECOND
 
 export interface FaultFreeWorldOptions {
@@ -22,7 +21,6 @@ export interface FaultFreeWorldOptions {
   readonly nodes: readonly EndpointId[]
   /** Nodes that are not started at first, and may join later. */
   readonly spares?: readonly EndpointId[]
-  /** Overrides of the default settings. */
   readonly settings: Readonly<Record<string, string>>
   readonly network?: NetworkProfile
   createChecker(nodes: readonly EndpointId[]): InvariantChecker
@@ -59,7 +57,6 @@ export function idsOf(nodes: readonly SimEndpoint[]): readonly EndpointId[] {
   return nodes.map(({ id }) => id)
 }
 
-/** Blocks or unblocks all links between one node and the other nodes. */
 export function setLinksOf(world: World, target: SimEndpoint, change: 'cut' | 'join'): void {
   const others = idsOf(world.nodes.filter((node) => node !== target))
   setLinks(world, [target.id], others, change)

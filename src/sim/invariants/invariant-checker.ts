@@ -47,9 +47,7 @@ export interface InvariantChecker {
   onSend(from: EndpointId, to: EndpointId, message: unknown): void
   /** Called when all records up to and including this position are durable. */
   onDurable(node: EndpointId, stream: Stream, upTo: number): void
-  /** Called when a process ends and loses its memory. */
   onCrash(node: EndpointId): void
-  /** Called when the disk of a stopped node is erased. */
   onWipe?(node: EndpointId): void
   /** Whether the cluster could still make progress if this node lost its disk too. If omitted, that is unknown. */
   canLoseDisk?(node: EndpointId): boolean
@@ -59,7 +57,6 @@ export interface InvariantChecker {
   canRejoinAsNew?(node: EndpointId): boolean
   /** Whether this node holds all data once the cluster has settled. Default: true. */
   isFullReplica?(node: EndpointId): boolean
-  /** Formats a node's status as one trace row. */
   formatStatus(node: EndpointId, status: unknown): string
   /** Returns why the cluster has not yet settled after the faults, or null if it has. */
   unsettledReason(nodes: readonly SimNodeView[]): string | null
@@ -67,7 +64,6 @@ export interface InvariantChecker {
   readonly counters: Readonly<Record<string, number>>
 }
 
-/** The checker for a mode without invariants of its own. */
 export function createNoopChecker(): InvariantChecker {
   const noop = (): void => undefined
   return {

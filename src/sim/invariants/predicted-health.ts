@@ -11,7 +11,6 @@ import { Violation } from './invariant-checker.ts'
 
 export type DirectedLink = readonly [from: EndpointId, to: EndpointId]
 
-/** How long to wait for a write that must not succeed. */
 const UNAVAILABLE_WAIT_US = 3 * SECOND
 /** How long to wait for a write that must succeed: enough for several elections. */
 const AVAILABLE_WAIT_US = 10 * SECOND
@@ -23,7 +22,6 @@ export interface PredictionCheckOptions {
   readonly random: Random
   /** Time limit for the cluster to settle after each partition heals. */
   readonly settleUs: number
-  /** Returns the next write of the new client. */
   write(): ClientRequest
 }
 

@@ -10,7 +10,6 @@ export class WalRecordCount {
   readonly #stream: Stream
   #stored = 0
   #synced = 0
-  /** Number of records that the node has declared obsolete. */
   #compacted = 0
 
   constructor(node: EndpointId, stream: Stream) {
@@ -30,7 +29,6 @@ export class WalRecordCount {
     this.#compacted = Math.min(this.#compacted, Math.max(0, count - required))
   }
 
-  /** Counts a stored record and returns its position. */
   store(): number {
     return ++this.#stored
   }

@@ -6,9 +6,7 @@ import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import type { ClientRequest } from '../sim-test.ts'
 
-/** The fraction of seeds that use locks and queues. */
 const SEED_SHARE = 0.4
-/** The fraction of such a seed's requests that go to locks and queues. */
 const REQUEST_SHARE = 0.5
 /** The fraction of writes that carry the client's latest fencing token, even if its lease has expired. */
 const FENCED_SHARE = 0.3
@@ -20,7 +18,6 @@ const MIX = ['lock', 'lock', 'renew', 'unlock', 'holder', 'push', 'push', 'take'
 interface ClientState {
   /** The latest fencing token that this client received for each lock. */
   readonly tokens: Map<string, number>
-  /** The receipt of the job that this client took last. */
   receipt: string | null
 }
 

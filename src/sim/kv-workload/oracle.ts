@@ -164,7 +164,6 @@ export class KvOracle {
   }
 }
 
-/** Returns the value that a write stores, or null for a delete. */
 function writtenValue(invocation: KvInvocation): string | null {
   if (invocation.f === 'cas' && Array.isArray(invocation.value)) return (invocation.value as readonly [string | null, string | null])[1]
   return typeof invocation.value === 'string' ? invocation.value : null

@@ -19,7 +19,6 @@ const REGISTER_MIX = ['put', 'put', 'put', 'get', 'get', 'get', 'get', 'cas', 'c
 
 const APPENDS_PER_LIST = 25
 
-/** The workload parameters that a seed draws. */
 export interface KvWorkloadConfig {
   readonly keys: readonly string[]
   readonly operations: readonly string[]
@@ -33,7 +32,6 @@ export interface KvWorkloadConfig {
 /** Length range of a long value, which spans up to three datagrams. */
 const LONG_VALUE_CHARS = [9_000, 20_000] as const
 
-/** Draws the client's next request from the operations that the mode supports. */
 export function nextKvRequest(client: KvClientState, config: KvWorkloadConfig, random: Random): ClientRequest {
   const request = drawRequest(client, config, random)
   const value =
@@ -66,7 +64,6 @@ function uniqueValue(client: KvClientState): string {
   return `${client.id}.${++client.serial}`
 }
 
-/** Remembers the register value that a result reveals, for the next cas. */
 export function recordKvResult(client: KvClientState, invocation: KvInvocation, result: OperationResult): void {
   if (!invocation.key.startsWith('r')) return
   if (result.outcome === 'ok') {

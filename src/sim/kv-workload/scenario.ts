@@ -12,11 +12,9 @@ export interface KvScenario extends Scenario {
   readonly pinned: number
   /** The probability that a put's value exceeds one datagram. */
   readonly long: number
-  /** Operations of the mode that this seed's clients never use. */
   readonly omitted?: readonly string[]
 }
 
-/** The fraction of seeds whose clients use short timeouts. */
 const SHORT_TIMEOUT_SHARE = 0.15
 
 /** Clients time out early, leaders crash often, and duplicates arrive late. Tests that a rejected write never takes effect later. */
@@ -51,12 +49,9 @@ function withShortTimeouts(scenario: KvScenario, mode: Mode, random: Random): Kv
   }
 }
 
-/** The fraction of seeds in which a deposed leader keeps running for seconds. */
 const STALE_LEADER_SHARE = 0.12
 
-/**
- * Deposed leaders still get requests, and nodes switch to their side of the partition. Tests a leader's stale knowledge of its followers.
- */
+/** Deposed leaders still get requests, and nodes switch to their side. Tests a leader's stale knowledge of its followers. */
 function withStaleLeader(scenario: KvScenario, settings: Settings, random: Random): KvScenario {
   return {
     ...scenario,
@@ -89,7 +84,6 @@ export function drawKvScenario(mode: Mode, seed: number, staleLeaderSettings: Se
   )
 }
 
-/** The fraction of seeds with membership changes and leadership transfers. */
 const MEMBERSHIP_CHANGE_SHARE = 0.35
 
 function withMembershipChanges(scenario: KvScenario, mode: Mode): KvScenario {

@@ -106,8 +106,7 @@ class KvSimTest implements SimTest, Workload {
 
   checkRecovery(phase: RecoveryPhase): void {
     phase.settle(SETTLE_US, 'after the last fault')
-    // With a small session table, a late duplicate of an old request could legitimately evict the new client's session. Wait until none is
-    // in flight.
+    // With a small session table, a late duplicate could legitimately evict the new client's session. Wait until none is in flight.
     if (Number(this.scenario.settings.sessions) <= this.scenario.clients.length + FRESH_SESSIONS) phase.advance(MAX_DELAY_US)
     if (this.#guarantees.servesAsPredicted) this.#checkPredictedHealth(phase)
     // Read every key last, since a history whose final writes are never read proves little.
@@ -120,7 +119,6 @@ class KvSimTest implements SimTest, Workload {
     return checkSimHistory(history, this.#mode.finalChecks)
   }
 
-  /** A new client writes, and then reads every key that was ever written. */
   #checkFinalReads(phase: RecoveryPhase): void {
     const client = this.#client(FRESH_CLIENT)
     for (const key of this.scenario.keys) phase.mustSucceed(uniqueWriteTo(key, client, this.#mode.operations))

@@ -16,7 +16,6 @@ export interface FaultInjector {
   at(atUs: number, run: () => void): void
   leader(): SimEndpoint | null
   crash(node: SimEndpoint, powerCut: boolean): void
-  /** Erases the disk of a node that is down. */
   wipe(node: SimEndpoint): void
   /** Whether the cluster could still make progress if this node lost its disk too; null if unknown. */
   canLoseDisk(node: SimEndpoint): boolean | null
@@ -26,11 +25,9 @@ export interface FaultInjector {
   pause(node: SimEndpoint): void
   resume(node: SimEndpoint): void
   slowDisk(id: EndpointId, extraUs: number): void
-  /** Sets the rate of the node's clocks, and makes its wall clock jump by `jumpMs`. */
   skewClock(node: SimEndpoint, rate: number, jumpMs: number): void
   /** Starts a new fault. All actions performed or scheduled from now on are attributed to it. */
   beginFault(): void
-  /** The settings that `set NAME=VALUE` may change. */
   readonly liveSettings: readonly SettingSpec[]
   set(node: SimEndpoint, name: string, value: string): void
   releaseHeld(): void
@@ -39,10 +36,7 @@ export interface FaultInjector {
    * happened. Returns false if the admin client is busy.
    */
   changeMembership(what: MemberChange, node: SimEndpoint, done: (certain: boolean) => void): boolean
-  /**
-   * Sends a mode-specific administrative request and returns its description. Returns null if the admin client is busy or no request
-   * applies.
-   */
+  /** Sends a mode-specific administrative request and returns its description; null if the admin client is busy or none applies. */
   sendAdminRequest(): string | null
   log(text: string): void
 }

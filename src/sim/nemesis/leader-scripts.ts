@@ -11,7 +11,6 @@ export interface FaultScriptContext {
   readonly random: Random
   /** Schedules a step, which is skipped if the fault phase has ended. */
   after(us: number, step: () => void): void
-  /** Whether this node's disk may be wiped too. */
   mayWipe(node: SimEndpoint): boolean
 }
 

@@ -13,7 +13,6 @@ import type { FaultInjector } from './fault-injector.ts'
 export interface LinkFaultsOptions {
   readonly injector: FaultInjector
   readonly random: Random
-  /** The network profile to restore after a fault. */
   readonly profile: NetworkProfile
   count(fault: FaultName, text: string): void
   /** Schedules the undo after a random time, unless the fault phase has ended by then. */
@@ -51,7 +50,6 @@ export class LinkFaults {
     this.cutOff(victim, ids)
   }
 
-  /** Cuts the links between `victim` and `peers`, in one direction or in both. */
   cutOff(victim: EndpointId, peers: readonly EndpointId[]): void {
     const direction = this.#options.random.pick(['both', 'in', 'out'] as const)
     const others = peers.filter((id) => id !== victim)
@@ -60,10 +58,7 @@ export class LinkFaults {
     this.#cutLinks('isolate', [...out, ...into])
   }
 
-  /**
-   * Blocks the links between one helper and some nodes, usually the leader, in one or both directions. The nodes stay connected to each
-   * other.
-   */
+  /** Cuts one helper off from some nodes, usually the leader, in one or both directions. The nodes stay connected to each other. */
   isolateHelper(helpers: readonly SimEndpoint[]): void {
     const { random, injector } = this.#options
     if (helpers.length === 0) return

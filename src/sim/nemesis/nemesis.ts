@@ -184,7 +184,6 @@ export class Nemesis {
     this.#runScript('scripted', (options) => script.play({ ...options, trigger, ask }))
   }
 
-  /** Cuts the power of all running nodes at once. */
   #powerCutAll(): void {
     const running = this.#nodes.filter((node) => node.state === 'up')
     this.#takeDown('power-cut-all', running, true)
@@ -224,9 +223,7 @@ export class Nemesis {
     return Math.floor(this.#nodes.length / 2) + 1
   }
 
-  /**
-   * Respects the wipe budget. If the protocol needs a majority with intact disks, one wipe too many would legitimately stall it forever.
-   */
+  /** Respects the wipe budget: if a majority must keep its disks, one wipe too many would legitimately stall the protocol forever. */
   #mayWipe(node: SimEndpoint): boolean {
     const { wipes } = this.#scenario
     if (wipes !== 'majority-remembers') return this.counts.wipe < wipes
@@ -307,7 +304,6 @@ export class Nemesis {
     return leader !== null && leader.state === 'up' && this.#pickVictims().length > 0 ? [leader] : []
   }
 
-  /** Crashes the victims together, and later restarts them together. */
   #takeDown(fault: FaultName, victims: readonly SimEndpoint[], powerCut: boolean): void {
     if (victims.length === 0) return
     this.#count(fault, `${fault} ${victims.map((node) => node.id).join(' ')}`)

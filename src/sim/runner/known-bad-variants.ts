@@ -7,7 +7,6 @@ import { runSeeds, type SeedRange } from './seed-pool.ts'
 
 export interface VariantRunOptions extends Pick<SeedRange, 'from' | 'to' | 'jobs' | 'workerFile'> {
   readonly mode: SimulatedMode
-  /** The CI slice of the variants to run. */
   readonly shard?: CiSlice
   onVariant?(result: VariantResult): void
 }
@@ -22,7 +21,6 @@ export interface VariantResult {
   readonly seeds: number
 }
 
-/** Number of seeds to try with a directed scenario. */
 const SCENARIO_SEEDS = 8
 
 /** Returns the results in the order of `Mode.bugs`. */

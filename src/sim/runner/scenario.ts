@@ -44,7 +44,6 @@ export type FaultName =
 
 export interface Scenario {
   readonly seed: number
-  /** The initial members. */
   readonly nodes: readonly EndpointId[]
   /** Nodes that are not started at first, and may join later. */
   readonly spares: readonly EndpointId[]
@@ -52,9 +51,7 @@ export interface Scenario {
   readonly settings: Settings
   readonly preset: string
   readonly network: NetworkProfile
-  /** The range of fsync durations. */
   readonly syncUs: readonly [number, number]
-  /** Weights of the faults this seed has. */
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
   /** The fraction of the mode's situations that this seed targets with faults. Default: drawn from the seed. */
   readonly aimedShare?: number
@@ -67,21 +64,17 @@ export interface Scenario {
   /** Mean time between faults, and the maximum duration of one. */
   readonly faultEveryUs: number
   readonly faultHoldUs: number
-  /** Whether kills and pauses must leave a majority running. */
   readonly keepMajority: boolean
   /** The values that each live setting may take during the run. Null allows every live setting, with any value of its kind. */
   readonly liveSettingValues: Readonly<Record<string, readonly string[]>> | null
   readonly faultPhaseUs: number
   /** The fault phase is extended up to this time while too few operations have succeeded. */
   readonly maxFaultPhaseUs: number
-  /** Maximum lateness of a timer. */
   readonly timerLateUs: number
-  /** A client's mean think time between operations. */
   readonly thinkUs: number
   readonly timeoutUs: number
 }
 
-/** Overrides of the scenario that a seed draws. */
 export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
 
 export function defaultSettings(mode: Mode): Record<string, string> {
@@ -112,7 +105,6 @@ export function drawUnusualValue(spec: SettingSpec, random: Random): string {
   }
 }
 
-/** Draws the defaults or a preset, sometimes with a few unusual values. */
 export function drawSettings(mode: Mode, random: Random): { settings: Settings; preset: string } {
   const names = Object.keys(mode.presets)
   const preset = names.length > 0 && random.chance(0.6) ? random.pick(names) : 'default'
@@ -123,7 +115,6 @@ export function drawSettings(mode: Mode, random: Random): { settings: Settings; 
   return { settings, preset: unusual.length > 0 ? `${preset} with odd settings` : preset }
 }
 
-/** Upper bound on the extra delay of a late datagram. */
 export const MAX_DELAY_US = 2 * SECOND
 
 export function drawNetwork(random: Random): NetworkProfile {

@@ -15,7 +15,6 @@ export interface SeedRange {
   readonly jobs?: number
   /** Stop after this many invalid seeds; a known-bad variant needs only one. */
   readonly maxInvalid?: number
-  /** Overrides the bundled worker script. */
   readonly workerFile?: string
   /** `invalid` lists the seeds that have failed so far. */
   onProgress?(done: number, invalid: readonly number[]): void
@@ -50,7 +49,6 @@ export interface SeedRangeSummary {
   readonly totals: SimTotals
 }
 
-/** A batch of seeds for one worker. */
 export interface SeedJob {
   readonly mode: string
   readonly bug: string
@@ -86,7 +84,6 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   return summarize(results, (performance.now() - started) / 1000)
 }
 
-/** Starts a worker and feeds it jobs until none is left. */
 function runWorker(file: string, nextJob: () => SeedJob | null, onResults: (batch: readonly SimResult[]) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(file)

@@ -26,7 +26,6 @@ const FRESH_TIMEOUT_US = 10 * SECOND
 
 interface SimClientState {
   readonly id: EndpointId
-  /** The operation in flight. */
   pending: { readonly request: ClientRequest; readonly operation: Operation; readonly done?: (result: OperationResult) => void } | null
 }
 
@@ -42,7 +41,6 @@ export interface SimStats {
   readonly faults: number
   /** Mode-specific event counts, such as `elections`. */
   readonly marks: Readonly<Record<string, number>>
-  /** Names of the situations that occurred at least once. */
   readonly situations: readonly string[]
 }
 
@@ -66,7 +64,6 @@ export class SimRun implements RecoveryPhase {
   #replayer: Replayer | null = null
   readonly #requests: RecordedRequest[] = []
   readonly #random: Random
-  /** The random stream for administrative requests. */
   readonly #adminRandom: Random
   readonly #clients = new Map<EndpointId, SimClientState>()
   readonly #outcomes = { ok: 0, fail: 0, info: 0 }
@@ -75,7 +72,6 @@ export class SimRun implements RecoveryPhase {
   readonly #situations = new Set<string>()
   #operations = 0
   #lastResult: OperationResult | null = null
-  /** Number of operations that succeeded in the fault phase. */
   okUnderFaults = 0
 
   constructor({ mode, bug, test, trace, recorded }: SimRunOptions) {
@@ -109,7 +105,6 @@ export class SimRun implements RecoveryPhase {
     return this.#world.now()
   }
 
-  /** The fault actions and requests of this run, for replay. */
   get recording(): SimRecording {
     return { actions: this.#injector.actions, requests: this.#requests, recoveryAtUs: this.#recoveryAtUs }
   }
@@ -270,7 +265,6 @@ export class SimRun implements RecoveryPhase {
     })
   }
 
-  /** Returns false if the client is busy. */
   #tryReplayRequest({ client: id, request, timeoutUs }: RecordedRequest): boolean {
     const client = this.#clients.get(id) ?? this.#addClient(id)
     if (client.pending !== null) return false

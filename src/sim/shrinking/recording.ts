@@ -24,11 +24,9 @@ export interface RecordedRequest {
 export interface SimRecording {
   readonly actions: readonly RecordedAction[]
   readonly requests: readonly RecordedRequest[]
-  /** The time at which the fault phase ends. */
   readonly recoveryAtUs: number
 }
 
-/** A FaultInjector that records every action and forwards it to the world. */
 export class RecordingInjector implements FaultInjector {
   readonly actions: RecordedAction[] = []
   readonly network: LinkControl

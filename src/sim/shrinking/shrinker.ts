@@ -12,7 +12,6 @@ export interface ShrinkOptions {
   readonly mode: SimulatedMode
   readonly seed: number
   readonly bug?: string
-  /** Limit on the number of simulation runs. */
   readonly maxRuns?: number
 }
 
@@ -21,7 +20,6 @@ export interface RecordingSize {
   readonly asks: number
 }
 
-/** The shrunk run, ready to be replayed. */
 export interface ShrinkResult {
   readonly recorded: SimRecording
   readonly changes: ScenarioChanges

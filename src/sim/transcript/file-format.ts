@@ -12,7 +12,6 @@ export interface Stanza {
   /** The comments and blank lines before the first command, verbatim. */
   readonly before: readonly string[]
   readonly commands: readonly { readonly text: string; readonly line: number }[]
-  /** The expected output rows. */
   readonly expected: readonly string[]
 }
 

@@ -72,7 +72,6 @@ export class TranscriptInterpreter {
     this.#world.boot()
   }
 
-  /** Returns and clears the rows since the last call. */
   takeRows(): readonly string[] {
     const rows = this.#rows
     this.#rows = []
@@ -175,10 +174,7 @@ export class TranscriptInterpreter {
     if (!this.#world.runUntil(this.#world.now() + MAX_WAIT_US, holds)) this.#rows.push(`${node.id} does not come to "${words}"`)
   }
 
-  /**
-   * Makes this node's election timeout expire first. The others keep a low minimum timeout, since lease-refusal delays their votes by that
-   * minimum.
-   */
+  /** Makes this node time out first. The others keep a low minimum timeout, since lease-refusal delays their votes by that much. */
   #elect(node: SimEndpoint): void {
     const leads = (): boolean => this.#world.leader() === node
     const election = this.#settings.election ?? ''

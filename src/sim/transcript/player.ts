@@ -56,7 +56,6 @@ function areRowsEqual(expected: readonly string[], actual: readonly string[]): b
   return expected.length === actual.length && expected.every((row, at) => row === actual[at])
 }
 
-/** Parses a command such as `cluster mode=NAME nodes=3 …`, and loads its mode. */
 async function parseClusterCommand(line: string): Promise<{ mode: SimulatedMode; options: Readonly<Record<string, string>> }> {
   const [name, ...options] = line.split(/\s+/)
   if (name !== 'cluster') throw new TranscriptError(`a transcript begins with "cluster", not with "${name}"`)

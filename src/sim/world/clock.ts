@@ -15,7 +15,6 @@ export class SimClock {
     this.#rate = rate
   }
 
-  /** Integer microseconds on the node's clock. */
   localUs(trueUs: number): number {
     return Math.floor(this.#baseLocalUs + (trueUs - this.#baseTrueUs) * this.#rate)
   }

@@ -43,7 +43,6 @@ function writeBytes(file: FileState, write: DiskWrite, bytes: Uint8Array): void 
   if (!file.starts.includes(write.segment)) file.starts.push(write.segment)
 }
 
-/** Discards the data after this offset, and the segments that start there. */
 function truncate(file: FileState, length: number): void {
   file.length = length
   file.bytes.fill(0, length)
@@ -91,7 +90,6 @@ export class SimDisk {
     return write
   }
 
-  /** Marks segments for deletion by `dropStep`. */
   drop({ stream, before }: SegmentDrop): void {
     const file = this.#files[stream]
     assert(file.starts.includes(before) && before <= file.synced, 'what is kept begins a segment')
@@ -141,12 +139,10 @@ export class SimDisk {
     return lost
   }
 
-  /** Replaces the disk with an empty one. */
   wipe(): void {
     for (const stream of STREAMS) this.#files[stream] = emptyFile()
   }
 
-  /** Returns the streams as a starting node would read them. */
   read(): Record<Stream, StoredStream> {
     const view = (stream: Stream): StoredStream => {
       const { starts, bytes, length, mark } = this.#files[stream]

@@ -21,15 +21,12 @@ const SEGMENT_BYTES = [500, 4_000, 30_000] as const
 /** Maximum duration of one segment deletion or folder fsync. */
 const MAX_DROP_STEP_US = 20_000
 
-/** The services that the simulated world provides to an endpoint. */
 export interface SimEnvironment {
   now(): number
   at(atUs: number, run: () => void): void
   transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void
-  /** Returns the duration of an fsync of this many bytes on the endpoint's disk. */
   syncUs(id: EndpointId, bytes: number): number
   timerLateUs(): number
-  /** Called before and after each turn of the endpoint's machine. */
   beforeTurn?(endpoint: SimEndpoint): void
   afterTurn(endpoint: SimEndpoint): void
   onWrite(id: EndpointId, stream: Stream, bytes: Uint8Array): void
@@ -45,11 +42,9 @@ interface ReceivedDatagram {
 export interface SimEndpointOptions {
   readonly id: EndpointId
   readonly runId: number
-  /** Whether the endpoint has a disk. */
   readonly durable: boolean
   readonly clock: SimClock
   readonly random: Random
-  /** The random stream for segment sizes and segment deletion. */
   readonly fileRandom: Random
   readonly world: SimEnvironment
   /** A known-bad variant of the mode or of the logical clock. */

@@ -134,7 +134,6 @@ export class SimNetwork {
   }
 }
 
-/** Blocks or unblocks all links between the two groups, in both directions. */
 export function setLinks(
   { network }: { readonly network: Pick<SimNetwork, 'cut' | 'join'> },
   group: readonly EndpointId[],

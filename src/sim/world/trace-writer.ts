@@ -17,7 +17,6 @@ const MAX_VALUE_CHARS = 32
 export class TraceWriter {
   readonly #options: TraceWriterOptions
   readonly #numbers = new Map<EndpointId, number>()
-  /** The last row of each node. */
   readonly #lastRows = new Map<EndpointId, string>()
 
   constructor(options: TraceWriterOptions) {

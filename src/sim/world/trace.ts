@@ -25,7 +25,6 @@ export class SimTrace {
   #low = 0
   #high = 0x9e3779b9
 
-  /** `onRow` gets every row as it happens (the `--trace` of one seed). */
   constructor(onRow: ((row: string) => void) | null) {
     this.#onRow = onRow
   }

@@ -27,10 +27,7 @@ export interface WorldOptions {
   readonly checker: InvariantChecker
   readonly trace: SimTrace
   onResult(client: EndpointId, result: OperationResult): void
-  /**
-   * Callbacks that send an administrative request or a membership change through a client. They return null or false if none can be sent
-   * now.
-   */
+  /** Send an administrative request or a membership change through a client; null or false if none can be sent now. */
   onAdminRequest?(): string | null
   onMembershipChange?(what: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean
 }
@@ -53,7 +50,6 @@ export class World implements SimEnvironment, FaultInjector {
   readonly #rejoinedAsNew = new Set<EndpointId>()
   readonly network: SimNetwork
   readonly stats: WorldStats = { steps: 0, messages: 0, crashes: 0, powerCuts: 0 }
-  /** The endpoint whose machine is executing a step right now. */
   running: SimEndpoint | null = null
   readonly #options: WorldOptions
   readonly #traceWriter: TraceWriter
@@ -116,7 +112,6 @@ export class World implements SimEnvironment, FaultInjector {
 
   // Endpoint lifecycle and fault injection.
 
-  /** Starts the initial members and the helpers. */
   boot(): void {
     for (const node of this.nodes) if (this.#options.scenario.nodes.includes(node.id)) node.boot()
     for (const helper of this.#helpers) helper.boot()
@@ -207,7 +202,6 @@ export class World implements SimEnvironment, FaultInjector {
     this.#deliverHeld(this.network.release())
   }
 
-  /** Ends all network faults and delivers the held datagrams. */
   healNetwork(): void {
     this.#deliverHeld(this.network.heal())
   }

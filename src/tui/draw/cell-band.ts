@@ -5,7 +5,6 @@ import { joinCells, type ScreenCell } from './cells.ts'
 const MAX_ROWS = 4
 const MAX_CELLS = 4
 
-/** Wraps the band over at most MAX_ROWS rows. */
 export function bandRows(items: readonly ScreenCell[], columns: number, style: Style): readonly StyledRow[] {
   const cellsPerItem = Math.max(1, Math.min(MAX_CELLS, Math.floor(columns / items.length)))
   const perRow = Math.max(1, Math.floor(columns / cellsPerItem))

@@ -2,7 +2,6 @@
 import { ellipsize, textWidth, wrapWords } from '../../util/text-width.ts'
 import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
 
-/** One terminal cell: a single-width character and its tone. */
 export interface ScreenCell {
   readonly sign: string
   readonly tone: Tone
@@ -25,7 +24,6 @@ export function joinCells(cells: readonly ScreenCell[]): StyledRow {
   return row
 }
 
-/** Pads or truncates the text to exactly `cells` cells. */
 export function fitColumn(text: string, cells: number, align: 'left' | 'right' | 'centre' = 'left'): string {
   const cut = ellipsize(text, cells)
   const free = Math.max(0, cells - textWidth(cut))
@@ -33,7 +31,6 @@ export function fitColumn(text: string, cells: number, align: 'left' | 'right' |
   return ' '.repeat(before) + cut + ' '.repeat(free - before)
 }
 
-/** Renders a term with its definition beside it, wrapped with a hanging indent. */
 export function definitionRows(term: string, definition: string, termCells: number, cells: number): readonly StyledRow[] {
   const lines = wrapWords(definition, Math.max(8, cells - termCells))
   return lines.map((text, at) => [span(fitColumn(at === 0 ? term : '', termCells), 'bold'), span(text)])

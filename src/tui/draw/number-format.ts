@@ -12,7 +12,6 @@ function roundToTwoDigits(value: number): number {
   return Math.round(value / scale) * scale
 }
 
-/** Formats milliseconds, with one decimal below 10. */
 export function formatLatencyMs(ms: number): string {
   return ms < 9.95 ? ms.toFixed(1) : String(Math.round(ms))
 }

@@ -37,7 +37,6 @@ export function sparkline(readings: readonly SparkValue[], cells: number, style:
   return sparkRows(readings, cells, 1, style, top)[0] ?? ''
 }
 
-/** Returns the largest reading, or 0 if there is none. */
 export function peakValue(readings: readonly SparkValue[]): number {
   return readings.reduce<number>((max, value) => (value !== null && value > max ? value : max), 0)
 }

@@ -23,14 +23,12 @@ export interface BlockRows {
 export interface BlockRowOptions {
   readonly columns: number
   readonly style: Style
-  /** Whether checks are expanded to one row each. */
   readonly open: boolean
   /** Source line of the student task whose command has been revealed, or null. */
   readonly shown: number | null
 }
 
 const MARGIN = '  '
-/** Maximum number of result rows below a command. */
 const MAX_ANSWER_ROWS = 6
 
 export function blockRows(block: LabBlock, progress: BlockProgress | undefined, options: BlockRowOptions): BlockRows {
@@ -99,7 +97,6 @@ function studentTaskRows({ says = '', command, line }: StepProgress, { columns, 
   return [...hangingIndent(`${MARGIN}${lessonGlyph('here', style)} `, task, 'accent'), ...revealed]
 }
 
-/** Renders a group of checks as one row, followed by the failed check, if any. */
 function checkRows(group: readonly StepProgress[], options: BlockRowOptions, isUpcoming: boolean): readonly StyledRow[] {
   const { columns, style } = options
   const failedStep = group.find(({ status }) => status === 'failed')

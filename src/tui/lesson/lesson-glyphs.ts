@@ -35,7 +35,6 @@ export const STEP_MARKS: Readonly<
   failed: { sign: 'failed', tone: 'bad', words: 'bad' },
 }
 
-/** Returns null for a block that has not run. */
 export function blockMark(status: BlockProgress['status'] | undefined): { readonly sign: LessonGlyph; readonly tone: Tone } | null {
   switch (status) {
     case 'passed':

@@ -18,7 +18,6 @@ import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines }
 /** The part of `Player` that the guide uses. Tests supply a fake. */
 export type PlayerPort = Pick<LessonPlayer, 'state' | 'subscribe' | 'advance' | 'handleInput' | 'interceptLine'>
 
-/** Rows of the previous page that stay visible after paging down. */
 const PAGE_OVERLAP_ROWS = 1
 /** Fraction of the viewport that keeps showing the result of the previous block when the next part appears. */
 const PREVIOUS_BLOCK_FRACTION = 1 / 3
@@ -43,10 +42,8 @@ export class LessonGuide implements Guide {
   #rendered: RenderedLesson | null = null
   #checksExpanded = false
   #lastViewport: { readonly area: Area; readonly style: Style } | null = null
-  /** Index of the first visible row. */
   #top = 0
   #height = 1
-  /** Size of the content at the last render. */
   #rowCount = 0
   #columns = 0
   /** Identifies the lesson state for which the viewport was last positioned. */

@@ -16,7 +16,6 @@ export class LessonLab implements LabPort {
   readonly #isQuiet: () => boolean
   readonly #lesson: PlayedLesson
 
-  /** `isQuiet` is evaluated for each event. */
   constructor(lab: LabPort, isQuiet: () => boolean, lesson: PlayedLesson) {
     this.#lab = lab
     this.#isQuiet = isQuiet

@@ -19,10 +19,8 @@ export interface LessonRows {
   readonly focus: number | null
 }
 
-/** Indent of everything except headings. */
 const MARGIN = '  '
 
-/** Returns the index of the lesson's next block or prediction. */
 export function currentPartIndex({ phase, lesson, until }: PlayState): number {
   switch (phase.kind) {
     case 'opening':
@@ -106,9 +104,7 @@ function ruleBelow(rows: readonly StyledRow[], columns: number, style: Style): S
   return [span((style.ascii ? '=' : '━').repeat(Math.min(columns, Math.max(0, ...rows.map(rowWidth)))), 'dim')]
 }
 
-/**
- * The mark before a heading: failed if any of its blocks failed, an arrow in the current section, a tick once all its blocks have passed.
- */
+/** A heading's mark: failed if any of its blocks failed, an arrow in the current section, a tick once all its blocks passed. */
 function sectionMark(state: PlayState, at: number): ReturnType<typeof blockMark> {
   const { parts } = state.lesson
   const next = parts.findIndex((part, i) => i > at && part.kind === 'heading')
@@ -121,7 +117,6 @@ function sectionMark(state: PlayState, at: number): ReturnType<typeof blockMark>
   return blocks.length > 0 && statuses.every((status) => status === 'passed') ? blockMark('passed') : null
 }
 
-/** Renders the answers to the predictions that the block at index `at` has revealed. */
 function revealedAnswerRows(state: PlayState, at: number, columns: number, style: Style): readonly StyledRow[] {
   const { parts } = state.lesson
   const before = parts.findLastIndex((part, i) => i < at && part.kind === 'lab')

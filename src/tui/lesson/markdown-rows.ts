@@ -5,7 +5,6 @@ import { splitLines } from '../../util/markdown/front-matter.ts'
 import { cutToWidth, printable, textWidth } from '../../util/text-width.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 
-/** A Markdown block with all nesting flattened. */
 type FlatBlock =
   | { readonly kind: 'paragraph'; readonly text: string }
   | { readonly kind: 'item'; readonly indent: number; readonly sign: string; readonly text: string }
@@ -24,7 +23,6 @@ export function markdownRows(text: string, columns: number, style: Style): reado
   })
 }
 
-/** Renders one paragraph with inline markup. `tone` applies to unmarked text. */
 export function inlineRows(text: string, columns: number, style: Style, tone: Tone = 'plain'): readonly StyledRow[] {
   return wrapSpans(inlineSpans(printable(text), style, tone), columns)
 }
@@ -33,7 +31,6 @@ function parseFlatBlocks(text: string): readonly FlatBlock[] {
   return readBlocks(splitLines(text)).flatMap((block) => flattenBlock(block, 0))
 }
 
-/** `indent` is the indentation of nested list markers. */
 function flattenBlock(block: MarkdownBlock, indent: number): readonly FlatBlock[] {
   switch (block.kind) {
     case 'heading':
@@ -90,7 +87,6 @@ function flatBlockRows(piece: FlatBlock, columns: number, style: Style): readonl
   }
 }
 
-/** Prefixes the first row with `head`, and indents the other rows by its width. */
 export function hangingIndent(head: string, rows: readonly StyledRow[], tone: Tone = 'plain'): readonly StyledRow[] {
   return rows.map((row, at) => [at === 0 ? span(head, tone) : span(' '.repeat(textWidth(head))), ...row])
 }
@@ -143,7 +139,6 @@ function inlineSpans(text: string, style: Style, tone: Tone): readonly Span[] {
   return rest === '' ? spans : [...spans, span(rest, tone)]
 }
 
-/** Word-wraps styled spans. A word longer than a row is split. */
 export function wrapSpans(spans: readonly Span[], columns: number): readonly StyledRow[] {
   const width = Math.max(1, columns)
   const rows: Span[][] = [[]]
@@ -190,7 +185,6 @@ function appendSplitting(rows: Span[][], { text, tone }: Span, from: number, wid
   return used
 }
 
-/** Appends a span to the last row, merging it with the previous span if the tone is the same. */
 function appendSpan(rows: Span[][], fragment: Span): void {
   const row = rows.at(-1)
   const last = row?.at(-1)

@@ -7,7 +7,6 @@ import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { blockMark, lessonGlyph } from './lesson-glyphs.ts'
 import { hangingIndent, inlineRows } from './markdown-rows.ts'
 
-/** Indent of everything except headings. */
 const MARGIN = '  '
 
 export function predictionRows(state: PlayState, at: number, isCurrent: boolean, columns: number, style: Style): readonly StyledRow[] {

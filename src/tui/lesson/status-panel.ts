@@ -99,7 +99,6 @@ function readyText({ lesson }: PlayState, at: number): string {
   return ms < LONG_STEP_MS ? 'Enter runs this step.' : `Enter runs this step, about ${formatSeconds(ms)}.`
 }
 
-/** Whether the block's first command is one that the student must type. */
 export function beginsWithTask({ lesson }: Pick<PlayState, 'lesson'>, at: number): boolean {
   const part = lesson.parts[at]
   return part?.kind === 'lab' && part.steps[0]?.yours === true
@@ -158,7 +157,6 @@ function indentedRows(lines: readonly string[], columns: number): readonly Style
   return lines.map((line) => fitRow([span('  '), span(printable(line))], columns))
 }
 
-/** Formats the witness of the most recent check as a table. */
 function witnessLines({ events }: CaseResult): readonly string[] {
   const verdict = events.findLast(({ type }) => type === 'check')?.verdict
   if (typeof verdict !== 'object' || verdict === null || !('witness' in verdict) || !Array.isArray(verdict.witness)) return []
@@ -206,7 +204,6 @@ export function lessonSummaryLines(state: PlayState, next: LessonOutcome['next']
   ]
 }
 
-/** Joins items as in `killed n3, cut n1 | n2 and set n=2`. */
 function joinWithAnd(items: readonly string[]): string {
   return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`
 }

@@ -85,7 +85,6 @@ function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): S
   ]
 }
 
-/** The part of the cluster label that is always shown: the mode and any known-bad variant. */
 function modeLabel({ mode, bug }: Scene, style: Style): StyledRow {
   return [...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]), span(mode, 'bold')]
 }
@@ -108,7 +107,6 @@ function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
   return fitting?.row ?? fitRow(joinParts([shortestFaults, leaderPart]), columns)
 }
 
-/** Returns the active faults in full and as a count. */
 function faultParts({ faults }: Scene, style: Style): readonly StyledRow[] {
   if (faults.length === 0) return [[]]
   const labels = [faults.map(printable).join(` ${glyphFor('dot', style)} `), plural(faults.length, 'fault')]
@@ -153,7 +151,6 @@ function throughputVariants({ tempo }: Scene, style: Style): readonly Throughput
   return [...whole, { parts: [rate], spare: 0 }]
 }
 
-/** Returns an empty row if the sample has no latencies. */
 function latencySpans({ p50Ms, p99Ms }: ThroughputPoint): StyledRow {
   if (p50Ms === null || p99Ms === null) return []
   return [span('p50 ', 'dim'), span(formatLatencyMs(p50Ms)), span('  p99 ', 'dim'), span(formatLatencyMs(p99Ms)), span(' ms', 'dim')]

@@ -16,7 +16,6 @@ export interface HealthBadgeInput {
   readonly sinceChangeNs: number
 }
 
-/** Returns the badge as `row`, and the reason to print after it as `why`. */
 export function healthBadge(
   { observed, predicted, sinceChangeNs }: HealthBadgeInput,
   style: Style,

@@ -22,7 +22,6 @@ const HEALTH_BLOCKS: Readonly<Record<HealthState, readonly [string, string]>> = 
   unhealthy: ['█', '#'],
 }
 
-/** Returns the time covered by one cell. */
 function stepNs(cells: number, nowNs: number): number {
   const span = SPANS_NS.find((candidate) => nowNs <= candidate) ?? SPANS_NS[2]
   return span / Math.max(1, cells)
@@ -77,7 +76,6 @@ function worstStateIn(ribbon: readonly OpenHealthInterval[], fromNs: number, toN
   )
 }
 
-/** Places a glyph at the time of each mark, labelled with its command if there is room. */
 function markSpans(marks: readonly SceneFaultMark[], first: number, cells: number, step: number, style: Style): readonly Span[] {
   const placed = marks.map((mark) => ({ mark, cell: Math.floor(mark.atNs / step) - first })).filter(({ cell }) => cell >= 0 && cell < cells)
   const spans: Span[] = []

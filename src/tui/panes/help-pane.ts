@@ -26,7 +26,6 @@ export interface HelpInput {
   readonly dashboard: string | null
 }
 
-/** Descriptions of the banner's three example commands. */
 const EXAMPLE_DESCRIPTIONS = [
   'writes a key',
   'a fault: it names nodes, n3, or what they are; help sets has the words',
@@ -78,7 +77,6 @@ const STATIC_TOPICS: readonly HelpTopic[] = [
   },
 ]
 
-/** Explains the screen's glyphs, using the current character set. */
 function glyphsTopic(led: DisplayLabels | null, style: Style): HelpTopic {
   const glyphs = (...names: readonly Parameters<typeof glyphFor>[0][]): string => names.map((name) => glyphFor(name, style)).join(' ')
   const roles = [glyphs('lead', 'seek', 'plain'), 'a node that leads, that wants to, that follows'] as const

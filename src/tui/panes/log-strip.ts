@@ -67,7 +67,6 @@ function wasJustOverwritten({ overwritten }: NodeScene, index: number, nowNs: nu
 
 interface StripEntry {
   readonly term: number
-  /** The digit of the term number to show in this cell, if any. */
   readonly digit: string | undefined
 }
 

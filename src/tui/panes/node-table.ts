@@ -12,7 +12,6 @@ export interface NodeTableInput {
   readonly scene: Pick<Scene, 'nodes' | 'ring' | 'nowNs'>
   /** The selected node; null while the prompt has the focus. */
   readonly chosen: string | null
-  /** The key hint for reaching nodes that do not fit. */
   readonly moreBy: string
 }
 
@@ -20,7 +19,6 @@ export interface NodeTableInput {
 const MIN_STRIP_CELLS = 12
 /** Number of fact columns to keep, if possible, when making room for the log strip. */
 const MIN_FACT_COLUMNS = 2
-/** Maximum width of the column for disk faults and clock skew. */
 const MAX_LOCAL_FAULT_CELLS = 26
 const LOCAL_FAULT_HEADING = 'disk, clock'
 
@@ -73,7 +71,6 @@ function commonFirstIndex(windows: ReadonlyMap<string, StripWindow>): number {
   return firsts.size === 1 ? first : 1
 }
 
-/** Returns the longest heading for the strip column that fits. */
 function stripTitle({ nodes, ring }: NodeTableInput['scene'], first: number, cells: number): string {
   const logs = nodes.some(({ strip }) => strip !== null)
   const titles = logs ? [...(first > 1 ? [`log from ${first}`] : []), 'log'] : ring === null ? [] : ['share of the ring', 'share']

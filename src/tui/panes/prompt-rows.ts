@@ -15,7 +15,6 @@ export interface PromptRow {
   readonly column: number | null
 }
 
-/** Renders the input line, and computes the cursor column from the editor's state. */
 export function promptRow(state: ScreenState, ghost: string | null, columns: number, style: Style): PromptRow {
   const { editor, focus } = state
   if (focus === 'filter') {
@@ -84,7 +83,6 @@ function completionSpans(candidates: readonly string[], chosen: number, cells: n
 export interface KeyHintsInput {
   readonly state: ScreenState
   readonly views: readonly BodyView[]
-  /** The current mode's banner. */
   readonly banner: ModeBanner | null
   /** The lesson's key hints; null outside a lesson. */
   readonly guide: string | null
@@ -109,7 +107,6 @@ function viewHints(views: readonly BodyView[], banner: ModeBanner | null, column
   return width + OTHER_HINTS_CELLS <= columns ? named : [[`1-${views.at(-1)?.digit ?? ''}`, 'views']]
 }
 
-/** Renders the key hints for the current focus. */
 export function keysRow({ state, views, banner, guide }: KeyHintsInput, columns: number, style: Style): StyledRow {
   return hintsRow(hintsOf(state, viewHints(views, banner, columns), guide, style), state.view, columns)
 }

@@ -2,7 +2,6 @@
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import { printable } from '../../util/text-width.ts'
 
-/** The node's disk fault and clock skew; empty if it has neither. */
 export function localFaultText({ disk, clock }: Pick<NodeScene, 'disk' | 'clock'>): string {
   return [...(disk === null ? [] : [`disk ${disk}`]), ...(clock === null ? [] : [`clock ${clock}`])].map(printable).join(', ')
 }

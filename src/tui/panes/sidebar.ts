@@ -37,7 +37,6 @@ export function sidebarRows(scene: SidebarScene & TopologyScene, area: Area, sty
   return rows
 }
 
-/** Whether enough samples in the charts' time span have completed operations. */
 function isBusy({ tempo }: SidebarScene, columns: number): boolean {
   return tempo.slice(-columns * 2).filter((point) => opsPerSecond(point) > 0).length >= MIN_CHART_SAMPLES
 }

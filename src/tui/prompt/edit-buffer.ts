@@ -48,7 +48,6 @@ export function nextWordEnd(line: string, cursor: number): number {
   return cursor + (tail?.[0].length ?? 0)
 }
 
-/** Inserts text at the cursor. Tabs become spaces, and other control characters are dropped. */
 export function insertText({ line, cursor }: EditBuffer, text: string): EditBuffer {
   const clean = text.replace(/\t/g, ' ').replace(/[\x00-\x1f\x7f-\x9f]/g, '')
   let accepted = clean.slice(0, Math.max(0, MAX_LINE - line.length))

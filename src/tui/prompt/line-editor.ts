@@ -156,7 +156,6 @@ const backspace = (state: EditorState): EditorState => erase(state, previousGrap
 const deleteForward = (state: EditorState): EditorState => erase(state, state.cursor, nextGrapheme(state.line, state.cursor))
 const killWord = (state: EditorState): EditorState => kill(state, previousWordStart(state.line, state.cursor), state.cursor)
 
-/** Readline's Emacs-mode key bindings. */
 const bindings: Readonly<Record<string, (state: EditorState) => EditorState>> = {
   enter: submit,
   backspace,

@@ -131,7 +131,6 @@ export class PendingCommands {
     }
   }
 
-  /** Returns false if the command had already finished. */
   #finish(command: PendingCommand, outcome: CommandOutcome): boolean {
     if (!this.#list.includes(command)) return false
     this.#list = this.#list.filter((other) => other !== command)

@@ -10,7 +10,6 @@ import type { TourProgress, TourStep } from './tour-tracker.ts'
 
 const NUMBER_NAMES = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine']
 
-/** The welcome banner, shown until the first fault. */
 export function bannerLines({ banner, nodes, faultCount }: Scene, columns: number): readonly string[] {
   if (banner === null || faultCount > 0) return []
   const count = nodes.filter(({ id }) => isNode(id)).length
@@ -23,7 +22,6 @@ const CONFLICTING_WRITES = ['write-first-side', 'write-second-side'] as const
 /** Reads the key that both sides of the partition wrote. */
 const READ_AFTER_HEAL = 'get trip'
 
-/** The tour's steps after those of the banner: partition the network, then heal it. */
 const PARTITION = 'partition halves'
 const HEAL = 'heal'
 const MIN_NODES_TO_PARTITION = 3
@@ -91,9 +89,7 @@ function isPartitioned({ nodes, bent }: Scene): boolean {
   )
 }
 
-/**
- * Returns the full line to show as dim ghost text: the suggestion on an empty line, or else the newest history entry with the typed prefix.
- */
+/** The full line to show as ghost text: the suggestion on an empty line, or else the newest history entry with the typed prefix. */
 export function ghostText({ line, cursor, history, at, search, choice }: EditorState, suggestion: string | null): string | null {
   if (search !== null || choice !== null) return null
   if (line === '') return at === history.length ? suggestion : null
@@ -101,7 +97,6 @@ export function ghostText({ line, cursor, history, at, search, choice }: EditorS
   return history.findLast((entry) => entry.length > line.length && entry.startsWith(line)) ?? null
 }
 
-/** Plain-language versions of the verdicts. */
 const VERDICT_TIPS = {
   valid: 'the store kept its promises',
   invalid: 'the store broke a promise: check says which',

@@ -11,9 +11,7 @@ export interface TourStep {
   readonly line: string
 }
 
-/** The state that determines the next suggestion. */
 export interface TourProgress {
-  /** The ids of the steps that the user has submitted. */
   readonly tried: ReadonlySet<string>
   /** Whether any check has run since the last fault. */
   readonly checked: boolean

@@ -8,7 +8,6 @@ const SGR_SEQUENCES = /\x1b\[[0-9;]*m/g
 let young = new Map<string, number>()
 let old = new Map<string, number>()
 
-/** Returns the width in cells of the text's widest line, ignoring escape sequences. */
 export default function widestRow(text: string): number {
   const cached = young.get(text)
   if (cached !== undefined) return cached

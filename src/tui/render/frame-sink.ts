@@ -63,7 +63,6 @@ export class FrameSink extends EventEmitter {
     return true
   }
 
-  /** Null hides the cursor. */
   setCursor(cursor: CursorPosition | null): void {
     this.#cursor = cursor
     this.#schedule()
@@ -76,7 +75,6 @@ export class FrameSink extends EventEmitter {
     this.#schedule()
   }
 
-  /** Paints the pending frame immediately, if there is one. */
   flush(): void {
     if (this.#timer === null) return
     clearTimeout(this.#timer)

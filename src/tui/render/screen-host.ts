@@ -17,7 +17,6 @@ export interface ScreenDelegate {
   keys(keys: readonly Key[]): void
   /** Returns the current frame; called on every draw. */
   frame(size: Area): ScreenFrame
-  /** Called when the terminal has disconnected. */
   hungUp(): void
   /** Called if a frame cannot be drawn. The delegate should exit, because nothing more will be shown. */
   failed(error: unknown): void
@@ -53,7 +52,6 @@ export class ScreenHost {
     })
   }
 
-  /** The most recently drawn frame. */
   get frame(): ScreenFrame | null {
     return this.#frame
   }

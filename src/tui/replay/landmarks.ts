@@ -63,7 +63,6 @@ function timeOf(line: unknown): number | null {
   return typeof line === 'object' && line !== null && 'time' in line && typeof line.time === 'number' ? line.time : null
 }
 
-/** Returns null if the event is not a failure. */
 function describeFailure(before: Scene, after: Scene, event: LabEvent): string | null {
   if (event.failed === true || event.type === 'finding' || event.type === 'exit') return event.text ?? event.type
   if (event.type === 'answer') return failedExpectation(event)
@@ -79,7 +78,6 @@ function failedExpectation({ command, answer }: LabEvent): string | null {
   return `${command}${'text' in answer ? `: ${answer.text}` : ''}`
 }
 
-/** Returns null if nothing failed. */
 export function timeBeforeFirstFailure(landmarks: readonly Landmark[]): number | null {
   const first = landmarks.find(({ kind }) => kind === 'failure')
   return first === undefined ? null : Math.max(0, first.atNs - FAILURE_LEAD_NS)

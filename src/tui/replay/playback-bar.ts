@@ -14,14 +14,12 @@ import { HELP_VIEW, type PlaybackState, speedOf } from './playback-state.ts'
 
 export interface RunOverview {
   readonly endNs: number
-  /** The health timeline, excluding startup. */
   readonly ribbon: readonly OpenHealthInterval[]
   readonly landmarks: readonly Landmark[]
 }
 
 const MARGIN = 1
 
-/** Returns the index of the timeline cell that contains `ns`. */
 export function cellAt(ns: number, endNs: number, cells: number): number {
   return Math.max(0, Math.min(cells - 1, Math.floor((ns / Math.max(1, endNs)) * cells)))
 }
@@ -116,10 +114,8 @@ function nextLandmarkSpans({ atNs, text }: Landmark, { cursorNs, playing }: Play
   return [span(`${head}${ellipsize(printable(text).replaceAll('\n', ' '), Math.max(4, cells - head.length))} `, 'dim')]
 }
 
-/** Minimum width at which the key hints name each view. */
 const NAMED_FROM_COLUMNS = 130
 
-/** A view's digit and its name in the recorded mode. */
 export type NamedView = Pick<BodyView, 'digit' | 'name'>
 
 function viewHints(views: readonly NamedView[], columns: number): readonly KeyHint[] {

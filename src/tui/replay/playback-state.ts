@@ -19,7 +19,6 @@ export interface PlaybackState {
   readonly playing: boolean
   /** Index into `SPEEDS`. */
   readonly speed: number
-  /** The side effect that the caller must perform. */
   readonly wish: 'none' | 'leave' | 'interrupt' | 'suspend' | 'redraw'
 }
 
@@ -40,7 +39,6 @@ export function speedOf({ speed }: Pick<PlaybackState, 'speed'>): number {
   return SPEEDS[speed] ?? 1
 }
 
-/** Advances the cursor during playback, and pauses at the end of the run. */
 export function advancePlayback(state: PlaybackState, elapsedMs: number, endNs: number): PlaybackState {
   if (!state.playing) return state
   const cursorNs = Math.min(endNs, state.cursorNs + elapsedMs * 1e6 * speedOf(state))
@@ -125,7 +123,6 @@ function handleCharacter(state: PlaybackState, char: string, context: PlaybackCo
   }
 }
 
-/** Moves the cursor and pauses playback. */
 function seekTo(state: PlaybackState, ns: number, { endNs }: RunBounds): PlaybackState {
   return { ...state, cursorNs: Math.max(0, Math.min(endNs, ns)), playing: false }
 }

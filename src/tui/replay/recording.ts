@@ -71,12 +71,10 @@ export class Recording implements SceneSource {
     this.#scene = { ...EMPTY, ...this.#opening }
   }
 
-  /** The scene at the cursor. */
   get scene(): Scene {
     return this.#scene
   }
 
-  /** The final scene of the run. */
   get end(): Scene {
     return this.#index.end
   }

@@ -15,7 +15,6 @@ import { playbackStatusRow, type RunOverview, replayKeysRow, runTimelineRows } f
 import type { PlaybackState } from './playback-state.ts'
 
 export interface ReplayModel {
-  /** The scene at the cursor. */
   readonly scene: Scene
   readonly items: readonly TranscriptItem[]
   readonly state: PlaybackState
@@ -23,7 +22,6 @@ export interface ReplayModel {
   readonly views: readonly BodyView[]
 }
 
-/** Minimum screen height for the row of marks below the timeline. */
 const MARKS_FROM_ROWS = 16
 /** A run longer than this shows the timeline of recent health as well as the timeline of the whole run. */
 const BOTH_TIMELINES_NS = 180_000_000_000

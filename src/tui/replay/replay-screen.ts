@@ -24,7 +24,6 @@ export interface ReplayScreenOptions {
   readonly atNs: number
   readonly style: Style
   readonly views: readonly BodyView[]
-  /** A message shown until the first key press, or null. */
   readonly notice: string | null
   /** Called with any read or render error. Nothing is drawn afterwards. */
   failed(error: unknown): void
@@ -158,7 +157,6 @@ export class ReplayScreen {
     this.#timer = null
   }
 
-  /** Schedules the next playback tick, unless playback is paused. */
   #scheduleTick(): void {
     if (!this.#state.playing || this.#timer !== null || this.#leaving) return
     this.#tickedMs = this.#options.now()

@@ -17,7 +17,6 @@ export interface ReplaySessionOptions {
   readonly notice: string | null
 }
 
-/** Runs until the user quits, and returns the exit code and the final cursor position. Rethrows read errors. */
 export async function runReplay(options: ReplaySessionOptions): Promise<{ readonly code: number; readonly cursorNs: number }> {
   const { look } = options
   const terminal = new TtyTerminal(options.input, options.output, look)

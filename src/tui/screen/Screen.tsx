@@ -26,14 +26,12 @@ export interface ScreenProps {
   readonly views: readonly BodyView[]
   readonly heldSeconds: number | null
   readonly dashboard: string | null
-  /** The key hint for reaching nodes that do not fit in the table. */
   readonly moreNodesBy: string
   readonly banner: readonly string[]
   readonly transcript: readonly StyledRow[]
   /** The newest transcript rows, shown below a view. */
   readonly tail: readonly StyledRow[]
   readonly guide: readonly StyledRow[]
-  /** Width of the whole screen. */
   readonly columns: number
   /** The rows below the body; exactly as many as `layout.bottom` has. */
   readonly bottom: readonly StyledRow[]

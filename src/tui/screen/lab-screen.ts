@@ -58,7 +58,6 @@ export class LabScreen {
   #frozenScene: Scene | null = null
   /** Run time of the last drawn scene. */
   #drawnNs = 0
-  /** The view that the guide last requested. */
   #guideView: string | null = null
   #drawnItems: readonly TranscriptItem[] = []
   #quitArmedUntilMs = 0
@@ -113,7 +112,6 @@ export class LabScreen {
     return this.#ended
   }
 
-  /** Notes in the transcript, once at startup, how to open the dashboard. */
   #showDashboardCommand(): void {
     const command = this.#lab.dashboard?.command
     if (command === undefined || command === null) return
@@ -121,7 +119,6 @@ export class LabScreen {
     this.#host.scheduleDraw()
   }
 
-  /** Handles ctrl-c or an external SIGINT. */
   interrupt(cleared = false): void {
     const now = this.#options.now()
     if (now < this.#quitArmedUntilMs) {
@@ -195,7 +192,6 @@ export class LabScreen {
     }, HOTKEY_DELAY_MS)
   }
 
-  /** Performs the effects that the keys have queued in the editor. */
   #applyEffects(): void {
     const [editor, effects] = takeEffects(this.#state.editor)
     this.#state = { ...this.#state, editor }
@@ -249,7 +245,6 @@ export class LabScreen {
     return { done: this.#tour.progress, guide: this.#options.guide }
   }
 
-  /** Captures the scene when the user freezes the screen, and releases it on unfreeze. */
   #syncFrozenScene(): void {
     if (!this.#state.frozen) this.#frozenScene = null
     else this.#frozenScene ??= this.#options.source.scene

@@ -3,14 +3,11 @@
  */
 import type { Area } from './types.ts'
 
-/** Minimum width for placing panes side by side. */
 export const WIDE_SCREEN_COLUMNS = 110
 
 export interface ScreenLayoutInput extends Area {
   readonly nodes: number
-  /** Height of the banner; 0 if there is none. */
   readonly banner: number
-  /** Whether a lesson pane is shown. */
   readonly guided: boolean
   /** Whether the network is partitioned. */
   readonly apart?: boolean
@@ -20,7 +17,6 @@ export interface ScreenLayout {
   /** The lesson pane: left of the lab on a wide screen, above it on a narrow one. Null if there is none. */
   readonly guide: Area | null
   readonly beside: boolean
-  /** Width available to the lab's panes. */
   readonly columns: number
   readonly header: number
   /** Height of the topology diagram; 0 if it is in the sidebar or does not fit. */
@@ -29,7 +25,6 @@ export interface ScreenLayout {
   readonly ribbon: number
   readonly banner: number
   readonly transcript: Area
-  /** The sidebar to the right of the transcript. */
   readonly side: Area | null
   /** The area between header and prompt, which help fills. */
   readonly body: Area

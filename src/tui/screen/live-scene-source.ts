@@ -3,10 +3,8 @@ import type { Scene } from '../../events/scene/scene.ts'
 import type { LabPort } from '../session/lab-port.ts'
 import type { SceneSource } from './types.ts'
 
-/** Minimum interval between notifications, for an idle and for a busy cluster. */
 const IDLE_INTERVAL_MS = 200
 const BUSY_INTERVAL_MS = 100
-/** Operations per second at which the cluster counts as busy. */
 const BUSY_RATE = 20
 
 export class LiveSceneSource implements SceneSource {

@@ -63,9 +63,7 @@ export function hotkeyCommand(node: string | null, char: string, { nodes, bent }
   }
 }
 
-/**
- * Whether the node is cut off from all others in both directions. One blocked link is not enough: every peer of an isolated node has one.
- */
+/** Whether all links of the node are cut both ways. One blocked link is not enough: every peer of an isolated node has one. */
 function isIsolated(node: string, nodes: HotkeyContext['nodes'], bent: HotkeyContext['bent']): boolean {
   const cut = new Set(bent.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))
   const others = nodes.filter(({ id }) => id !== node)

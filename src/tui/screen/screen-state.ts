@@ -10,7 +10,6 @@ import type { Key } from '../terminal/key-parser.ts'
 import { continuesAsCommand, type HotkeyContext, hotkeyCommand, isCommandPrefix, type PendingHotkey } from './node-hotkeys.ts'
 import type { ViewState } from './types.ts'
 
-/** The part of the screen that receives keys. */
 export type ScreenFocus = 'prompt' | 'nodes' | 'filter'
 
 export interface PromptHint {
@@ -34,15 +33,12 @@ export interface ScreenState {
   readonly letter: PendingHotkey | null
 }
 
-/** The read-only context that key handling needs. */
 export interface KeyContext extends HotkeyContext {
   /** Returns the syntax error in the line's completed words, or null. Absent in a replay. */
   wrongSoFar?(line: string, cursor: number): string | null
   /** Digits of all views, including the lab view. */
   readonly digits: readonly string[]
-  /** The suggestion shown as dim text after the input. */
   readonly ghost: string | null
-  /** Number of rows that PgUp and PgDn scroll. */
   readonly page: number
   /** Returns the end at which the current view is anchored, and how far it can scroll from there. */
   scrollRange(state: ScreenState): { readonly begins: 'top' | 'bottom'; readonly extent: number }
@@ -156,7 +152,6 @@ function hasPromptFocus({ focus, help }: ScreenState): boolean {
   return focus === 'prompt' && help === null
 }
 
-/** Returns null if the character is not a shortcut. */
 function globalHotkey(state: ScreenState, char: string, { digits }: KeyContext): ScreenState | null {
   if (digits.includes(char)) return { ...state, view: char }
   switch (char) {
@@ -233,7 +228,6 @@ function resolvePromptHotkey(state: ScreenState, pending: PendingHotkey, key: Ke
   return { ...after, editor: { ...after.editor, line: whole, cursor: cursor + 1 } }
 }
 
-/** Treats the pending letter as a hotkey and submits its command. */
 export function commitHotkey(state: ScreenState): ScreenState {
   const command = state.letter?.command ?? null
   const current = { ...state, letter: null }
@@ -284,7 +278,6 @@ function filterKey(state: ScreenState, key: Key): ScreenState {
   }
 }
 
-/** Scrolls the current view, clamped to its scroll range. */
 function scrollView(state: ScreenState, towards: 'up' | 'down', rows: number, context: KeyContext): ScreenState {
   const { begins, extent } = context.scrollRange(state)
   const away = (begins === 'bottom') === (towards === 'up') ? rows : -rows

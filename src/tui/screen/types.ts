@@ -3,7 +3,6 @@ import type { Scene } from '../../events/scene/scene.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
 
-/** Supplies the scene, from a running lab or from a recording. */
 export interface SceneSource {
   readonly scene: Scene
   /** Returns a function that unsubscribes. */
@@ -15,22 +14,18 @@ export interface Area {
   readonly rows: number
 }
 
-/** The scroll position, filter and selection of one view. */
 export interface ViewState {
   /** Rows scrolled from the view's anchor (`BodyView.begins`). Values above `extent` are clamped. */
   readonly scroll: number
   /** The text typed after `/`: words that must all occur, while `!word` must not. Empty matches everything. */
   readonly filter: string
-  /** The selected node. */
   readonly node: string | null
 }
 
 /** A stateless view, selected by its digit, that replaces the body of the screen. */
 export interface BodyView {
   readonly digit: string
-  /** A short name, such as `messages`. */
   readonly name: string
-  /** The description shown in help. */
   readonly help: string
   /** Set if the mode supplies the view's name and help text. `name` and `help` are then fallbacks. */
   readonly ofMode?: true
@@ -45,7 +40,6 @@ export interface BodyView {
 /** A pane that guides the user through a lesson beside the live cluster. It gets the first chance to handle keys on an empty prompt. */
 export interface Guide {
   rows(area: Area, style: Style): readonly StyledRow[]
-  /** The command to suggest on an empty prompt, or null. */
   readonly ghost: string | null
   /** The digit of the view that the lesson wants to show, or null. */
   readonly view?: string | null
@@ -61,14 +55,12 @@ export interface Guide {
   interrupt(): boolean
   /** Returns a function that unsubscribes. */
   listen(changed: () => void): () => void
-  /** Lines to append to the exit summary. */
   summary(): readonly string[]
 }
 
 export interface LessonCatalog {
   /** Returns an error message if there is no such lesson, or else null. */
   whyNot(name: string): Promise<string | null>
-  /** Returns the next lesson to take, or null if all are finished. */
   next(): Promise<string | null>
 }
 
@@ -79,10 +71,8 @@ export interface LabScreenOptions {
   /** Commands other than `quit` that the screen handles itself; each returns its output lines. */
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
   readonly views: readonly BodyView[]
-  /** The lesson pane, if any. */
   readonly guide: Guide | null
   readonly lessons: LessonCatalog
-  /** Called with each submitted line. */
   remember(line: string): void
   /** Called with any render error. Nothing is drawn afterwards. */
   failed(error: unknown): void

@@ -25,9 +25,7 @@ export interface InteractiveSessionOptions {
   readonly output: WriteStream
   readonly env: Readonly<Record<string, string | undefined>>
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
-  /** The scene to show until the lab is open. */
   readonly starting: Scene
-  /** Creates the lesson pane, if there is one. */
   readonly guide?: (lab: LabPort) => Guide
 }
 

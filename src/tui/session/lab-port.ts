@@ -10,7 +10,6 @@ export interface Completion {
   readonly candidates: readonly string[]
 }
 
-/** The options that a lab was opened with; enough to open an identical one. */
 export interface LabSetup {
   readonly mode: string
   readonly nodes: number

@@ -12,7 +12,6 @@ export class OpeningLab implements LabPort {
   readonly #starting: Scene
   #lab: LabPort | null = null
 
-  /** `onFailure` receives the error if the lab cannot be opened. */
   constructor(opening: Promise<LabPort>, starting: Scene, onFailure: (error: unknown) => void) {
     this.#opening = opening
     this.#starting = starting

@@ -64,7 +64,6 @@ export const HEALTH_WORST_FIRST: readonly HealthState[] = ['unhealthy', 'degrade
 export const healthTones: Readonly<Record<HealthState, Tone>> = { healthy: 'good', degraded: 'warn', unhealthy: 'bad' }
 export const healthBadges: Readonly<Record<HealthState, Tone>> = { healthy: 'good-badge', degraded: 'warn-badge', unhealthy: 'bad-badge' }
 
-/** The glyph before a node's name: its process state, or its role if it is live. */
 export function nodeGlyph(node: Pick<NodeScene, 'state' | 'weight'>): { readonly sign: GlyphName; readonly tone: Tone } {
   switch (node.state) {
     case 'starting':
@@ -89,7 +88,6 @@ export function invariantGlyph(holds: boolean | null, style: Style): Span {
   return holds ? span(glyphFor('holds', style), 'good') : span(glyphFor('unhealthy', style), 'bad')
 }
 
-/** Returns the tone that has this hue as its background. */
 export function hueBadge(number: number): Tone {
   return `${hue(number)}-badge`
 }
@@ -101,7 +99,6 @@ export function nodeHue(id: EndpointId): Tone {
   return hue(Number(id.slice(1)) - 1)
 }
 
-/** Maps a number, such as a term or a group, to a stable hue. */
 export function hue(number: number): (typeof hues)[number] {
   return hues[((number % hues.length) + hues.length) % hues.length] ?? 'hue0'
 }

@@ -37,7 +37,6 @@ const MONOCHROME_CODES: Partial<Record<Tone, string>> = {
   'hue5-badge': sixteen.reverse,
 }
 
-/** Returns the style for pipes and files: the same glyphs, but no escape sequences. */
 export function withoutEscapes({ ascii }: Style): Style {
   return { colour: false, ascii }
 }
@@ -51,7 +50,6 @@ export function rowWidth(row: StyledRow): number {
   return row.reduce((sum, part) => sum + textWidth(part.text), 0)
 }
 
-/** Truncates the row to `cells`, ending it with an ellipsis. */
 export function fitRow(row: StyledRow, cells: number): StyledRow {
   if (rowWidth(row) <= cells) return row
   const fitted: Span[] = []
@@ -91,13 +89,11 @@ function renderSpan(part: Span, style: Style): string {
   return code !== '' && text !== '' ? `\x1b[${code}m${text}\x1b[0m` : text
 }
 
-/** Pads the row with spaces, or truncates it, to exactly `cells`. */
 function padRow(row: StyledRow, cells: number): StyledRow {
   const room = cells - rowWidth(row)
   return room <= 0 ? fitRow(row, cells) : [...row, span(' '.repeat(room))]
 }
 
-/** Aligns `left` and `right` to the two ends of a row, truncating `left` if needed. */
 export function justifyRow(left: StyledRow, right: StyledRow, cells: number): StyledRow {
   const tail = fitRow(right, cells)
   const room = cells - rowWidth(tail)

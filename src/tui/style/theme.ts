@@ -29,7 +29,6 @@ function themeOf({ SPLITBRAIN_THEME: requested }: Environment): Theme {
   return themes.find((theme) => theme === requested) ?? 'auto'
 }
 
-/** Returns the environment with `SPLITBRAIN_THEME` overridden by the `--theme` flag. */
 export function withTheme(env: Environment, theme: Theme | undefined): Environment {
   return theme === undefined ? env : { ...env, SPLITBRAIN_THEME: theme }
 }

@@ -10,7 +10,6 @@ export type RgbColour = readonly [number, number, number]
 
 const REPLY = /\x1b\]11;rgba?:([0-9a-f]{1,4})\/([0-9a-f]{1,4})\/([0-9a-f]{1,4})(?:\/[0-9a-f]{1,4})?(?:\x07|\x1b\\)/i
 const REPLY_PREFIX = '\x1b]11;rgb'
-/** Matches an incomplete reply. */
 const PARTIAL_REPLY = /^\x1b\]11;rgba?:?[0-9a-f/]{0,19}\x1b?$/i
 
 /** Extracts the OSC 11 reply from terminal input. Other bytes pass through at once, unless they could be the start of the reply. */
@@ -20,7 +19,6 @@ export class BackgroundReplyParser {
   #endedInEscape = false
   #done = false
 
-  /** Whether the reply has arrived. */
   get done(): boolean {
     return this.#done
   }
@@ -60,10 +58,7 @@ export function luminanceOf(colour: RgbColour): number {
   return 0.2126 * (red ?? 0) + 0.7152 * (green ?? 0) + 0.0722 * (blue ?? 0)
 }
 
-/**
- * Parses `COLORFGBG` (`15;0` or `0;default;15`), whose last field is the background's ANSI colour number. Returns null if it is unset or
- * invalid.
- */
+/** Parses `COLORFGBG` (`15;0` or `0;default;15`), whose last field is the background's ANSI colour. Null if unset or invalid. */
 export function isLightByColorFgBg(value: string | undefined): boolean | null {
   const background = value?.split(';').at(-1) ?? ''
   if (!/^\d{1,2}$/.test(background) || Number(background) > 15) return null

@@ -6,7 +6,6 @@ import { BACKGROUND_QUERY, BackgroundReplyParser } from './background-colour.ts'
 /** On exit, input is still read until this long after the query. Otherwise the shell would receive a late reply as typed text. */
 const REPLY_TIMEOUT_MS = 1_000
 
-/** An outstanding reply that is awaited before the terminal is returned to the shell. */
 export interface PendingReply {
   readonly done: Promise<void>
   /** Stops waiting, because another reader takes over the input. */
@@ -18,7 +17,6 @@ export class BackgroundQuery {
   readonly #parser = new BackgroundReplyParser()
   #sentMs: number | null = null
 
-  /** `look` receives the background colour. */
   constructor(look: TerminalTheme) {
     this.#look = look
   }

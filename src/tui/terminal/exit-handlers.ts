@@ -1,7 +1,6 @@
 import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
 import type { TtyTerminal } from './terminal.ts'
 
-/** The operations that signal handlers invoke on a screen. */
 export interface Interruptible {
   interrupt(): void
   resume(): void

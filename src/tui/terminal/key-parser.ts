@@ -47,7 +47,6 @@ export class KeyParser {
     return this.#drain(false)
   }
 
-  /** Parses the buffered bytes on the assumption that no more input follows. */
   flush(): readonly Key[] {
     return this.#drain(true)
   }

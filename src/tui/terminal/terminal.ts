@@ -11,7 +11,6 @@ import { BackgroundQuery, type PendingReply } from './background-query.ts'
 export interface TerminalHandlers {
   input(bytes: Uint8Array): void
   resize(): void
-  /** Called when the terminal has disconnected. */
   end(): void
 }
 
@@ -20,7 +19,6 @@ export interface Terminal {
   /** Whether all earlier output has been flushed, which takes a while on a slow connection. */
   readonly ready: boolean
   write(text: string): void
-  /** Enters raw mode and switches to the alternate screen. */
   start(handlers: TerminalHandlers): void
   /** Restores the terminal; idempotent. With `isSuspending`, releases the input at once instead of awaiting an outstanding reply. */
   stop(isSuspending?: boolean): void
@@ -46,7 +44,6 @@ export class TtyTerminal implements Terminal {
   #detach: (() => void) | null = null
   #pendingReply: PendingReply | null = null
 
-  /** `theme` receives the terminal's background colour, if it needs it. */
   constructor(input: ReadStream, output: WriteStream, theme: TerminalTheme | null = null) {
     this.#input = input
     this.#output = output

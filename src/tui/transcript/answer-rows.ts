@@ -11,7 +11,6 @@ export const answerTones: Readonly<Record<Answer['status'], Tone>> = { ok: 'good
 /** Longer commands are truncated on screen, so that they do not push their result out of view. */
 export const MAX_COMMAND_CELLS = 300
 
-/** Word-wraps lines to rows. A word longer than a row is split. */
 export function wrapToRows(lines: readonly string[], columns: number, tone: Tone = 'plain'): readonly StyledRow[] {
   const cells = Math.max(8, columns)
   return lines

@@ -6,7 +6,6 @@ import type { EventItem, TranscriptItem } from './transcript-items.ts'
 
 /** Events merge into a line up to this long after its first event. */
 const MERGE_WINDOW_NS = 3e9
-/** Number of recent transcript items searched for a match. */
 const MAX_LOOK_BACK = 12
 /** Maximum number of node names in a merged line; the rest are counted. */
 const MAX_NAMED = 6
@@ -25,7 +24,6 @@ export function mergeEvent(items: readonly TranscriptItem[], event: LabEvent): {
   return null
 }
 
-/** Returns the event's text, prefixed with all nodes that reported it. */
 export function mergedEventText({ event, others }: EventItem): string {
   const report = others.length === 0 ? null : parseNodeReport(event)
   if (report === null) return event.text ?? ''

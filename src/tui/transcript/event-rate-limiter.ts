@@ -6,9 +6,7 @@ import type { LabEvent } from '../../lab/answer-types.ts'
 
 /** Bucket size: enough lines for an election among nine nodes. */
 const BURST = 60
-/** Sustained rate, in lines per second. */
 const PER_SECOND = 8
-/** Minimum interval between two reports of the suppressed count. */
 const REPORT_INTERVAL_MS = 1000
 
 const NEVER_SUPPRESSED: readonly string[] = ['health', 'finding', 'broken', 'fault', 'undone', 'check', 'failure']
@@ -19,7 +17,6 @@ export class EventRateLimiter {
   #suppressed = 0
   #reportedMs = Number.NEGATIVE_INFINITY
 
-  /** Returns whether to show the event. */
   admit(event: LabEvent, nowMs: number): boolean {
     this.#tokens = Math.min(BURST, this.#tokens + ((nowMs - this.#refilledMs) / 1000) * PER_SECOND)
     this.#refilledMs = nowMs

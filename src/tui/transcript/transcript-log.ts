@@ -20,13 +20,11 @@ const MIN_STALL_MS = 1000
 export class TranscriptLog {
   readonly #limiter = new EventRateLimiter()
   #items: readonly TranscriptItem[] = []
-  /** The transcript item of each pending command. */
   readonly #pending = new Map<PendingCommand, CommandItem>()
   /** Pending commands that a lesson ran on the user's behalf. */
   #scripted: readonly TranscriptItem[] = []
   readonly #onScriptedAnswer: (answer: Answer) => void
 
-  /** `onScriptedAnswer` receives the result of each command that a lesson runs. */
   constructor(onScriptedAnswer: (answer: Answer) => void = () => {}) {
     this.#onScriptedAnswer = onScriptedAnswer
   }
@@ -48,7 +46,6 @@ export class TranscriptLog {
     if (item !== undefined) this.#complete(item, outcome)
   }
 
-  /** Adds a note, optionally followed by a shell command to copy. */
   note(text: string, command?: string): void {
     this.#add({ type: 'note', text, ...(command === undefined ? {} : { command }) })
   }
@@ -67,7 +64,6 @@ export class TranscriptLog {
     return true
   }
 
-  /** Adds a note with the number of rate-limited events, if one is due. */
   reportSuppressed(nowMs: number): void {
     const suppressed = this.#limiter.takeSuppressedCount(nowMs)
     if (suppressed > 0) this.#add({ type: 'note', text: `… and ${suppressed} more events; the command events lists the newest` })
@@ -119,7 +115,6 @@ export class TranscriptLog {
   }
 }
 
-/** Whether the command text that the lab reported corresponds to the typed line. */
 function isSameCommand(typed: string, reported: string): boolean {
   if (typed === reported) return true
   if (!typed.includes(reported)) return false

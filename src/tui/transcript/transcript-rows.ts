@@ -187,7 +187,6 @@ function outcomeText(
   }
 }
 
-/** Renders an event as its time, a glyph and the wrapped text. */
 function eventRows(item: EventItem, columns: number, style: Style): readonly StyledRow[] {
   const { event } = item
   const at = `${(event.time / 1e9).toFixed(1)}s`.padStart(8)

@@ -12,7 +12,6 @@ import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts
 
 const TIME_CELLS = 8
 const KIND_CELLS = 9
-/** On narrower screens the column for the event type is dropped. */
 const KIND_FROM_COLUMNS = 60
 /** Maximum lines per event; events.jsonl has the full text. */
 const MAX_LINES = 12

@@ -64,7 +64,6 @@ function adjacencyOf(links: readonly ImpairedLink[]): Adjacency {
 
 type GroupPair = readonly [from: readonly EndpointId[], to: readonly EndpointId[]]
 
-/** Groups the endpoints that have identical peer lists. */
 function groupByNeighbours(adjacency: Adjacency): readonly GroupPair[] {
   const sides = new Map<string, [EndpointId[], readonly EndpointId[]]>()
   for (const [from, to] of adjacency) {

@@ -64,7 +64,6 @@ function formatIds(ids: readonly EndpointId[]): string {
 
 interface LinkMatrix {
   readonly ids: readonly EndpointId[]
-  /** Number of endpoints that do not fit. */
   readonly left: number
   /** Width of a matrix column. `label` is the width of the row labels. */
   readonly cell: number
@@ -105,7 +104,6 @@ function buildMatrix(scene: Scene, columns: number): LinkMatrix {
   }
 }
 
-/** Returns the endpoints other than nodes that have traffic or link faults, sorted by name. */
 function otherEndpoints(scene: Scene, nodes: ReadonlySet<EndpointId>): readonly EndpointId[] {
   const others = new Set<EndpointId>()
   for (const [from, to] of scene.traffic?.links ?? []) for (const id of [from, to]) if (!nodes.has(id)) others.add(id)

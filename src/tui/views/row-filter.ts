@@ -46,7 +46,6 @@ function isWordChar(char: string | undefined): boolean {
   return char !== undefined && /[a-z0-9]/.test(char)
 }
 
-/** Describes the active filter for a view's title; empty if there is none. */
 export function filterLabel(typed: string): string {
   return typed.trim() === '' ? '' : `only /${typed.trim()}`
 }

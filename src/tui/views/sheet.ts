@@ -4,7 +4,6 @@ import type { Area, BodyView, ViewState } from '../screen/types.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 
 export interface Sheet {
-  /** Fixed header rows; the first is the title. */
   readonly head: readonly StyledRow[]
   readonly body: readonly StyledRow[]
   readonly foot: readonly StyledRow[]
@@ -100,7 +99,6 @@ export function sheetTitle(name: string, words: readonly string[], style: Style)
 
 export type LegendEntry = readonly [sign: string, words: string, tone: Tone]
 
-/** Renders a one-row legend, dropping the entries at the end that do not fit. */
 export function legendRow(entries: readonly LegendEntry[], columns: number): StyledRow {
   const row: Span[] = []
   for (const [sign, words, tone] of entries) {

@@ -7,7 +7,6 @@ export function viewLabels({ name, help, ofMode }: BodyView, banner: ModeBanner 
   return modeLabels === undefined ? { name, help } : { name: modeLabels.word, help: modeLabels.means }
 }
 
-/** Returns a view's help entry: a label such as `4 log`, and its description. */
 export function viewHelpEntry(view: BodyView, banner: ModeBanner | null): readonly [what: string, means: string] {
   const { name, help } = viewLabels(view, banner)
   return [`${view.digit} ${name}`, help]

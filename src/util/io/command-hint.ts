@@ -1,13 +1,11 @@
 /** Rewrites suggested `splitbrain` commands to match how this process was started, so that the user can paste them. */
 import { basename, dirname, relative } from 'node:path'
 
-/** How a process was started. */
 export interface ProcessInvocation {
   /** The script path as given to Node, with symbolic links unresolved. */
   readonly script: string
   /** The user's working directory; null if the command must work from any folder. */
   readonly folder: string | null
-  /** The value of PATH. */
   readonly path: string
 }
 
@@ -57,7 +55,6 @@ function programOf({ script, folder, path }: ProcessInvocation): string {
   return `node ${shellQuote(relativePath.length < script.length ? relativePath : script)}`
 }
 
-/** Quotes a word for a POSIX shell, if needed. */
 export function shellQuote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
 }

@@ -11,7 +11,6 @@ export type FileFormat =
   /** `name`: such as "a PDF file", if the format has a signature. */
   | { readonly kind: 'binary'; readonly name: string | null }
 
-/** `detectFormat` looks at this many bytes. */
 export const HEAD_BYTES = 4096
 
 /** Text may hold a stray control byte. Random bytes hold about 10 %. */

@@ -22,7 +22,6 @@ export class NodeDidNotStart extends Error {
   readonly code = 'did-not-start'
   readonly node: string
   readonly why: string
-  /** Whether the node halted because its write-ahead log is damaged. */
   readonly damaged: boolean
 
   constructor(node: string, why: string, damaged = false) {

@@ -1,9 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
-/**
- * Returns at most the last `limit` bytes of a text file after offset `from`, dropping a partial first line. Empty if the file cannot be
- * opened.
- */
+/** Returns at most the last `limit` bytes after offset `from`, without a partial first line. Empty if the file cannot be opened. */
 export function readFileTail(file: string, limit: number, from = 0): string {
   let fd: number
   try {

@@ -14,7 +14,6 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
-/** The blocking version of `syncFolder`. */
 export function syncFolderBlocking(path: string): void {
   const fd = openSync(path, 'r')
   try {

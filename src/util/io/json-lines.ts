@@ -9,7 +9,6 @@ export interface SkippedLines {
   lines: number
 }
 
-/** Size of the file's tail that is searched for the last line. */
 const TAIL_BYTES = 1_000_000
 
 /** Yields the objects in file order, or nothing if the file is missing. Lines that are not JSON objects are skipped and counted. */

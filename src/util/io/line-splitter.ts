@@ -11,7 +11,6 @@ export interface Line {
 
 interface LineOptions {
   readonly maxLength?: number
-  /** The offset of the first chunk. */
   readonly offset?: number
   /** Whether CR and CRLF end a line, as LF does. Offsets then count CRLF as one. */
   readonly universalNewlines?: boolean
@@ -44,7 +43,6 @@ export class LineSplitter {
     return this.#length > this.#maxLength
   }
 
-  /** Yields the lines that `chunk` completes. */
   *feed(chunk: string | Buffer): Generator<Line, undefined> {
     this.#holdsBytes = typeof chunk !== 'string'
     const raw = typeof chunk === 'string' ? chunk : chunk.toString('latin1')
@@ -59,7 +57,6 @@ export class LineSplitter {
     return undefined
   }
 
-  /** Returns the unterminated last line, or null if there is none. */
   rest(): Line | null {
     return this.#length === 0 ? null : this.#takeLine(0)
   }

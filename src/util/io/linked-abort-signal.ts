@@ -23,7 +23,6 @@ export class LinkedAbortSignal {
     return this.#controller.signal
   }
 
-  /** Resolves when one of the parents aborts. */
   get whenAborted(): Promise<void> {
     const { signal } = this
     return new Promise((resolve) => {

@@ -9,7 +9,6 @@ export function procPath(name: string): string {
   return join(PROC_FOLDER, name)
 }
 
-/** Returns the file's content, or null if it cannot be read. */
 export function readProc(name: string, folder = PROC_FOLDER): string | null {
   try {
     return readFileSync(join(folder, name), 'utf8')

@@ -1,7 +1,6 @@
 /** FIFO locks for async work. */
 import { LinkedAbortSignal } from './linked-abort-signal.ts'
 
-/** Runs at most `permits` tasks at a time. With one permit, it is a mutex. */
 export class Semaphore {
   readonly #waiting: (() => void)[] = []
   /** One promise per holder or waiter, which resolves on its release. */
@@ -44,7 +43,6 @@ export class Semaphore {
     return this.busy ? null : work()
   }
 
-  /** Resolves when all tasks queued so far have settled. */
   async drained(): Promise<void> {
     await Promise.all(this.#releases)
   }

@@ -2,10 +2,7 @@
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 
-/**
- * Returns `$XDG_STATE_HOME/splitbrain`, or `~/.local/state/splitbrain`. A relative XDG_STATE_HOME is ignored, as the XDG specification
- * requires.
- */
+/** `$XDG_STATE_HOME/splitbrain`, or `~/.local/state/splitbrain`. The XDG specification requires ignoring a relative path. */
 export function stateFolder(env: Readonly<Record<string, string | undefined>>): string {
   const configured = env.XDG_STATE_HOME ?? ''
   return join(isAbsolute(configured) ? configured : join(homeOrRoot(), '.local', 'state'), 'splitbrain')

@@ -35,7 +35,6 @@ export class TextDecodingError extends Error {
   readonly kind: 'encoding' | Exclude<FileFormat['kind'], 'text'>
   /** The line number, from 1; 0 if the error concerns the whole file. */
   readonly line: number
-  /** The problem and its remedy, without the location. */
   readonly why: string
 
   constructor(kind: TextDecodingError['kind'], line: number, why: string) {
@@ -70,7 +69,6 @@ export function decodeText(bytes: Uint8Array, notUtf8: InvalidUtf8Policy): Decod
   return { text: decoder.write(body) + decoder.end(), encoding, bom }
 }
 
-/** Returns the text with a leading U+FEFF if the file had a byte-order mark. */
 export function withBom({ text, bom }: DecodedText): string {
   return bom ? `\ufeff${text}` : text
 }
@@ -205,7 +203,6 @@ export class ChunkDecoder {
   }
 }
 
-/** Returns the number of trailing bytes that form an incomplete UTF-8 character. */
 function incompleteUtf8(bytes: Buffer): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back] ?? 0

@@ -7,9 +7,7 @@ const PROC_NET_UDP = procPath('net/udp')
 const LOOPBACK_PREFIX = ': 0100007F:'
 const PORT_DIGITS = 4
 
-/**
- * Returns the number of datagrams dropped at these local ports because of full receive buffers, or null if the system does not report it.
- */
+/** Returns the number of datagrams that full receive buffers dropped at these ports; null if the system does not report it. */
 export async function readKernelDrops(ports: ReadonlySet<number>, table = PROC_NET_UDP): Promise<number | null> {
   try {
     return countDrops(await readFile(table, 'utf8'), ports)

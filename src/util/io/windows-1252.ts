@@ -7,7 +7,6 @@ export function fromWindows1252(bytes: Buffer): string {
   return bytes.toString('latin1').replace(/[\x80-\x9f]/g, (control) => HIGH.charAt(control.charCodeAt(0) - 0x80))
 }
 
-/** Returns null if the text has a character that Windows-1252 lacks. */
 export function toWindows1252(text: string): Buffer | null {
   const latin1 = text.replace(/[^\0-\x7f\xa0-\xff]/g, (char) =>
     HIGH.includes(char) ? String.fromCharCode(0x80 + HIGH.indexOf(char)) : '\uffff',

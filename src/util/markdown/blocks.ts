@@ -15,7 +15,6 @@ export type MarkdownBlock = { readonly line: number; readonly end: number } & (
   /** `tooDeep` marks a line nested at `MAX_DEPTH`, which is kept as plain text. */
   | { readonly kind: 'paragraph'; readonly text: string; readonly tooDeep?: true }
   | FencedCode
-  /** An indented code block. */
   | { readonly kind: 'code'; readonly body: readonly string[] }
   /** An HTML comment or raw block, whose content is hidden. `closed` is false if the end marker is missing. */
   | { readonly kind: 'html'; readonly text: string; readonly closed: boolean }
@@ -80,7 +79,6 @@ interface TokenNode {
   readonly children: readonly TokenNode[]
 }
 
-/** Turns markdown-it's flat list of opening and closing tokens into a tree. */
 function buildTree(tokens: readonly Token[]): readonly TokenNode[] {
   const top: TokenNode[] = []
   const open: TokenNode[][] = [top]

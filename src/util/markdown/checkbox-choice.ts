@@ -10,7 +10,6 @@ export interface CheckboxChoice {
 const TICK = /^(?:[xX×хХvV√*+]|[✓✔✗✘☑☒✅][\ufe0e\ufe0f]?)$/
 const CHECKBOX = /^([-*+]\s*)(?:\[([^\]]{0,4})\]|([☐☑☒✅])\ufe0f?)\s*(.*)$/
 
-/** Returns null if the line is not a checkbox item. */
 export function parseCheckboxChoice(line: string): CheckboxChoice | null {
   const match = CHECKBOX.exec(line.trim())
   if (match === null) return null
@@ -25,7 +24,6 @@ export function parseWrongReason(line: string): string | null {
   return /^\s*no:\s*(.*)$/i.exec(line)?.[1] ?? null
 }
 
-/** Clears the checkbox of a line; returns other lines unchanged. */
 export function withoutTick(line: string): string {
   const match = CHECKBOX.exec(line.trimStart())
   return match === null ? line : `${line.slice(0, line.length - line.trimStart().length)}${match[1]}[ ] ${match[4]}`

@@ -31,7 +31,6 @@ export function findFrontMatter(lines: readonly string[]): FrontMatterLines | nu
   return { lines: lines.slice(start, last), line: start + 1, closed: close >= 0, end: close < 0 ? lines.length : close + 1 }
 }
 
-/** Returns the index of the first line after leading blank lines and HTML comments. */
 function firstContentLine(lines: readonly string[]): number {
   let at = 0
   while (at < lines.length) {

@@ -12,7 +12,6 @@ import type { LoadPlan, LoadReport } from '../types.ts'
 import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
 
 export interface LoadOptions {
-  /** Name of the mode, which the worker looks up in the registry. */
   readonly mode: string
   readonly bug?: string
   readonly settings: Settings
@@ -30,7 +29,6 @@ export interface LoadOptions {
 export interface LoadGenerator {
   /** Restricts the nodes that this client may contact; null allows all. */
   setReachable(client: EndpointId, nodes: readonly EndpointId[] | null): void
-  /** Passes a changed live setting to all load clients. */
   set(name: string, value: string): void
   /** Stops issuing operations, waits up to half a second for those in flight, and resolves to the final report. */
   stop(): Promise<LoadReport>

@@ -74,7 +74,6 @@ export class OperationGenerator {
     }
   }
 
-  /** Remembers the value that a result reveals, for the next cas on that key. */
   recordResult({ f, key, value }: GeneratedOperation, { outcome, value: answer, was }: OperationResult): void {
     if (was !== undefined) this.#lastSeen.set(key, was)
     else if (outcome !== 'ok') return

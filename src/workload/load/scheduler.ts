@@ -85,7 +85,6 @@ export class LoadScheduler {
     else if (this.#running && this.#options.plan.rate === 0) this.#begin(loadClient)
   }
 
-  /** Stops issuing new operations. */
   drain(): void {
     this.#running = false
   }

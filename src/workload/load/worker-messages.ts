@@ -29,7 +29,6 @@ export type ToLoadWorker =
 export type FromLoadWorker =
   /** Asks the main thread to register this socket with the network. */
   | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
-  /** All clients are connected and issuing operations. */
   | { readonly type: 'started' }
   | { readonly type: 'report'; readonly report: LoadReport }
   /** The final report, sent when no operation is in flight. */

@@ -25,7 +25,6 @@ export interface LessonClusterHooks {
   onBlockSettled(block: BlockState, witness: IncidentCollector): void
 }
 
-/** Resolves when the cluster is ready. */
 export async function openLessonCluster(lab: Lab, labRun: LabRun, clock: RunClock, hooks: LessonClusterHooks): Promise<LessonCluster> {
   const nowNs = (): number => clock.nowNs()
   const witness = new IncidentCollector(labRun, nowNs)

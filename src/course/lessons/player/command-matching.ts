@@ -36,7 +36,6 @@ function isSet(value: unknown): value is SetExpr {
   return typeof value === 'object' && value !== null && 'items' in value && Array.isArray(value.items)
 }
 
-/** Serialises a command without its node sets, and with its settings sorted. */
 function canonicalForm(command: ParsedCommand): string {
   return JSON.stringify(command, (key, value: unknown) => {
     if (IGNORED_FIELDS.has(key) || isSet(value)) return undefined

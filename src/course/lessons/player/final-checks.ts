@@ -16,7 +16,6 @@ export interface PlayedLesson {
   readonly run: RunOptions
   /** All blocks in file order, including those that did not run. */
   readonly blocks: readonly BlockState[]
-  /** Returns the elapsed time of the whole lesson. */
   readonly ms: () => number
 }
 

@@ -37,7 +37,6 @@ export class PendingLessonTask {
     })
   }
 
-  /** Skips the task when the signal aborts. Returns a function that removes the listener. */
   skipOnAbort(signal: AbortSignal): () => void {
     const skip = (): void => this.skip()
     if (signal.aborted) skip()

@@ -41,9 +41,7 @@ export interface PlayerOptions {
 const REPAIR_TIMEOUT_MS = 5_000
 const RESET_POLL_MS = 50
 
-/**
- * A replayed command may use a variable that does not exist on the fresh cluster. Ignore that: the todo's checks report what is missing.
- */
+/** A replayed command may use a variable that the fresh cluster lacks. Ignore that: the todo's checks report what is missing. */
 function ignoreUsageError(error: unknown): void {
   if (!(error instanceof UsageError)) throw error
 }
@@ -68,13 +66,11 @@ export class LessonPlayer {
     return this.#state
   }
 
-  /** Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Starts the lesson once the cluster is up. */
   begin(lab: Lab): void {
     lab.on('event', (event) => this.#onLabEvent(lab, event))
     if (lessonHasTodo(this.#state))
@@ -90,10 +86,7 @@ export class LessonPlayer {
     this.#dispatch({ type: 'go-on', changes: this.#changes() })
   }
 
-  /**
-   * Inspects a typed line before the lab runs it. Returns true to withhold it from the lab, because it answers a task or is a wrong attempt
-   * at one.
-   */
+  /** Sees a typed line before the lab does. Returns true to withhold it, because it answers a task or is a wrong attempt at one. */
   interceptLine(text: string): boolean {
     const { phase, lesson } = this.#state
     const part = phase.kind === 'ready' ? lesson.parts[phase.at] : undefined
@@ -111,7 +104,6 @@ export class LessonPlayer {
     this.#dispatch(input)
   }
 
-  /** Resolves when the effect queue is empty. */
   async settled(): Promise<void> {
     for (let work = this.#effectQueue; ; work = this.#effectQueue) {
       await work
@@ -139,8 +131,7 @@ export class LessonPlayer {
 
   #enqueue(work: () => Promise<void>): void {
     this.#effectQueue = this.#effectQueue.then(work).catch((error: unknown) => {
-      // Ignore errors after the user has quit. During a rebuild they are still reported, because a cluster that fails to start also closes
-      // the lab.
+      // Ignore errors after the user quits, except during a rebuild: a cluster that fails to start also closes the lab.
       if (this.#stage?.lab.stopped.aborted === true && !this.#isRebuilding) return
       this.#dispatch({ type: 'broke', why: messageOf(error) })
     })
@@ -304,10 +295,7 @@ export class LessonPlayer {
     return this.#setUpStage(lab)
   }
 
-  /**
-   * Whether the block belongs to a todo that has neither a student attempt nor a reference solution. A rebuild skips such a todo and its
-   * checks.
-   */
+  /** Whether the block's todo has neither a student attempt nor a reference solution. A rebuild skips it and its checks. */
   #isUnsolvedTodo(at: number): boolean {
     const { role } = this.#blockAt(at)
     if (role.kind === 'steps') return false

@@ -35,7 +35,6 @@ export function nextReviewQuestion(state: PlayState): number | null {
   return due?.at ?? null
 }
 
-/** Returns false for a handout, whose questions have no ticked choice. */
 export function hasAnswers(state: PlayState): boolean {
   return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
 }

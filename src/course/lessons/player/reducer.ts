@@ -86,7 +86,6 @@ export function reducePlay(state: PlayState, input: PlayInput): PlayTransition {
   }
 }
 
-/** Returns the index of the next block or prediction, or `parts.length` if there is none. */
 export function nextStopIndex({ parts }: Lesson, from: number): number {
   const at = parts.findIndex((part, i) => i >= from && (part.kind === 'predict' || part.kind === 'lab'))
   return at < 0 ? parts.length : at
@@ -180,7 +179,6 @@ function onContinue(before: PlayState, changes: StudentChanges | null): PlayTran
   }
 }
 
-/** Reviews wrong or skipped questions, then starts the final checks. */
 function finish(state: PlayState): PlayTransition {
   const due = nextReviewQuestion(state)
   if (due !== null) return enterPhase(state, { kind: 'asking', at: due, again: { wrong: null } })
@@ -201,7 +199,6 @@ function withAcceptedChanges(state: PlayState, changes: StudentChanges | null): 
   return changes === null ? state : { ...state, meddled: [...new Set([...state.meddled, ...changes.words])] }
 }
 
-/** Keeps only the latest changes, since they must fit on screen above the failure. */
 function withDataChange(state: PlayState, description: string): PlayState {
   return { ...state, dataChanges: [...state.dataChanges.filter((one) => one !== description), description].slice(-MAX_DATA_CHANGES) }
 }

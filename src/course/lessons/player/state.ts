@@ -20,7 +20,6 @@ export interface StepProgress {
   readonly line: number
   readonly command: string
   readonly status: 'waiting' | 'running' | 'passed' | 'failed'
-  /** Lines of the answer. Empty until the step ends. */
   readonly answer: readonly string[]
   /** The lesson's caption for the step, or the task text if `yours` is set. */
   readonly says?: string
@@ -43,7 +42,6 @@ export interface RebuildPlan {
   readonly fresh: boolean
 }
 
-/** The lesson that `learn` and `play` suggest next. */
 export interface NextLesson {
   readonly name: string
   readonly title: string
@@ -56,7 +54,6 @@ export interface LessonOutcome {
 
 /** `at` is the part index of the current block or prediction, or `parts.length` at the end. */
 export type PlayPhase =
-  /** The cluster is starting while the student reads the introduction. */
   | { readonly kind: 'opening' }
   /** A prediction is being asked. `again` is set in the closing review, with the last wrong choice. */
   | { readonly kind: 'asking'; readonly at: number; readonly again?: { readonly wrong: number | null } }
@@ -81,7 +78,6 @@ export type PlayPhase =
     }
   | { readonly kind: 'judging'; readonly what: string; readonly done: number; readonly of: number }
   | { readonly kind: 'done'; readonly outcome: LessonOutcome }
-  /** The lesson cannot continue because of an environment or internal error. */
   | { readonly kind: 'broken'; readonly why: string }
 
 /** A message that is shown until the next step. */
@@ -107,7 +103,6 @@ export interface PlayState {
   readonly meddled: readonly string[]
   /** The student's changes that `recover` cannot undo: writes, and blocks left unfinished. */
   readonly dataChanges: readonly string[]
-  /** Index of the heading named by `--until`, or null to start at the beginning. */
   readonly until: number | null
 }
 
@@ -120,7 +115,6 @@ export type PlayInput =
   | { readonly type: 'as-it-is' }
   | { readonly type: 'retry' }
   | { readonly type: 'explain' }
-  /** The student interrupts the running block. */
   | { readonly type: 'stop' }
   | { readonly type: 'choose'; readonly choice: number }
   | { readonly type: 'turn-begun'; readonly at: number; readonly line: number }
@@ -147,7 +141,6 @@ export type PlayInput =
   | { readonly type: 'judged'; readonly outcome: LessonOutcome }
   | { readonly type: 'broke'; readonly why: string }
 
-/** Side effects that the reducer asks the player to perform. */
 export type PlayEffect =
   | { readonly type: 'run'; readonly at: number }
   /** Run the task's command on the student's behalf. */

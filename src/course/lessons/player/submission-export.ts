@@ -6,7 +6,6 @@ export function lessonHasTodo({ lesson: { parts } }: PlayState): boolean {
   return parts.some((part) => part.kind === 'lab' && part.role.kind === 'todo')
 }
 
-/** `linesIn` returns the commands typed in the todo at a part index, or null. */
 export function exportSubmission(
   { lesson, predictions }: PlayState,
   text: string,

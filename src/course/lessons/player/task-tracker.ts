@@ -16,7 +16,6 @@ export class LessonTaskTracker {
   #waiting: PendingLessonTask | null = null
   /** A task that was completed before its block began. */
   #early: PendingLessonTask | null = null
-  /** The previous line, if it was withheld. */
   #heldLine: string | null = null
 
   /** `upcoming` is the first step of the next block. If that step is a task, the student may complete it without pressing Enter first. */
@@ -50,7 +49,6 @@ export class LessonTaskTracker {
     return step
   }
 
-  /** Lets the lesson run the command itself. */
   skip(): void {
     this.#waiting?.skip()
   }

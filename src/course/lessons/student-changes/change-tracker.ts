@@ -31,7 +31,6 @@ const STATE_CHANGING_COMMANDS: ReadonlySet<string> = new Set([
   'mode-cluster',
   'let',
 ])
-/** Limit on the commands recorded per todo for a retry. */
 const MAX_TYPED_COMMANDS = 1000
 
 interface LabSnapshot {
@@ -41,7 +40,6 @@ interface LabSnapshot {
   readonly variables: ReadonlyMap<string, VariableValue>
 }
 
-/** A running command that may change the fault state. */
 interface PendingCommand {
   readonly text: string
   readonly sinceNs: number
@@ -57,7 +55,6 @@ interface TypedCommand {
   ok: boolean | null
 }
 
-/** Commands that control the session and do not affect the cluster. */
 const META_COMMANDS: ReadonlySet<string> = new Set(['help', 'learn', 'play', 'quit', 'run', 'save'])
 /** Pauses below `least` are typing time and are dropped. Pauses above `most` are reading time and are capped. */
 const PAUSE_MS = { least: 500, most: 3_000 }
@@ -71,7 +68,6 @@ export class StudentChangeTracker {
   #studentChangedState = false
   /** The health predicted from the lesson's own faults, or null if the student's faults were mixed in. */
   #expectedHealth: HealthState | null = null
-  /** Whether the lesson has scheduled later actions on this cluster. */
   #hasDeferredCommands = false
   /** The leader at the time the lesson last bound a variable to it. */
   #namedLeader: EndpointId | null = null
@@ -88,7 +84,6 @@ export class StudentChangeTracker {
     this.#expectedHealth = lab.run.health.predicted.state
   }
 
-  /** Like `accept`, but first restores the lesson's variables. */
   acceptKeepingVariables(lab: Lab): void {
     this.restoreNames(lab)
     this.accept(lab)
@@ -109,10 +104,7 @@ export class StudentChangeTracker {
     return this.#typed.get(at)?.map(({ text }) => text) ?? null
   }
 
-  /**
-   * Formats a todo's commands as lab block lines, with `wait` for pauses and `*` where the answer was not ok. Returns null if nothing was
-   * typed.
-   */
+  /** A todo's commands as lab block lines, with `wait` for pauses and `*` where the answer was not ok. Null if none was typed. */
   linesIn(at: number): readonly string[] | null {
     const typed = (this.#typed.get(at) ?? []).filter(({ isMeta }) => !isMeta)
     const lines = typed.flatMap(({ text, sinceNs, ok }, i) => {
@@ -148,7 +140,6 @@ export class StudentChangeTracker {
     if (scripted !== true) this.#studentChangedState = true
   }
 
-  /** Returns the student's changes since the baseline, or null if there are none. */
   changes(lab: Lab): StudentChanges | null {
     this.#takeSnapshot(lab)
     if (this.#expected === null || this.#lastSnapshot === null) return null
@@ -169,7 +160,6 @@ export class StudentChangeTracker {
     for (const [name, value] of this.#expected.variables) session.variables.set(name, value)
   }
 
-  /** Waits after an undo until the cluster is back at its expected health, or until the timeout. */
   async waitForHealth({ run, stopped }: Lab, withinMs: number): Promise<void> {
     const endNs = run.clock.nowNs() + withinMs * run.options.patience * 1e6
     const allowed = this.#expectedHealth ?? run.health.predicted.state
@@ -220,7 +210,6 @@ function applySnapshotDiff(base: LabSnapshot, was: LabSnapshot, now: LabSnapshot
   }
 }
 
-/** Returns `was` with only one change applied: paused nodes that have since resumed. */
 function withResumedNodes(was: FaultState, now: FaultState): FaultState {
   const awake = new Set(now.nodes.filter(({ state }) => state === 'live').map(({ id }) => id))
   return { ...was, nodes: was.nodes.map((node) => (node.state === 'asleep' && awake.has(node.id) ? { ...node, state: 'live' } : node)) }

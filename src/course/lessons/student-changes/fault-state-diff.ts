@@ -36,7 +36,6 @@ export interface StudentChanges {
   readonly commands: readonly string[] | null
 }
 
-/** Returns null if the states are equal. */
 export function diffFaultStates(from: FaultState, to: FaultState): StudentChanges | null {
   const irreversible = irreversibleChanges(from, to)
   if (irreversible.length > 0) return { words: irreversible, commands: null }
@@ -109,7 +108,6 @@ function diffBackground(name: 'chaos' | 'load', from: FaultState, to: FaultState
   return before === null ? { words: [`started ${name}`], commands: [`${name} stop`] } : { words: [`stopped ${name}`], commands: [before] }
 }
 
-/** For each kind of network fault, the command that clears all faults of that kind. */
 const NETWORK_UNDO_COMMANDS: readonly { readonly of: readonly string[]; readonly end: string }[] = [
   { of: ['partition', 'isolate', 'cut'], end: 'heal' },
   { of: ['hold'], end: 'release' },

@@ -9,7 +9,6 @@ type Cells = readonly string[]
 
 export class MarksTable {
   readonly dialect: CsvDialect
-  /** Column names, including any that the teacher added. */
   #columns: readonly string[]
   #existingRows: readonly Cells[]
   readonly #added: { readonly student: string; readonly cells: Cells }[] = []

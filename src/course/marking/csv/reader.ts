@@ -18,7 +18,6 @@ const SEP_LINE = /^"?sep=(.)"?[,;\t ]*(?:\r\n|\n|\r)/i
 export interface CsvTable {
   readonly separator: CsvSeparator
   readonly hasSepLine: boolean
-  /** Column names, with the standard ones in their canonical spelling. */
   readonly head: readonly string[]
   readonly rows: readonly (readonly string[])[]
 }
@@ -63,7 +62,6 @@ function normaliseCells(text: string, separator: CsvSeparator, padded: boolean, 
   })
 }
 
-/** Normalises standard column names. A teacher's own `Points` column next to our `points` keeps its name. */
 function canonicalHeader(head: readonly string[]): readonly string[] {
   const plain = head.map(normaliseName)
   return head.map((written, at) => {

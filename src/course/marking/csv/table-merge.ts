@@ -14,10 +14,7 @@ interface TableFile {
   readonly text: string
 }
 
-/**
- * Rows are sorted by student. `existing` is the current output file, whose rows are kept. Throws UsageError for a file that is not a marks
- * table.
- */
+/** Sorts rows by student, keeping those of `existing`, the current output. Throws UsageError if a file is not a marks table. */
 export function joinMarks(files: readonly TableFile[], existing: TableFile | null = null): JoinedMarks {
   const sliceTables = files.map(parseTable)
   const slicesByFile = sliceTables.map(({ file, table }) => ({ file, shards: table.shards }))

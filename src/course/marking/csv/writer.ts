@@ -23,10 +23,7 @@ export type CsvSeparator = (typeof SEPARATORS)[keyof typeof SEPARATORS]
 
 export interface CsvDialect {
   readonly separator: CsvSeparator
-  /**
-   * Whether to write for Excel: a byte-order mark to preserve accents, and `="007"` to keep such names as text. Both confuse other
-   * programs.
-   */
+  /** Adds a byte-order mark to preserve accents, and writes `="007"` to keep such names as text. Both confuse other programs. */
   readonly excel: boolean
 }
 
@@ -43,7 +40,6 @@ export function formatCsvRows(
   return rows.map((row) => formatCsvLine(markRowCells(row, columns, excel), separator)).join('')
 }
 
-/** Returns a row's cell values, before CSV quoting. */
 export function markRowCells(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
   return columns.map((name) => {
     const column = MARK_COLUMNS.find((one) => one === name)

@@ -1,7 +1,6 @@
 /** Runs tasks with adaptive concurrency. The limit drops by one after each disturbed task, and rises while the host has idle CPU. */
 import type { ConcurrencyLimits } from './concurrency-limits.ts'
 
-/** `work` resolves to false if host load disturbed the task. */
 export async function forEachAdaptively<T>(
   items: readonly T[],
   limits: Omit<ConcurrencyLimits, 'low'>,

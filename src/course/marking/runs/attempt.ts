@@ -34,7 +34,6 @@ export interface AttemptOptions {
   readonly patience: number
   readonly baseDir?: string
   readonly signal: AbortSignal
-  /** Runs the lab, either in this process or in a child process. */
   readonly runOnce: SubmissionRunner
 }
 

@@ -3,7 +3,6 @@ import { availableParallelism, cpus } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export interface ConcurrencyLimits {
-  /** Number of labs started without measuring the host's load. */
   readonly initial: number
   readonly max: number
   /** A concurrency at which labs rarely starve for CPU on an otherwise idle host. */
@@ -37,7 +36,6 @@ async function isIdle(): Promise<boolean> {
   return wasIdle(before, readCpuTimes())
 }
 
-/** CPU time summed over all CPUs since boot. */
 export interface CpuTimes {
   readonly busyMs: number
   readonly allMs: number

@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs'
 /** Measured on two CPUs: two concurrent labs wait at most 12 % of the time, and one lab next to six busy programs at least 16 %. */
 const MAX_WAIT_FRACTION = 0.15
 
-/** Returns a function that reports whether this thread has spent too much time waiting for a CPU since this call. */
 export function watchCpuStarvation(): () => boolean {
   const startedMs = performance.now()
   const before = runQueueWaitMs()

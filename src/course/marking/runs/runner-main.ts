@@ -2,7 +2,6 @@
 import { messageOf } from '../../../util/error-message.ts'
 import { runSubmission, type SubmissionRunRequest, type SubmissionRunResult } from './single-run.ts'
 
-/** The `stop` message aborts the current run. */
 export type RunnerRequest = SubmissionRunRequest | 'stop'
 export type RunnerReply = { readonly ran: SubmissionRunResult } | { readonly broke: string }
 
@@ -13,7 +12,6 @@ process.on('message', (message: RunnerRequest) => {
   if (message === 'stop') abort.abort()
   else currentRun = handleRequest(message)
 })
-// The parent process has exited or closed the channel.
 process.on('disconnect', () => {
   abort.abort()
   void currentRun.finally(() => process.exit(0))

@@ -43,7 +43,6 @@ export class SeedSampler {
     this.#options = options
   }
 
-  /** Runs the seeds in order, and stops early once enough runs agree. */
   async runSeeds(signal: AbortSignal): Promise<void> {
     for (const seed of this.#options.seeds) {
       if (signal.aborted || this.#hasEnoughRuns()) return

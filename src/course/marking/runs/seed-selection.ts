@@ -8,9 +8,7 @@ import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { incarnationSeed, seededRandom } from '../../../protocol/random.ts'
 
-/**
- * The head start that the first candidate needs over the second. A vote takes a few milliseconds, and a busy host delays processes by tens.
- */
+/** The head start the first candidate needs over the second. A vote takes a few ms; a busy host delays processes by tens. */
 const MIN_LEAD_US = 60_000
 /** A clear first candidate occurs for one seed in 22 with five nodes, and one in 100 with nine. */
 const MAX_SEEDS_SEARCHED = 3_000
@@ -19,7 +17,6 @@ export const SEED_LIMIT = 1_000_000_000
 
 type ClusterConfig = Pick<RunOptions, 'mode' | 'nodes' | 'settings'>
 
-/** Returns `count` suitable seeds, searching upwards from `first`. */
 export function selectSeeds(first: number, count: number, cluster: ClusterConfig): readonly string[] {
   const seeds = Array.from({ length: MAX_SEEDS_SEARCHED }, (_, at) => String((first + at) % SEED_LIMIT))
   if (cluster.nodes === 1 || !hasRandomTimeouts(String(first), cluster)) return seeds.slice(0, count)

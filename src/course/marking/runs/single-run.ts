@@ -21,13 +21,11 @@ export interface SubmissionRunRequest {
 
 export interface SubmissionRunResult {
   readonly outcome: SuiteOutcome
-  /** Whether the lab spent too much of its time waiting for a CPU. */
   readonly starved: boolean
 }
 
 export type SubmissionRunner = (order: SubmissionRunRequest, signal: AbortSignal) => Promise<SubmissionRunResult>
 
-/** Maximum number of times a cluster is started to get the leader that the seed predicts. */
 const MAX_CLUSTER_STARTS = 5
 
 export const runSubmission: SubmissionRunner = async ({ source, mode, namesServers, ...rest }, signal) => {
@@ -57,10 +55,7 @@ export const runSubmission: SubmissionRunner = async ({ source, mode, namesServe
   }
 }
 
-/**
- * The seed determines the first leader, so a different one means that a process was delayed. Returns a message in that case, otherwise
- * null.
- */
+/** The seed determines the first leader, so a different one means that a process was delayed. */
 function unexpectedLeader(leader: string | null, run: RunOptions): string | null {
   const expected = predictFirstLeader(String(run.seed), run)
   return expected === null || expected === leader

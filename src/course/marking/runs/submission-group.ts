@@ -62,7 +62,6 @@ export class SubmissionGroup {
     return !this.#signal.aborted && this.#internalError === null && (this.#sampler?.seedsToRerun.length ?? 0) > 0
   }
 
-  /** Whether CPU starvation is the only reason for a rerun. */
   get wasOnlyStarved(): boolean {
     return this.needsRerun && this.#sampler?.wasOnlyStarved === true
   }

@@ -10,7 +10,6 @@ import type { ExtractedLab } from '../submissions/block-extraction.ts'
 import type { LineOrigin } from '../submissions/key-merge.ts'
 import { matchPredictions, predictionCell } from './predictions.ts'
 
-/** Rows for an unusable submission: zero points for every block, with the reason. */
 export function zeroPointRows(key: AnswerKey, student: string, why: string): MarkRow[] {
   return [...key.maxPoints].map(([block, of]) => ({ ...ROW_DEFAULTS, student, block, points: 0, of, failed: sanitiseLine(why) }))
 }
@@ -98,7 +97,6 @@ function outcomesOfTodo({ lab }: ExtractedLab, name: string, suites: readonly Su
   })
 }
 
-/** Explains a failed block. For a block that never started, names what prevented it. */
 function failureReason({ result, suite, abortingCase }: Pick<BlockOutcome, 'result' | 'suite' | 'abortingCase'>): string {
   const at = formatSourceLocation(failureLocation(result))
   if (result.status !== 'skipped' || result.why !== null) return `${at}: ${failureSummary(result)}`

@@ -39,7 +39,6 @@ function sameChoices(a: Prediction, b: Prediction): boolean {
   return a.choices.length > 0 && texts(a) === texts(b)
 }
 
-/** Formats the `prediction` cell, such as `right: the third`. Several answers are joined with semicolons. */
 export function predictionCell(asked: readonly Prediction[], ticked: ReadonlyMap<Prediction, Prediction>): string {
   return asked.map((question) => describeAnswer(question, ticked.get(question))).join('; ')
 }

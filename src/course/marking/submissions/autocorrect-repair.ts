@@ -1,9 +1,7 @@
 /** Undoes a word processor's autocorrection in a submission: curly quotes for backticks, bullets for dashes, and capitalised commands. */
 import { normalizeForComparison } from '../../../lab/language/parser/unicode-normalizer.ts'
 
-/** Matches three or more characters that resemble the backticks of a code fence. */
 const FENCE = /^(\s*)[`´‘’‛′'ˋ]{3,}(?=\s*(?:lab\b|predict\b|$))/i
-/** Matches the optional bullet before a choice's checkbox. */
 const BULLET = /^(\s*)(?:[•·▪◦‣●○–—*+-]\s*)?(?=\[[^\]]{0,4}\]|[☐☑☒✅])/
 /** Matches a capitalised first letter of a command. Real commands are lower case. */
 const CAPITAL = /^(\s*>\s*)([A-Z])(?=[a-z]*(?:\s|$))/

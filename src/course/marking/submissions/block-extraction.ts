@@ -24,7 +24,6 @@ export interface ExtractedLab extends MergedLab {
   readonly refused: ReadonlyMap<string, string>
   /** Whether a student command names a node, so that the result depends on which node leads. */
   readonly namesServers: boolean
-  /** An explanation for each submitted block that the answer key does not have. */
   readonly unknown: ReadonlyMap<string, string>
 }
 
@@ -115,10 +114,7 @@ function isEmpty(fence: Fence): boolean {
   return stray.length === 0 && steps.every(({ source, expected }) => /^\s*(?:#|$)/.test(source) && expected.length === 0)
 }
 
-/**
- * Checks each line on its own for forbidden commands. This runs before the full parse, where a `reset nodes=3` would cause misleading
- * errors in later blocks.
- */
+/** Checks line by line before the full parse, where a `reset nodes=3` would cause misleading errors in later blocks. */
 function firstPolicyViolation(key: AnswerKey, { name, fence }: ExerciseFence, file: string): string | null {
   const policy = policyFor(key, name)
   const language = key.source.lab.runs.flatMap(({ mode, nodes }) => {
@@ -134,7 +130,6 @@ function firstPolicyViolation(key: AnswerKey, { name, fence }: ExerciseFence, fi
   return null
 }
 
-/** Parses the merged lab. Returns its syntax errors or, if there are none, its forbidden commands. */
 function parseMerged(
   key: AnswerKey,
   { text, origins }: MergedLab,

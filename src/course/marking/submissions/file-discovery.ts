@@ -15,7 +15,6 @@ import { undoAutocorrect } from './autocorrect-repair.ts'
 export interface SubmissionFile {
   /** The file name without its extension, prefixed with as many parent folders as make it unique. */
   readonly student: string
-  /** The path as shown to the user. */
   readonly file: string
   readonly path: string
   readonly content: { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }

@@ -3,7 +3,6 @@ import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
 import { isDataCommand, typedNameOf as typedWordOf } from '../../../lab/language/command-classification.ts'
 import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
 
-/** Per-block rules. A normally forbidden command is allowed if the answer key's own solution uses it. */
 export interface CommandPolicy {
   readonly allowedCommands: ReadonlySet<string>
   /** Variables that the answer key defines outside the todo blocks. */
@@ -22,7 +21,6 @@ const FORBIDDEN_COMMANDS: Readonly<Record<string, string>> = {
   quit: 'the lab ends by itself',
 }
 
-/** Returns the reason why the command is forbidden, or null if it is allowed. */
 export function policyViolation(command: ParsedCommand, policy: CommandPolicy): string | null {
   const chain = nestedCommands(command)
   for (const nested of chain) {

@@ -11,12 +11,10 @@ export interface MergedLab {
 }
 
 export interface LineOrigin extends SourceLocation {
-  /** The todo or check block that contains the line, or null. */
   readonly block: ExerciseFence | null
 }
 
 export interface StudentBlocks {
-  /** Path of the student's file. */
   readonly file: string
   /** The student's blocks by id; a todo without one stays empty. */
   readonly bodies: ReadonlyMap<string, ExerciseFence>

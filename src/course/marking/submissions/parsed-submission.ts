@@ -16,7 +16,6 @@ export interface ParsedSubmission {
   readonly solution: SubmissionFile
   /** Null if the file is unreadable or extraction threw. */
   readonly taken: ExtractedLab | null
-  /** The message of an unexpected error during extraction. */
   readonly broken: string | null
   readonly seeds: readonly string[]
   readonly work: string

@@ -33,7 +33,6 @@ interface Drain {
   from: number
 }
 
-/** Converts a drain's invocation or completion into those of its dequeues. */
 function dequeuesOf(event: DraftEvent, { elements, from }: Drain, nextProcess: number): DraftEvent[] {
   const isInvoke = event.type === 'invoke'
   const client = event.client ?? processLabel(event.process)

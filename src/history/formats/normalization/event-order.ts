@@ -8,7 +8,6 @@ export type DraftEvent = { -readonly [Field in keyof HistoryEvent]: Field extend
 
 export interface DraftHistory {
   readonly events: DraftEvent[]
-  /** The file's line number of each event. */
   readonly lines: number[]
 }
 
@@ -58,7 +57,6 @@ export function orderByTime(
 }
 
 interface ProcessState {
-  /** The process number assigned to the client's current operation. */
   process: number
   time: number
   line: number
@@ -93,9 +91,7 @@ function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProce
   }
 }
 
-/**
- * Whether the history looks like concatenated client logs: each process's lines are contiguous, and at least two have several operations.
- */
+/** Like concatenated client logs: each process's lines are contiguous, and at least two processes have several operations. */
 export function looksConcatenated(events: readonly DraftEvent[]): boolean {
   const lines = new Map<number, number>()
   let last = -1

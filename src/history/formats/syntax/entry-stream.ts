@@ -5,7 +5,6 @@ const MAX_ENTRY_CHARS = 2 ** 28
 const LINE_END = /\r(?!\n)|\n/g
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')' }
 
-/** The state of the parser at the end of the input. */
 export interface UnparsedTail {
   /** The text and line of a truncated last entry; null if all entries are complete. */
   readonly cut: { readonly text: string; readonly line: number } | null
@@ -53,7 +52,6 @@ export class EntryStream {
     return { cut: text.trim() === '' ? null : { text, line: this.#line }, open: this.#closing !== '' }
   }
 
-  /** Parses all complete entries and buffers the rest. */
   #read(): void {
     const reader = new JsonEdnReader(this.#chunks.join(''), this.#dialect)
     let done = 0

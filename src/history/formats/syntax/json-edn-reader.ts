@@ -16,7 +16,6 @@ export class Unfinished extends Error {
   static override readonly name = 'Unfinished'
 }
 
-/** Thrown for a syntax error. */
 export class BadForm extends Error {
   static override readonly name = 'BadForm'
   /** The 0-based offset of the error in the text. */
@@ -181,7 +180,6 @@ export class JsonEdnReader {
     return plain
   }
 
-  /** Consumes and returns the text up to the next quote or backslash. */
   #unescapedRun(from: number): string {
     PLAIN.lastIndex = from
     PLAIN.test(this.text)
@@ -189,7 +187,6 @@ export class JsonEdnReader {
     return this.text.slice(from, this.at)
   }
 
-  /** Consumes an escape sequence and returns its character. */
   #escaped(at: number): string {
     const letter = this.text.charAt(at + 1)
     if (letter === '') throw new Unfinished()

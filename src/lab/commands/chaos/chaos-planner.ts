@@ -35,7 +35,6 @@ const SINGLE_NODE_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', 
 /** Faults that stop the victim from serving. The other kinds only slow it down or disturb its messages. */
 const DISABLING_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', ...NETWORK_CUTS]
 
-/** Whether a healthy cluster of this size can have the fault within the budget. */
 export function isFaultPossible(kind: ChaosFault, keep: ChaosOptions['keep'], members: number): boolean {
   if (members === 1 && !SINGLE_NODE_FAULTS.includes(kind)) return false
   return !DISABLING_FAULTS.includes(kind) || maxDisabledNodes(keep, members) > 0

@@ -29,7 +29,6 @@ export class ChaosRunner {
     this.#loop = this.#injectFaults(options)
   }
 
-  /** Number of faults whose command succeeded. */
   get injected(): number {
     return this.#injected
   }
@@ -39,7 +38,6 @@ export class ChaosRunner {
     return this.#stuck
   }
 
-  /** Stops injecting faults, and resolves once all active ones are undone. */
   async stop(): Promise<void> {
     this.#stopping.abort()
     await this.#loop

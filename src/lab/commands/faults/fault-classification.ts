@@ -4,7 +4,6 @@ import type { CommandBody, LinkImpairmentChange, ParsedCommand } from '../../lan
 
 export type FaultChange = 'fault' | 'undone'
 
-/** Returns null for a command that neither injects nor undoes a fault. */
 export function classifyFaultChange(command: CommandBody): FaultChange | null {
   switch (command.name) {
     case 'kill':

@@ -98,7 +98,6 @@ async function resolveLinkEnds(
   return { as, bs, text: `${as.join(' ')} ${link.oneWay ? '->' : '|'} ${bs.join(' ')}` }
 }
 
-/** A client is created as soon as a network command names it. */
 async function ensureClient({ run }: CommandScope, id: string): Promise<void> {
   if (/^c\d+$/.test(id)) await run.client(id)
 }

@@ -12,7 +12,6 @@ import { classifyFaultChange, faultRecord } from './fault-classification.ts'
 
 type State = NodeView['state']
 
-/** The process states in which each command applies. */
 const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
   kill: ['live', 'asleep'],
   sleep: ['live'],
@@ -65,7 +64,6 @@ async function apply({ cluster }: Run, command: ProcessCommand, targets: readonl
   }
 }
 
-/** Describes the unsynced bytes that a power cut discarded. */
 function dataLossText(losses: readonly PowerLoss[]): string {
   const bytes = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
   const written = losses.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0)
@@ -122,7 +120,6 @@ function selectTargets(
   return { targets: [...targets].sort(compareIds), skipped }
 }
 
-/** A restarting node is treated as live. */
 function effectiveState(state: State | undefined): State {
   return state === 'restarting' ? 'live' : (state ?? 'dead')
 }
@@ -140,9 +137,7 @@ function describeNode({ run }: CommandScope, id: EndpointId): string {
   return id === leader && term !== null ? `${id} (${labels.lead}, ${labels.term} ${term})` : id
 }
 
-/**
- * Implements `sleep S for=6s`: resumes the nodes that are still in this pause, even after the block has ended. A later pause is left alone.
- */
+/** `sleep S for=6s`: resumes the nodes still in this pause, even after the block has ended. A later pause is left alone. */
 async function wakeLater(run: Run, targets: readonly EndpointId[], forMs: number): Promise<void> {
   const asleep = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
   await abortableDelay(forMs, run.ending)

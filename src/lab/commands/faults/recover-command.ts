@@ -85,7 +85,6 @@ function isAsPredicted({ health }: Run): boolean {
   return state === 'degraded' || (state === 'unhealthy' && health.predicted.state === 'unhealthy')
 }
 
-/** The ids of all nodes and helpers. */
 function processesOf(run: Run): readonly EndpointId[] {
   return run.processViews().map(({ id }) => id)
 }
@@ -94,7 +93,6 @@ function inState(run: Run, wanted: NodeView['state']): readonly string[] {
   return run.processViews().flatMap(({ id, state }) => (state === wanted ? [id] : []))
 }
 
-/** Node ids, grouped by the kind of fault that affects them. */
 interface ActiveFaults {
   readonly dead: readonly string[]
   readonly asleep: readonly string[]

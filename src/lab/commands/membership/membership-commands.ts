@@ -18,7 +18,6 @@ import { executeLeave, executeRemove } from './ring-leave.ts'
 
 /** A join is acknowledged once the membership change is known; the data transfer follows later. */
 const JOIN_TIMEOUT_MS = 10_000
-/** Maximum number of seed nodes that one `join` tries in turn. */
 const MAX_SEEDS = 3
 
 export function executeMembership(scope: CommandScope, command: MembershipCommand): Promise<CommandOutcome> {

@@ -34,7 +34,6 @@ export function findLiveNodeExcept({ run }: CommandScope, excluded: readonly End
   return found?.id ?? null
 }
 
-/** Refuses the change if the settings do not allow a cluster of `nodes` nodes. */
 export function refuseInvalidClusterSize({ run }: CommandScope, nodes: number, action: string): void {
   const why = run.mode.validateSettings?.(run.settings, nodes) ?? null
   if (why !== null) throw new Refusal(`${action}: ${why}`)

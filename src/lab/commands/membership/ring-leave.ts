@@ -110,7 +110,6 @@ function removeNow(
   })
 }
 
-/** Resolves the departing node and the `via=` node. Refuses if too few nodes would remain. */
 async function resolveDepartingNode(
   scope: CommandScope,
   { name, nodes, via }: LeaveCommand,

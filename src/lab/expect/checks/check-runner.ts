@@ -82,7 +82,6 @@ async function judgeOnce(run: Run, checker: Checker): Promise<TimedVerdict> {
   }
 }
 
-/** Appends to an `unknown` verdict the advice on how to get a conclusive one. */
 function withAdvice(verdict: Verdict, advice: string | null): Verdict {
   return verdict.verdict !== 'unknown' || advice === null ? verdict : { ...verdict, why: `${verdict.why}; ${advice}` }
 }
@@ -93,7 +92,6 @@ function unknownWhileUnconverged({ why, operations, open }: Verdict, divergence:
   return { verdict: 'unknown', why: reason, witness: [], operations, open }
 }
 
-/** A store's name, and the operation that performs its final reads. */
 type FinalReadSpec = Pick<ModeStore, 'name' | 'readAllOperation'>
 const KEYS: FinalReadSpec = { name: 'keys', readAllOperation: 'get' }
 const QUEUES: FinalReadSpec = { name: 'queues', readAllOperation: 'queue' }
@@ -110,7 +108,6 @@ function withOperationBreakdown(verdict: Verdict, history: EventColumns, { name,
   return { ...verdict, why: `${verdict.why} (${counts.slice(0, -1).join(', ')}, and ${counts.at(-1)})` }
 }
 
-/** Collects the settings and the measured inter-node delays since the link rules last changed. */
 async function checkerSceneOf({ shim, settings }: Run, atNs: number): Promise<CheckContext> {
   const links = Object.entries(await shim.delays()).filter(([link]) => link.split('>').every(isNode))
   const newest = links.flatMap(([, stretches]) => stretches.at(-1) ?? [])

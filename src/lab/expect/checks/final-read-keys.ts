@@ -33,7 +33,6 @@ export function unreadKeys(history: EventColumns): readonly string[] {
   return [...unread]
 }
 
-/** Returns the queue names in order of first use. */
 export function usedQueues(history: EventColumns): readonly string[] {
   const names = new Set<string>()
   for (let at = 0; at < history.length; at++) if (storeOfOperation(history.fAt(at)) === 'queues') names.add(history.keyAt(at) ?? '')

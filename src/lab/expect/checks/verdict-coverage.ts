@@ -16,7 +16,6 @@ export interface VerdictCoverage {
   readonly atNs: number
   /** Number of operations invoked or completed after the verdict. */
   readonly since: number
-  /** Whether a lesson expects the violation. */
   readonly expected?: boolean
 }
 

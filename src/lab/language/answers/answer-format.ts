@@ -53,7 +53,6 @@ function displayValue(value: string): string {
   return value === '' || value === 'none' ? quote(value) : oneLine(value)
 }
 
-/** Quotes and escapes a value that contains a line break or another control character. */
 export function oneLine(text: string): string {
   return /[\u0000-\u001f\u007f]/.test(text) ? quote(text) : text
 }

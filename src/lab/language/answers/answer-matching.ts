@@ -69,7 +69,6 @@ export function asPattern(line: string): string {
 }
 
 export interface RecordedAnswer {
-  /** The line of the command in the file. */
   readonly line: number
   readonly answer: readonly string[]
 }

@@ -8,7 +8,6 @@ const MAX_CHECKS = 4
 const LEGACY_LINE_WIDTH = 80
 const STATUS = /^(?:(?:fail|unknown) check: )?/
 
-/** Like `matchAnswer`, but also accepts a match with the answer as an earlier version printed it. */
 export function matchWithLegacyForms(expected: readonly string[], actual: readonly string[]): AnswerMatch {
   const match = matchAnswer(expected, actual)
   if (match.ok) return match

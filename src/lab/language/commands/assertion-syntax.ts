@@ -80,9 +80,7 @@ function parseLet(cursor: ArgumentCursor, inner: NestedParser): CommandBody {
   return { name: 'let', variable: name.text, value }
 }
 
-/**
- * A word that is both a set and a fact (`leader`) is bound as a set, which works in both positions. A call such as `last(n1)` is a fact.
- */
+/** A word that is both set and fact (`leader`) binds as a set, which works in both positions. A call like `last(n1)` is a fact. */
 function parseLetValue(
   cursor: ArgumentCursor,
   expression: ExpressionLexer,

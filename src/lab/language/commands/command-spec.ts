@@ -80,7 +80,6 @@ export interface CommandSpec {
   readonly group: CommandGroup
   /** One entry per form of the command, such as `cut A | B`. */
   readonly usage: readonly string[]
-  /** A one-line description. */
   readonly help: string
   /** The description of an alternative form that does something else: `add G: …`. */
   readonly also?: string

@@ -29,10 +29,7 @@ const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
 /** Commands that a client sends. A mode has only those that it lists in `operations`. */
 const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
 
-/**
- * Returns the built-in commands adapted to the mode, plus its own operations. Its administrative commands replace built-in ones of the same
- * name.
- */
+/** The built-in commands adapted to the mode, plus its own. Its administrative commands replace built-ins of the same name. */
 export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
   const clusterCommands = modeClusterCommands(mode)
   const has = (name: string): boolean => mode.operations.includes(name) && !clusterCommands.some((command) => command.name === name)
@@ -43,7 +40,6 @@ export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
   return [...common, ...clusterCommands, ...modeDataCommands(mode).map((command) => withDataOptions(command, mode))]
 }
 
-/** Returns all commands of a mode: the core commands, then its inspection commands. */
 export function commandsOf(mode: ModeSyntax): CommandSpec[] {
   return [...coreCommandsOf(mode), ...(mode.viewCommands ?? []).map((syntax): CommandSpec => ({ ...syntax, group: 'look', options: [] }))]
 }

@@ -4,7 +4,6 @@ import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import type { Token } from '../parser/tokenizer.ts'
 import type { CommandSpec } from './command-spec.ts'
 
-/** A command built into the language, as opposed to one that a mode declares as data. */
 export interface CoreCommand extends CommandSpec {
   /**
    * How the arguments are read. `free`: unknown options are treated as settings. `raw`: the command parses the rest of the line itself.
@@ -21,7 +20,6 @@ export interface NestedParser {
   readonly end: number
   /** The tokens after the command's name, including options. */
   readonly tokens: readonly Token[]
-  /** Parses the command that starts at this token. */
   command(tokens: readonly Token[], column: number): ParsedCommand
   /** The names of all commands, in all modes. */
   commands(): readonly string[]

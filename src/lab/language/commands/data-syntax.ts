@@ -38,7 +38,6 @@ export function parseDataOptions(cursor: ArgumentCursor): DataOptions {
   }
 }
 
-/** Parses the options that the mode adds. A flag is a bare word after the arguments. */
 function parseModeOptions(cursor: ArgumentCursor): Readonly<Record<string, string>> {
   const modeOptions: Record<string, string> = {}
   for (const { name, kind } of dataOptionsOf(cursor.context.mode, cursor.spec.name)) {
@@ -52,7 +51,6 @@ export function dataOptionsOf(mode: ModeSyntax, operation: string): readonly Dat
   return (mode.dataOptions ?? []).filter(({ operations }) => operations.includes(operation))
 }
 
-/** Extends a data command with the options and flags that the mode adds to it. */
 export function withDataOptions(command: CoreCommand, mode: ModeSyntax): CoreCommand {
   const modeOptions = dataOptionsOf(mode, command.name)
   if (modeOptions.length === 0) return command
@@ -77,7 +75,6 @@ function asOption({ name, kind, choices, help }: DataOptionSpec): readonly Optio
   }
 }
 
-/** Builds commands from the mode's own data operations. */
 export function modeDataCommands(mode: ModeSyntax): CoreCommand[] {
   return (mode.dataCommands ?? []).map((spec) => {
     const { value, ...words } = spec

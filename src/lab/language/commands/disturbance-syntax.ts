@@ -8,7 +8,6 @@ import type { ArgSpec } from './command-spec.ts'
 import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
 
 const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
-/** The key-value operations that a load can mix. A mode may add its own. */
 const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
 /** The default operation weights of `load`, filtered by what the mode supports. */
 const DEFAULT_MIX: readonly (readonly [string, number])[] = [
@@ -21,7 +20,6 @@ function defaultMix(mode: ModeSyntax): readonly (readonly [string, number])[] {
   return [...DEFAULT_MIX.filter(([name]) => mode.operations.includes(name)), ...Object.entries(mode.loadMix ?? {})]
 }
 
-/** Adapts the `load` command to the operations that the mode supports. */
 export function withModeLoadMix(command: CoreCommand, mode: ModeSyntax): CoreCommand {
   const names = [...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.loadMix ?? {})]
   const shown = defaultMix(mode)

@@ -126,7 +126,6 @@ export function withModeMembership(command: CoreCommand, { membershipInLog: logs
   }
 }
 
-/** Builds commands from the mode's own administrative operations. A client sends them like data operations. */
 export function modeClusterCommands({ clusterCommands = [] }: ModeSyntax): CoreCommand[] {
   return clusterCommands.map(({ name, usage, help, examples, argumentHints: words }) => ({
     name,

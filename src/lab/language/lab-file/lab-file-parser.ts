@@ -16,7 +16,6 @@ import { findSkippedBlocks } from './skipped-blocks.ts'
 import { parseViewDirective, type ViewName } from './view-directive.ts'
 
 export interface LabContext {
-  /** All available modes. */
   readonly modes: readonly ModeSyntax[]
   /** Checkers in addition to those of the modes. */
   readonly checkers?: readonly CheckDescription[]
@@ -127,7 +126,6 @@ function fenceAsProse({ info, line, body }: Fence): LabPart {
   return { kind: 'prose', text: [`~~~~~~${info}`, ...body, '~~~~~~'].join('\n'), line }
 }
 
-/** Whether the piece is a `lab todo` block, which makes the file an exercise. */
 function isTodo(piece: MarkdownPiece): boolean {
   return piece.kind === 'fence' && /^lab\s(?:\S+\s+)?todo\b/.test(piece.info)
 }
@@ -143,7 +141,6 @@ function reportUnmatchedChecks(parts: readonly LabPart[], report: ProblemReporte
   }
 }
 
-/** The comment lines above a command in a lab block. */
 interface StepComment {
   readonly line: number
   readonly words: string
@@ -171,7 +168,6 @@ function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says'
 
 const MAX_POINTS = 1000
 
-/** Returns the value of `points=N`, or null if it is missing or out of range. */
 function pointsOf(words: readonly string[]): number | null {
   const points = Number(/^points=([1-9]\d{0,3})$/.exec(words[0] ?? '')?.[1] ?? 0)
   return points >= 1 && points <= MAX_POINTS ? points : null

@@ -10,7 +10,6 @@ export interface ParsedLab {
   readonly language: string
   /** The lab's time limit. */
   readonly limitMs: number
-  /** Whether the mode's checks run at the end of the lab. */
   readonly checks: boolean
   readonly runs: readonly LabRun[]
 }
@@ -70,7 +69,6 @@ export interface LabStep {
   readonly says?: string
   /** Set if the student must type this step in `play`; `says` is then the task. */
   readonly yours?: true
-  /** The view that `play` switches to at this step. */
   readonly view?: ViewName
 }
 
@@ -81,7 +79,6 @@ export interface LabProblem {
   readonly nearest?: string
 }
 
-/** Formats a problem on one line: `labs/smoke.md:4: unknown key nods. Did you mean nodes?` */
 export function describeLabProblem(problem: LabProblem): string {
   const hint = problem.nearest === undefined ? '' : `. Did you mean ${problem.nearest}?`
   return `${problem.file}:${problem.line}: ${problem.message}${hint}`

@@ -9,7 +9,6 @@ export interface Fence {
   readonly info: string
   readonly line: number
   readonly body: readonly string[]
-  /** The line of `body[0]`. */
   readonly bodyLine: number
   readonly closed: boolean
 }
@@ -35,9 +34,7 @@ export function isLabFence(piece: MarkdownPiece): piece is Fence {
   return piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info)
 }
 
-/**
- * Returns the first command or answer line with non-ASCII characters, or null. Elsewhere a wrongly decoded character cannot affect the run.
- */
+/** Only command and answer lines count: elsewhere a wrongly decoded character cannot affect the run. */
 export function firstNonAsciiCommandLine(text: string): number | null {
   for (const piece of readMarkdown(text)) {
     if (!isLabFence(piece)) continue
@@ -99,7 +96,6 @@ function isLabOrPredict(info: string): boolean {
   return /^(?:lab|predict)(?:\s|$)/i.test(info)
 }
 
-/** Returns null if the line does not open a fence. */
 function parseOpeningFence(line: string): Pick<Fence, 'mark' | 'info'> | null {
   const [, mark = '', info = ''] = /^ {0,3}(`{3,}|~{3,})\s*([^`]*)$/.exec(line) ?? []
   return mark === '' ? null : { mark, info: info.trim() }

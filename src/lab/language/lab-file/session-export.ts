@@ -11,13 +11,11 @@ import { type LabContext, parseLab } from './lab-file-parser.ts'
 import { describeLabProblem } from './lab-file-types.ts'
 
 export interface TranscriptEntry {
-  /** The command as typed. */
   readonly text: string
   /** The times of the command's start and of its answer, on the same clock. */
   readonly startMs: number
   readonly endMs: number
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
-  /** The answer as printed. */
   readonly answer: readonly string[]
 }
 
@@ -138,7 +136,6 @@ function frontMatter(session: SessionToSave, limitMs: number): string {
   return `---\n${rows.map(([name, value]) => `${name}: ${name === 'title' || !SAFE_YAML_SCALAR.test(value) ? JSON.stringify(value) : value}`).join('\n')}\n---`
 }
 
-/** Matches values that need no quotes in YAML. */
 const SAFE_YAML_SCALAR = /^[\w.,/%+-]+$/
 
 /** Rounds up to whole minutes, capped at one day, the longest duration that parses. */

@@ -81,7 +81,6 @@ function openingsIn(block: MarkdownBlock, lines: readonly string[]): readonly nu
   return found
 }
 
-/** Returns the first non-blank line after `line`. */
 function nextText(lines: readonly string[], line: number): string {
   let at = line
   while (lines[at]?.trim() === '') at++

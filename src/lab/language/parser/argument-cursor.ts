@@ -101,7 +101,6 @@ export class ArgumentCursor {
     return token === undefined ? this.line.end + 1 : token.start + 1
   }
 
-  /** Consumes the next positional token. Rejects at the end of the line. */
   next(what: string): Token {
     const token = this.#words[this.#at]
     if (token === undefined) reject(`${what} is missing: ${this.spec.usage.join(', or ')}`, this.column)
@@ -109,7 +108,6 @@ export class ArgumentCursor {
     return token
   }
 
-  /** Consumes the next token if it is this unquoted word. */
   takeWord(text: string): boolean {
     const token = this.#words[this.#at]
     if (token?.kind !== 'word' || token.text !== text) return false
@@ -117,7 +115,6 @@ export class ArgumentCursor {
     return true
   }
 
-  /** Consumes one of these unquoted words, or rejects. */
   oneOf<W extends string>(choices: readonly W[]): W {
     const column = this.column
     const token = this.next(joinWithOr(choices))
@@ -210,13 +207,11 @@ export class ArgumentCursor {
     return this.#takeSet({ ...this.#rules(false, false), after: stops }, stops)
   }
 
-  /** Parses a node set from a single token: `n1`, `leader`, `n1,n2`. */
   nodesWord(): SetExpr {
     const { column } = this
     return parseSet(this.line.source, [this.next('a node')], column, this.#rules(false, false))
   }
 
-  /** Consumes a `$variable` and returns its name, or returns null if none is next. */
   variable(): string | null {
     const token = this.#words[this.#at]
     if (token?.kind !== 'word' || !/^\$[A-Za-z]/.test(token.text)) return null
@@ -239,7 +234,6 @@ export class ArgumentCursor {
     return { from, to, oneWay: token.text === '->' }
   }
 
-  /** Rejects any remaining token. */
   finish(): void {
     const token = this.#words[this.#at]
     if (token === undefined) return

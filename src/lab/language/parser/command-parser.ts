@@ -111,7 +111,6 @@ function parseCoreCommand(
   return body
 }
 
-/** Parses a mode's command from its declarative spec. */
 function parseModeCommand(spec: CommandSpec, line: TokenizedLine, rest: readonly Token[], context: LanguageContext): CommandBody {
   const cursor = new ArgumentCursor(line, rest, spec, context, false)
   const args: Record<string, ArgValue> = {}

@@ -25,7 +25,6 @@ import { exampleNodeSet, parseBracketSet, type SetRules, variableName } from './
 import { reject, rejectUnavailable } from './parse-errors.ts'
 import { normalizeKey } from './unicode-normalizer.ts'
 
-/** The default `within` time of a comparison. */
 export const DEFAULT_WITHIN_MS = 2000
 /** Health claims get a longer default: a probe response stays valid for two seconds, so an outage shows only after that. */
 const HEALTH_WITHIN_MS = 4000
@@ -74,7 +73,6 @@ export function parseExpectation(
   return { not, claim, time, text: source.slice(start, end).trim() }
 }
 
-/** Parses a fact for `let`, such as `commit(leader)` or `term`. */
 export function parseFactAlone(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
   const token = expression.next()
   const subject = parseSubject(source, token, expression, context)
@@ -83,7 +81,6 @@ export function parseFactAlone(source: string, expression: ExpressionLexer, cont
   return subject.fact
 }
 
-/** Returns example facts of the mode for error messages, such as `term or commit(leader)`. */
 function exampleFacts(mode: ModeSyntax): string {
   const { leaderLabels: led, subjects } = mode
   const clusterFact = led?.term ?? subjects.find(({ args }) => args === 'none')?.name ?? 'failed'
@@ -339,7 +336,6 @@ function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim
   return { kind: 'within', ms, steadyMs: takeDuration(expression) }
 }
 
-/** Consumes the keyword `within` or `for`, and its duration. */
 function takeDuration(expression: ExpressionLexer): number {
   const { text } = expression.next()
   const duration = expression.next()

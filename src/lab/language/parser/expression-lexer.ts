@@ -52,7 +52,6 @@ export class ExpressionLexer {
     return { kind: punct === undefined ? 'word' : 'punct', text: this.#source.slice(start, this.#at), column, end: this.#at }
   }
 
-  /** Consumes the next token if it is this word or punctuation. */
   take(text: string): boolean {
     const token = this.peek()
     if (token.kind === 'quoted' || token.text !== text || token.kind === 'end') return false
@@ -60,13 +59,11 @@ export class ExpressionLexer {
     return true
   }
 
-  /** Consumes the required token `text`, or rejects with `why`. */
   need(text: string, why: string): void {
     const token = this.peek()
     if (!this.take(text)) reject(`${why}: "${text}" is missing${token.kind === 'end' ? '' : ` before "${token.text}"`}`, token.column)
   }
 
-  /** Rejects any remaining token. */
   finish(what: string): void {
     const token = this.peek()
     if (token.kind !== 'end') reject(`unexpected "${token.text}" after ${what}`, token.column)

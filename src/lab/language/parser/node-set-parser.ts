@@ -17,7 +17,6 @@ import { normalizeKey } from './unicode-normalizer.ts'
 
 type SetWord = readonly [word: string, meaning: string]
 
-/** Set keywords of every mode. */
 const COMMON_WORDS: readonly SetWord[] = [
   ['random', 'one live node by the seed; random(2): two'],
   ['dead', 'nodes that do not run'],
@@ -28,7 +27,6 @@ const COMMON_WORDS: readonly SetWord[] = [
   ['clients', 'in network commands: every client there is now, those of the load too'],
 ]
 
-/** Set keywords of modes whose keys have preference lists. */
 const REPLICA_WORDS: readonly SetWord[] = [
   ['replica(K,1)', 'the first replica of a key; replica(K,2) the second. Also: home(K,1)'],
   ['replicas(K)', 'the nodes that keep a key. Also: homes(K)'],
@@ -48,7 +46,6 @@ export const REPLICA_SET_KINDS: ReadonlyMap<string, ReplicaSetKind> = new Map([
 
 const GROUP_WORD: SetWord = ['g1', 'the servers of a group; g2 is the next group']
 
-/** Set keywords of leader-based modes. */
 function leaderSetWords({ lead, follow, followAll, term }: LeaderLabels): readonly SetWord[] {
   return [
     [lead, `the ${lead}, the one of the highest ${term}`],
@@ -57,7 +54,6 @@ function leaderSetWords({ lead, follow, followAll, term }: LeaderLabels): readon
   ]
 }
 
-/** Returns the mode's set keywords, for help and completion. */
 export function setWordsOf(mode: ModeSyntax): readonly SetWord[] {
   const { leaderLabels: roleNames, replicasOf, groups } = mode
   return [
@@ -91,7 +87,6 @@ export function isSetWord(text: string, context: LanguageContext): boolean {
   return setWordsOf(context.mode).some(([word]) => word === text) || roleNamesInOtherMode(context, text) !== undefined
 }
 
-/** Returns a typical single-node set of this mode, for error messages. */
 export function exampleNodeSet({ leaderLabels: roleNames, replicasOf }: ModeSyntax): string {
   if (roleNames !== undefined) return roleNames.lead
   return replicasOf === undefined ? 'random' : 'replica(city,1)'
@@ -107,7 +102,6 @@ export interface SetRules {
   readonly after?: readonly string[]
 }
 
-/** Parses a set from tokens. Rejects an empty set. */
 export function parseSet(source: string, tokens: readonly Token[], column: number, rules: SetRules): SetExpr {
   const first = tokens[0]
   const last = tokens.at(-1)

@@ -18,7 +18,6 @@ import type { Token } from './tokenizer.ts'
 
 export type OptionToken = Extract<Token, { kind: 'option' }>
 
-/** Parses an option's value as the kind that its spec declares, or rejects it. */
 export function readOption(spec: OptionSpec, token: OptionToken, source: string, rules: SetRules): ArgValue {
   const { value } = token
   const column = token.valueStart + 1

@@ -43,12 +43,10 @@ function sanitizeMessage(message: string): string {
   return message.replace(/[\u0000-\u001f\u007f]/g, ' ').replace(/\S{49,}/g, (word) => `${word.slice(0, 40)}…`)
 }
 
-/** Formats a problem on one line: `column 6: unknown node n9. Did you mean n5?` */
 export function describeProblem(problem: ParseProblem): string {
   return `column ${problem.column}: ${describeProblemWithoutColumn(problem)}`
 }
 
-/** Formats a problem for display next to the typed line, where the column is not needed. */
 export function describeProblemWithoutColumn({ message, nearest }: ParseProblem): string {
   return nearest === undefined ? message : `${message}. Did you mean ${nearest}?`
 }

@@ -168,7 +168,6 @@ export function quote(text: string): string {
   return `"${escaped}"`
 }
 
-/** Returns a key or value as a user would type it, quoted only if necessary. */
 export function quoteIfNeeded(text: string): string {
   const bare = /^[^\s"|#=&$()\\\u0000-\u001f\u007f]+$/.test(text) && !text.includes('->') && text !== 'none' && survivesNormalization(text)
   return bare ? text : quote(text)

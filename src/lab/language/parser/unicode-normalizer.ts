@@ -27,7 +27,6 @@ const CLOSING_QUOTES: Readonly<Record<string, string>> = {
   '»': '«»',
   '＂': '＂',
 }
-/** Characters after which a quoted string may begin. */
 const BEFORE_QUOTE = /[\s(,=<>|]/
 /** Matches a prompt character pasted from the TUI, a lab file or a shell. No command starts with one. */
 const PROMPT = /^\s*(?:❯|[>$](?=\s))/
@@ -48,9 +47,7 @@ export function toAsciiPunctuation(word: string): string {
 const INVISIBLE_ALL = new RegExp(INVISIBLE, 'g')
 const BLANK_ALL = new RegExp(BLANK, 'g')
 
-/**
- * Makes strings that look alike compare equal: applies NFC, unifies spaces and removes invisible characters. Use it only for comparison.
- */
+/** For comparison only: applies NFC, unifies spaces and removes invisible characters, so that lookalikes are equal. */
 export function normalizeForComparison(text: string): string {
   return /^[\x00-\x7f]*$/.test(text) ? text : text.normalize('NFC').replace(INVISIBLE_ALL, '').replace(BLANK_ALL, ' ')
 }
@@ -60,7 +57,6 @@ export function normalizeKey(text: string): string {
   return text.normalize('NFC')
 }
 
-/** Whether `normalizeLine` leaves the unquoted word unchanged. */
 export function survivesNormalization(word: string): boolean {
   return !/[“„‟”«»＂❯]/.test(word) && !BLANK.test(word) && !INVISIBLE.test(word) && !JOINER.test(word)
 }
@@ -68,7 +64,6 @@ export function survivesNormalization(word: string): boolean {
 class LineNormalizer {
   readonly #source: string
   readonly #out: string[] = []
-  /** The source offset of each output character. */
   readonly #sourceOffsets: number[] = []
   /** Caches the last position of each quote character, so that unclosed quotes do not cause repeated scans. */
   readonly #lastQuoteIndex = new Map<string, number>()

@@ -23,7 +23,6 @@ export class ClientIncarnations {
     this.#last = before
   }
 
-  /** Increments and stores a counter. Throws EnvironmentFailure if it cannot be written. */
   next(of: keyof IncarnationCounters): number {
     this.#last = { ...this.#last, [of]: this.#last[of] + 1 }
     // A deleted run folder cannot be resumed, so there is no need to store the counter.

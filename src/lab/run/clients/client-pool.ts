@@ -40,7 +40,6 @@ export class ClientPool {
     for (const opening of this.#clients.values()) this.#updateReach(await opening)
   }
 
-  /** Forwards a changed live setting to the open clients. Later clients get it from `options`. */
   async set(name: string, value: string): Promise<void> {
     for (const opening of this.#clients.values()) (await opening).set(name, value)
   }

@@ -52,7 +52,6 @@ export class LoadRunner {
     for (const client of active?.clients ?? []) active?.load.setReachable(client, reachOf(client))
   }
 
-  /** Forwards a changed live setting to the load. */
   async set(name: string, value: string): Promise<void> {
     const active = await this.#active
     active?.load.set(name, value)

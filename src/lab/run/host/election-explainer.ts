@@ -12,9 +12,7 @@ const CORRELATION_WINDOW_NS = 1.5e9
 const EXPLAINED_NS = 5e9
 
 export interface ElectionExplainerContext {
-  /** The event type with which a node announces that it became leader. */
   readonly elected: string
-  /** The shortest stall that can cause an election. */
   minStallMs(): number
   hasActiveFault(): boolean
   /**

@@ -13,7 +13,6 @@ const STALL_MS = 50
 const DROP_REPORT_DELAY_NS = 20e9
 const PAUSE_ENDING_KINDS: readonly string[] = ['wake', 'kill', 'restart', 'powercut', 'wipe', 'retired']
 
-/** Kernel drops at the socket of one node incarnation. */
 export interface NodeDrops {
   readonly id: EndpointId
   readonly pid: number
@@ -91,7 +90,6 @@ export function recentlyPausedNodes(faults: readonly FaultEvent[], nowNs: number
   return paused
 }
 
-/** Returns the drop counts of live and paused nodes. */
 export function nodeDrops(
   cluster: Pick<Cluster, 'pids' | 'hostStatus'>,
   faults: readonly FaultEvent[],

@@ -17,7 +17,6 @@ export interface ThreadStall {
 let continuedMs = Number.NEGATIVE_INFINITY
 let listening = false
 
-/** Whether this process received SIGCONT within the last `ms`. */
 export function wasContinuedWithin(ms: number): boolean {
   return performance.now() - continuedMs <= ms
 }

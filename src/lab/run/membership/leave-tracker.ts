@@ -19,10 +19,8 @@ export type LeaveOutcome = 'left' | 'silent' | 'dead' | 'removed' | 'back'
 interface LeavingNode {
   /** Callbacks of the commands that wait for this node. Empty if all were cancelled or timed out. */
   readonly waiters: Set<(end: LeaveOutcome) => void>
-  /** Number of consecutive polls in which the node had not started to leave. */
   silentPolls: number
   waitingFor: string
-  /** Number of consecutive polls in which `waitingFor` did not change. */
   unchangedPolls: number
 }
 

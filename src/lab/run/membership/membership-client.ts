@@ -24,12 +24,8 @@ export interface MembershipRequest {
 
 export class MembershipClient {
   readonly #run: RunPort
-  /** Number of pending requests per client. */
   readonly #pendingCounts = new Map<EndpointId, number>()
-  /**
-   * The causal context of each node's last membership change. It goes with the next request, whose receiver may not know of that change
-   * yet.
-   */
+  /** Causal context of each node's last membership change, sent with the next request, whose receiver may not know of it yet. */
   readonly #lastContext = new Map<EndpointId, string>()
 
   constructor(run: RunPort) {

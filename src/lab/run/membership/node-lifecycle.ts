@@ -2,10 +2,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { RunPort } from '../run-port.ts'
 
-/**
- * Starts a node process and connects it to the network; joining the cluster is up to the protocol. If `Cluster.add` rejects, nothing has
- * changed.
- */
+/** Starts and connects a node process; joining is up to the protocol. If `Cluster.add` rejects, nothing has changed. */
 export async function addNode(run: RunPort, id: EndpointId): Promise<void> {
   const wasInPlan = run.plan.nodes.includes(id)
   run.plan.addEndpoint(id)

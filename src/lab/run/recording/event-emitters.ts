@@ -54,7 +54,6 @@ function roleLabels({ lead, term }: DisplayLabels): DisplayLabels {
   return { lead, term }
 }
 
-/** Describes events that the node runtime emits in every mode. */
 function describeRuntimeEvent(node: EndpointId, event: MachineEvent): string | undefined {
   if (event.type !== 'torn-tail') return undefined
   return `${node} cut a torn tail of ${event.bytes} bytes off its ${event.stream}: never synced`

@@ -36,7 +36,6 @@ export class EventStream {
     for (const listener of this.#listeners) listener(event)
   }
 
-  /** Returns a function that stops listening. */
   listen(listener: (event: LabEvent) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

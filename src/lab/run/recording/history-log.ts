@@ -64,7 +64,6 @@ export class HistoryLog {
     }
   }
 
-  /** Stops buffering after a write error. */
   #bufferLine(line: string): void {
     if (this.#writeError !== null) return
     this.#lines += `${line}\n`

@@ -57,7 +57,6 @@ export function releaseRunFolder(path: string): void {
   rmSync(join(path, 'pid'), { force: true })
 }
 
-/** Deletes a run folder, and points `latest` at the newest remaining run. */
 export function removeRunFolder(path: string): void {
   rmSync(path, { recursive: true, force: true })
   const runs = dirname(path)
@@ -116,7 +115,6 @@ function prune(runs: string): void {
   }
 }
 
-/** Whether the run's lab appears to be still running. */
 export function isRunOpen(path: string): boolean {
   try {
     const marked = ownerStateOf(readFileSync(join(path, 'pid'), 'utf8'))

@@ -13,7 +13,6 @@ import type { EventStream } from './event-stream.ts'
 export class SceneTracker {
   #scene: Scene
   #sampler: RunSampler | null = null
-  /** The index of named events, for happened-before queries. */
   readonly book = new StampedEventIndex()
 
   /** Construct this before adding other listeners, so that they see an up-to-date scene. */
@@ -51,7 +50,6 @@ export class SceneTracker {
     this.#sampler?.noteMentionedKeys(keys)
   }
 
-  /** Called when a command reads or writes the value of `key`. */
   noteAccessedKey(key: string): void {
     this.#sampler?.noteAccessedKey(key)
   }

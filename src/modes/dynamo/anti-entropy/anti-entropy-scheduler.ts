@@ -12,7 +12,6 @@ import { startSyncSession } from './sync-session.ts'
 
 const TIMEOUT_US = 2_000_000
 const JITTER = 0.1
-/** Mean delay before a busy peer is retried. */
 const BUSY_RETRY_US = 200_000
 const MAX_TRIES = 5
 

@@ -3,10 +3,8 @@
 /** A path is a string of child indexes starting at the root, and `''` is the root itself. */
 export interface MerkleTree {
   readonly root: string
-  /** Returns the child hashes of an inner node in order, or nothing for a leaf. */
   children(path: string): readonly string[]
   isLeaf(path: string): boolean
-  /** Returns the key and digest of every entry in a leaf. */
   keys(path: string): readonly (readonly [key: string, digest: string])[]
   /** Sets a key's digest, or removes the key if `digest` is null. */
   set(key: string, digest: string | null): void

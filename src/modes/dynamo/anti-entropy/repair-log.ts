@@ -21,7 +21,6 @@ export class RepairLog {
     this.#ctx = ctx
   }
 
-  /** The most recent repairs, newest last. */
   get recent(): readonly RepairEntry[] {
     return this.#entries.slice(-MAX_ENTRIES)
   }

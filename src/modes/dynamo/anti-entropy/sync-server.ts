@@ -30,7 +30,6 @@ export class SyncServer {
     this.#names = new PartitionNames(ctx)
   }
 
-  /** Registers the handlers for the peers' requests. */
   serve(): void {
     const ctx = this.#ctx
     servePeers(ctx, 'sync-roots', (_from, body, respond) => this.#respond(body, respond, () => this.#compareRoots(body)))
@@ -75,7 +74,6 @@ export class SyncServer {
     return true
   }
 
-  /** Reports the partitions whose local root differs, and those that are incomplete here. */
   #compareRoots(body: MessageBody): SyncReply | SyncRefusal {
     const roots = parseRoots(body.roots)
     if (roots === undefined) return 'malformed'

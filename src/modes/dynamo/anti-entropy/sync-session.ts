@@ -34,7 +34,6 @@ export type SyncOutcome =
   | SyncSuccess
   | { readonly kind: 'failed'; readonly why: 'silent' | 'map' | 'busy' | 'not-home' | 'partial' | 'restarted' | 'malformed' }
 
-/** All copies that differed at the time of the comparison have been exchanged. */
 interface SyncSuccess {
   readonly kind: 'equal'
   /** The local Merkle root at the start of the comparison. */
@@ -57,7 +56,6 @@ interface Difference {
 const TIMEOUT_US = 600_000
 const MAX_TRIES = 4
 const MAX_UNMERGED_SOURCES = 256
-/** Retry delay when admission control admits no background work. */
 const THROTTLE_RETRY_US = 50_000
 
 /** Starts a session, and calls `done` once, asynchronously. `id` must be unique among this node's sessions. */

@@ -14,7 +14,6 @@ const NODES = 273 + LEAVES
 const DEPTH = FAN_OUT.length
 const DIGITS = '0123456789abcdef'
 
-/** The hash of an empty subtree. */
 const EMPTY_HASH = '0000000000000000'
 const NO_CHILDREN: readonly string[] = []
 
@@ -112,7 +111,6 @@ export class XorMerkleTree implements MerkleTree {
   }
 }
 
-/** Converts a path to the node's index within its level. Returns null for an invalid path. */
 function indexOf(path: string): number | null {
   if (path.length > DEPTH) return null
   let index = 0

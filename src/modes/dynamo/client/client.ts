@@ -108,7 +108,6 @@ export class DynamoClient extends DisklessMachine {
     else this.output.results.push({ id: operation.id, outcome: 'fail', code: refusal.code, why: refusal.why, attempts: 0 })
   }
 
-  /** Starts queued operations until one of them has to wait. */
   protected override work(): void {
     while (this.#current === null) {
       const operation = this.#queue.shift()
@@ -174,7 +173,6 @@ export class DynamoClient extends DisklessMachine {
   }
 }
 
-/** Returns the node to which the operation is pinned, or null if it is routed by key. */
 function fixedTargetOf({ f, key, via }: Operation): EndpointId | null {
   if (f === 'join') return key
   return via ?? (f === 'leave' ? key : null)

@@ -19,7 +19,6 @@ export interface MembershipPollerOptions {
 const INITIAL_TIMEOUT_US = 150_000
 /** Timeout of a background fetch. It is long, so that a client with high latency to all nodes still gets the map. */
 const TIMEOUT_US = 2_000_000
-/** Number of nodes to try before the first operation proceeds without a map. */
 const INITIAL_ATTEMPTS = 2
 
 export class MembershipPoller {

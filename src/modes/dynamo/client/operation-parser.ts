@@ -117,10 +117,7 @@ function parseQuorumOverrides(given: Readonly<Record<string, string>>, { n }: Dy
   return { ...wanted, quorum }
 }
 
-/**
- * Merges siblings as comma-separated sets. As in the shopping cart of Dynamo §4.4, an add is never lost, but a removed element may
- * reappear.
- */
+/** Merges as comma-separated sets. As in Dynamo's shopping cart (§4.4), no add is lost, but a removed element may reappear. */
 export function mergeAsSets(values: readonly string[]): string {
   return values.length === 1
     ? (values[0] ?? '')

@@ -11,12 +11,9 @@ import type { RequestOutcome } from './retrying-request.ts'
 
 type Done = Extract<DynamoReply, { type: 'done' }>
 
-/** The services that an operation needs from its client. */
 export interface OperationHost {
   readonly session: ContextCache
-  /** Returns a new unique id for a write. */
   nextOp(): string
-  /** Returns the digest of the client's membership map, or null if it has none. */
   mapDigest(): string | null
   sendWithRetry(request: DynamoRequest, outcome: (outcome: RequestOutcome) => void): void
   finish(result: OperationResult): void

@@ -30,7 +30,6 @@ export class RequestRouter {
     this.#random = random
   }
 
-  /** The digest of the client's membership map, or null if it has none. */
   get digest(): string | null {
     return this.#ring?.digest ?? null
   }

@@ -11,9 +11,7 @@ import { parseClientReply } from './reply-parser.ts'
 export interface RequestOutcome {
   /** The final reply, or null if there were only timeouts and retryable refusals. */
   readonly answer: DynamoReply | null
-  /** The node that sent the final reply. */
   readonly from: EndpointId | null
-  /** The last refusal, if there was one. */
   readonly refusal: Extract<DynamoReply, { type: 'refused' }> | null
   /** Whether every attempt was refused by a node that stored nothing. Also true if no attempt was made. */
   readonly nothingStored: boolean
@@ -23,7 +21,6 @@ export interface RequestOutcome {
 export interface RetryingRequestOptions {
   readonly request: DynamoRequest
   readonly deadlineUs: number
-  /** How long to wait for a node before trying the next one. */
   readonly attemptTimeoutUs: number
   readonly random: Random
   now(): number
@@ -40,10 +37,7 @@ export interface RetryingRequestOptions {
 const INITIAL_BACKOFF_US = 20_000
 const MAX_BACKOFF_US = 200_000
 const MAX_ATTEMPT_TIMEOUT_US = 2_000_000
-/**
- * If all attempts so far were refused, no retry starts this close to the deadline: a late reply would make a definite failure
- * indeterminate.
- */
+/** After only refusals, no retry starts this close to the deadline: a late reply would make a definite failure indeterminate. */
 const LAST_ATTEMPT_US = 100_000
 
 export class RetryingRequest {

@@ -6,7 +6,6 @@ import { liveStatusesOf, ringSeenBy } from '../view/cluster-view.ts'
 import { fetchMerkleChildren, fetchMerkleRoots, type PartitionRoot } from '../view/node-queries.ts'
 import { formatCount, formatTable, plural, sanitizeForDisplay, wrapText } from '../view/text-format.ts'
 
-/** Beyond this many differing partitions, only the roots are compared. */
 const MAX_WALKED_PARTITIONS = 64
 /** Bound on the round trips per tree. A tree of 1,024 leaves needs only a few. */
 const MAX_ROUND_TRIPS = 200

@@ -11,7 +11,6 @@ import { formatCount, formatTable, plural, sanitizeForDisplay } from '../view/te
 
 type RepairCause = 'hint' | 'read-repair' | 'merkle' | 'transfer'
 
-/** Each repair cause with its column heading and its description. */
 const REPAIR_CAUSES: readonly (readonly [cause: RepairCause, heading: string, description: string])[] = [
   ['hint', 'hint', 'a hinted handoff'],
   ['read-repair', 'read', 'a read that found it stale'],
@@ -21,7 +20,6 @@ const REPAIR_CAUSES: readonly (readonly [cause: RepairCause, heading: string, de
 const RECENT_ROWS = 8
 const MAX_ROWS_PER_KEY = 40
 
-/** Formats a node's non-zero repair counts, for example `hint 2 trees 1`. */
 export function formatRepairCounts(repairs: DynamoStatus['repairs']): string {
   const counts = REPAIR_CAUSES.flatMap(([cause, heading]) => ((repairs[cause] ?? 0) > 0 ? [`${heading} ${repairs[cause]}`] : []))
   return counts.length === 0 ? 'none' : counts.join(' ')
@@ -29,7 +27,6 @@ export function formatRepairCounts(repairs: DynamoStatus['repairs']): string {
 
 type NodeRepair = RepairReport & { readonly id: EndpointId }
 
-/** Shows the repair counts per node and cause, followed by the most recent repairs. */
 export async function showRepairs(port: ClusterInspector): Promise<ViewCommandResult> {
   const reports = liveStatusesOf(await port.refresh())
   if (reports.length === 0) return { ok: false, code: null, why: 'no live node says what was mended' }
@@ -50,7 +47,6 @@ export async function showRepairs(port: ClusterInspector): Promise<ViewCommandRe
   }
 }
 
-/** Shows the repairs of one key, newest first. */
 export async function showRepairsOf(port: ClusterInspector, key: string): Promise<ViewCommandResult> {
   if (liveStatusesOf(await port.refresh()).length === 0) return { ok: false, code: null, why: 'no live node says what was mended' }
   const { told: repairs, silent } = await collectRepairs(port, key)

@@ -89,7 +89,6 @@ function rowsOf(ring: PartitionedRing, nodes: readonly NodeView[]): string[][] {
   })
 }
 
-/** Returns a node's cells for key count, hint count, map digest and down peers. */
 function statusCells(node: NodeView | undefined): string[] {
   const status = node === undefined ? undefined : liveStatusesOf([node])[0]?.status
   if (status === undefined) return ['-', '-', '-', node === undefined ? 'gone' : node.state === 'live' ? 'no answer' : node.state]
@@ -104,7 +103,6 @@ function balanceLines(ring: PartitionedRing): string[] {
   ]
 }
 
-/** Describes the nodes whose membership map differs from the merged one. */
 function divergentMapLines(ring: PartitionedRing, reports: readonly ReportedStatus[], settings: Settings): string[] {
   const byMap = new Map<string, ReportedStatus[]>()
   for (const report of reports)

@@ -8,7 +8,6 @@ import { type FallbackPair, fallbacksOf, liveStatusesOf, mergedRingOf, ringSeenB
 import type { KeyPeek, VersionLine } from '../view/inspect-node.ts'
 import { formatPercent, formatTable, sanitizeForDisplay, wrapText } from '../view/text-format.ts'
 
-/** Maximum number of versions listed per node. */
 const MAX_VERSIONS = 8
 const MAX_CLOCK_WIDTH = 26
 
@@ -41,7 +40,6 @@ function formatPreferenceList(ring: PartitionedRing, partition: number, fallback
   return `replicas ${replicas.join(' ')}${after}${fallbackNote}`
 }
 
-/** Returns role labels for the replicas, the fallback nodes, and any other node that holds the key. */
 function rolesOf(
   ring: PartitionedRing,
   partition: number,
@@ -54,7 +52,6 @@ function rolesOf(
   return roles
 }
 
-/** Returns one row for each version on the node, in its own copy or in a hint. */
 function rowsOf(id: EndpointId, role: string, copy: KeyPeek | undefined, nodes: readonly NodeView[]): string[][] {
   if (copy === undefined) {
     const state = nodes.find((node) => node.id === id)?.state ?? 'gone'
@@ -76,7 +73,6 @@ function versionRows(versions: readonly VersionLine[], head: readonly [string, s
   return more === 0 ? listed : [...listed, ['', '', '', '', '', `and ${more} more, older`]]
 }
 
-/** Describes the nodes whose membership map places the key on other replicas. */
 function divergentViewLines(port: ClusterInspector, ring: PartitionedRing, nodes: readonly NodeView[], key: string): string[] {
   const replicas = ring.replicasOf(ring.partitionOf(key)).join(' ')
   const views = new Map<string, EndpointId[]>()

@@ -84,7 +84,6 @@ function currentClusterLines(port: ClusterInspector, history: readonly RingChang
   ]
 }
 
-/** Returns the fraction of all copies that move to a different node. */
 export function movedFraction(before: PartitionedRing, after: PartitionedRing): number {
   let [moved, all] = [0, 0]
   for (let i = 1; i <= SAMPLE_KEYS; i++) {

@@ -31,7 +31,6 @@ export function mapMismatchOf({ membership, transfers }: NodeContext, key: strin
   return { homes: ring.replicasOf(ring.partitionOf(key)).slice(0, MAX_REPLICAS), changes: history.length }
 }
 
-/** Returns undefined for malformed input. */
 export function parseMapMismatch(raw: unknown): MapMismatch | null | undefined {
   if (raw === null) return null
   if (typeof raw !== 'object') return undefined

@@ -77,10 +77,7 @@ function checkLimits({ options }: NodeContext, key: string, base: KeyCopy, writt
   return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MAX_COPY_BYTES / 1024}`
 }
 
-/**
- * Returns the version that an earlier attempt of this write created, if it has been superseded: `base` has seen its dot but no longer holds
- * it.
- */
+/** The version that an earlier attempt of this write created, if superseded: `base` has seen its dot but no longer holds it. */
 function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: KeyCopy): ValueVersion | null {
   if (base.versions.length === 0 || base.versions.some((version) => version.op === op)) return null
   const earlier = ctx.copies.findRecentWrite(key, op)

@@ -4,7 +4,6 @@ import type { NodeContext } from '../core/node-context.ts'
 import type { QuorumTally } from '../rpc/client-messages.ts'
 import type { QuorumTarget } from './target-selection.ts'
 
-/** `counting` lists the targets that counted, in the order of their replies. */
 export function quorumTallyOf(ctx: NodeContext, counting: readonly QuorumTarget[]): QuorumTally {
   const fallbacks = counting.flatMap(({ node, hintFor }): [EndpointId, EndpointId][] => (hintFor === null ? [] : [[node, hintFor]]))
   return { node: ctx.id, got: counting.length, of: ctx.options.n, standIns: fallbacks }

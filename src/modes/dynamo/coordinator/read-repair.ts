@@ -9,7 +9,6 @@ import { type ReplicateRequest, storeCopyOrHint } from './replica-handlers.ts'
 import { callWithRetry } from './replica-retry.ts'
 import type { QuorumTarget } from './target-selection.ts'
 
-/** A target that has replied to a read. */
 export interface ReadResponder extends QuorumTarget {
   /** The digest of the copy that it returned, or null if it has none. */
   readonly digest: string | null
@@ -29,7 +28,6 @@ export class ReadRepair {
     this.#digest = ctx.versioning.digest(copy)
   }
 
-  /** Repairs the stale responders without waiting for them. */
   repairAsync(responders: readonly ReadResponder[]): void {
     for (const responder of responders) if (this.#isStale(responder)) this.#send(responder, () => {})
   }
@@ -69,7 +67,6 @@ export class ReadRepair {
     }
   }
 
-  /** Whether this repair has already sent exactly this copy to the node. */
   hasSent(node: EndpointId, copy: KeyCopy): boolean {
     return this.#sent.has(node) && this.#ctx.versioning.digest(copy) === this.#digest
   }

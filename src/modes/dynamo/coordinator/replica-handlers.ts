@@ -84,7 +84,6 @@ function replicate(ctx: NodeContext, body: MessageBody, reply: Respond): void {
   }
 }
 
-/** Returns the largest strict W that this node may count towards for the key. */
 export function maxWriteQuorumFor({ membership, transfers }: NodeContext, key: string): number {
   return transfers.maxWriteQuorum(membership.ring.partitionOf(key))
 }
@@ -133,7 +132,6 @@ function readAsNonReplica(ctx: NodeContext, key: string): ReplicaReadResult {
   return { copy: localCopyOf(ctx, key), arriving: replicas, counts: 0, countsIfSloppy: true }
 }
 
-/** Returns the merge of the node's own copy and its hints for the key, or null if it has neither. */
 export function localCopyOf(ctx: NodeContext, key: string): KeyCopy | null {
   const own = ctx.copies.get(key)
   const hinted = ctx.hints.mergedCopyOf(key)

@@ -4,7 +4,6 @@ import type { MessageBody, NodeContext } from '../core/node-context.ts'
 
 /** Each attempt waits for one failure detector timeout. */
 const MAX_TRIES = 6
-/** Maximum number of fallback nodes tried in turn for one unresponsive target. */
 export const MAX_FALLBACKS = 2
 
 /** Returns how long after its start a write may still be sent to a replica or a fallback node, in µs. */

@@ -19,11 +19,9 @@ const MAX_RUNNING = 2_048
 
 type Done = (result: DynamoReply) => void
 
-/** The routing state of one request on this node. */
 interface RoutedRequest {
   readonly request: ValidRequest
   readonly body: MessageBody
-  /** The nodes that the request has already visited. */
   readonly path: readonly EndpointId[]
   /** The nodes that declined the forwarded request or timed out. */
   readonly tried: Set<EndpointId>

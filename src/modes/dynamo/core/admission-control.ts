@@ -71,7 +71,6 @@ function secondOf(nowUs: number): number {
   return Math.floor(nowUs / 1e6)
 }
 
-/** A sliding window of latency histograms, one for each second of the last minute. */
 class LatencyWindow {
   readonly #rows = Array.from({ length: WINDOW_S }, () => ({ second: -1, counts: new Map<number, number>() }))
   #cached: { readonly second: number; readonly value: number | null } = { second: -1, value: null }

@@ -22,7 +22,6 @@ export interface NodeContext {
   readonly versioning: Versioning
   readonly bug: DynamoBug
   readonly random: Random
-  /** Number of times this node has started, including the current run. */
   readonly incarnation: number
   readonly nowUs: number
   readonly wallMs: number
@@ -37,7 +36,6 @@ export interface NodeContext {
   call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
   /** Registers the single handler for requests of this type. */
   serve(type: string, serve: (from: EndpointId, body: MessageBody, reply: Respond) => void): void
-  /** Sends a one-way message. */
   send(to: EndpointId, body: MessageBody): void
   /** Schedules `run` after at least `delayUs`, and returns a function that cancels it. */
   after(delayUs: number, run: () => void): () => void
@@ -45,11 +43,9 @@ export interface NodeContext {
   store(record: DynamoRecord): number
   /** Calls `run` when this position of `stream` (default: the log) is durable, synchronously if it already is. */
   whenDurable(position: number, run: () => void, stream?: Stream): void
-  /** Emits an event to the event stream. */
   emit(type: string, fields?: Readonly<Record<string, unknown>>): void
   /** Increments a named counter, as read by `metric(read-repairs)`. */
   count(name: string, by?: number): void
-  /** Counts an invalid message that was dropped. */
   drop(reason: string): void
 }
 
@@ -70,7 +66,6 @@ export type DynamoRecord =
 /** This node's view of the ring membership. Other nodes' views may differ until gossip converges. */
 export interface RingMembership {
   readonly ring: PartitionedRing
-  /** All ring members except this node. */
   readonly peers: readonly EndpointId[]
   /** Whether this node's join has been acknowledged and it has not left since. */
   readonly isMember: boolean
@@ -108,7 +103,6 @@ export interface ReplicaStore {
   merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
   /** Returns the actor id for the key's next dot. It is never an id whose counter this node may have forgotten. */
   actorFor(key: string, base: KeyCopy): string
-  /** Notes that this node created `version`, on its own copy or on a hint. */
   recordVersion(key: string, version: ValueVersion): void
   /** Returns the version that a recent write created, without its value, even if it has been superseded. */
   findRecentWrite(key: string, op: string): ValueVersion | null
@@ -120,13 +114,10 @@ export interface ReplicaStore {
   drop(key: string): void
   /** Removes a deleted key, but remembers its tombstone for a while to reject delayed old values. */
   purge(key: string): void
-  /** Returns the key's tombstone if it was purged recently. */
   purgedTombstoneOf(key: string): KeyCopy | null
   /** Removes all copies, as after a disk loss. */
   clear(): void
-  /** Returns the stored keys in a partition of the current ring. */
   keysIn(partition: number): readonly string[]
-  /** Returns the partitions in which this node stores at least one key. */
   partitions(): readonly number[]
   tree(partition: number): MerkleTree
   readonly size: number
@@ -141,7 +132,6 @@ export interface HintStorage {
   /** Returns the merge of all hints for the key, so that reads can see them. */
   mergedCopyOf(key: string): KeyCopy | null
   count(replica?: EndpointId): number
-  /** The replicas that have pending hints. */
   readonly replicas: readonly EndpointId[]
   /** Deletes all hints, and returns the bulk stream position of the last deletion. */
   clear(): number

@@ -107,7 +107,6 @@ export class NodeKernel implements NodeContext {
     })
   }
 
-  /** Accounts for a record that was read from the disk at startup. */
   recoverRecord(stream: Stream, position: number, record: DynamoRecord, bytes: number): void {
     this.recentRecords.add(position, record)
     this.liveRecords[stream].add(position, record, bytes)
@@ -141,7 +140,6 @@ export class NodeKernel implements NodeContext {
     this.#waiting[stream].release(this.#durable[stream])
   }
 
-  /** Dispatches a message: a reply to its pending call, a request to its handler. */
   receive(from: EndpointId, body: MessageBody): void {
     if (this.#rpc?.receive(from, body) === true) return
     if (typeof body.id === 'string' && this.#duplicates.isDuplicate(from, body.id)) {

@@ -144,7 +144,6 @@ class HintDelivery {
     return up.find((node) => !replicas.includes(node)) ?? up[0]
   }
 
-  /** Sends a batch, and calls `done` with the hints that some recipient did not acknowledge. */
   #sendBatch(hints: readonly Hint[], done: (failed: ReadonlySet<Hint>) => void): void {
     const failed = new Set<Hint>()
     const messages = new Map<
@@ -161,8 +160,7 @@ class HintDelivery {
         message.sent.push(sent)
       }
     }
-    // Delete each hint as soon as all its recipients have acknowledged it. While waiting for the whole batch, a recipient could lose its
-    // disk.
+    // Delete each hint once all its recipients acknowledge it: while waiting for the whole batch, one could lose its disk.
     const missingAcks = new Map(hints.map((hint) => [hint, 0]))
     for (const { hints: originals } of messages.values())
       for (const hint of originals) missingAcks.set(hint, (missingAcks.get(hint) ?? 0) + 1)
@@ -198,7 +196,6 @@ class HintDelivery {
     ctx.call(to, body, TIMEOUT_US, (reply) => done(reply === null ? undefined : parseRefusedIndexes(reply.refused)))
   }
 
-  /** Merges hints into the local store, for keys of which this node has become a replica. */
   #storeLocally(hints: readonly Hint[], done: () => void): void {
     const positions = hints.map(({ key, copy }) => this.#ctx.copies.merge(key, copy, 'hint', true) ?? 0)
     this.#ctx.whenDurable(Math.max(0, ...positions), done)

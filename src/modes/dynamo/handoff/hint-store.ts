@@ -27,14 +27,12 @@ export interface Hint {
 export class HintStore implements HintStorage, NodeComponent {
   readonly #ctx: NodeContext
   readonly #onBegin: () => void
-  /** Hints by intended replica and key, oldest first. */
   readonly #byReplica = new Map<EndpointId, Map<string, Hint>>()
   /** Number of hints delivered to each replica since its queue was last empty. */
   readonly #delivered = new Map<EndpointId, number>()
   #size = 0
   #clearedPosition = 0
 
-  /** `onBegin` runs once the hints are recovered. */
   constructor(ctx: NodeContext, onBegin: () => void) {
     this.#ctx = ctx
     this.#onBegin = onBegin

@@ -30,7 +30,6 @@ interface PeerState {
   down: boolean
   /** Number of replies so far. An indirect probe is ignored if a reply arrives while it runs. */
   replyCount: number
-  /** Number of up/down changes since `flapsSinceUs`. */
   flaps: number
   flapsSinceUs: number
 }

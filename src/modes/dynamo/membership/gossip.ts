@@ -37,7 +37,6 @@ export class Gossip {
     })
   }
 
-  /** Starts an exchange with a random peer. */
   gossipNow(): void {
     const peer = this.#pickPeer()
     if (peer !== null) this.exchangeWith(peer)
@@ -62,7 +61,6 @@ export class Gossip {
     })
   }
 
-  /** Sends the full membership history to the peer. */
   #push(peer: EndpointId, done: (agreed: boolean) => void): void {
     const ctx = this.#ctx
     const map = this.#map

@@ -34,7 +34,6 @@ export function lastJoinTimeOf(history: readonly RingChange[], id: EndpointId): 
   return history.reduce((latest, { kind, node, at }) => (kind === 'join' && node === id ? Math.max(latest, at) : latest), -1)
 }
 
-/** Parses a history from a message or a log record. Returns null if it is malformed. */
 export function parseMembershipChanges(raw: unknown): readonly RingChange[] | null {
   if (!Array.isArray(raw) || raw.length > MAX_MEMBERSHIP_CHANGES) return null
   const changes: RingChange[] = []

@@ -86,7 +86,6 @@ export class JoinHandler {
     return members.includes(id) ? `${id} is in the ring of ${seed} already` : null
   }
 
-  /** `maybe` means that the join has been recorded despite the refusal. */
   #refuse(why: string, maybe = false): void {
     this.#replyToAll((reply) => refuseChange(reply, why, maybe))
     if (!maybe) this.#requester = null

@@ -15,7 +15,6 @@ import type { Gossip } from './gossip.ts'
 import { lastJoinTimeOf } from './history-merge.ts'
 import type { MembershipMap } from './membership-map.ts'
 
-/** Interval at which a leaving node checks whether its handoff is complete. */
 const POLL_US = 50_000
 /** Maximum number of client requests that wait for one leave. Further ones are dropped. */
 const MAX_WAITING = 64
@@ -33,7 +32,6 @@ export class LeaveHandler {
   #state: 'none' | 'leaving' | 'gone' = 'none'
   /** Whether all reachable members know of the leave and need nothing more from this node. */
   #isAcknowledged = true
-  /** The members that have not acknowledged the leave yet. */
   #unacknowledged: readonly EndpointId[] = []
 
   constructor(ctx: NodeContext, map: MembershipMap, gossip: Gossip) {
@@ -47,7 +45,6 @@ export class LeaveHandler {
     map.onChange(() => this.#updateState())
   }
 
-  /** The progress of the leave, or null if this node is a member or never was one. */
   get departure(): LeaveProgress | null {
     if (this.#state === 'none') return null
     const done = this.#state === 'gone'

@@ -59,7 +59,6 @@ export class MembershipMap implements RingMembership, NodeComponent {
     for (const start of this.#startCallbacks) start()
   }
 
-  /** Registers a callback that runs after recovery. */
   onBegin(start: () => void): void {
     this.#startCallbacks.push(start)
   }
@@ -68,7 +67,6 @@ export class MembershipMap implements RingMembership, NodeComponent {
     return this.#history
   }
 
-  /** A hash of the history, equal for equal histories. */
   get digest(): string {
     this.#digest ??= historyDigestOf(this.#history)
     return this.#digest
@@ -128,9 +126,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
     return this.#position
   }
 
-  /**
-   * Merges a peer's history. Returns false and changes nothing if this node has no part in that ring, or if the history would be too long.
-   */
+  /** Merges a peer's history. Returns false, changing nothing, if this node has no part in that ring or the result is too long. */
   merge(changes: readonly RingChange[]): boolean {
     // A node without a history accepts one only if it is a member in it, which happens after a disk loss.
     if (this.#history.length === 0 && !ringMembersOf(changes).includes(this.#ctx.id)) return false
@@ -180,7 +176,6 @@ export class MembershipMap implements RingMembership, NodeComponent {
     return { kind: 'map', history: this.#history, arriving: this.#ctx.transfers.record }
   }
 
-  /** Number of times that this node has been removed by force. */
   get #removalCount(): number {
     const { id } = this.#ctx
     return this.#history.filter(({ kind, node, by }) => kind === 'leave' && node === id && by !== id).length

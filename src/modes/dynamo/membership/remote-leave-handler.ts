@@ -9,7 +9,6 @@ import type { Gossip } from './gossip.ts'
 import { lastJoinTimeOf, parseMembershipChanges } from './history-merge.ts'
 import type { MembershipMap } from './membership-map.ts'
 
-/** Interval at which the leaving node is polled. */
 const POLL_US = 250_000
 /** The request fails after this long without a reply. The node may still receive it and leave. */
 const MAX_SILENCE_US = 10_000_000

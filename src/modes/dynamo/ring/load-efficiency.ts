@@ -5,9 +5,7 @@ import type { PartitionedRing } from './ring-builder.ts'
 export interface RingBalance {
   /** Mean load divided by maximum load, counting all N replicas. A perfectly even ring has 1. */
   readonly efficiency: number
-  /** Maximum load divided by mean load. */
   readonly worst: number
-  /** Total number of tokens that each node must know. */
   readonly tokenCount: number
 }
 

@@ -62,7 +62,6 @@ export function isDirectSuccessor(before: readonly RingChange[], now: readonly R
   return now.length === before.length + 1 && latest(now) > latest(before)
 }
 
-/** Returns a hash that is equal for equal sets of changes. */
 export function historyDigestOf(history: readonly RingChange[]): string {
   return fingerprint(sortChanges(history).map(changeKeyOf).join('\n'))
 }
@@ -79,7 +78,6 @@ export function formatMembershipHistory(history: readonly RingChange[]): string 
     .join(' ')
 }
 
-/** Parses the output of `formatMembershipHistory`, skipping malformed entries. */
 export function parseMembershipHistory(text: string): readonly RingChange[] {
   const changes = text.split(' ').flatMap((word): RingChange[] => {
     const [, sign, node, at, by] = /^([+-]?)([a-z]\d+)(?:\.(\d+)\.([a-z]\d+))?$/.exec(word) ?? []

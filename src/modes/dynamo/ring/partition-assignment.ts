@@ -28,7 +28,6 @@ function isInitialJoin({ kind, at }: RingChange): boolean {
 
 class OwnershipTable {
   readonly #partitions: number
-  /** The partitions that each member owns, unordered. */
   readonly #owned = new Map<EndpointId, number[]>()
 
   constructor(partitions: number) {

@@ -15,15 +15,12 @@ export interface RingBuildOptions {
   readonly distinct: boolean
 }
 
-/** A ring together with its geometry, for transfers, screens and measurements. */
 export interface PartitionedRing extends Ring {
-  /** Returns the fraction of the ring that the partition covers. */
   widthOf(partition: number): number
   /** Returns the partition that contains a position between 0 and RING_SIZE. */
   partitionAt(position: number): number
   /** Returns the last position of the partition, inclusive. */
   endOf(partition: number): number
-  /** Returns the first node of the partition's preference list, or null if the ring is empty. */
   ownerOf(partition: number): EndpointId | null
   /** Total number of tokens, as a measure of the membership metadata that each node must hold. */
   readonly tokenCount: number

@@ -17,13 +17,10 @@ export interface Ring {
   /** Number of partitions: fixed in strategies 2 and 3, nodes × tokens in strategy 1. */
   readonly partitions: number
   partitionOf(key: string): number
-  /**
-   * Returns all members in ring order from this partition, spread across racks. The first N are its replicas, the rest are fallback nodes.
-   */
+  /** All members in ring order from this partition, spread across racks. The first N are replicas, the rest fallback nodes. */
   preferenceListOf(partition: number): readonly EndpointId[]
   replicasOf(partition: number): readonly EndpointId[]
   /** Returns the partition's stable name, which is the same in every ring that has this partition. */
   nameOf(partition: number): string
-  /** A hash of the membership history that the ring was built from. */
   digest: string
 }

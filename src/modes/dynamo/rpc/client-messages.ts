@@ -6,7 +6,6 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { RingChange } from '../ring/ring.ts'
 import type { CausalContext } from '../versions/version-types.ts'
 
-/** Per-request overrides of the cluster's quorum settings. */
 export interface QuorumOverrides {
   readonly r?: number
   readonly w?: number
@@ -30,13 +29,10 @@ export type DynamoRequest =
       readonly context: CausalContext | null
       /** The digest of the membership map used for routing, or null if the client has none. */
       readonly map: string | null
-      /**
-       * The node incarnation that the request is meant for. Any other one replies `other-life` and does nothing. If absent, any will do.
-       */
+      /** The node incarnation that the request is for. Any other replies `other-life` and does nothing. If absent, any will do. */
       readonly life?: number
     })
   | (QuorumOverrides & { readonly type: 'get'; readonly key: string; readonly map: string | null })
-  /** Requests the membership history. */
   | { readonly type: 'map' }
   /** Tells the receiver to join the ring through the member `seed`, or through any configured seed if null. */
   | (KnownHistory & { readonly type: 'join'; readonly seed: EndpointId | null })
@@ -45,14 +41,12 @@ export type DynamoRequest =
   /** Removes `node` by force, without a handoff. Data that only that node holds is lost. */
   | (KnownHistory & { readonly type: 'remove'; readonly node: EndpointId })
 
-/** A version returned by a read. */
 export interface ReadVersion {
   readonly op: string
   /** The value, or null for a tombstone. */
   readonly value: string | null
 }
 
-/** A summary of the replies that counted towards a request's quorum. */
 export interface QuorumTally {
   /** The coordinator, which may differ from the node that the client contacted. */
   readonly node: EndpointId
@@ -103,5 +97,4 @@ export type DynamoReply = { readonly map?: string } & (
  */
 export type RefusalCode = 'siblings' | 'too-large' | 'malformed' | 'not-here' | 'overloaded' | 'no-change' | 'no-member' | 'silent'
 
-/** Refusals after which the client tries another node. */
 export const RETRYABLE_REFUSALS: readonly RefusalCode[] = ['not-here', 'overloaded']

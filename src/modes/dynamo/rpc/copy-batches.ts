@@ -18,13 +18,11 @@ export const MAX_BATCH_ITEMS = 200
  */
 export const MAX_COPY_BYTES = 160 * 1024
 
-/** Returns a tight upper bound on the encoded size of a copy. */
 export function wireSizeOf(key: string, copy: KeyCopy): number {
   const texts = copy.versions.reduce((sum, { value }) => sum + utf8Length(value ?? '') - 3 * (value?.length ?? 0), 0)
   return roughWireSizeOf(key, copy) + texts
 }
 
-/** Returns a cheap upper bound on the encoded size of a copy. */
 export function roughWireSizeOf(key: string, copy: KeyCopy): number {
   let bytes = 3 * key.length + 32 + clockSize(copy.seen.clock) + 24 * copy.seen.dots.length
   for (const { value, clock, op } of copy.versions) bytes += 64 + 3 * (value?.length ?? 0) + op.length + clockSize(clock)

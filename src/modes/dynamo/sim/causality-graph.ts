@@ -53,7 +53,6 @@ export class CausalityGraph {
     return older !== newer && this.#walk([newer], older) === 'covered'
   }
 
-  /** Whether `older` was in the context of `newer`. */
   isDirectlySupersededBy(older: string, newer: string): boolean {
     return this.#writes.get(newer)?.over.includes(older) ?? false
   }

@@ -7,7 +7,6 @@ import type { KeyCopy } from '../versions/version-types.ts'
 
 export class ClockInvariants {
   readonly #versions: DynamoOptions['versions']
-  /** The write id that each key and dot belongs to. */
   readonly #writeByDot = new Map<string, string>()
   readonly #dots = new Map<string, Set<string>>()
 

@@ -14,7 +14,6 @@ interface NodeSnapshot {
   readonly status: DynamoStatus
 }
 
-/** Returns the reason why the cluster has not converged, or null if it has. */
 export function whyNotConverged(truths: readonly SimNodeView[], keys: readonly string[], rings: RingCache): string | null {
   const down = truths.find(({ state }) => state !== 'up')
   if (down !== undefined) return `${down.id} is ${down.state}`

@@ -76,7 +76,6 @@ export class NodeDiskModel {
     this.#counts[stream].compact(upTo)
   }
 
-  /** Returns every version in the synced or the written state. */
   allVersions(): readonly (readonly [key: string, version: ValueVersion])[] {
     const keys = [this.synced, this.written].flatMap(({ copies, hints }) => [...copies.keys(), ...hints.keys()])
     return [...new Set(keys)].flatMap((key) =>

@@ -3,14 +3,12 @@
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { CausalityGraph } from './causality-graph.ts'
 
-/** The anomalies that the run's faults and retries explain. */
 export interface AllowedAnomalies {
   isExcused(op: string): boolean
   wasPurged(op: string): boolean
   hasDuplicates(op: string): boolean
 }
 
-/** The guarantees of a versioning scheme: whether it never loses a write, and whether it never returns a superseded one. */
 export interface VersioningGuarantees {
   readonly losesNothing: boolean
   readonly noFalseSiblings: boolean

@@ -18,7 +18,6 @@ import { formatDynamoStatusLine, requireDynamoStatus } from './status-line.ts'
 import { SuspicionTracker } from './suspicion-tracker.ts'
 import { WriteLossChecker, type WriteRequirement } from './write-loss-checker.ts'
 
-/** The fields of a scenario that the invariants depend on. */
 export interface CheckedScenario {
   readonly nodes: readonly EndpointId[]
   readonly spares: readonly EndpointId[]
@@ -133,7 +132,6 @@ export class DynamoInvariantChecker implements InvariantChecker {
     return this.#losses.era
   }
 
-  /** Called when a write has completed and has been added to the graph. */
   recordResult(write: GraphWrite, requirement: WriteRequirement): void {
     this.#losses.recordResult(write, requirement)
   }

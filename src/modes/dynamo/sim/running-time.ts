@@ -18,7 +18,6 @@ export class RunningTimeTracker {
     this.#clocks.set(node, { nowUs, runningUs: runningUs + Math.min(MAX_STEP_GAP_US, Math.max(0, nowUs - before)) })
   }
 
-  /** Records that the event happens now. */
   mark(event: string): void {
     this.#marks.set(event, new Map([...this.#clocks].map(([node, { runningUs }]) => [node, runningUs])))
   }

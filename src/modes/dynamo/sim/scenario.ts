@@ -181,7 +181,6 @@ function drawSettings(nodes: readonly EndpointId[], random: Random): Record<stri
   }
 }
 
-/** Splits the nodes into random groups, such as `n1,n4/n2,n3,n5`. */
 function drawGroups(nodes: readonly EndpointId[], count: number, random: Random): string {
   const shuffled = random.shuffle([...nodes])
   return Array.from({ length: count }, (_, i) => shuffled.filter((_node, at) => at % count === i).join(',')).join('/')

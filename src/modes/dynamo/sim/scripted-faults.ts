@@ -13,7 +13,6 @@ const MAX_COLD_KEYS = 3
 
 export interface DynamoFaults {
   readonly scripts: readonly ScriptedFault[]
-  /** Whether any of the scripts changes the ring's membership. */
   readonly changesMembers: boolean
 }
 

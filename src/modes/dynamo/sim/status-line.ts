@@ -9,7 +9,6 @@ export function requireDynamoStatus(status: unknown): DynamoStatus {
   return parsed
 }
 
-/** Formats a status as `n3 life 2  map 4f2a  keys 12  hints 3  in 0  out 2  down n1 n4`. */
 export function formatDynamoStatusLine(
   node: EndpointId,
   { life, mapDigest, keys, hints, incoming, outgoing, down, isMember }: DynamoStatus,

@@ -8,7 +8,6 @@ import type { ClientRequest } from '../../../sim/sim-test.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { CausalityGraph } from './causality-graph.ts'
 
-/** The writes that a read may miss because of the run's faults. */
 interface AllowedLosses {
   isExcused(op: string): boolean
   wasPurged(op: string): boolean
@@ -48,9 +47,7 @@ export class StrictReadChecker {
     writes.push({ op, w: Number(options?.w ?? this.#options.w) })
   }
 
-  /**
-   * Throws Violation for a stale read. `before` is `countAcknowledged` at the start of the read, and `seen` the ids of the writes returned.
-   */
+  /** Throws Violation for a stale read. `before`: `countAcknowledged` when the read began. `seen`: the write ids returned. */
   checkRead({ key, options }: ClientRequest, before: number, seen: readonly string[]): void {
     if (!this.#isStrict(options)) return
     const r = Number(options?.r ?? this.#options.r)

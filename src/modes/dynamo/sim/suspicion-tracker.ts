@@ -65,7 +65,6 @@ export class SuspicionTracker {
     view.pending.clear()
   }
 
-  /** Whether any node suspects the replica, or did so recently. */
   isSuspected(replica: EndpointId): boolean {
     for (const view of this.#views.values()) if (view.suspects(replica)) return true
     return false

@@ -8,7 +8,6 @@ import type { ClientRequest } from '../../../sim/sim-test.ts'
 
 type OperationKind = 'get' | 'put' | 'blind' | 'del' | 'append' | 'resolve'
 
-/** The relative weight of each operation in each workload profile. */
 const MIXES = {
   mixed: { get: 4, put: 3, blind: 1, del: 1, append: 1, resolve: 1 },
   contended: { get: 2, put: 5, blind: 1, del: 0, append: 0, resolve: 1 },
@@ -23,7 +22,6 @@ export const DYNAMO_PROFILES = Object.keys(MIXES) as readonly DynamoProfile[]
 const LONG_VALUE = [9_000, 20_000] as const
 /** The operations that include a read. */
 const TAKES_R: readonly OperationKind[] = ['get', 'del', 'append', 'resolve']
-/** Number of recent contexts remembered per key. */
 const MAX_CONTEXTS = 8
 
 export interface DynamoWorkloadOptions {

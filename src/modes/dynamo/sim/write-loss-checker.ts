@@ -44,11 +44,9 @@ export class WriteLossChecker {
   /** The deletes whose tombstone some node has dropped. */
   readonly #purged = new Set<string>()
   readonly #suspicions = new Map<string, SuspectedLoss[]>()
-  /** The era in which each node last dropped each key. */
   readonly #droppedEra = new Map<string, number>()
   /** The writes that each node held as durable hints and has delivered, by node and key. */
   readonly #deliveredHints = new Map<string, Set<string>>()
-  /** The writes that each node lost with its disk. */
   readonly #lostWithDisk = new Map<EndpointId, Set<string>>()
   readonly #rings: RingCache
   readonly #runningTime = new RunningTimeTracker()
@@ -69,7 +67,6 @@ export class WriteLossChecker {
     return this.#era
   }
 
-  /** Number of writes whose loss is explained by faults. */
   get excused(): number {
     return this.#disks.excused
   }
@@ -125,7 +122,6 @@ export class WriteLossChecker {
     })
   }
 
-  /** Called when a write has completed and has been added to the graph. */
   recordResult(write: GraphWrite, how: WriteRequirement): void {
     if (write.outcome === 'ok' && this.losesNothing) this.#checkDurable(write, how)
     const waiting = this.#suspicions.get(write.key) ?? []
@@ -155,13 +151,11 @@ export class WriteLossChecker {
     throw new Violation('no acknowledged write lost', `${node} lost ${old} of ${key}, which nothing there replaced: ${how}`)
   }
 
-  /** Called when a node writes the record that drops a key. */
   dropped(node: NodeDiskModel, key: string, before: KeyCopy | null): void {
     this.#droppedEra.set(`${node.node} ${key}`, ++this.#era)
     if (before !== null) this.#checkDrop(node, key, before)
   }
 
-  /** Called when a node writes the record that deletes a hint. */
   hintDeleted(holder: NodeDiskModel, key: string, replica: EndpointId, before: KeyCopy): void {
     const { node } = holder
     const synced = holder.synced.hints.get(key)?.get(replica)
@@ -236,7 +230,6 @@ export class WriteLossChecker {
       )
   }
 
-  /** Whether the node has lost its disk or dropped the key since the given era. */
   #hasLostKeySince(node: NodeDiskModel, key: string, era: number): boolean {
     return Math.max(node.wipedEra, this.#droppedEra.get(`${node.node} ${key}`) ?? 0) > era
   }

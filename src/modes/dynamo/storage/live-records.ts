@@ -23,7 +23,6 @@ export class LiveRecordIndex {
   #liveBytes = 0
   #totalBytes = 0
 
-  /** Total size of the live records. */
   get bytes(): number {
     return this.#liveBytes
   }

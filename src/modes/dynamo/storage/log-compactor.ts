@@ -11,9 +11,7 @@ import type { NodeKernel } from '../core/node-kernel.ts'
 import { situations } from '../situations.ts'
 import type { LiveRecord, RecordSubject } from './live-records.ts'
 
-/**
- * Compaction starts when obsolete records take this many times the live bytes, so it adds at most a third to the bytes that clients write.
- */
+/** Compact when obsolete records take this many times the live bytes, which adds at most a third to what clients write. */
 const GARBAGE_RATIO = 3
 /** Size of a rewrite batch, and the pause after it. Together they allow 12 MB/s, more than clients write. */
 const BATCH_BYTES = 64_000
@@ -31,7 +29,6 @@ export class LogCompactor {
   readonly #kernel: NodeKernel
   readonly #currentRecordOf: (key: RecordSubject) => DynamoRecord | null
   readonly #running: Record<Stream, Compaction | null> = { log: null, bulk: null }
-  /** Total size of the records dropped so far. */
   readonly #droppedBytes: Record<Stream, number> = { log: 0, bulk: 0 }
 
   /** `currentRecordOf` returns the up-to-date record for a key, or null if the data has been deleted. */

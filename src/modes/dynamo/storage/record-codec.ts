@@ -36,7 +36,6 @@ function parseRecord(raw: unknown): DynamoRecord | null {
   return { kind, home, key, copy, sinceMs }
 }
 
-/** A record as the `log` command shows it. */
 export interface RecordSummary {
   readonly stream: Stream
   /** The 1-based position in the stream, counting recovered records. */

@@ -39,7 +39,6 @@ export class InMemoryReplicaStore implements ReplicaStore {
   readonly #purged: PurgedTombstones
   /** The sibling count of each key that has at least two. */
   readonly #siblingCounts = new Map<string, number>()
-  /** The log position of the newest record written by this incarnation. */
   #lastPosition = 0
   readonly repairLog: RepairLog
 
@@ -186,7 +185,6 @@ export class InMemoryReplicaStore implements ReplicaStore {
     return this.#copies.keys()
   }
 
-  /** Number of acknowledged writes that are still in the write buffer. */
   get bufferedCount(): number {
     return this.#buffer.size
   }

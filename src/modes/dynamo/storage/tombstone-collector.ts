@@ -28,9 +28,7 @@ const STAGGER_FRACTION = 0.5
 /** Maximum number of tombstones tracked at once. The rest are picked up later. */
 const MAX_WATCHED = 50_000
 
-/**
- * A member's vote on a purge. `same`: it has or has purged this tombstone. `none`: it has nothing of the key. `wait`: it holds other data.
- */
+/** Votes on a purge. `same`: the member has or has purged this tombstone. `none`: nothing of the key. `wait`: other data. */
 const VOTES = ['same', 'none', 'wait'] as const
 type Vote = (typeof VOTES)[number]
 
@@ -65,7 +63,6 @@ class TombstoneCollector implements NodeComponent {
     })
   }
 
-  /** Scans the next slice of the stored keys for tombstones that are due. */
   #scan(): void {
     const { copies, membership } = this.#ctx
     if (this.#isCollecting || !membership.isMember) return
@@ -78,7 +75,6 @@ class TombstoneCollector implements NodeComponent {
     else this.#collect(due)
   }
 
-  /** Collects the due tombstones batch by batch. */
   #collect(due: readonly string[]): void {
     const admitted = due.length === 0 ? 0 : this.#ctx.admission.admit(Math.min(due.length, MAX_BATCH_KEYS))
     const keys = due.slice(0, admitted)
@@ -220,7 +216,6 @@ class TombstoneCollector implements NodeComponent {
 
   // -- internals
 
-  /** Whether the key's copy is still the tombstone with this digest. */
   #hasTombstone(key: string, digest: string): boolean {
     return this.#isDeleted(key) && this.#digestOf(key) === digest
   }

@@ -27,7 +27,6 @@ export class WriteBuffer {
     return this.#buffered.has(key)
   }
 
-  /** Buffers a copy, replacing any buffered copy of the same key. */
   add(key: string, copy: KeyCopy): void {
     this.#buffered.set(key, copy)
     if (this.#buffered.size >= MAX_BUFFERED) this.flush()

@@ -19,7 +19,6 @@ export class BulkRootCheck {
   readonly #names: PartitionNames
   readonly #onEqual: (name: string, peer: EndpointId) => void
   readonly #inFlight = new Set<EndpointId>()
-  /** The partitions whose roots have been compared, by peer. */
   readonly #checked = new Map<EndpointId, Set<string>>()
   readonly #unreachableUntil = new Map<EndpointId, number>()
 

@@ -36,12 +36,10 @@ const RETRY_US = 1_000_000
 /** Progress is persisted lazily in batches, since losing it only costs another sync session. */
 const PERSIST_DELAY_US = 100_000
 
-/** The progress of fetching one partition. */
 interface FetchState {
   /** Round-robin index into the partition's sources. */
   sourceIndex: number
   readonly sinceUs: number
-  /** No source is retried before this time. */
   retryAtUs: number
   /** Sources that were merged a second time, after all sources had turned out to be incomplete. */
   readonly rechecked: Set<EndpointId>
@@ -141,7 +139,6 @@ export class IncomingPartitions {
     return this.waiting.some((partition) => this.get(partition)?.sources.includes(node) === true)
   }
 
-  /** Returns the incomplete partitions of which this node is a replica. */
   #ownIncomplete(): readonly number[] {
     const { membership, id } = this.#ctx
     return [...this.#incomplete.keys()].flatMap((name) => {

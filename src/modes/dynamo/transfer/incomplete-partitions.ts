@@ -11,7 +11,6 @@ import { readCount, readList, readPair, readText } from '../../../util/schema.ts
 import { readEndpoint } from '../../shared/protocol-fields.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 
-/** A partition of which this node may lack data. */
 export interface IncompletePartition {
   /** Nodes that may have the missing data, former replicas first. */
   readonly sources: readonly EndpointId[]
@@ -50,7 +49,6 @@ export function hasMergedCompleteSource({ merged }: IncompletePartition): boolea
   return [...merged.values()].some((maxR) => maxR > 0)
 }
 
-/** Whether every source has been merged and none of them was complete. */
 export function hasNoCompleteSource(entry: IncompletePartition): boolean {
   return unmergedSources(entry).length === 0 && !hasMergedCompleteSource(entry)
 }
@@ -156,7 +154,6 @@ function toIncompletePartition(
   }
 }
 
-/** Returns the partitions of the old ring that overlap `partition` of the new ring. */
 function overlappingPartitions(before: PartitionedRing, after: PartitionedRing, partition: number): readonly number[] {
   if (before.partitions === after.partitions && before.nameOf(partition) === after.nameOf(partition)) return [partition]
   const end = after.endOf(partition)

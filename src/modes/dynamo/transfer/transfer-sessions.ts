@@ -4,9 +4,7 @@ import { type SyncGoal, type SyncOutcome, startSyncSession } from '../anti-entro
 import type { NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-names.ts'
 
-/** Maximum number of concurrent transfer sessions that this node initiates. */
 const MAX_SESSIONS = 4
-/** Mean delay before a failed session is retried. */
 const RETRY_US = 250_000
 
 export class TransferSessions {
@@ -24,7 +22,6 @@ export class TransferSessions {
     this.#wake = wake
   }
 
-  /** Returns a session id that is unique on this node. */
   newId(): string {
     return `t${++this.#started}`
   }

@@ -14,9 +14,7 @@ import type { Dot, KeyCopy } from './version-types.ts'
 /** Number of keys whose last dot is remembered. On overflow the table is cleared and a new actor id begins. */
 const MAX_KEYS = 50_000
 
-/**
- * Whether an actor whose last dot was `dot` can safely create its next dot on this copy. Last-write-wins has no counters, so it always can.
- */
+/** Whether an actor whose last dot was `dot` can safely create its next on this copy. Last-write-wins (no counters) always can. */
 export function canContinueActor(copy: KeyCopy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
   if (versions === 'lww' || hasDot(copy.seen, dot)) return true
   // A classic vector clock only needs an unused counter, since it covers all earlier events of its actor anyway.
@@ -59,7 +57,6 @@ export class ActorIdAllocator {
     this.#lastDots.set(key, dot)
   }
 
-  /** Switches to a new actor id for all keys. */
   startNewGeneration(): void {
     this.#lastDots.clear()
     this.#generation++

@@ -6,7 +6,6 @@ import type { CausalContext, Dot, VectorClock } from './version-types.ts'
 
 export const NO_EVENTS: CausalContext = { clock: {}, dots: [] }
 
-/** Returns the actor's counter in the clock, or 0. */
 export function counterOf(clock: VectorClock, actor: string): number {
   return Object.hasOwn(clock, actor) ? (clock[actor] ?? 0) : 0
 }
@@ -19,7 +18,6 @@ export function hasDot(set: CausalContext, dot: Dot): boolean {
   return dot.n <= counterOf(set.clock, dot.actor) || set.dots.some((other) => isSameDot(other, dot))
 }
 
-/** Whether every event of `inner` is in `set`. */
 export function coversContext(set: CausalContext, inner: CausalContext): boolean {
   for (const actor of Object.keys(inner.clock)) {
     const [n, from] = [counterOf(inner.clock, actor), counterOf(set.clock, actor)]
@@ -56,7 +54,6 @@ export function advanceTo({ clock, dots }: CausalContext, { actor, n }: Dot): Ca
   return normalizeContext(raised, dots)
 }
 
-/** Returns the actor's largest counter in the clock or the dots, or 0. */
 export function lastCounterOf({ clock, dots }: CausalContext, actor: string): number {
   return dots.reduce((last, dot) => (dot.actor === actor ? Math.max(last, dot.n) : last), counterOf(clock, actor))
 }

@@ -5,7 +5,6 @@ import { Hash64 } from './hash64.ts'
 import type { CausalContext, Dot, KeyCopy, ValueVersion, Versioning } from './version-types.ts'
 
 export interface VersioningOptions {
-  /** Maximum number of entries in a classic or merged clock. */
   readonly clockCap: number
   /** Known-bad variant: one of two versions with equal clocks supersedes the other. */
   readonly equalDominates: boolean
@@ -84,9 +83,7 @@ export function dropEqualVersions(versions: ValueVersion[], equal: (a: ValueVers
 
 const hash = new Hash64()
 
-/**
- * Returns a 64-bit digest of a copy's values, clocks and tombstones. The hashes of the elements are summed, so their order does not matter.
- */
+/** A 64-bit digest of values, clocks and tombstones. The elements' hashes are summed, so their order does not matter. */
 export function digestCopy({ seen, versions }: KeyCopy): string {
   let [high, low] = [0, 0]
   const addUp = (): void => {

@@ -40,17 +40,14 @@ export class Hash64 {
     this.#low = low ^ (low >>> 13)
   }
 
-  /** The high 32 bits of the hash so far, unsigned. */
   get high(): number {
     return finish(this.#high ^ this.#low)
   }
 
-  /** The low 32 bits of the hash so far, unsigned. */
   get low(): number {
     return finish(this.#low)
   }
 
-  /** The hash as 16 hexadecimal digits. */
   get hex(): string {
     return hex(this.high) + hex(this.low)
   }

@@ -102,7 +102,6 @@ function unpack(raw: unknown): ValueVersion | undefined {
   return parseVersion({ op, dot: { actor, n }, wallMs, clock, value: null })
 }
 
-/** Parses the table from a log record. Throws if the record is malformed. */
 export function parseRecentWrites(raw: unknown): readonly (readonly [string, readonly ValueVersion[]])[] {
   const parsed = readList(raw, (item) => readPair(item, readKey, (versions) => readList(versions, unpack, MAX_DOTS_PER_WRITE)), MAX_WRITES)
   assert(parsed !== undefined, 'the writes of a record are readable')

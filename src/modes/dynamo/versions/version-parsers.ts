@@ -12,7 +12,6 @@ const MAX_VERSIONS = 8_192
 /** A shared immutable instance, since nearly every version has an empty clock. */
 const EMPTY_CLOCK: VectorClock = {}
 
-/** Parses a write id such as `c1.4`. */
 export function parseWriteId(raw: unknown): string | undefined {
   return typeof raw === 'string' && /^[a-z]\d{1,9}(\.\d{1,15}){1,3}$/.test(raw) ? raw : undefined
 }

@@ -16,7 +16,6 @@ export interface CausalContext {
 }
 
 export interface ValueVersion {
-  /** The event that created this version. */
   readonly dot: Dot
   /** With `versions=classic`, the version's own vector clock, including its dot. Empty in the other schemes. */
   readonly clock: VectorClock

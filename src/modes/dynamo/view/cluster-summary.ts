@@ -32,7 +32,6 @@ export function totalHintsOf({ hints }: DynamoStatus): number {
   return Object.values(hints).reduce((sum, count) => sum + count, 0)
 }
 
-/** Returns a prefix of a map digest, long enough for a user to tell maps apart. */
 export function shortDigest(digest: string): string {
   return digest.slice(0, 4)
 }
@@ -150,7 +149,6 @@ function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly Dynam
   return { name: 'worst', value: `ring partition ${minReached}/${all} replicas`, ...(minReached < all ? { warn: true } : {}) }
 }
 
-/** Returns the members that at least one other node considers down. */
 function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
   const down = new Set(statuses.flatMap((status) => status.down.filter((peer) => status.members.includes(peer))))
   return [...down].sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))

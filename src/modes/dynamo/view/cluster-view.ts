@@ -20,9 +20,7 @@ export function liveStatusesOf(nodes: readonly NodeView[]): readonly ReportedSta
   })
 }
 
-/**
- * Returns the ring built from the union of all live nodes' histories, which gossip will converge to. Returns null if no node has a status.
- */
+/** The ring from the union of all live nodes' histories, to which gossip will converge. Null if no node has a status. */
 export function mergedRingOf(nodes: readonly NodeView[], settings: Settings): PartitionedRing | null {
   const statuses = liveStatusesOf(nodes).map(({ status }) => status)
   const [first] = statuses
@@ -58,7 +56,6 @@ export function unavailableNodesOf(nodes: readonly NodeView[]): ReadonlySet<Endp
   return unavailable
 }
 
-/** Returns a key's replicas, and one fallback node for each replica that is unavailable. */
 export function placementOf(
   port: ClusterInspector,
   key: string,

@@ -8,7 +8,6 @@ import type { DynamoOptions } from '../settings.ts'
 import type { DynamoStatus, MerkleRootsPage } from './node-status.ts'
 import { plural } from './text-format.ts'
 
-/** Safety factor on the expected convergence time. */
 const MARGIN = 3
 /** A longer repair interval counts as `SHORT_ROUND_US` in the quiet period, so that checks do not wait too long. */
 const MAX_ROUND_US = 5_000_000
@@ -19,9 +18,7 @@ export type RootsByNode = ReadonlyMap<EndpointId, MerkleRootsPage['roots']>
 
 type RepairIntervals = Pick<DynamoOptions, 'gossipUs' | 'hintScanUs' | 'antiEntropy' | 'antiEntropyUs'>
 
-/**
- * Returns the time allowed for convergence in µs: three gossip rounds, one hint scan and two anti-entropy rounds, times the safety factor.
- */
+/** Three gossip rounds, one hint scan and two anti-entropy rounds, times the safety factor. */
 export function convergenceBoundUs({ gossipUs, hintScanUs, antiEntropy, antiEntropyUs }: RepairIntervals, nodes: number): number {
   // Each round involves one random peer, so beyond five nodes a given pair meets less often.
   const sizeFactor = Math.max(1, nodes / 5)
@@ -37,7 +34,6 @@ export function quietPeriodUs({ hintScanUs, antiEntropy, antiEntropyUs }: Repair
   return 2 * (roundUs <= MAX_ROUND_US ? roundUs : SHORT_ROUND_US)
 }
 
-/** Describes a node's pending hints or transfers, or returns null if it has none. */
 export function describePendingWork(id: EndpointId, { hints, incoming, outgoing }: DynamoStatus): string | null {
   const backlog = Object.entries(hints).find(([, count]) => count > 0)
   if (backlog !== undefined) return `${id} keeps ${plural(backlog[1], 'hint')} for ${backlog[0]}`
@@ -46,7 +42,6 @@ export function describePendingWork(id: EndpointId, { hints, incoming, outgoing 
   return null
 }
 
-/** Describes a key whose copies differ among its replicas and other holders, or returns null. */
 export function findUnequalCopies(ring: PartitionedRing, copies: DigestsByNode, formatKey: (key: string) => string): string | null {
   for (const key of allKeysOf(copies)) {
     const partition = ring.partitionOf(key)
@@ -78,10 +73,7 @@ export function findMisplacedCopies(ring: PartitionedRing, copies: DigestsByNode
   return null
 }
 
-/**
- * Call this only when all copies are equal. A differing Merkle root then means a stale tree, which anti-entropy would try to repair
- * forever.
- */
+/** Call only when all copies are equal. A differing root then means a stale tree, which anti-entropy would repair forever. */
 export function findUnequalTrees(ring: PartitionedRing, roots: RootsByNode): string | null {
   const first = new Map<number, { readonly id: EndpointId; readonly root: string }>()
   for (const [id, found] of roots) {

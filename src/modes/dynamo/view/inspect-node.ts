@@ -23,12 +23,10 @@ const MAX_CHECKED_PARTITIONS = 64
 /** A peek lists at most this many versions, and only counts the rest. */
 const MAX_VERSIONS = 50
 
-/** One version of a key, formatted for display. */
 export interface VersionLine {
   /** The value, truncated, or null for a tombstone. */
   readonly value: string | null
   readonly op: string
-  /** The version's dot, such as `(n1,2)`. */
   readonly dot: string
   /** The version's vector clock with `versions=classic`, otherwise the copy's: `[(n1,2),(n2,1)]`. */
   readonly clock: string
@@ -152,7 +150,6 @@ function inspectTopic(kernel: NodeKernel, copies: InMemoryReplicaStore, what: st
   }
 }
 
-/** Returns the recent repairs of one key, or of all keys if `onlyKey` is null. */
 function recentRepairs(copies: InMemoryReplicaStore, nowUs: number, onlyKey: string | null): RepairsPage {
   const found: RepairsPage['healed'][number][] = []
   let bytes = 0

@@ -11,7 +11,6 @@ interface InspectedNode extends Pick<NodeContext, 'id' | 'versioning'> {
   readonly transfers: Pick<TransferState, 'substitutesFor'>
 }
 
-/** Returns null for an unknown or invalid query. */
 export function inspectPartitions(
   ctx: InspectedNode,
   about: string,

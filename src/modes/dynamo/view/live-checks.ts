@@ -85,7 +85,6 @@ function failure(why: string): CheckResult {
   return { holds: false, why }
 }
 
-/** Describes what keeps the cluster from being quiescent, or returns null. */
 function findPendingWork(nodes: readonly NodeView[], reports: readonly ReportedStatus[]): string | null {
   const unreachable = nodes.filter(({ id }) => !reports.some((report) => report.id === id)).map(({ id }) => id)
   if (unreachable.length > 0) return `${abbreviateIds(unreachable)} cannot be asked`
@@ -131,5 +130,4 @@ function checkPlacement({ ring, copies }: ClusterSnapshot): CheckResult {
     : failure(problem)
 }
 
-/** Keys are untrusted text, so they are sanitised for display. */
 const formatKey = (key: string): string => sanitizeForDisplay(key, 40)

@@ -39,7 +39,6 @@ export class DynamoLiveInvariants implements InvariantWatch {
     }
   }
 
-  /** These invariants need no node events. */
   onEvent(): void {}
 
   rows(): readonly InvariantRow[] {

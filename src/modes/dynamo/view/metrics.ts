@@ -27,7 +27,6 @@ const COUNTER_NAMES = [
   'disk-cleanings',
 ] as const
 
-/** Returns the counters in a node's status, or none if there is no valid status. */
 export function dynamoCounters(status: unknown): Readonly<Record<string, number>> {
   const parsed = asDynamoStatus(status)
   return parsed === null ? {} : { ...Object.fromEntries(COUNTER_NAMES.map((name) => [name, 0])), ...parsed.counters }

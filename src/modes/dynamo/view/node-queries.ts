@@ -38,7 +38,6 @@ export async function fetchMerkleRoots(
   return { mapDigest, roots }
 }
 
-/** Returns the partition, key and digest of every copy on a node, or null if it does not reply. */
 export async function fetchDigests(port: ClusterInspector, node: EndpointId): Promise<readonly DigestEntry[] | null> {
   const entries: DigestEntry[] = []
   let next: DigestsPage['next'] = { partition: 0, after: '' }
@@ -54,7 +53,6 @@ export async function fetchDigests(port: ClusterInspector, node: EndpointId): Pr
   return entries
 }
 
-/** Returns every key that any node stores. */
 export async function fetchAllKeys(port: ClusterInspector): Promise<readonly string[]> {
   const copies = await Promise.all(port.nodes().map(({ id }) => fetchDigests(port, id)))
   return [...new Set(copies.flatMap((entries) => (entries ?? []).map(([, key]) => key)))]

@@ -20,7 +20,6 @@ export interface DynamoStatus {
   readonly members: readonly EndpointId[]
   /** The membership history as one line of text (`formatMembershipHistory`). */
   readonly history: string
-  /** The digest of the node's membership map. */
   readonly mapDigest: string
   /** Number of partitions, among the first 64, whose replica list contains a node twice. It is 0 unless there is a bug (Dynamo §4.3). */
   readonly doubled: number
@@ -30,7 +29,6 @@ export interface DynamoStatus {
   readonly partitions: number
   /** Number of pending hints by intended replica. Replicas without hints are omitted. */
   readonly hints: Readonly<Record<EndpointId, number>>
-  /** The peers that the node's failure detector considers down. */
   readonly down: readonly EndpointId[]
   /** Number of partitions that the node replicates but has not fully received. */
   readonly incoming: number
@@ -44,7 +42,6 @@ export interface DynamoStatus {
   readonly unsynced: number
   /** The largest sibling count of any key on the node. */
   readonly siblings: number
-  /** Number of dropped messages, by reason. */
   readonly dropped: Readonly<Record<string, number>>
   /** The counters of this incarnation, by name. */
   readonly counters: Readonly<Record<string, number>>
@@ -91,7 +88,6 @@ export interface RepairsPage {
   readonly healed: readonly { readonly key: string; readonly cause: UpdateCause; readonly agoMs: number }[]
 }
 
-/** Returns null if the value is not a Dynamo node's status. */
 export function asDynamoStatus(value: unknown): DynamoStatus | null {
   return typeof value === 'object' && value !== null && 'mapDigest' in value && 'hints' in value ? (value as DynamoStatus) : null
 }
@@ -101,7 +97,6 @@ export function affectedQuorumLabel(settings: Settings): 'reads' | 'quorums' {
   return parseDynamoOptions(settings).quorum === 'strict' ? 'quorums' : 'reads'
 }
 
-/** Returns the union of the membership histories in these statuses. */
 export function mergedHistoryOf(statuses: readonly DynamoStatus[]): readonly RingChange[] {
   return parseMembershipHistory([...new Set(statuses.map(({ history }) => history))].join(' '))
 }

@@ -59,7 +59,6 @@ function warnIf(warn: boolean): Pick<StatusFact, 'warn'> {
   return warn ? { warn } : {}
 }
 
-/** Returns the owner of each partition, in the ring merged from all live nodes' histories. */
 export function ringPictureOf(nodes: readonly NodeView[], settings: Settings): RingLayout | null {
   const merged = mergedRingOf(nodes, settings)
   if (merged === null || merged.members.length === 0) return null

@@ -4,13 +4,11 @@ import { ellipsize, wrapLine } from '../../../util/text-width.ts'
 
 const LINE_WIDTH = 80
 
-/** Formats a table with a heading. Numeric columns are right-aligned, and lines are truncated to the screen width. */
 export function formatTable(heading: readonly string[], rows: readonly (readonly string[])[]): string[] {
   const right = heading.map((_, i) => rows.length > 0 && rows.every((cells) => /^(?:[\d,.]+(?: %)?|-)$/.test(cells[i] ?? '')))
   return alignColumns([heading, ...rows], (column) => right[column] === true).map((line) => ellipsize(line, LINE_WIDTH))
 }
 
-/** Wraps text at word boundaries, and indents continuation lines by two spaces. */
 export function wrapText(text: string): string[] {
   return wrapLine(text, LINE_WIDTH).map((line) => ellipsize(line, LINE_WIDTH))
 }
@@ -24,7 +22,6 @@ export function plural(count: number, singular: string, many = `${singular}s`): 
   return `${formatCount(count)} ${count === 1 ? singular : many}`
 }
 
-/** Formats 10000 as `10,000`. */
 export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',')
 }

@@ -33,7 +33,6 @@ interface BalancedJob extends JobRequest {
 interface Upstream {
   readonly id: EndpointId
   readonly place: number
-  /** Number of jobs sent to this server and not yet answered. */
   open: number
   /** Number of recent failures that still count as open jobs. */
   failures: number

@@ -31,7 +31,6 @@ export function isMapReduceJob({ options = {} }: Operation): boolean {
   return MAPREDUCE_OPTIONS.some((name) => options[name] !== undefined)
 }
 
-/** Returns the job's specification, or an error message. */
 export function parseJobSpec({ key, options = {} }: Operation, request: string): JobSpec | string {
   const { lines = null, files = null, out = null } = options
   const reducers = Number(options.reducers ?? DEFAULT_REDUCERS)

@@ -5,7 +5,6 @@
 import { decodeValues, encodeValue } from './value-encoding.ts'
 
 export type KeyValuePair = readonly [key: string, value: unknown]
-/** A key with the values that one map task emitted for it. */
 export type KeyGroup = readonly [key: string, values: readonly unknown[]]
 
 export interface MapReduceFunctions {
@@ -36,7 +35,6 @@ function occurrences(pattern: RegExp, line: string): Iterable<KeyValuePair> {
   })()
 }
 
-/** The built-in jobs: `count` counts letters, and `words` counts words. */
 const BUILT_IN: ReadonlyMap<string, MapReduceFunctions> = new Map([
   ['count', { map: (line) => occurrences(LETTER, line), reduce: sum }],
   ['words', { map: (line) => occurrences(WORD, line.toLowerCase()), reduce: sum }],
@@ -60,7 +58,6 @@ export function compareByKey([a]: readonly [string, ...unknown[]], [b]: readonly
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-/** A key with its values, each as JSON text. */
 export type EncodedGroup = readonly [key: string, values: readonly string[]]
 
 /** Estimated heap cost of a key and of a value in `MapOutputBuffer`, apart from their characters. */
@@ -74,7 +71,6 @@ export class MapOutputBuffer {
   readonly #values = new Map<string, string[]>()
   #partitions: EncodedGroup[][] | null = null
   pairCount = 0
-  /** An estimate of the memory that the pairs take. */
   bytes = 0
 
   constructor(reducers: number, partitioner = reducePartitionOf) {
@@ -101,7 +97,6 @@ export class MapOutputBuffer {
     return this.#values.size
   }
 
-  /** Returns the groups of one partition, sorted by key. */
   groups(partition: number): readonly EncodedGroup[] {
     this.#partitions ??= this.#partition()
     return this.#partitions[partition] ?? []
@@ -149,7 +144,6 @@ export function reducePartitions(functions: MapReduceFunctions, partitions: read
   return [...valuesByKey].sort(compareByKey).map(([key, values]) => [key, functions.reduce(key, values)])
 }
 
-/** Formats pairs as `a 3, b 2`. */
 export function formatJobResult(pairs: readonly KeyValuePair[]): string {
   return pairs.map(([key, value]) => `${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`).join(', ')
 }

@@ -28,7 +28,6 @@ export interface TaskAssignment {
   readonly attempt: number
   readonly kind: TaskKind
   readonly number: number
-  /** Number of earlier attempts at this task. */
   readonly before: number
   /** A map task's input lines; null if the input is in files. */
   readonly lines: string | null
@@ -55,7 +54,6 @@ export type MessageToCoordinator =
 export interface AttemptResult {
   readonly attempt: number
   readonly output: string | null
-  /** The error message, or null if the attempt succeeded. */
   readonly failure: string | null
 }
 

@@ -11,7 +11,6 @@ export function taskOverviewOf(status: CoordinatorStatus | null): JobProgress | 
   return { about: formatJobProgress(status), tasks: status.tasks.map((task) => taskOf(task, status.tasks)) }
 }
 
-/** Formats a headline such as `count: done, 6 runs for 5 tasks`. */
 function formatJobProgress({ job, state, failure, tasks, runs, leftUs }: CoordinatorStatus): string {
   const done = tasks.filter(({ isDone }) => isDone).length
   if (failure !== null) return `${job}: failed, ${failure}`
@@ -37,7 +36,6 @@ function mapOutputHolders(all: readonly TaskStatus[]): readonly EndpointId[] {
   return [...new Set(workers)].sort(compareIds)
 }
 
-/** Formats a task's attempts, such as `n2 lost, n3`. */
 function formatAttempts({ attempts }: TaskProgress): string {
   return attempts.map(([worker, state]) => (state === 'lost' ? `${worker} lost` : worker)).join(', ')
 }

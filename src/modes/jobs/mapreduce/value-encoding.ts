@@ -98,7 +98,6 @@ function encode(value: unknown, isFinal: boolean, parents: object[]): string {
   throw new BadOutput(`${describeValue(value)} ${parents.length === 0 ? 'as' : 'inside'} a value, which JSON cannot write. ${hint}`)
 }
 
-/** Returns null if JSON cannot represent this kind of object. */
 function encodeObject(value: object, isFinal: boolean, parents: object[]): string | null {
   const tag = typeTag(value)
   if (tag === 'Date' && Number.isNaN(Number(value))) throw new BadOutput('an invalid Date. Check the text that it is made from')

@@ -6,7 +6,6 @@ import type { ClusterInspector, KeySubjectSpec, NodeView, StatusFact, SubjectSpe
 import { asCoordinatorStatus, type CoordinatorStatus } from './coordinator/coordinator-status.ts'
 import { formatTaskOverview, taskOverviewOf } from './task-overview.ts'
 
-/** Returns the status of the active coordinator, or else that of the standby with the most attempts in its table. */
 export function bestCoordinatorStatus(all: readonly NodeView[]): CoordinatorStatus | null {
   const statuses = all.flatMap(({ state, status }) => (state === 'live' ? (asCoordinatorStatus(status) ?? []) : []))
   return statuses.find(({ role }) => role === 'coordinator') ?? statuses.toSorted((a, b) => b.runs - a.runs)[0] ?? null
@@ -76,7 +75,6 @@ export function commands(coordinators: (port: ClusterInspector) => readonly Endp
   ]
 }
 
-/** Shows waiting, running and completed tasks in the same columns as a server's jobs. */
 export function coordinatorStatusRow(status: unknown): NodeStatusRow {
   const coordinator = asCoordinatorStatus(status)
   const { tasks = [] } = taskOverviewOf(coordinator) ?? {}

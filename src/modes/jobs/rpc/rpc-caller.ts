@@ -41,10 +41,7 @@ export class RpcCaller {
     this.#options = options
   }
 
-  /**
-   * Sends a request and returns a function that cancels it. `done` gets the reply, or null on timeout. Set `neverTimesOut` if there is no
-   * other receiver to try.
-   */
+  /** Returns a cancel function. `done` gets the reply, or null on timeout. Set `neverTimesOut` if no other receiver can be tried. */
   call(to: EndpointId, body: RpcBody, done: PendingCall['done'], neverTimesOut = false): () => void {
     const id = `${this.#options.token}.${++this.#lastCallId}`
     const sinceUs = this.#options.timers.nowUs

@@ -10,17 +10,14 @@ interface ReceivedRequest {
   readonly workUs: number
 }
 
-/** The requests that a server's current incarnation has received, by caller and request id. */
 interface RequestLog {
   readonly life: number
   readonly requests: Map<string, ReceivedRequest>
 }
 
-/** A balancer's attempts for one job. */
 interface Dispatch {
   /** Ids of the client requests for this job. There may be several, as a client can fail over and come back. */
   readonly requests: Set<string>
-  /** The server of each request that the balancer made, by the request's id. */
   readonly servers: Map<string, EndpointId>
 }
 
@@ -28,10 +25,8 @@ export class BalancingInvariantChecker implements InvariantChecker {
   readonly needsStatus = true
   readonly #balancers: readonly EndpointId[]
   readonly #tries: number
-  /** Each balancer's dispatches in its current incarnation, by job name. */
   readonly #dispatches = new Map<EndpointId, Map<string, Dispatch>>()
   readonly #requestLogs = new Map<EndpointId, RequestLog>()
-  /** The servers that executed each job, by job name. */
   readonly #doneBy = new Map<string, Set<EndpointId>>()
   /** Jobs that were reported to their clients as certainly not executed. */
   readonly #refused = new Set<string>()

@@ -18,7 +18,6 @@ export class MapReduceInvariantChecker implements InvariantChecker {
   readonly #reported = new Set<string>()
   readonly #retired = new Set<string>()
   readonly #executions = new Map<EndpointId, string | null>()
-  /** Each coordinator's status after its last step. */
   readonly #tables = new Map<EndpointId, CoordinatorStatus>()
   #inspect: (id: EndpointId, query: InspectQuery) => unknown = () => null
   #jobs = 0
@@ -38,7 +37,6 @@ export class MapReduceInvariantChecker implements InvariantChecker {
     this.#inspect = inspect
   }
 
-  /** Compares the result that a client got with that of a sequential run. */
   checkJobResult(value: string, expected: string, { tasks = 0, runs = 0 }: Readonly<Record<string, string | number>>): void {
     this.#jobs++
     this.#tasks += Number(tasks)

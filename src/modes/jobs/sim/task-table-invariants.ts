@@ -28,9 +28,7 @@ export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus
   }
 }
 
-/**
- * Once a worker has reported this incarnation, no unfinished reduce task may depend on an earlier one, whose tasks and map output are lost.
- */
+/** Once a worker reports this incarnation, no unfinished reduce task may depend on an earlier one, whose work is lost. */
 export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
   const needsMaps = tasks.some(({ kind, isDone }) => kind === 'reduce' && !isDone)
   if (jobState === 'failed' || !needsMaps) return

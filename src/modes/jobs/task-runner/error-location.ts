@@ -15,7 +15,6 @@ function userLocation(script: string, line: number): string | null {
   return isAbsolute(path) && dirname(path) !== OWN_FOLDER && !path.includes('/node_modules/') ? `${displayPath(path)}:${line}` : null
 }
 
-/** Returns the innermost stack frame in user code, or null if there is none or the thrown value has no stack. */
 export function findThrowSite(error: unknown): string | null {
   const frames = error instanceof Error ? [...String(error.stack).matchAll(STACK_FRAME)] : []
   return frames.map(([, script = '', line]) => userLocation(script, Number(line))).find((found) => found !== null) ?? null

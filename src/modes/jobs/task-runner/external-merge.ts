@@ -2,7 +2,6 @@
 import type { KeyGroup } from '../mapreduce/map-reduce-functions.ts'
 import { readFileLines } from './line-files.ts'
 
-/** One line of an intermediate file, both parsed and as raw text. */
 export interface GroupLine {
   readonly key: string
   readonly values: readonly unknown[]

@@ -16,7 +16,6 @@ export function mapOutputFile({ own }: JobFolders, attempt: number, partition: n
   return join(own, `made-${attempt}-${partition}`)
 }
 
-/** A reduce attempt's local copy of its partition of one map task's output. */
 export function fetchedPartitionFile({ own }: JobFolders, reduce: number, map: number): string {
   return join(own, `taken-${reduce}-${map}`)
 }

@@ -7,7 +7,6 @@ import { LineSplitter } from '../../../util/io/line-splitter.ts'
 const READ_BYTES = 65_536
 const WRITE_CHARACTERS = 262_144
 
-/** Yields the lines of a file written by `writeLinesAtomically`, without their line feeds. */
 export function* readFileLines(path: string): Generator<string> {
   const file = openSync(path, 'r')
   try {

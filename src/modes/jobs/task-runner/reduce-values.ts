@@ -38,7 +38,6 @@ export function* valuesByKey(
   }
 }
 
-/** The position of one group line in the overflow file. */
 interface OverflowBlock {
   /** The block holds the values with indexes [first, end). */
   readonly first: number
@@ -62,7 +61,6 @@ class OverflowFile {
   /** Cached blocks, most recently loaded first. */
   readonly #cache: CachedBlock[] = []
   #bytes = 0
-  /** Total number of the key's values, including those in memory. */
   length: number
 
   constructor(path: string, residentCount: number) {

@@ -10,13 +10,11 @@ export function displayPath(path: string): string {
   return inside === '..' || inside.startsWith('../') ? path : inside || '.'
 }
 
-/** Adds the file's name to an error of the decoder or of the system. Other errors pass unchanged. */
 export function toReadError(path: string, error: unknown): unknown {
   if (error instanceof TextDecodingError) return new Error(error.in(displayPath(path)))
   return error instanceof Error && 'errno' in error ? new Error(`${displayPath(path)} cannot be read: ${systemReasonOf(error)}`) : error
 }
 
-/** Runs `read`, with the file's name in its errors. */
 export function withPathInErrors<T>(path: string, read: () => T): T {
   try {
     return read()

@@ -55,7 +55,6 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as { readonly then?: unknown } | null | undefined)?.then === 'function'
 }
 
-/** Reduces the values of one key, and encodes the result. Throws a TaskFailure. */
 export async function reduceKey(
   functions: UserFunctions,
   key: string,
@@ -92,7 +91,6 @@ export async function combineGroup(functions: UserFunctions, [key, values]: Enco
   throw await toTaskFailure(functions, 'reduce', new BadOutput(why), `key ${previewText(key)}`)
 }
 
-/** Wraps an error from map or reduce in a TaskFailure that names the line of user code and the input. */
 export async function toTaskFailure(
   functions: UserFunctions,
   name: keyof UserFunctions,

@@ -42,7 +42,7 @@ export class FailoverController implements ControllerLogic {
   readonly #leases = new GrantedLeases()
   /** The persisted upper bound on the duration of any outstanding lease. */
   #leaseBoundUs = 0
-  /** The primary that is being replaced. Null if an earlier monitor began that: then any server may hold a lease. */
+  /** The primary being replaced. Null if an earlier monitor began the failover: then any server may hold a lease. */
   #outgoing: { readonly id: EndpointId; readonly incarnation: number } | null = null
   /**
    * The other servers that were in sync when the primary was appointed. The primary acknowledges nothing until the monitor confirms it, so
@@ -78,8 +78,7 @@ export class FailoverController implements ControllerLogic {
     this.#outgoing = null
     this.#blockedReason = 'the servers have not been heard yet'
     this.#failureDetector.reset()
-    // Without a stored record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits until every server that could hold a
-    // lease has stepped down.
+    // Without a record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits until all possible holders step down.
     this.#leaseBoundUs = newest?.leaseUs ?? 0
     this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs))
     if (newest !== null) reached(situations.monitorRestored)
@@ -188,7 +187,6 @@ export class FailoverController implements ControllerLogic {
     } else this.#updateBackups(primary)
   }
 
-  /** Creates a role map when there is none: in a new cluster, or after the monitor lost its disk. */
   #bootstrap(): void {
     const newest = Math.max(0, ...this.#servers.map((id) => this.#failureDetector.pingOf(id)?.epoch ?? 0))
     const isNew = !this.#wasStateLost && newest === 0
@@ -237,7 +235,6 @@ export class FailoverController implements ControllerLogic {
     this.#publishRoleMap(null, candidates, epoch + 1, candidates)
   }
 
-  /** The in-sync backups that are alive and still have their disks. */
   #liveCandidates(): readonly EndpointId[] {
     const { backups } = this.#map
     return this.#inSync.filter((id) => backups.includes(id) && this.#failureDetector.isAlive(id) && !this.#failureDetector.hasLostDisk(id))
@@ -337,7 +334,6 @@ export class FailoverController implements ControllerLogic {
     return true
   }
 
-  /** While there is a primary, removes failed backups and readmits servers that have caught up. */
   #updateBackups(primary: EndpointId): void {
     // Removing a backup only helps a live primary. If the primary is suspected itself, the backup is needed for failover.
     if (!this.#failureDetector.wasHeardRecently(primary)) return
@@ -354,7 +350,6 @@ export class FailoverController implements ControllerLogic {
     if (newlyInSync.length > 0) this.#persist(this.#map, [...this.#inSync, ...newlyInSync].sort(compareIds))
   }
 
-  /** Persists a new role map and in-sync set, and sends the map to all servers. */
   #publishRoleMap(primary: EndpointId | null, backups: readonly EndpointId[], epoch: number, inSync: readonly EndpointId[]): void {
     const others = this.#servers.filter((id) => id !== primary && !backups.includes(id))
     const stays = primary === this.#map.primary
@@ -383,7 +378,7 @@ export class FailoverController implements ControllerLogic {
     const result = this.#promote(change)
     if (result.state === 'refused') reached(situations.promoteRefused)
     if (result.state === 'done') reached(situations.promoteDone)
-    // A request takes effect only if it names the current epoch. While the client is told none, it can report a refusal as certain.
+    // A request takes effect only if it names the current epoch, so a refusal is definite until the client is told an epoch.
     const term = result.state === 'ask-again' || change.term > 0 ? this.#map.epoch : 0
     this.#send(client, { type: 'change-reply', request, attempt, ...result, term, index: 0 }, true)
   }

@@ -55,7 +55,6 @@ export class FailureDetector {
     return true
   }
 
-  /** Returns 0 if the server has never pinged. */
   lastPingUs(id: EndpointId): number {
     return this.#lastPings.get(id)?.atUs ?? 0
   }

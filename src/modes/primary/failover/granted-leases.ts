@@ -30,10 +30,7 @@ export class GrantedLeases {
     return nowUs < this.#inheritedEndUs
   }
 
-  /**
-   * Returns the lease bound to persist in place of `storedUs`. It rises before a longer lease is granted, and falls once the longer leases
-   * have expired.
-   */
+  /** Returns the lease bound to persist. It rises before a longer lease is granted, and falls once the longer leases expire. */
   bound(nowUs: number, storedUs: number, leaseUs: number): number {
     return this.remainingUs(nowUs) <= leaseUs ? leaseUs : Math.max(storedUs, leaseUs)
   }

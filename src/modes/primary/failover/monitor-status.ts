@@ -11,7 +11,6 @@ export interface MonitorStatus {
   readonly whole: readonly EndpointId[]
   /** Whether `map` and `whole` are durable. */
   readonly isSafe: boolean
-  /** Servers that the failure detector considers down. */
   readonly silent: readonly EndpointId[]
   /** Suspected servers, silent for at least half the timeout. */
   readonly quiet: readonly EndpointId[]
@@ -19,7 +18,6 @@ export interface MonitorStatus {
   readonly waitsFor: string | null
   /** Set if lost disks keep the cluster from having a primary until an operator acts. */
   readonly deadEnd: DeadEnd | null
-  /** The servers whose last ping reported a lost disk. */
   readonly lost: readonly EndpointId[]
 }
 

@@ -8,10 +8,8 @@ import type { DeadEnd } from '../../../protocol/mode.ts'
 import type { RoleMap } from '../role-map.ts'
 import type { FailureDetector } from './failure-detector.ts'
 
-/** The monitor's view of the cluster at one moment. */
 export interface FailoverState {
   readonly map: RoleMap
-  /** All servers except the read replicas. */
   readonly electable: readonly EndpointId[]
   /** The servers that had every acknowledged write. Empty while a monitor that lost its disk is comparing the logs. */
   readonly inSync: readonly EndpointId[]

@@ -17,7 +17,6 @@ interface PromotionState extends FailoverState {
   /** The stored in-sync set. `inSync` is the union of this and `previousInSync`. */
   readonly confirmedInSync: readonly EndpointId[]
   readonly previousInSync: readonly EndpointId[]
-  /** The server whose promotion is under way. */
   readonly target: EndpointId | null
   readonly blockedReason: string | null
   readonly pingUs: number

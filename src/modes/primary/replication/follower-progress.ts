@@ -17,9 +17,7 @@ export class FollowerProgress {
   /** The highest index known to be durable on the follower. */
   match = 0
   next: number
-  /** The log position that the follower last reported. */
   end = { last: 0, lastEpoch: 0 }
-  /** Whether the follower has reported its log position, so that entries can be streamed. */
   isPositionKnown = false
   /** Whether the follower's log has diverged or needs entries that have been trimmed. */
   needsSnapshot = false
@@ -50,7 +48,6 @@ export class FollowerProgress {
     this.next = last + 1
   }
 
-  /** Records that the follower's log ends at `last` and matches the primary's. */
   recordMatch(last: number, incarnation: number, nowUs: number): void {
     const hasAdvanced = last > this.match || incarnation > this.incarnation
     if (hasAdvanced) {
@@ -74,7 +71,6 @@ export class FollowerProgress {
     this.#inFlight = []
   }
 
-  /** Rewinds to the match index if the in-flight entries have made no progress for `afterUs`. */
   retransmitIfStalled(afterUs: number, nowUs: number): void {
     if (this.#inFlight.length > 0 && nowUs - this.#lastProgressUs >= afterUs) this.#rewindTo(this.match + 1)
   }

@@ -90,7 +90,6 @@ export function handleShipped(
   }
 }
 
-/** The primary's report to the monitor: which followers are in sync, which have nearly caught up, and which do not reply. */
 export function followerReportOf({
   primaryState,
   log,

@@ -25,7 +25,6 @@ export function refuseClient(state: ServerState, origin: ClientAttempt, code: Re
   state.send(client, { type: 'refusal', request, attempt, code, definite, term: map.epoch, leader, life: incarnation, ...more })
 }
 
-/** Tells recently refused clients about the current primary. Called at the end of a step. */
 export function redirectRefusedClients(state: ServerState): void {
   const { map, refusedClients: turnedAway, nowUs } = state
   if (map.primary === null || turnedAway.isEmpty) return
@@ -65,10 +64,7 @@ function computeCommitIndex(state: ServerState, primaryState: PrimaryState): num
   return primaryState.isSemiSyncDegraded ? localIndex : Math.min(localIndex, maxMatch)
 }
 
-/**
- * With `replication=semi`, falls back to asynchronous replication after a timeout, and returns to semi-synchronous once a backup has caught
- * up.
- */
+/** With `replication=semi`, falls back to asynchronous replication after a timeout, until a backup has caught up. */
 function updateSemiSyncFallback(state: ServerState, primaryState: PrimaryState, maxMatch: number): void {
   const { nowUs, options, log } = state
   if (maxMatch >= log.last) {
@@ -83,7 +79,6 @@ function updateSemiSyncFallback(state: ServerState, primaryState: PrimaryState, 
   state.emit('answers-alone', { epoch: state.map.epoch, after: options.semiWaitUs / 1_000 })
 }
 
-/** Returns when the semi-synchronous wait for a backup times out. */
 export function semiDeadlineUs({ primaryState, options }: ServerState): number {
   const waits =
     options.replication === 'semi' && primaryState !== null && !primaryState.isSemiSyncDegraded && primaryState.waitingSinceUs !== null

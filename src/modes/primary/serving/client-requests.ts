@@ -53,7 +53,6 @@ export function handleWrite(state: ServerState, client: EndpointId, write: Messa
   executeCommand(state, primaryState, origin, { kind: 'write', client, session, serial, f, key, value })
 }
 
-/** Returns why this server cannot serve clients now, or null if it can. */
 function serviceRefusal(state: ServerState): 'no-leader' | 'no-lease' | 'overloaded' | null {
   const { primaryState, map, id } = state
   // This also covers a restarted primary that the monitor has not reappointed yet.
@@ -137,10 +136,7 @@ export function handleRead(state: ServerState, client: EndpointId, { request, at
   else state.send(client, replyOf(state, origin, result))
 }
 
-/**
- * Whether the client has seen a later log position than this replica has. Epochs compare first: entries that a newer epoch lacks are lost,
- * so a read must not wait for them.
- */
+/** Whether the client has seen a later position. Epochs compare first: a read must not wait for entries lost in a newer epoch. */
 function isBehind({ log, bug }: ServerState, seen: SeenPosition | undefined): boolean {
   if (seen === undefined || bug === 'forget-position') return false
   if (bug === 'position-across-epochs') return seen.index > log.last

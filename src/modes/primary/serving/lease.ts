@@ -9,7 +9,6 @@ import { situations } from '../situations.ts'
 /** Allows each clock to drift by 10 %: (1 - 0.1) / (1 + 0.1), rounded down. */
 const USABLE_FRACTION = 0.8
 
-/** Extends the lease after the monitor's reply to the ping sent at `pingSentUs`. */
 export function renewLease(state: ServerState, leaseUs: number, pingSentUs: number): void {
   const fromUs = state.bug === 'lease-from-reply' ? state.nowUs : pingSentUs
   const fraction = state.bug === 'lease-from-reply' ? 1 : USABLE_FRACTION
@@ -25,7 +24,6 @@ export function canServe(state: ServerState, when: 'request' | 'answer'): boolea
   return checksClock ? nowUs < leaseUntilUs : leaseUntilUs > Number.NEGATIVE_INFINITY
 }
 
-/** Marks the lease as expired. Called on each timer tick. */
 export function expireLease(state: ServerState): void {
   if (state.primaryState === null || state.nowUs < state.leaseUntilUs || state.leaseUntilUs === Number.NEGATIVE_INFINITY) return
   state.leaseUntilUs = Number.NEGATIVE_INFINITY

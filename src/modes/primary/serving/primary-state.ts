@@ -14,7 +14,6 @@ export interface PendingReply {
   readonly isWrite: boolean
 }
 
-/** Maximum number of held replies; further requests are refused as overloaded. */
 export const MAX_PENDING_REPLIES = 20_000
 
 export class PrimaryState {
@@ -27,10 +26,7 @@ export class PrimaryState {
   nextRoundUs = 0
   readRoundStartUs = -1
   readonly pending: PendingReply[] = []
-  /**
-   * The highest index replicated as the replication mode requires. It never decreases: a backup that is added later must catch up before it
-   * can be promoted.
-   */
+  /** The highest index replicated as the mode requires. It never decreases: a backup added later must catch up before promotion. */
   commitIndex = 0
   /** With `replication=semi`, since when an entry has been waiting for a backup. */
   waitingSinceUs: number | null = null

@@ -16,12 +16,8 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   #discardCount = 0
   readonly #maps = new Map<number, string>()
   readonly #everDurable = new Map<EndpointId, number>()
-  /**
-   * The index that each server must recover after a crash. Unset from the arrival of a snapshot, which replaces the log, until the next
-   * start.
-   */
+  /** The index that each server must recover after a crash. Unset from when a snapshot replaces the log until the next start. */
   readonly #mustRecover = new Map<EndpointId, number>()
-  /** The highest index acknowledged to any client. */
   #acknowledgedIndex = 0
   #acknowledgedEpoch = 0
   #newestKnownEpoch = 0

@@ -42,10 +42,7 @@ export const leaseShortened: PrimaryFaultScript = (script, settings) => {
   return `${old.id} is cut off with a lease of ${longUs / MS} ms, then lease=${short}, and the monitor restarts`
 }
 
-/**
- * Partitions the primary, which appends unreplicated entries while a successor takes over. Then runs `meanwhile`, and later heals the
- * partition.
- */
+/** Partitions the primary, which appends unreplicated entries while a successor takes over. Runs `meanwhile`, and later heals. */
 function deposeUnnoticed(script: FaultScript, settings: Settings, meanwhile: (old: SimEndpoint) => void): SimEndpoint | null {
   const { injector: arena, after, ask } = script
   const old = servingPrimary(arena)
@@ -171,7 +168,6 @@ export function successorVanishes(settings: Settings): ScriptedFault {
   return { on: situations.primaryAppointed, chance: 0.4, play }
 }
 
-/** The time from the primary's last ping until a successor can be appointed. */
 function failoverUs(settings: Settings): number {
   const { silenceUs, leaseUs } = parsePrimaryOptions(settings)
   return Math.max(silenceUs, Number.isFinite(leaseUs) ? leaseUs : 0)
@@ -208,14 +204,12 @@ function setLinks({ network }: FaultInjector, endpoint: SimEndpoint, others: rea
   }
 }
 
-/** Crashes a process and restarts it within 50 ms. */
 function crashAndRestart({ injector: arena, random, after }: FaultScript, process: SimEndpoint | undefined, powerCut: boolean): void {
   if (process?.state !== 'up') return
   arena.crash(process, powerCut)
   after(random.between(1, 50) * MS, () => arena.restart(process))
 }
 
-/** Runs `action` once the condition holds, or after `withinUs` at the latest. */
 function runWhen(script: FaultScript, condition: () => boolean, withinUs: number, action: () => void): void {
   script.after(POLL_US, () => (withinUs <= POLL_US || condition() ? action() : runWhen(script, condition, withinUs - POLL_US, action)))
 }

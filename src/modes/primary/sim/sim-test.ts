@@ -21,7 +21,6 @@ const draw = drawKvSimTest(({ nodes, settings }) => new PrimaryInvariantChecker(
 const ODD_LIVE = { 'keep-tail': ['1', '3', '5000'], ping: ['20ms', '50ms'] }
 /** A failover takes seconds, so a seed with too few completed operations may run longer than in other modes. */
 const MAX_CHAOS_US = 20 * SECOND
-/** The share of seeds that have a given scripted fault. */
 const SCRIPT_SHARE = 0.35
 /** The share of seeds that have only scripted faults. In the others, a random crash often ends a script before its decisive moment. */
 const SCRIPTED_ONLY_SHARE = 0.3

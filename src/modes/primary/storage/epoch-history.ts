@@ -4,7 +4,6 @@
  */
 import { assert } from '../../../protocol/assert.ts'
 
-/** An epoch and the index of its first entry. */
 export type EpochStart = readonly [epoch: number, index: number]
 
 /** Older epochs are forgotten; a follower that far behind gets a snapshot. */

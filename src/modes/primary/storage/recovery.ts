@@ -26,7 +26,6 @@ export function recoverFromWal(state: ServerState, log: readonly Uint8Array[]): 
     }
     if (record.kind === 'answered') state.acknowledgedIndex = record.index
     if (record.kind === 'chunk') state.series = Math.max(state.series, record.series)
-    // Skip the entries that the snapshot covers.
     if (record.kind !== 'entry' || i < entriesFrom || record.entry.index <= state.log.last) continue
     state.log.append(record.entry, state.position)
     state.apply(record.entry)

@@ -9,7 +9,6 @@ import type { PrimaryLogEntry } from './wal-records.ts'
 
 interface StoredEntry {
   readonly entry: PrimaryLogEntry
-  /** The position of the entry's record in the WAL. */
   readonly position: number
 }
 
@@ -17,7 +16,6 @@ interface StoredEntry {
 const CHECKSUM_INTERVAL = 8
 const MAX_CHECKSUMS = 64
 
-/** A digest of the log up to an index. */
 export type LogChecksum = readonly [index: number, digest: string]
 
 export class ServerLog {
@@ -26,7 +24,6 @@ export class ServerLog {
   #last = 0
   #digest: Digest = EMPTY_DIGEST
   #marks: LogChecksum[] = []
-  /** The last index that is durable. */
   durable = 0
 
   get last(): number {
@@ -72,7 +69,6 @@ export class ServerLog {
     if (entry.index % CHECKSUM_INTERVAL === 0) this.#marks = [...this.#marks.slice(1 - MAX_CHECKSUMS), [entry.index, this.digest]]
   }
 
-  /** Advances `durable` to the last entry at or before this WAL position. */
   markDurable(position: number): void {
     for (;;) {
       const next = this.#entries[this.durable + 1 - this.first]
@@ -88,7 +84,6 @@ export class ServerLog {
     if (excess > maxEntries / 4 || (excess > 0 && maxEntries < CHECKSUM_INTERVAL)) this.#entries.splice(0, excess)
   }
 
-  /** Empties the log so that it continues after a snapshot that ends at `index`. */
   resetToSnapshot(index: number, epochs: readonly EpochStart[], digest: string): void {
     this.#entries = []
     this.#epochs = new EpochHistory(epochs)

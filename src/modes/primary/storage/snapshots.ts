@@ -98,7 +98,6 @@ function commitSnapshot(
   state.pendingCompaction = { recordAt, upTo: firstAt - 1 }
 }
 
-/** Discards the WAL prefix that the latest snapshot covers, once that snapshot is durable. */
 export function compactAfterSnapshot(state: ServerState): void {
   const { pendingCompaction: replaced } = state
   if (replaced === null || state.durable < replaced.recordAt) return
@@ -106,7 +105,6 @@ export function compactAfterSnapshot(state: ServerState): void {
   state.compact(replaced.upTo)
 }
 
-/** Sends the next window of snapshot chunks to a follower that cannot catch up from the log. */
 export function sendSnapshot(state: ServerState, progress: FollowerProgress): void {
   const { snapshot, log, nowUs } = state
   if (progress.sending === null || !isUsableFor(state, progress, progress.sending.snapshot)) {

@@ -20,12 +20,10 @@ export interface PrimaryLogEntry {
 /** Describes a snapshot of the store at a log index. Snapshots with equal metadata are identical. */
 export interface SnapshotMetadata {
   readonly index: number
-  /** The epoch history of the log up to `index`. */
   readonly epochs: readonly EpochStart[]
   readonly digest: string
   readonly chunks: number
   readonly bytes: number
-  /** A hash of all chunks. */
   readonly hash: string
 }
 
@@ -108,7 +106,6 @@ export function serializeMonitorRecord({ map, whole, leaseUs }: MonitorRecord): 
   return JSON.stringify([map, whole, leaseUs])
 }
 
-/** Returns null if nothing is stored or the record is invalid. */
 export function parseMonitorRecord(text: string | null): MonitorRecord | null {
   const [map, whole, leaseUs] = text === null ? [] : (JSON.parse(text) as unknown[])
   if (!isRoleMap(map) || !Array.isArray(whole) || !whole.every(nodeIdField)) return null

@@ -17,7 +17,6 @@ import {
   resetElectionTimer,
 } from './role-transitions.ts'
 
-/** Starts a pre-vote or an election after the election timeout has elapsed. */
 export function campaign(raft: RaftState): void {
   if (!canCampaign(raft)) {
     becomeFollower(raft, raft.term, null, 'its leader is silent')
@@ -94,9 +93,7 @@ function recordVote(raft: RaftState, from: EndpointId, granted: boolean): void {
   becomeFollower(raft, raft.term, null, 'refused by a majority')
 }
 
-/**
- * Drops a vote request while a lease promise holds and no leader is known. The candidate resends it; a rejection would delay the election.
- */
+/** Drops a vote request while a lease promise holds and no leader is known. It is resent; a rejection would delay the election. */
 function dropIfPromised(raft: RaftState): boolean {
   if (!hasActivePromise(raft) || raft.leader !== null) return false
   raft.drop('vote-while-bound')

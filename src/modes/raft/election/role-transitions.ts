@@ -81,7 +81,6 @@ export function becomePreCandidate(raft: RaftState): void {
   raft.emit('pre-vote-started', { term: raft.term + 1 })
 }
 
-/** `isTransfer`: the leader requested this election with TimeoutNow. */
 export function becomeCandidate(raft: RaftState, isTransfer: boolean): void {
   assert(canCampaign(raft), 'only a voter that has its memory campaigns')
   setRole(raft, 'candidate')

@@ -42,7 +42,6 @@ export function withReadmitted(before: Membership, id: EndpointId, incarnation: 
   })
 }
 
-/** Completes a voter change by dropping the outgoing voters. */
 export function leaveJoint(joint: Membership): Membership {
   return new Membership(pruneRemoved({ ...fieldsOf(joint), outgoing: [] }))
 }
@@ -52,7 +51,6 @@ function applyChange(before: Membership, fields: Partial<MembershipFields>): Mem
   return new Membership(pruneRemoved({ ...fieldsOf(before), ...fields, outgoing: changesVoters ? before.voters : [] }))
 }
 
-/** Drops the `since` entries of nodes that are not members. */
 function pruneRemoved(fields: Required<MembershipFields>): MembershipFields {
   const { ids } = new Membership(fields)
   return { ...fields, since: Object.fromEntries(Object.entries(fields.since).filter(([id]) => ids.includes(id))) }

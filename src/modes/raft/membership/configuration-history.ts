@@ -20,12 +20,10 @@ export class ConfigurationHistory {
     return this.#newest.membership
   }
 
-  /** The log index of the newest configuration. */
   get index(): number {
     return this.#newest.index
   }
 
-  /** Ids of all current and former members that the log mentions. */
   get allKnownIds(): readonly EndpointId[] {
     return [...new Set(this.#entries.flatMap(({ membership }) => membership.ids))]
   }
@@ -54,7 +52,6 @@ export class ConfigurationHistory {
     this.#entries = [{ index, membership }, ...this.#entries.filter((entry) => entry.index > index)]
   }
 
-  /** Discards all configurations and starts again with `membership` at `index`. */
   resetTo(index: number, membership: Membership): void {
     this.#entries = [{ index, membership }]
   }

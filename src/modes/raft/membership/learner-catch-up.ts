@@ -18,10 +18,7 @@ export class LearnerCatchUp {
     this.#startedUs = nowUs
   }
 
-  /**
-   * Returns true once a round was short enough. Only acknowledgements since the round began count: an older one may be from a node now
-   * dead.
-   */
+  /** True once a round was short enough. Only acknowledgements since the round began count: an older one may be from a dead node. */
   advance({ match, lastAckUs }: FollowerProgress, last: number, nowUs: number, maxRoundUs: number): boolean {
     if (match < this.#target || lastAckUs <= this.#startedUs) return false
     this.#lastRoundUs = lastAckUs - this.#startedUs
@@ -32,7 +29,6 @@ export class LearnerCatchUp {
     return false
   }
 
-  /** The reason why the learner is not promoted; null until `MAX_SLOW_ROUNDS` rounds were too slow. */
   get tooSlowReason(): string | null {
     if (this.#slowRounds < MAX_SLOW_ROUNDS) return null
     return `it does not keep up: ${this.#slowRounds} rounds of copying took too long, the last ${Math.round(this.#lastRoundUs / 1_000)} ms`

@@ -25,7 +25,6 @@ export class Membership implements Required<MembershipFields> {
   readonly learners: readonly EndpointId[]
   readonly standbys: readonly EndpointId[]
   readonly since: Readonly<Record<EndpointId, number>>
-  /** All members: voters, outgoing voters and learners. */
   readonly ids: readonly EndpointId[]
   /** The voter sets that each need their own majority: one, or two during joint consensus. */
   readonly voterSets: readonly { readonly voters: readonly EndpointId[]; readonly quorum: number }[]
@@ -43,7 +42,6 @@ export class Membership implements Required<MembershipFields> {
     }))
   }
 
-  /** The inverse of `serialized`. Returns null for malformed data. */
   static deserialize(data: unknown): Membership | null {
     if (!Array.isArray(data)) return null
     const [voters, outgoing, learners, standbys, since] = data
@@ -51,7 +49,6 @@ export class Membership implements Required<MembershipFields> {
     return new Membership({ voters, outgoing, learners, standbys, since: Object.fromEntries(since) })
   }
 
-  /** The configuration as plain data that the codec can encode. */
   get serialized(): readonly unknown[] {
     return [this.voters, this.outgoing, this.learners, this.standbys, Object.entries(this.since)]
   }
@@ -63,7 +60,6 @@ export class Membership implements Required<MembershipFields> {
     return [this.voters.join(' '), ...learners, ...outgoing].join(', ')
   }
 
-  /** Whether this is a joint configuration, in the middle of a voter change. */
   get isJoint(): boolean {
     return this.outgoing.length > 0
   }
@@ -87,17 +83,14 @@ export class Membership implements Required<MembershipFields> {
     return this.learners.filter((id) => !this.standbys.includes(id))
   }
 
-  /** Returns all members except `id`. */
   others(id: EndpointId): readonly EndpointId[] {
     return this.ids.filter((other) => other !== id)
   }
 
-  /** Whether the voters that satisfy the predicate form a quorum. */
   hasQuorum(predicate: (id: EndpointId) => boolean): boolean {
     return this.voterSets.every(({ voters, quorum }) => voters.filter(predicate).length >= quorum)
   }
 
-  /** Returns the largest value that a quorum has reached. */
   quorumValue(valueFor: (id: EndpointId) => number): number {
     return Math.min(...this.voterSets.map(({ voters, quorum }) => highestReachedBy(voters.map(valueFor), quorum)))
   }

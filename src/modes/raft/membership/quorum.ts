@@ -4,7 +4,6 @@ export function quorumSize(voters: number): number {
   return voters - Math.floor((voters - 1) / 2)
 }
 
-/** The largest value that at least `needed` of the voters have reached. */
 export function highestReachedBy(values: readonly number[], needed: number): number {
   const sorted = [...values].sort((a, b) => b - a)
   return sorted[needed - 1] ?? 0

@@ -15,7 +15,6 @@ import { leaveJoint, withPromoted, withReadmitted } from './configuration-change
 import { LearnerCatchUp } from './learner-catch-up.ts'
 import type { Membership } from './membership.ts'
 
-/** Returns the reason why no membership change may start now, or null if one may. */
 export function changeBlocker(raft: RaftState): string | null {
   const { log, leadership, bug } = raft
   const { index, newest } = log.configurations

@@ -26,7 +26,6 @@ function leaseLengthUs({ options, bug }: RaftState): number {
   return Math.floor((options.electionMinUs * percent) / 100)
 }
 
-/** Whether this node is the leader and its lease guarantees that no other leader has been elected. */
 export function holdsLease(raft: RaftState): boolean {
   const { leadership, options, bug, nowUs } = raft
   if (leadership === null || options.reads !== 'lease' || leadership.lease.isRevoked) return false
@@ -57,7 +56,6 @@ export function honourOldPromises(raft: RaftState): void {
   if (raft.bug !== 'forget-promise') raft.promisedUntilUs = raft.nowUs + raft.longestPromiseUs
 }
 
-/** Whether a lease promise may still forbid this node to vote, even for itself. */
 export function hasActivePromise(raft: RaftState): boolean {
   return raft.nowUs < raft.promisedUntilUs
 }

@@ -5,7 +5,6 @@ interface HeartbeatRound {
   readonly sentUs: number
 }
 
-/** The leader's record of the heartbeat rounds on which its lease is based. */
 export class LeaderLease {
   /** Set once TimeoutNow is sent, which overrides the promises. It stays set for the term, since the message may arrive late. */
   isRevoked = false

@@ -34,7 +34,6 @@ export function handleRead(raft: RaftState, client: EndpointId, request: Extract
   if (!raft.followerReads.add(read)) refuseRead(raft, { kind: 'client', read }, 'overloaded')
 }
 
-/** Handles a follower's request for a read index. */
 export function handleReadIndex(raft: RaftState, peer: EndpointId, request: Extract<RaftPeerMessage, { type: 'read-index' }>): void {
   if (raft.leadership?.reads.add({ kind: 'peer', peer, id: request.id }) !== true) refuseRead(raft, { kind: 'peer', peer, id: request.id })
 }
@@ -48,9 +47,7 @@ export function handleReadIndexReply(raft: RaftState, reply: Extract<RaftPeerMes
   if (raft.followerReads.inFlight?.id === reply.id) refuseFollowerReads(raft)
 }
 
-/**
- * Called at the end of a leader's step. Serves waiting reads under the lease, or starts a heartbeat round for them if none is in flight.
- */
+/** Ends a leader's step: serves waiting reads under the lease, or starts a heartbeat round for them if none is in flight. */
 export function startReadRound(raft: RaftState): void {
   const { leadership } = raft
   if (leadership === null || !leadership.reads.hasWaiting) return
@@ -82,7 +79,6 @@ export function broadcastSlowReadRound(raft: RaftState): void {
   assignReadsToRound(raft)
 }
 
-/** Assigns all waiting reads to the heartbeat round that has just started. */
 export function assignReadsToRound(raft: RaftState): void {
   const { leadership } = raft
   if (leadership !== null && hasCommittedInTerm(raft)) leadership.reads.assignToRound(leadership.round, raft.log.commit)

@@ -10,7 +10,6 @@ export interface ClientRead {
   readonly key: string
 }
 
-/** A read pending at the leader: a client's read, or a follower's ReadIndex request. */
 export type PendingRead =
   | { readonly kind: 'client'; readonly read: ClientRead }
   | { readonly kind: 'peer'; readonly peer: EndpointId; readonly id: string }
@@ -24,7 +23,6 @@ interface ReadBatch {
 }
 
 export class LeaderReadQueue {
-  /** Reads not yet assigned to a heartbeat round. */
   private waiting: PendingRead[] = []
   private readonly batches: ReadBatch[] = []
   private count = 0
@@ -37,7 +35,6 @@ export class LeaderReadQueue {
     return this.batches.length > 0
   }
 
-  /** Returns false if the queue is full. */
   add(read: PendingRead): boolean {
     if (this.count >= MAX_PENDING_READS) return false
     this.waiting.push(read)
@@ -45,7 +42,6 @@ export class LeaderReadQueue {
     return true
   }
 
-  /** Assigns all waiting reads to the heartbeat round that starts now. */
   assignToRound(round: number, index: number): void {
     if (this.waiting.length === 0) return
     this.batches.push({ round, index, reads: this.waiting })
@@ -60,7 +56,6 @@ export class LeaderReadQueue {
     return reads
   }
 
-  /** Removes and returns the batches up to this round, which a quorum has acknowledged. */
   confirm(round: number): readonly ReadBatch[] {
     const done: ReadBatch[] = []
     while (this.batches[0] !== undefined && this.batches[0].round <= round) {
@@ -72,7 +67,6 @@ export class LeaderReadQueue {
     return done
   }
 
-  /** Removes and returns all pending reads, when the leader steps down. */
   drain(): readonly PendingRead[] {
     const all = [...this.batches.flatMap((batch) => batch.reads), ...this.waiting]
     this.batches.length = 0
@@ -128,7 +122,6 @@ export class FollowerReadQueue {
     this.inFlight = null
   }
 
-  /** Removes and returns the reads whose read index has been applied locally. */
   takeServable(applied: number): readonly ClientRead[] {
     if (this.ready.length === 0) return []
     const reads = this.ready.filter((item) => item.index <= applied).flatMap((item) => item.reads)

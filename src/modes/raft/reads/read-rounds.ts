@@ -10,7 +10,6 @@ import type { RaftOptions } from '../settings.ts'
 /** A shorter delay would trigger the fallback whenever a process has to wait for the CPU. */
 const MIN_FALLBACK_DELAY_US = 2_000
 
-/** The part of a node's state that the choice depends on. */
 interface LeaderView {
   readonly id: EndpointId
   readonly nowUs: number
@@ -27,7 +26,6 @@ export class ReadRounds {
   /** When to fall back to all followers; Infinity if no round is pending or all were contacted. */
   broadcastAtUs = Number.POSITIVE_INFINITY
 
-  /** Starts a read round and returns the followers to contact. */
   begin(raft: LeaderView): readonly FollowerProgress[] {
     const all = [...(raft.leadership?.progress.values() ?? [])]
     const fastest = all.filter(({ id }) => this.fastestPeers.includes(id))
@@ -39,7 +37,6 @@ export class ReadRounds {
     return isQuorum ? fastest : all
   }
 
-  /** Remembers which followers acknowledged the round first, and how long the quorum took. */
   recordConfirmed(raft: LeaderView, round: number): void {
     const first = [...(raft.leadership?.progress.values() ?? [])].filter((peer) => peer.round >= round && raft.membership.isVoter(peer.id))
     this.fastestPeers = first.map(({ id }) => id)

@@ -24,14 +24,12 @@ export function releaseEntries({ log, leadership, options, nowUs }: RaftState): 
   return Number.POSITIVE_INFINITY
 }
 
-/** Whether the entries from `first` on fill a whole append. */
 function fillsBatch(first: number, log: RaftState['log'], batchBytes: number): boolean {
   let bytes = 0
   for (let index = first; index <= log.last && bytes < batchBytes; index++) bytes += log.sizeAt(index)
   return bytes >= batchBytes
 }
 
-/** Returns when to send the commit index to this follower, or Infinity if it is up to date. */
 export function commitDueUs({ log, leadership }: RaftState, peer: FollowerProgress): number {
   const isBehind = peer.state === 'replicate' && Math.min(log.commit, peer.match) > peer.sentCommit
   return isBehind && leadership !== null ? leadership.committedUs + COMMIT_NOTICE_DELAY_US : Number.POSITIVE_INFINITY

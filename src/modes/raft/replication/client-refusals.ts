@@ -10,7 +10,6 @@ export function refuseClient(raft: RaftState, { client, request, attempt }: Clie
   raft.send(client, { type: 'refusal', request, attempt, code, definite, term, leader, life: incarnation, nodes: membership.ids })
 }
 
-/** Called at the end of each step. Sends the current leader to clients that were recently refused with `no-leader`. */
 export function notifyRefusedClients(raft: RaftState): void {
   if (raft.leader === null || raft.refusedClients.isEmpty) return
   const sinceUs = raft.nowUs - 2 * raft.options.electionMaxUs

@@ -98,7 +98,6 @@ function propose(raft: RaftState, command: RaftCommand, waiter: WaitingClient): 
   return index
 }
 
-/** Applies the committed entries in order, and replies to waiting clients. */
 export function applyCommitted(raft: RaftState): void {
   while (raft.applied < raft.log.commit) {
     raft.applied++

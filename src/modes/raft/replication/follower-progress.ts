@@ -33,7 +33,6 @@ export class FollowerProgress {
   round = 0
   /** The newest heartbeat round that the follower answered with a lease promise. */
   promisedRound = 0
-  /** The commit index last sent to the follower. */
   sentCommit = 0
   /** The follower's latest known incarnation, and the incarnation that last acknowledged `match`. */
   incarnation = 0
@@ -61,7 +60,6 @@ export class FollowerProgress {
     return this.window.length < messages && this.windowBytes < bytes
   }
 
-  /** Records that an append with entries up to `last` was sent. */
   recordSent(last: number, bytes: number, maxInflight: number): void {
     if (this.state === 'probe') {
       this.paused = true

@@ -21,7 +21,6 @@ type AppendCache = MessageOf<'append'>[]
 /** Limit per follower, regardless of the in-flight window. */
 const MAX_APPENDS_PER_STEP = 64
 
-/** Sends each follower the entries, snapshot chunks or commit index that are due, within its in-flight window. */
 export function replicate(raft: RaftState): void {
   const { leadership, nowUs } = raft
   if (leadership === null) return
@@ -221,7 +220,6 @@ export function handleAppend(raft: RaftState, from: EndpointId, received: Messag
   acknowledgeAppend(raft, from, raft.bug === 'ack-last' ? log.last : matched)
 }
 
-/** Removes the entries that this log has already compacted from an append. Returns null if they are malformed. */
 function trimCompactedPrefix({ log }: RaftState, append: MessageOf<'append'>): MessageOf<'append'> | null {
   reached(situations.appendOverlapsSnapshot)
   const { index, term } = log.before

@@ -29,7 +29,6 @@ export function reportLateCommits(raft: RaftState, upTo: number): void {
 
 type Write = Extract<RaftCommand, { kind: 'write' }>
 
-/** Returns the first matching write in the range and the number of matches, or null if there is none. */
 function summarizeWrites(
   { log }: RaftState,
   from: number,

@@ -14,7 +14,6 @@ function isSameRow(expected: string, actual: string): boolean {
   return expected === actual || (counted !== null && actual.startsWith(`${counted[1]}"`))
 }
 
-/** Translates a row of an earlier version to the current wording. */
 function upgradeWording(row: string): string {
   return row
     .replace(/: no majority answers$/, ': it cannot reach a majority')

@@ -12,7 +12,6 @@ export function requireRaftStatus(status: unknown): RaftStatus {
 
 const ROLE_LETTERS: Readonly<Record<RaftStatus['role'], string>> = { follower: '.', 'pre-candidate': 'p', candidate: 'C', leader: 'L' }
 
-/** Formats one trace row with the node's role, term, log indexes, vote and leader, indented by node number. */
 export function formatRaftTraceRow(node: string, status: RaftStatus): string {
   const { role, term, last, commit, applied, vote, leader, durable } = status
   const indent = ' '.repeat(2 * Math.max(0, Number(node.slice(1)) - 1))

@@ -7,7 +7,6 @@ export function drawRaftScenario(mode: Mode, seed: number): KvScenario {
   return withLeases(withSnapshots(drawKvScenario(mode, seed, { ...mode.presets.paper, ...mode.presets.fast })))
 }
 
-/** The fraction of seeds whose leaders serve reads under a lease. */
 const LEASE_SHARE = 0.35
 
 function withLeases(scenario: KvScenario): KvScenario {
@@ -16,7 +15,6 @@ function withLeases(scenario: KvScenario): KvScenario {
   return enableLeaseReads(scenario)
 }
 
-/** Enables lease reads and the two settings that they require. */
 export function enableLeaseReads(scenario: KvScenario): KvScenario {
   const needed = { 'check-quorum': 'on', 'lease-refusal': 'on' }
   return { ...scenario, settings: { ...scenario.settings, ...needed, reads: 'lease' }, preset: `${scenario.preset}, leases` }
@@ -25,7 +23,6 @@ export function enableLeaseReads(scenario: KvScenario): KvScenario {
 /** The fraction of seeds that take a snapshot every few entries. The others hardly ever take one. */
 const SNAPSHOT_SHARE = 0.6
 
-/** Makes snapshots frequent, keeps few or no log entries after them, and often splits them into several chunks. */
 function withSnapshots(scenario: KvScenario): KvScenario {
   const random = seededRandom(`${scenario.seed}/snapshots`)
   if (!random.chance(SNAPSHOT_SHARE)) return scenario

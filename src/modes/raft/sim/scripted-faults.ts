@@ -125,7 +125,6 @@ function restartSoon({ injector: arena, random, after }: FaultScript, node: SimE
   after(random.between(1, 100) * MS, () => arena.restart(node))
 }
 
-/** Returns all other nodes that have been started at least once. */
 function othersThan({ nodes }: FaultInjector, id: EndpointId): readonly SimEndpoint[] {
   return nodes.filter((node) => node.id !== id && node.incarnation > 0)
 }

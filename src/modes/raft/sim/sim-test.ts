@@ -24,12 +24,9 @@ import {
   restartSnapshotReceiver,
 } from './scripted-faults.ts'
 
-/**
- * The fraction of seeds that use each scripted fault, and the fraction that draw transfers and membership changes from the cluster's state.
- */
+/** The fraction of seeds that use each scripted fault, and that draw transfers and membership changes from the cluster's state. */
 const SCRIPT_SHARE = 0.5
 const MEMBERSHIP_REQUEST_SHARE = 0.55
-/** The fraction of seeds that use each tight limit. */
 const LIMIT_SHARE = 0.12
 /** Tight values for limits that a few clients would never reach at the defaults. */
 const TIGHT_LIMITS: Settings = { 'uncommitted-limit': '60', inflight: '1', 'inflight-size': '60', 'snapshot-size': '300' }
@@ -80,10 +77,7 @@ function drawScriptedFaults(settings: Settings, checker: RaftInvariantChecker, r
   return [delayTimeoutNow(settings, checker), ...scripts.filter(() => random.chance(SCRIPT_SHARE))]
 }
 
-/**
- * Draws a request that the leader can grant. The shared fault mix names arbitrary nodes, so most of its transfers and promotions are
- * refused.
- */
+/** Draws a request that the leader can grant. Most transfers and promotions of the shared fault mix are refused. */
 function drawMembershipRequest(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'leader'>): ClientRequest | null {
   const leader = cluster.leader()
   if (leader?.state !== 'up') return null

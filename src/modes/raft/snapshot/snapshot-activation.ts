@@ -3,7 +3,6 @@ import type { LogPoint } from '../../shared/replication/hash-chain.ts'
 import type { RaftState } from '../node-state.ts'
 import { encodeSnapshotMarker, type RaftSnapshot } from './snapshot-format.ts'
 
-/** The location of a snapshot's chunks in the `bulk` stream. */
 export interface ChunkLocation {
   readonly series: number
   readonly firstAt: number

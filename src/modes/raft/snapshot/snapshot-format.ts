@@ -21,7 +21,6 @@ export interface SnapshotMetadata {
   /** The serialized configuration in effect at `index`. */
   readonly membership: readonly unknown[]
   readonly chunks: number
-  /** Total size of all chunks. */
   readonly bytes: number
   /** Hash chain over all chunks. */
   readonly hash: string
@@ -35,7 +34,6 @@ export interface RaftSnapshot {
 /** The record in the `log` stream that activates a snapshot. Its chunks are already durable in the `bulk` stream. */
 export interface SnapshotMarker {
   readonly about: SnapshotMetadata
-  /** Id of the snapshot's chunk series in the `bulk` stream. */
   readonly series: number
   /** The log's last index when the marker was written. Earlier records with a higher index are void. */
   readonly last: number
@@ -62,7 +60,6 @@ export function isSameSnapshot(a: SnapshotMetadata, b: SnapshotMetadata): boolea
   return a.index === b.index && a.term === b.term && a.chunks === b.chunks && a.hash === b.hash
 }
 
-/** Validates metadata from disk or the network. Returns null if it is malformed. */
 export function parseSnapshotMetadata(value: unknown): SnapshotMetadata | null {
   if (typeof value !== 'object' || value === null) return null
   const { index, term, digest, membership, chunks, bytes, hash } = value as Partial<SnapshotMetadata>
@@ -81,7 +78,6 @@ export function isSnapshotMarker(record: Uint8Array): boolean {
   return MARKER_TAG.every((byte, i) => record[i + 1] === byte)
 }
 
-/** Parses the fields that follow the record's tag. Returns null if they are malformed. */
 export function parseSnapshotMarker([about, series, last, index, term, digest]: readonly unknown[]): SnapshotMarker | null {
   const parsed = parseSnapshotMetadata(about)
   if (parsed === null || !isDigest(digest)) return null
@@ -99,7 +95,6 @@ export function encodeIncomingRecord(series: number, about: SnapshotMetadata): U
   return encode(['incoming', series, about])
 }
 
-/** Returns null for malformed bytes. */
 export function decodeBulkRecord(bytes: Uint8Array): RaftBulkRecord | null {
   const [kind, series, content] = decodeList(bytes) ?? []
   if (typeof series !== 'number') return null

@@ -8,7 +8,6 @@ import type { RaftState } from '../node-state.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'
 import { OutgoingSnapshot } from './snapshot-state.ts'
 
-/** Sends the snapshot chunks that are due to a follower whose next entry was compacted. */
 export function sendSnapshot(raft: RaftState, peer: FollowerProgress): void {
   const { newest } = raft.snapshots
   assert(newest !== null, `a snapshot holds what came before entry ${raft.log.first}`)

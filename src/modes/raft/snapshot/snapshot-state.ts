@@ -8,7 +8,6 @@ import type { RaftSnapshot, SnapshotMetadata } from './snapshot-format.ts'
 /** The compaction to perform once the active snapshot's marker is durable. */
 interface PendingCompaction {
   readonly recordAt: number
-  /** The last entry to compact. */
   readonly before: LogPoint
   /** The first WAL positions to keep. Entries that the marker refers to are kept even if they have been overwritten since. */
   readonly logFrom: number
@@ -21,7 +20,6 @@ export class SnapshotState {
   inProgress: SnapshotInProgress | null = null
   incoming: IncomingSnapshot | null = null
   pendingCompaction: PendingCompaction | null = null
-  /** Id of the newest chunk series in the `bulk` stream. */
   series = 0
   /** Bytes of entries applied in this incarnation, and how many of those a snapshot covers. */
   appliedBytes = 0
@@ -29,7 +27,6 @@ export class SnapshotState {
 }
 
 export interface SnapshotInProgress {
-  /** The last entry that the snapshot covers. */
   readonly point: LogPoint
   readonly membership: readonly unknown[]
   readonly source: Generator<Uint8Array>
@@ -50,7 +47,6 @@ export class OutgoingSnapshot extends ChunkWindow {
     this.appliedBytesAtStart = appliedBytes
   }
 
-  /** The number of chunks that the follower has acknowledged, out of the total. */
   get progress(): { readonly index: number; readonly chunks: number; readonly of: number } {
     const { index, chunks } = this.snapshot.about
     return { index, chunks: this.requested ?? 0, of: chunks }
@@ -60,7 +56,6 @@ export class OutgoingSnapshot extends ChunkWindow {
 export class IncomingSnapshot {
   readonly about: SnapshotMetadata
   readonly series: number
-  /** Position of the snapshot's first record in the `bulk` stream. */
   readonly firstAt: number
   readonly chunks: Uint8Array[] = []
   /** Term of the leader that sent the latest chunk; null until a chunk arrives in this incarnation. */
@@ -82,7 +77,6 @@ export class IncomingSnapshot {
     return this.chunks.length === this.about.chunks
   }
 
-  /** Whether all chunks have arrived but their hash differs from the leader's. */
   get isCorrupt(): boolean {
     return this.isComplete && formatDigest(this.hash) !== this.about.hash
   }

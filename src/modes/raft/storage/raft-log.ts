@@ -16,7 +16,6 @@ import { type DecodedEntry, decodeRaftRecord, type RaftCommand } from './wal-rec
 /** Stores entries in columns, and decoded commands only until they are applied, because a log may hold millions of small entries. */
 export class RaftLog {
   private readonly terms = new NumberColumn()
-  /** The WAL position of each entry. */
   private readonly positions = new NumberColumn()
   private readonly records = new RecordSlabs()
   /** Cache of decoded commands, starting at index `first`. */
@@ -27,7 +26,6 @@ export class RaftLog {
   private durable = 0
   private compacted = LOG_START
 
-  /** `initial` is the configuration that applies until the log contains one. */
   constructor(initial: Membership = new Membership({ voters: [] })) {
     this.configurations = new ConfigurationHistory(initial)
   }
@@ -59,19 +57,16 @@ export class RaftLog {
     return this.durable
   }
 
-  /** Returns the encoded entry, as stored and as sent to followers. */
   bytesAt(index: number): Uint8Array {
     const bytes = this.records.at(index - 1)
     assert(bytes !== undefined, () => `the log has no entry ${index}`)
     return bytes
   }
 
-  /** Returns the size of the encoded entry in bytes. */
   sizeAt(index: number): number {
     return this.records.sizeAt(index - 1)
   }
 
-  /** Returns the entry's WAL position, or null if the log has no such entry. */
   positionAt(index: number): number | null {
     return this.positions.at(index - 1) ?? null
   }
@@ -120,7 +115,6 @@ export class RaftLog {
     if (entry.command.kind === 'members') this.configurations.append(entry.index, entry.command.membership)
   }
 
-  /** Removes this entry and all later ones. Returns the number removed. */
   truncateFrom(index: number): number {
     assert(index > this.commitIndex, `cut at ${index} would remove committed entries (commit ${this.commitIndex})`)
     const removed = this.last - (index - 1)
@@ -153,7 +147,6 @@ export class RaftLog {
     this.durable = 0
   }
 
-  /** Advances the durable index after the WAL was fsynced up to this position. */
   markDurable(position: number): void {
     for (;;) {
       const next = this.positions.at(this.durable)

@@ -16,7 +16,6 @@ export class RecordSlabs {
   readonly #lengths = new NumberColumn()
   #used = SLAB_BYTES
 
-  /** Appends a copy of the bytes. */
   push(bytes: Uint8Array): void {
     if (bytes.length > LARGE_BYTES) {
       this.#slabs.push(Uint8Array.from(bytes))
@@ -43,7 +42,6 @@ export class RecordSlabs {
     return this.#slabs[slabOf(offset) - this.#droppedSlabs]?.subarray(begin, begin + length)
   }
 
-  /** Returns 0 if there is no such record. */
   sizeAt(index: number): number {
     return this.#lengths.at(index) ?? 0
   }

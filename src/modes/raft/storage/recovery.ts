@@ -18,7 +18,6 @@ import {
 import { IncomingSnapshot } from '../snapshot/snapshot-state.ts'
 import { type DecodedEntry, decodeRaftRecord } from './wal-records.ts'
 
-/** The consecutively written chunks of one snapshot. */
 interface ChunkSeries {
   readonly number: number
   readonly firstAt: number
@@ -120,10 +119,7 @@ function recoverStore(raft: RaftState, { about, before }: SnapshotMarker, named:
   raft.snapshots.newest = { about, chunks: named.chunks }
 }
 
-/**
- * Returns the WAL position of the first entry that the log retained when the snapshot marker was written. Entry records before it were
- * compacted or overwritten.
- */
+/** Returns the WAL position of the first entry retained at the snapshot marker. Earlier entries were compacted or overwritten. */
 function firstRetainedPosition(log: readonly Uint8Array[], markerAt: number, { last, before }: SnapshotMarker): number {
   for (let at = markerAt - 1; at > 0 && last > before.index; at--) {
     const record = decodeRaftRecord(log[at - 1] ?? new Uint8Array())

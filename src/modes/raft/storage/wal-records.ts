@@ -13,7 +13,6 @@ import { parseSnapshotMarker, type SnapshotMarker } from '../snapshot/snapshot-f
 export type RaftCommand =
   /** The no-op entry with which a leader starts its term (Raft paper §8). */
   | { readonly kind: 'noop' }
-  /** A configuration change. */
   | { readonly kind: 'members'; readonly membership: Membership }
   | ClientCommand
 
@@ -26,10 +25,7 @@ export interface DecodedEntry {
 
 export type RaftWalRecord =
   | { readonly kind: 'entry'; readonly entry: DecodedEntry }
-  /**
-   * The hard state. `lostIn` is the incarnation in which the node lost its disk, or 0. `promiseUs` is the longest lease promise that may
-   * still be in effect.
-   */
+  /** The hard state. `lostIn`: the incarnation that lost its disk, or 0. `promiseUs`: the longest lease promise that may hold. */
   | {
       readonly kind: 'hard'
       readonly term: number

@@ -50,7 +50,6 @@ export function clusterMembershipOf(nodes: readonly NodeView[]): Membership | nu
   return best === undefined ? null : new Membership(best)
 }
 
-/** Reads a value from the leader's status, or from any live node's if there is no leader. */
 function clusterSubjectReader(read: (status: RaftStatus) => number | null): SubjectSpec['read'] {
   return (nodes) => {
     const source = findRaftLeader(nodes) ?? freshNodes(nodes)[0]
@@ -58,7 +57,6 @@ function clusterSubjectReader(read: (status: RaftStatus) => number | null): Subj
   }
 }
 
-/** Returns the role to display: a non-voting follower is shown as `learner` or `outsider`. */
 export function displayRoleOf(status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]): string {
   if (status.role !== 'follower') return status.role
   // A removed node may never learn of its removal, so consult the most up-to-date log among the members that it knows.

@@ -7,7 +7,6 @@ const MAX_VALUE_LENGTH = 120
 /** A write must fit on one screen row together with its outcome. */
 const MAX_WRITE_LENGTH = 32
 
-/** Returns text such as `put city Roma`. */
 export function formatWrite(command: Extract<RaftCommand, { kind: 'write' }>): string {
   return truncateNullable(`${command.f} ${command.key} ${formatCommandValue(command) ?? ''}`.trimEnd(), MAX_WRITE_LENGTH) ?? ''
 }

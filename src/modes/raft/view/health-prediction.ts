@@ -47,7 +47,6 @@ export function predictRaftHealth(view: FaultView): PredictedHealth {
   return { state: 'healthy', uncertain, spare, why: `all ${ids.length} up and linked; ${formatFaultTolerance(spare, 'whole')}` }
 }
 
-/** Returns null if all members are up and linked, and no learner awaits promotion. */
 function degradationReason(view: FaultView, { ids, promotable }: Membership, linked: Linked): string | null {
   const working = ids.filter((id) => view.isUp(id))
   if (working.length < ids.length) return `${ids.length - working.length} of ${ids.length} down`
@@ -105,7 +104,6 @@ function estimateFaultTolerance(up: readonly EndpointId[], canServe: CanServe, l
   return Math.max(0, spare)
 }
 
-/** Whether a quorum of the voters is fully connected. */
 function hasQuorumClique({ voterSets }: Membership, up: readonly EndpointId[], linked: Linked): boolean {
   return voterSets.every(({ voters, quorum }) =>
     hasCliqueOfSize(

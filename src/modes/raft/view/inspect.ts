@@ -10,7 +10,6 @@ import type { RaftLog } from '../storage/raft-log.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 import { formatCommandValue } from './command-format.ts'
 
-/** Progress of a snapshot transfer: the follower has `chunks` out of `of` chunks. */
 export interface SnapshotProgress {
   /** Index of the last entry that the snapshot covers. */
   readonly index: number
@@ -23,7 +22,6 @@ export interface RaftPeerStatus {
   readonly match: number
   readonly next: number
   readonly state: 'probe' | 'replicate' | 'snapshot'
-  /** The snapshot transfer to this follower; null if none is in progress. */
   readonly snapshot: SnapshotProgress | null
   readonly inflight: number
   readonly inflightBytes: number
@@ -39,7 +37,6 @@ export interface RaftStatus {
   readonly term: number
   readonly vote: EndpointId | null
   readonly leader: EndpointId | null
-  /** Number of members in this node's current configuration. */
   readonly members: number
   /** Index of the first entry in the log. Earlier entries were compacted into a snapshot. */
   readonly first: number
@@ -58,25 +55,18 @@ export interface RaftStatus {
   readonly snapshotBytes: number
   readonly commit: number
   readonly applied: number
-  /** Number of entries after the commit index. */
   readonly uncommitted: number
-  /** The last index that is durable on this node. */
   readonly durable: number
   /** Hash chain over the whole log; `commitDigest` covers only the committed prefix. */
   readonly digest: string
   readonly commitDigest: string
-  /**
-   * The terms of the newest entries, run-length encoded, oldest first. The runs end at `last`, and may include the entry just before
-   * `first`.
-   */
+  /** The newest entries' terms, run-length encoded, oldest first. They end at `last`, and may include the entry before `first`. */
   readonly tail: readonly (readonly [term: number, count: number])[]
   /** The progress of each follower; empty unless this node is the leader. */
   readonly peers: readonly RaftPeerStatus[]
   readonly electionsStarted: number
   readonly electionsWon: number
-  /** Bytes of uncommitted entries appended in this leader's term. */
   readonly uncommittedBytes: number
-  /** Number of reads served under the leader lease, without a heartbeat round. */
   readonly leaseReads: number
   readonly sessions: number
   /** Hash chain over every update of the session table. Equal on nodes with the same `applied` index. */
@@ -84,7 +74,6 @@ export interface RaftStatus {
   readonly lostDisk: boolean
   /** This node's incarnation. */
   readonly life: number
-  /** Number of dropped messages, by reason. */
   readonly dropped: Readonly<Record<string, number>>
 }
 
@@ -100,7 +89,6 @@ export interface RaftLogLine {
   readonly session: number | null
   readonly serial: number | null
   readonly committed: boolean
-  /** Hash chain up to this entry. */
   readonly digest: string
 }
 
@@ -109,7 +97,6 @@ export interface RaftLogPage {
   readonly first: number
   readonly last: number
   readonly commit: number
-  /** The requested entries, in ascending index order. */
   readonly entries: readonly RaftLogLine[]
 }
 
@@ -122,7 +109,6 @@ export interface RaftPeekResult {
   readonly elsewhere?: true
 }
 
-/** The result of the `store` query, which hashes the entire store. */
 export interface StoreDigest {
   readonly applied: number
   /** Hash of all state machines and sessions. Equal stores have equal digests. */
@@ -155,7 +141,6 @@ function peek({ store, applied }: RaftState, key: string): RaftPeekResult {
   return { key, value: truncateForReply(value), applied, ...(status === 'moved' && { elsewhere: true }) }
 }
 
-/** Answers the mode-specific queries `store`, `locks`, `queues` and `parts` (shards) from the local store. */
 function inspectStore(raft: RaftState, about: string, key: string): StoreDigest | ResultFacts | null {
   if (about === 'store') return digestOf(raft)
   if (about === 'parts') return raft.store.shardFacts(key)
@@ -242,7 +227,6 @@ function peerStatuses(raft: RaftState): readonly RaftPeerStatus[] {
   }))
 }
 
-/** Returns the entries from index `from`, or the newest ones, up to the size limit. */
 function logLines(raft: RaftState, from: number | undefined, limit: number): RaftLogPage {
   const { log } = raft
   const count = Math.max(0, Math.min(limit, MAX_LINES, log.last - log.before.index))

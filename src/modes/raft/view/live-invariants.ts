@@ -11,7 +11,6 @@ import { BoundedMap } from '../../../util/bounded-map.ts'
 import { raftStatusOf } from './cluster-view.ts'
 import type { RaftStatus } from './inspect.ts'
 
-/** Maximum number of log points or terms in each map. */
 const MAX_REMEMBERED = 4_096
 
 interface ReportedDigest {
@@ -19,7 +18,6 @@ interface ReportedDigest {
   readonly digest: string
 }
 
-/** An entry that node `by` reported as committed while it was in term `inTerm`. */
 interface ReportedCommit {
   readonly by: EndpointId
   readonly term: number
@@ -33,12 +31,9 @@ export class RaftLiveInvariants implements InvariantWatch {
   readonly #stateMachineSafety = new LiveInvariant('same state at the same entry', 'no two nodes have applied as far')
   readonly #monotonicity = new LiveInvariant('terms and commits never go back', 'no node has said how far it is')
   readonly #leaders = new BoundedMap<number, EndpointId>(MAX_REMEMBERED)
-  /** The reported log digest for each index and term. */
   readonly #logDigests = new BoundedMap<string, ReportedDigest>(MAX_REMEMBERED)
-  /** The reported digest of the committed prefix, by commit index. */
   readonly #commitDigests = new BoundedMap<number, ReportedDigest>(MAX_REMEMBERED)
   readonly #committed = new BoundedMap<number, ReportedCommit>(MAX_REMEMBERED)
-  /** The reported session digest, by applied index. */
   readonly #sessionDigests = new BoundedMap<number, ReportedDigest>(MAX_REMEMBERED)
   readonly #lastStatus = new Map<EndpointId, RaftStatus>()
   #highestCommit: { readonly commit: number; readonly by: EndpointId; readonly inTerm: number } = { commit: 0, by: '', inTerm: 0 }
@@ -146,7 +141,6 @@ export class RaftLiveInvariants implements InvariantWatch {
   }
 }
 
-/** Index and term of the newest entries, oldest first. */
 function tailOf({ tail, last }: RaftStatus): readonly (readonly [index: number, term: number])[] {
   const terms = tail.flatMap(([term, count]) => Array.from({ length: count }, () => term))
   return terms.map((term, i) => [last - terms.length + 1 + i, term])

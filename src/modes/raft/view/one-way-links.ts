@@ -58,7 +58,6 @@ export function hasDisruptiveRemovedNode(view: FaultView, members: readonly Endp
   return view.nodes.some(({ id }) => !members.includes(id) && view.isUp(id))
 }
 
-/** Returns the leader and the nodes that have a two-way link to it. */
 function nodesLinkedTo(leader: EndpointId, view: FaultView, up: readonly EndpointId[]): readonly EndpointId[] {
   return up.filter((id) => id === leader || view.isLinked(leader, id))
 }

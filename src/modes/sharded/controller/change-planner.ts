@@ -74,7 +74,6 @@ function validateMerge(shard: AssignedShard, id: string, shards: readonly Assign
     : `${shard.id} is in ${shard.group}, and ${id} in ${other.group}: move one of them first, with move ${id} ${shard.group}`
 }
 
-/** Returns the controller's state with the steps of a valid change added. */
 export function planMapChange(state: ShardControllerState, change: RequestedChange, { placement }: ClusterLayout): ShardControllerState {
   const { f, key, value = '' } = change
   const { groups } = state.map

@@ -12,7 +12,6 @@ import type { ShardCommand } from '../group/shard-state-machine.ts'
 
 const COMMAND_TIMEOUT_US = 5 * SECOND
 
-/** One command to a group, with its callbacks. */
 export interface GroupCommandStep {
   readonly group: string
   readonly f: string
@@ -50,7 +49,6 @@ export class GroupCommandSender {
     return new Map([...this.#groups].map(([group, nodes]) => [group, this.#newClient(nodes)]))
   }
 
-  /** Makes a group reachable that was added after the controller started. */
   addGroup(group: string, nodes: readonly EndpointId[]): void {
     if (this.#groups.has(group)) return
     this.#groups = new Map([...this.#groups, [group, nodes]])

@@ -4,7 +4,6 @@ import { type AssignedShard, EMPTY_SHARD_MAP, isShardMap, type ShardMap } from '
 
 export type ShardMove = readonly [shard: string, group: string]
 
-/** A pending split of a shard, or its merge with the next one. */
 export interface ShardReshape {
   readonly f: 'part-split' | 'part-merge'
   readonly id: string
@@ -18,7 +17,6 @@ export interface ShardControllerState {
   readonly map: ShardMap
   /** Shards that their groups may not have opened yet. Opening is idempotent. */
   readonly fresh: readonly string[]
-  /** Pending migrations, in order. */
   readonly moves: readonly ShardMove[]
   readonly reshape: ShardReshape | null
   /** Request ids of the most recently started changes, so that a retry is deduplicated even after a controller failover. */

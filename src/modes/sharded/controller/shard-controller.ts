@@ -60,7 +60,6 @@ export class ShardController implements ControllerLogic {
   readonly #host: ControllerHost
   readonly #random: HelperMachineOptions['random']
   readonly #bug: string
-  /** Set while the controller rebuilds a lost shard map from the groups. */
   #recovery: ShardMapRecovery | null = null
   #state = EMPTY_CONTROLLER_STATE
   #nowUs = 0

@@ -32,7 +32,6 @@ export class ShardMigrator {
     this.#isBusy = false
   }
 
-  /** Starts the pending split or merge, or else the next migration. */
   advance(): void {
     if (this.#isBusy) return
     const { map, fresh, moves, reshape } = this.#options.state()

@@ -24,7 +24,6 @@ export class DeduplicationTable {
     return [...this.#newest.values()]
   }
 
-  /** Returns null if the operation has not been applied in this shard. */
   cachedResultOf(op: string): StoreResponse | null {
     const newest = this.#newest.get(incarnationOf(op))
     if (newest === undefined || sequenceOf(op) > sequenceOf(newest.op)) return null

@@ -29,7 +29,6 @@ interface OwnedShard extends HeldShard {
   readonly done: DeduplicationTable
 }
 
-/** The arguments of a controller's command to a group. */
 export interface ShardCommand extends Shard {
   readonly version: number
   /** The chunk's offset, for `part-take` and `part-give`. */
@@ -128,7 +127,6 @@ export class ShardStateMachine implements ShardOwner {
     }
   }
 
-  /** Creates empty shards that no group has owned before. */
   #open(command: ShardCommand): StoreResponse {
     const { version } = command
     for (const { id, from, to } of [command, ...(command.more ?? [])]) {

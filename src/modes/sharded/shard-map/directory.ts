@@ -12,7 +12,6 @@ const MAX_DIRECTORY_BYTES = 45_000
 const ROW_BYTES = 24
 const CHARACTER_BYTES = 6
 
-/** Returns why the key does not fit in the directory, or null if it does. */
 export function whyDirectoryFull({ parts: shards }: ShardMap, key: string): string | null {
   if (shards.length >= MAX_DIRECTORY_KEYS) return `the directory is full: it has ${MAX_DIRECTORY_KEYS} keys`
   const length = shards.reduce((sum, { from }) => sum + from.length, key.length)
@@ -48,7 +47,6 @@ export function mergeDirectoryEntries(cached: ShardMap, received: ShardMap): Sha
   return { ...received, parts: received.parts.reduce(upsertEntry, cached.parts) }
 }
 
-/** Inserts an entry in key order, replacing an older one for the same key. */
 function upsertEntry(shards: readonly AssignedShard[], entry: AssignedShard): readonly AssignedShard[] {
   const next = shards.findIndex(({ from }) => from >= entry.from)
   const at = next < 0 ? shards.length : next

@@ -8,7 +8,6 @@ export const PLACEMENTS = ['slots', 'mod', 'hash-range', 'range', 'directory', '
 export type Placement = (typeof PLACEMENTS)[number]
 
 export interface Shard {
-  /** The shard's id, such as `p0`. */
   readonly id: string
   /** The shard covers the positions [from, to); a null `to` means no upper bound. */
   readonly from: string
@@ -63,7 +62,6 @@ function formatPosition(position: number): string {
   return String(position).padStart(2, '0')
 }
 
-/** The shards of a new cluster, in order of position. */
 export function initialShards(placement: Placement): readonly Shard[] {
   if (isDirectoryPlacement(placement)) return []
   const starts =
@@ -138,7 +136,6 @@ function balanceWithMinimalMoves(owners: readonly (string | null)[], groups: rea
 /** Matches a row key, such as `users@p16/101` or `orders@p16/Europe,7`. */
 const ROW_KEY = /^[a-z][a-z0-9_-]*@p(\d{1,3})\/[^/]*$/
 
-/** Returns the number of the shard that a row key names, or null for any other key. */
 export function shardNumberInKey(key: string): number | null {
   const part = ROW_KEY.exec(key)?.[1]
   return part === undefined ? null : Number(part)

@@ -82,7 +82,6 @@ export class FaultScriptRunner {
     return { hasEnded: () => hasEnded || !isSent }
   }
 
-  /** Waits until the client is free, sends the request, and waits for the answer. */
   *succeeds(client: EndpointId, request: ClientRequest): FaultScriptSteps<boolean> {
     const results: OperationResult[] = []
     if (yield* this.until(() => this.script.ask(client, request, STEP_TIMEOUT_US, (result) => results.push(result))))

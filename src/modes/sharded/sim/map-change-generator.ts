@@ -86,7 +86,6 @@ export class MapChangeGenerator {
   }
 }
 
-/** Whether the groups' shards reflect the requested change. */
 export function isCarriedOut({ f, key, value }: ClientRequest, held: readonly ShardHolding[], placement: Placement): boolean {
   const open = held.filter(({ part: shard }) => shard.standing === 'open')
   const named = open.find(({ part: shard }) => shard.id === key)

@@ -31,7 +31,6 @@ export class ShardedFaults {
     this.#changeGenerator = changeGenerator
   }
 
-  /** Returns a random change of the shard map, or null if none is possible now. */
   drawMapChange(random: Random): ClientRequest | null {
     return this.#isScriptRunning ? null : this.#changeGenerator.draw(this.#map, this.#checker.ledger.keyPositions, random)
   }
@@ -80,16 +79,13 @@ export class ShardedFaults {
     }
   }
 
-  /** Requests `count` map changes back to back. Other scripts may start meanwhile. */
   #changeBurst(runner: FaultScriptRunner, count: number): string | null {
     const change = count === 0 ? null : this.drawMapChange(runner.random)
     const next = (): void => runner.arena.at(runner.arena.now(), () => this.#changeBurst(runner, count - 1))
     return change !== null && runner.script.ask(ADMIN_CLIENT, change, 2 * SECOND, next) ? `${count} orders in a row` : null
   }
 
-  /**
-   * Writes a new key and returns it with its shard. `kind` is the key prefix that the oracle expects: `r` for a register, `s` for a list.
-   */
+  /** Writes a new key and returns it with its shard. `kind` is the oracle's key prefix: `r` for a register, `s` for a list. */
   *#newKey(
     runner: FaultScriptRunner,
     kind: 'r' | 's',
@@ -106,7 +102,6 @@ export class ShardedFaults {
     return this.#map.parts.find((part) => part.id === id) ?? null
   }
 
-  /** Draws a change of this kind for the key's shard; null if the map allows none. */
   #drawChangeFor(runner: FaultScriptRunner, kind: 'move' | 'split' | 'merge', key: string): ClientRequest | null {
     const part = this.#shardOf(key)
     const changes = part === null ? [] : this.#changeGenerator.validChanges(kind, this.#map, part, this.#checker.ledger.keyPositions)
@@ -214,8 +209,7 @@ export class ShardedFaults {
     const servers = arena.nodes.map(({ id }) => id)
     for (const id of servers) arena.network.hold(decider.id, id)
     yield random.between(20, 200) * MS
-    // Held datagrams arrive as soon as they are released. So duplicate each with a long delay, and drop the prompt copy in a brief
-    // partition.
+    // Held datagrams arrive as soon as released, so duplicate each with a long delay and drop the prompt copy in a brief partition.
     arena.network.setProfile({ ...FAULT_FREE_NETWORK, duplicate: 1, lateCopies: 1, lateUs: MAX_DELAY_US })
     arena.releaseHeld()
     arena.network.setProfile(this.#network)

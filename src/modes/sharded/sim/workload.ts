@@ -18,7 +18,6 @@ import { isCarriedOut } from './map-change-generator.ts'
 
 /** Choices for the mean time between new keys; each seed picks one. More keys cost more, as each is read again at the end. */
 const NEW_KEY_EVERY_US = [150_000, 400_000, 1_000_000] as const
-/** The chance that an operation reads or deletes one of the new keys. */
 const REVISIT_SHARE = 0.08
 
 /** Returns a value that makes its shard migrate in two or three chunks. */
@@ -31,7 +30,6 @@ export class ShardedWorkload implements Workload {
   readonly #ledger: ShardLedger
   readonly #placement: Placement
   readonly #newKeyEveryUs: number
-  /** Each client's current operation and its sequence number. */
   readonly #inFlight = new Map<EndpointId, { readonly ask: ClientRequest; readonly number: number }>()
   readonly #newKeys: string[] = []
   /** A new key whose write was just acknowledged. */

@@ -20,7 +20,6 @@ export class FragmentScanner implements ShardOwner {
     return this.#owner.interceptRead(key) ?? (isFragmentScanKey(key) ? this.#scan(key) : null)
   }
 
-  /** Returns one line per row: its key, then its columns. */
   #scan(prefix: string): StoreResponse {
     const rows = this.#keys.rowsOf((key) => key.startsWith(prefix) && key !== prefix)
     const lines = rows.flatMap(([key, text]) => {

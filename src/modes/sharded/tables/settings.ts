@@ -33,7 +33,6 @@ export const tableSettings: readonly SettingSpec[] = [
   },
 ]
 
-/** Throws RangeError, naming the setting, for text that does not parse. */
 export function fragmentationSettingOf(table: string, settings: Settings): string {
   const choices = fragmentationsOf(table)
   return parseChoiceSetting(`cut-${table}`, settings[`cut-${table}`] ?? choices[0] ?? '', choices)

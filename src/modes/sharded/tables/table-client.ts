@@ -205,7 +205,6 @@ export class TableClient implements Machine {
     return lane
   }
 
-  /** Steps the lanes. Returns true if any of them produced a result. */
   #runLanes(): boolean {
     let hasProgress = false
     for (const [i, lane] of this.#lanes.entries()) {

@@ -2,7 +2,6 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 
 export interface ClientProfile {
-  /** The mode's name, such as `raft`. */
   readonly mode: string
   /** Minimum and maximum time without a leader after the leader fails, in microseconds. */
   readonly failoverUs: readonly [number, number]
@@ -25,5 +24,4 @@ export interface LeaderPhrases {
   otherLeads(node: EndpointId, leader: EndpointId): string
 }
 
-/** Number of operations that may wait at one client. It refuses more as `overloaded`. */
 export const MAX_QUEUED = 1_024

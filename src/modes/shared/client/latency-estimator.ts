@@ -8,7 +8,6 @@ const SAMPLE_WEIGHT = 1 / 4
 
 export class LatencyEstimator {
   private averageUs = 0
-  /** Send time of each attempt of the current request. */
   private readonly sentUs = new Map<number, number>()
 
   get minTimeoutUs(): number {
@@ -27,10 +26,7 @@ export class LatencyEstimator {
     return nowUs - (this.sentUs.get(attempt) ?? nowUs)
   }
 
-  /**
-   * Samples the latency of the answered attempt only, since lost attempts say nothing about the cluster. Samples are capped at
-   * `maxSampleUs`.
-   */
+  /** Samples only the answered attempt, since lost attempts say nothing about the cluster. Samples are capped at `maxSampleUs`. */
   recordReply(attempt: number, nowUs: number, maxSampleUs: number): void {
     if (!this.sentUs.has(attempt)) return
     this.averageUs += SAMPLE_WEIGHT * (Math.min(this.elapsedUs(attempt, nowUs), maxSampleUs) - this.averageUs)

@@ -21,7 +21,6 @@ import { type ClientMessage, type NodeReply, parseNodeReply } from './messages.t
 import { PendingOperation } from './pending-operation.ts'
 
 const INITIAL_BACKOFF_US = 20_000
-/** Interval at which the leader is polled for the progress of a membership change. */
 const CHANGE_POLL_US = 50_000
 /** If all attempts were refused, no retry is sent this close to the deadline. */
 const RETRY_CUTOFF_US = 100_000
@@ -84,7 +83,6 @@ export class LeaderClient extends DisklessMachine {
     this.onSettingChanged(control.name, control.value)
   }
 
-  /** Hook for subclasses, called when a live setting changes. */
   protected onSettingChanged(_name: string, _value: string): void {}
 
   private invoke(operation: Operation): void {
@@ -172,12 +170,10 @@ export class LeaderClient extends DisklessMachine {
     this.output.send.push({ to: target, message: this.messageOf(pending) })
   }
 
-  /** Returns null if no node is reachable. */
   protected targetOf(pending: PendingOperation): EndpointId | null {
     return pending.operation.via ?? this.router.choose()
   }
 
-  /** Hook for subclasses: additional fields of a read request. */
   protected readExtras(): Partial<Extract<ClientMessage, { type: 'read' }>> {
     return {}
   }
@@ -232,7 +228,6 @@ export class LeaderClient extends DisklessMachine {
     if (message.type === 'change-reply' && message.request === pending.request) this.handleChangeReply(pending, from, message)
   }
 
-  /** Hook for subclasses, called for each reply to the current request. */
   protected onReply(_reply: Extract<NodeReply, { type: 'reply' }>): void {}
 
   private handleReply(pending: PendingOperation, from: EndpointId, reply: Extract<NodeReply, { type: 'reply' }>): void {

@@ -10,7 +10,6 @@ const MAX_SUSPICION = 1
 
 export class LeaderRouter {
   private nodes: readonly EndpointId[]
-  /** The cluster members, as last reported by a node. */
   private members: readonly EndpointId[]
   private readonly random: Random
   private reachable: readonly EndpointId[] | null = null
@@ -50,7 +49,6 @@ export class LeaderRouter {
     this.order = []
   }
 
-  /** Returns null if no node is reachable. */
   choose(): EndpointId | null {
     if (this.leader !== null && this.canReach(this.leader)) return this.leader
     if (this.order.length === 0) {
@@ -60,7 +58,6 @@ export class LeaderRouter {
     return this.order.shift() ?? null
   }
 
-  /** Returns a random reachable member, leader or not; null if there is none. */
   randomMember(): EndpointId | null {
     const reachable = this.members.filter((id) => this.canReach(id))
     return reachable.length === 0 ? null : this.random.pick(reachable)
@@ -70,7 +67,6 @@ export class LeaderRouter {
     return this.reachable === null || this.reachable.includes(node)
   }
 
-  /** Records that the node itself replied as leader of this term. */
   confirmLeader(node: EndpointId, term: number): void {
     if (term < this.term) return
     this.leader = node

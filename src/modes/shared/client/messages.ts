@@ -38,7 +38,6 @@ export type ClientMessage =
       readonly attempt: number
       readonly f: string
       readonly node: EndpointId
-      /** Whether a joining node should stay a learner. */
       readonly standby: boolean
       readonly term: number
       readonly index: number
@@ -85,7 +84,6 @@ export type NodeReply =
       /** Explanation of a failure, where the status code is not enough. */
       readonly why?: string
       readonly facts?: ResultFacts
-      /** The new session's id, in a reply to `open`. */
       readonly session: number
       readonly term: number
       readonly leader: EndpointId | null

@@ -27,7 +27,6 @@ export class PendingOperation {
   /** The request id, shared by all attempts of the current phase. */
   request: string
   serial = 0
-  /** The node to which the latest attempt was sent. */
   target: EndpointId | null = null
   attempt = 0
   /** Whether the latest attempt still awaits a reply or refusal. */
@@ -38,13 +37,11 @@ export class PendingOperation {
   private sent = 0
   private readonly refusedAttempts = new Set<number>()
   private lastCode: string | null = null
-  /** The leader named by the latest refusal. */
   private leaderHint: EndpointId | null = null
   /** The term and configuration index that a membership change is conditional on; 0 until they are known. */
   seen = { term: 0, index: 0 }
   /** The term named by each attempt of a membership change. Only that term's leader can start the change. */
   private readonly attemptTerms = new Map<number, number>()
-  /** The leader's latest explanation of why a membership change is still pending. */
   private waitReason: string | null = null
 
   constructor(operation: Operation, { phase, request, nowUs, profile, rpc }: PendingOperationOptions) {
@@ -78,7 +75,6 @@ export class PendingOperation {
     return true
   }
 
-  /** Whether this is a membership change rather than a data operation. */
   get isChange(): boolean {
     return this.#profile.membershipOperations.includes(this.operation.f)
   }
@@ -115,7 +111,6 @@ export class PendingOperation {
     this.refusals = 0
   }
 
-  /** Whether every attempt was definitely refused, or none was sent. */
   get isDefinitelyNotApplied(): boolean {
     return this.refusedAttempts.size === this.sent
   }
@@ -180,8 +175,7 @@ export class PendingOperation {
       case 'too-large':
         return { ...base, outcome: 'fail', code: 'too-large', why: 'the result would be too large' }
       case 'expired':
-        // Indeterminate even after one attempt: the network may have duplicated it, and the first copy may have run before the session
-        // expired.
+        // Indeterminate even after one attempt: the network may have duplicated it, and a copy may have run before the session expired.
         return { ...base, outcome: 'info', code: 'expired', why: 'the session is gone, and with it the memory of what was applied' }
       default:
         return { ...base, outcome: 'fail', code: reply.status, why: reply.why ?? reply.status }

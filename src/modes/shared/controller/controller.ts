@@ -5,7 +5,6 @@
 import type { EndpointId, Message } from '../../../protocol/machine.ts'
 
 export interface ControllerHost {
-  /** Replaces the persisted state. */
   persist(state: string): void
   /** Whether everything persisted so far would survive a crash. */
   readonly isDurable: boolean
@@ -15,17 +14,12 @@ export interface ControllerHost {
 }
 
 export interface ControllerLogic {
-  /** Called at the start of each step. */
   setTime(nowUs: number): void
-  /**
-   * Makes this the active controller. `savedState` is null if nothing was persisted; `lostDisk` means that the state was lost with its
-   * disk.
-   */
+  /** Makes this the active controller. `savedState` is null if nothing was persisted; `lostDisk` means that the state was lost. */
   activate(savedState: string | null, lostDisk: boolean): void
   receive(from: EndpointId, raw: unknown): void
   /** Called once per step while this controller is active. */
   decide(): void
-  /** When the controller needs its next step. */
   readonly deadlineUs: number
   readonly status: unknown
   /** The status to report while another replica is active, derived from the last persisted state. */

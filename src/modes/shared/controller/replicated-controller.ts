@@ -193,7 +193,6 @@ export class ReplicatedController implements Machine, ControllerHost {
     for (const result of results) this.#handleResult(result)
   }
 
-  /** Delivers messages for the local Raft node or client directly, and sends the others over the network. */
   #deliver(to: EndpointId, message: Message): void {
     if (to === nodeAt(this.#replicaIndex)) this.#nodeInputs.push({ kind: 'message', from: clientAt(this.#replicaIndex), message })
     else if (to === clientAt(this.#replicaIndex)) this.#clientInputs.push({ kind: 'message', from: nodeAt(this.#replicaIndex), message })
@@ -226,7 +225,6 @@ export class ReplicatedController implements Machine, ControllerHost {
     if (this.#running !== null) this.#clientInputs.push(control({ type: 'give-up' }))
   }
 
-  /** Queues a Raft operation and returns its id. */
   #enqueue(f: 'get' | 'cas', value: Operation['value']): number {
     this.#lastQueuedId++
     // Use only the local Raft node: a reply from another node would not prove that this replica leads.

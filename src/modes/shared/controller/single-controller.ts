@@ -90,7 +90,6 @@ export class SingleController implements Machine, ControllerHost {
   }
 }
 
-/** Returns null if the bytes are not a controller state record. */
 function decodeStateRecord(bytes: Uint8Array): string | null {
   const [name, text] = decodeList(bytes) ?? []
   return name === 'kept' && typeof text === 'string' ? text : null

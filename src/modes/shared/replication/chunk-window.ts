@@ -9,9 +9,7 @@ const WINDOW_CHUNKS = 12
 export class ChunkWindow {
   /** The next chunk that the receiver has requested; null before its first reply. */
   requested: number | null = null
-  /** The next chunk to send. */
   next = 0
-  /** When a chunk was last sent or newly acknowledged. */
   lastActivityUs: number
   readonly total: number
   /** The chunk from which the last retransmission started. */

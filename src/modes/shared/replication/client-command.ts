@@ -27,7 +27,6 @@ export type ClientCommand =
       readonly op?: string
     }
 
-/** Returns the record fields that follow the command kind. */
 export function encodeCommandFields(command: ClientCommand): unknown[] {
   if (command.kind === 'open') return command.request === undefined ? [command.client] : [command.client, command.request]
   return [command.client, command.session, command.serial, command.f, command.key, command.value, ...optionalFieldsOf(command)]
@@ -39,7 +38,6 @@ function optionalFieldsOf({ atMs, fence, op }: Extract<ClientCommand, { kind: 'w
   return atMs === undefined && fence === undefined ? [] : [atMs ?? null, fence ?? null]
 }
 
-/** Returns null if the fields are not a valid command. */
 export function decodeClientCommand(kind: unknown, fields: readonly unknown[]): ClientCommand | null {
   const [client, session, serial, f, key, value, atMs = null, fence = null, op = null] = fields
   if (typeof client !== 'string') return null

@@ -12,7 +12,6 @@ export interface LogPoint {
   readonly digest: Digest
 }
 
-/** The point before the first log entry. */
 export const LOG_START: LogPoint = { index: 0, term: 0, digest: EMPTY_DIGEST }
 
 /** FNV-1a in two lanes with different primes. */
@@ -27,7 +26,6 @@ export function extendDigest([a, b]: Digest, bytes: Uint8Array): Digest {
   return [x, y]
 }
 
-/** Formats a digest as 16 hexadecimal digits. */
 export function formatDigest([a, b]: Digest): string {
   return formatLane(a) + formatLane(b)
 }
@@ -36,7 +34,6 @@ export function isDigest(text: unknown): text is string {
   return typeof text === 'string' && /^[0-9a-f]{16}$/.test(text)
 }
 
-/** The inverse of `formatDigest`. */
 export function parseDigest(text: string): Digest {
   return [Number.parseInt(text.slice(0, 8), 16) | 0, Number.parseInt(text.slice(8), 16) | 0]
 }
@@ -44,7 +41,6 @@ export function parseDigest(text: string): Digest {
 /** Lookup table of hex digits per byte: `toString(16)` on a whole lane is slow, and each status formats five lanes. */
 const HEX_BYTES: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
-/** Formats a 32-bit lane as 8 hexadecimal digits. */
 export function formatLane(lane: number): string {
   return `${HEX_BYTES[lane >>> 24]}${HEX_BYTES[(lane >>> 16) & 255]}${HEX_BYTES[(lane >>> 8) & 255]}${HEX_BYTES[lane & 255]}`
 }

@@ -34,7 +34,6 @@ export function isDuplicate(session: ClientSession | null, serial: number): sess
   return session !== null && serial !== NO_SERIAL && serial <= session.serial
 }
 
-/** A write, taken from a client request or a log entry. */
 type CommandInput = Omit<StoreCommand, 'atMs' | 'session'> & { readonly session?: number; readonly atMs?: number; readonly fence?: string }
 
 export interface ApplyResult {
@@ -48,7 +47,6 @@ const FNV_OFFSET_BASIS = 0x811c9dc5
 /** Results of appends grow long, so only their length and this many trailing characters are hashed. */
 const HASHED_TAIL_LENGTH = 64
 
-/** The result of a log entry that is not a client command. */
 export const NO_RESULT: ApplyResult = { result: null, expired: null }
 /** The snapshot section for sessions. Its first row holds the session hash and the log time; each further row is a session. */
 const SESSIONS_SECTION = 'sessions'
@@ -148,7 +146,6 @@ export class ReplicatedStore {
     this.stores.restore(sections)
   }
 
-  /** Implements the known-bad variant `forget-sessions`. */
   forgetSessions(): void {
     this.sessions.clear()
   }

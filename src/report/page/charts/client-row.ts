@@ -62,7 +62,6 @@ function operationTooltip({ client, asked, answered, outcome, beginNs, endNs, no
   return `${client} ${asked}: ${answered} (${outcome}; asked at ${formatRunTime(beginNs)}, ${took}${node === null ? '' : ` by ${node}`})`
 }
 
-/** Draws one band per outcome, covering the time slices in which such an operation was in flight. */
 function bands({ covered, counts, client }: ClientTrack, axis: TimeAxis, y: number): Html {
   return html`${OUTCOMES.map((outcome) => {
     if (counts[outcome] === 0) return EMPTY_HTML

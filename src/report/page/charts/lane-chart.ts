@@ -5,7 +5,6 @@ import { GUTTER, PICTURE_WIDTH, roundPx, type TimeAxis } from './time-axis.ts'
 
 export interface ChartRow {
   readonly label: string
-  /** A role, shown after the label. */
   readonly who?: string
   readonly height: number
   /** Draws the row's content. `y` is its top edge. */

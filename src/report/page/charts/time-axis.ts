@@ -11,7 +11,6 @@ export interface TimeAxis {
   readonly fromNs: number
   readonly toNs: number
   readonly ticks: readonly { readonly atNs: number; readonly label: string }[]
-  /** Maps a time to an x coordinate, clamped to the chart. */
   x(ns: number): number
 }
 
@@ -67,12 +66,10 @@ export function roundPx(value: number): number {
   return Math.round(value * 10) / 10
 }
 
-/** Formats a time since the start of the run, such as `4.271 s`. */
 export function formatRunTime(ns: number): string {
   return `${(ns / 1e9).toFixed(3)} s`
 }
 
-/** Formats a duration such as `0.84 ms` or `2.10 s`. */
 export function formatNsDuration(ns: number): string {
   if (ns >= 1e9) return `${(ns / 1e9).toFixed(2)} s`
   const ms = ns / 1e6

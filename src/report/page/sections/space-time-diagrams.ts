@@ -113,7 +113,6 @@ function arrow(message: MessageRecord, strokes: MessageStrokes, axis: TimeAxis, 
 `
 }
 
-/** Labels node events on their lanes, skipping labels that would overlap. */
 function eventLabels(told: readonly LogEvent[], axis: TimeAxis, yOf: (label: string) => number | null): Html {
   const occupiedUntilX = new Map<string, number>()
   let shown = 0

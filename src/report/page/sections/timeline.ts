@@ -54,7 +54,6 @@ ${faultList(story)}
 </section>`
 }
 
-/** Lists the `splitbrain report` commands for the clusters that `reset` replaced. */
 function resetsNote({ result }: ReportData): Html {
   const names = (result?.earlier ?? []).map((folder) => folder.split('/').at(-1) ?? '')
   if (names.length === 0) return EMPTY_HTML

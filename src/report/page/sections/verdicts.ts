@@ -46,7 +46,6 @@ function toneOfCheck({ verdict, passed, final }: ReportedCheck): BadgeTone {
   return final ? 'bad' : 'quiet'
 }
 
-/** Renders the table of measurements that some checkers return. */
 function measurementTable({ name, rows }: ReportedCheck): Html {
   const [head, ...body] = rows ?? []
   return html`<details><summary>What ${name} measured</summary><table><thead><tr>${(head ?? []).map((cell) => html`<th scope="col">${cell}</th>`)}</tr></thead>

@@ -98,7 +98,6 @@ export function readBatch(segment: WalSegment, offset: number, crc32: Crc32): Ba
   return { ok: true, end: offset + length, crc, previousCrc: view.getUint32(16, true), records, dropped }
 }
 
-/** Returns the offset of the first intact batch in this segment at or after `from`, or null. */
 export function findBatch(segment: WalSegment, from: number, crc32: Crc32): number | null {
   const { offset, bytes } = segment
   const first = Math.max(0, from - offset)

@@ -14,7 +14,6 @@ export class DamagedStream extends Error {
   static override readonly name = 'DamagedStream'
   readonly code = 'damaged'
   readonly stream: Stream
-  /** The stream offset of the unreadable batch. */
   readonly offset: number
   readonly reason: string
 
@@ -46,13 +45,11 @@ export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32
 }
 
 interface ScanResult extends Omit<RecoveredStream, 'tornBytes'> {
-  /** The offset of the oldest segment. */
   readonly begin: number
   /** The reason why reading stopped at `length`; null if it reached the end. */
   readonly unreadable: string | null
 }
 
-/** Reads batches across all segments, up to the first unreadable one. */
 function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Crc32): ScanResult {
   const begin = segments[0]?.offset ?? 0
   const records: Uint8Array[] = []
@@ -67,8 +64,7 @@ function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Cr
     while (length < end) {
       const batch = readBatch(segment, length, crc32)
       if (!batch.ok) return read(batch.reason)
-      // Both batches are intact, so a torn write cannot explain a broken CRC chain. The oldest batch is exempt if its predecessor was
-      // deleted.
+      // Both batches are intact, so no torn write explains a broken CRC chain. The oldest is exempt if its predecessor was deleted.
       if (batch.previousCrc !== lastCrc && (length > begin || begin === 0)) {
         throw new DamagedStream(stream, length, 'the batch does not follow the one before it')
       }
@@ -81,7 +77,6 @@ function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Cr
   return read(null)
 }
 
-/** Returns the offset of the first intact batch after this offset, or null. */
 function findLaterBatch(segments: readonly WalSegment[], offset: number, crc32: Crc32): number | null {
   for (const segment of segments) {
     const next = findBatch(segment, offset + 1, crc32)

@@ -2,10 +2,7 @@
 import { assert } from '../../../protocol/assert.ts'
 import type { SegmentStart } from '../host-interface.ts'
 
-/**
- * A new segment starts after this size: small enough to retain little obsolete data, and large enough that a busy disk starts at most one a
- * second.
- */
+/** Small enough to retain little obsolete data, and large enough that a busy disk starts at most one segment a second. */
 export const SEGMENT_BYTES = 4 * 1024 * 1024
 
 export class SegmentIndex {
@@ -19,7 +16,6 @@ export class SegmentIndex {
     this.#segmentBytes = bytes
   }
 
-  /** The offset of the oldest segment. */
   get startOffset(): number {
     return this.#starts[0]?.offset ?? 0
   }
@@ -40,7 +36,6 @@ export class SegmentIndex {
     return this.#starts.findLast(({ records }) => records <= upTo)?.offset ?? this.startOffset
   }
 
-  /** Removes the segments that start before this offset. */
   drop(before: number): void {
     this.#starts = this.#starts.filter(({ offset }) => offset >= before)
     assert(this.#starts.length > 0, 'the newest segment stays')

@@ -51,7 +51,6 @@ export class WalWriter {
     return this.#appended
   }
 
-  /** The position of the last durable record. */
   get durable(): number {
     return this.#durable
   }
@@ -87,7 +86,6 @@ export class WalWriter {
     return this.#write(encodeBatch(records, this.#length, this.#lastCrc, this.#crc32, this.#slab), records.length)
   }
 
-  /** Reports that the write in flight is durable. */
   stored(upTo: number): void {
     assert(this.#inFlight?.upTo === upTo, () => `the host reports the ${this.#stream} write that is in flight`)
     this.#inFlight = null

@@ -35,7 +35,6 @@ function formatExtraCount(head: Uint8Array, payloadAt: number, bytes: number): s
   return messages > 1 ? `+${messages - 1}` : ''
 }
 
-/** Returns the `type` field of the MessagePack map at `start`. */
 function typeOfMessage(head: Uint8Array, start: number): string {
   const map = mapAt(head, start)
   if (map === null) return '?'

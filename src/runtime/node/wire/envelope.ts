@@ -34,13 +34,11 @@ export interface EnvelopeHeader {
   readonly incarnation: number
   /** The sender's event count for this send, which restarts with each incarnation. */
   readonly sequence: number
-  /** The sender's clocks at the time of sending. */
   readonly time?: EventTime
 }
 
 export type EventTime = Pick<SendTimestamp, 'lamport' | 'wallMs' | 'vector'>
 
-/** The header values that a receiver requires. Other datagrams are dropped. */
 export interface ExpectedEnvelope {
   readonly runId: number
   readonly group: number
@@ -70,7 +68,6 @@ export function payloadOffset(from: EndpointId, to: EndpointId, vector = 0): num
   return FIXED_HEADER_BYTES + from.length + to.length + vector
 }
 
-/** Reads the payload's offset from an encoded envelope. */
 export function payloadStart(bytes: Uint8Array): number {
   return FIXED_HEADER_BYTES + (bytes[22] ?? 0) + (bytes[23] ?? 0) + u16(bytes, 32)
 }
@@ -89,7 +86,6 @@ export function lengthWithoutVectorClock(bytes: Uint8Array): number {
   return isOurs ? bytes.length - u16(bytes, 32) : bytes.length
 }
 
-/** Reads the sender's clocks. The envelope must be valid. */
 export function readSendTimestamp(bytes: Uint8Array): SendTimestamp {
   const end = payloadStart(bytes)
   const start = end - u16(bytes, 32)

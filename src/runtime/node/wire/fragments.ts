@@ -27,7 +27,6 @@ export function writeFragmentHeader(bytes: Uint8Array, at: number, fragment: Omi
   view.setUint16(10, fragment.count, true)
 }
 
-/** Returns null for a malformed fragment. */
 export function readFragment(payload: Uint8Array): Fragment | null {
   if (payload.length <= FRAGMENT_HEADER) return null
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength)
@@ -72,12 +71,10 @@ export class Reassembler {
     this.#limits = limits
   }
 
-  /** The number and total size of incomplete messages. */
   get held(): { readonly messages: number; readonly bytes: number } {
     return { messages: this.#assemblies.size, bytes: this.#bytes }
   }
 
-  /** Returns the whole message if this fragment completes it, or null. */
   add(from: EndpointId, incarnation: number, fragment: Fragment, nowUs: number): Uint8Array | null {
     const key = `${from}/${incarnation}/${fragment.messageId}`
     if (this.#completed.has(key)) return null
@@ -107,7 +104,6 @@ export class Reassembler {
     return concatChunks(assembly)
   }
 
-  /** Discards the incomplete messages that have timed out. */
   expire(nowUs: number): void {
     for (const [key, assembly] of this.#assemblies) {
       if (nowUs - assembly.sinceUs <= this.#limits.ageUs) return

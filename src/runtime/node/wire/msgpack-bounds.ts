@@ -40,10 +40,7 @@ const FORBIDDEN: Layout = { width: 0, unit: 'never' }
 const number = (width: number): Layout => ({ width, unit: 'number' })
 const lengths = (unit: Layout['unit'], ...widths: number[]): Layout[] => widths.map((width) => ({ width, unit }))
 
-/**
- * Layouts of the tags 0xc0 to 0xdf (MessagePack specification, "Formats"). Extensions are rejected, except fixext1, which msgpackr uses for
- * undefined.
- */
+/** Tags 0xc0 to 0xdf (MessagePack specification, "Formats"). Extensions are rejected, except fixext1, msgpackr's undefined. */
 const LAYOUT: readonly Layout[] = [
   NO_PAYLOAD,
   FORBIDDEN,

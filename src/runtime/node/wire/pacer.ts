@@ -43,7 +43,6 @@ export class Pacer {
     return true
   }
 
-  /** Returns the earliest time at which a datagram of this length may be sent. */
   nextUs(length: number): number {
     return Math.ceil(this.#earliestSendUs(socketBufferCost(length)))
   }

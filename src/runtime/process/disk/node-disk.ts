@@ -67,7 +67,6 @@ export class NodeDisk {
   #drops: PendingDrop[] = []
   #dropping = false
 
-  /** Opens or creates the files. Throws DataFolderInUse if another live process holds the folder. */
   constructor(options: NodeDiskOptions) {
     this.#options = options
     this.#fault = options.fault
@@ -101,7 +100,6 @@ export class NodeDisk {
     this.#store(write).catch((error: unknown) => this.#fail(write.stream, error))
   }
 
-  /** Schedules the deletion of segments. */
   drop(drop: SegmentDrop): void {
     this.#drops.push({ ...drop, lengths: { log: this.#streams.log.file.length, bulk: this.#streams.bulk.file.length } })
     this.#dropNext()

@@ -10,7 +10,6 @@ export interface SegmentFile {
   readonly path: string
   /** The segment's byte offset in the stream. */
   readonly offset: number
-  /** The file size at the time of listing. */
   readonly size: number
 }
 
@@ -22,7 +21,6 @@ export function markPath(dataDir: string, stream: Stream): string {
   return join(dataDir, `${stream}.mark`)
 }
 
-/** Returns the stream's segments, oldest first. */
 export function listSegmentFiles(dataDir: string, stream: Stream): SegmentFile[] {
   const offsets = readdirSync(dataDir).flatMap((name) => {
     if (name === stream) return [0]

@@ -18,7 +18,6 @@ interface OpenSegment {
 
 export class StreamFile {
   readonly stream: Stream
-  /** Whether the constructor had to create a file. */
   readonly created: boolean
   readonly #dataDir: string
   readonly #markFd: number
@@ -40,7 +39,6 @@ export class StreamFile {
     if (this.#segments.length === 0) this.#openSegment(0)
   }
 
-  /** Total size of the segment files. */
   get bytes(): number {
     return this.#length - this.startOffset
   }
@@ -50,7 +48,6 @@ export class StreamFile {
     return this.#segments[0]?.offset ?? 0
   }
 
-  /** Offset of the end of the stream. */
   get length(): number {
     return this.#length
   }

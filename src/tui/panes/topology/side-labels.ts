@@ -26,7 +26,6 @@ export interface ReadLabel {
   readonly reply: StyledRow
   /** The reply with the nodes that hold each value, shown if there is room. */
   readonly withHolders: StyledRow | null
-  /** Nodes on this side that do not respond. */
   readonly except: readonly EndpointId[]
 }
 
@@ -39,7 +38,6 @@ export interface SideLabels {
   readonly more: readonly LabelVariants[]
 }
 
-/** Maximum width of a key or value. */
 const MAX_VALUE_CELLS = 16
 /** Maximum width of one node's value, which may consist of several siblings. */
 const MAX_SIBLINGS_CELLS = 32
@@ -97,7 +95,6 @@ function readLabel({ answers, asking, except, key }: SideAvailability, style: St
   return { request, withHolders, reply: reads !== null ? [span(formatValues(reads), 'bold')] : asking ? pending : NO_ANSWER, except }
 }
 
-/** Describes the stored copies of a key that cannot be read on this side. */
 function unreadableKeyLabels({ key, reads, copies, isElsewhere }: SideKeyView): readonly LabelVariants[] {
   if (reads !== null) return []
   if (isElsewhere) return [[[span(`no server here keeps ${truncate(key)}`)], [span('kept elsewhere')]]]
@@ -119,7 +116,6 @@ function holderSpans(holders: SideKeyView['holders']): StyledRow {
   ])
 }
 
-/** Formats the possible values, as in `Oslo` or `Oslo or none`. */
 function formatValues(values: ReplicaValueList): string {
   const hasValue = values.some((value) => value !== null)
   return hasValue ? values.map((value) => (value === null ? 'none' : truncate(value))).join(' or ') : 'none'

@@ -17,12 +17,10 @@ export function sideMemberRows(
   return wrapLabels(memberLabels(side, nodes, style), cells, maxRows) ?? compactRows(side, nodes, cells, maxRows, style)
 }
 
-/** Returns the width needed to list all members in one row. */
 export function sideMemberWidth(side: NetworkSide, nodes: readonly NodeScene[], style: Style): number {
   return wrapLabels(memberLabels(side, nodes, style), Number.POSITIVE_INFINITY, 1)?.reduce((sum, row) => sum + rowWidth(row), 0) ?? 0
 }
 
-/** A member's glyph and name, with the separator that precedes it. */
 interface MemberLabel {
   readonly before: string
   readonly row: StyledRow

@@ -9,13 +9,10 @@ import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Ton
 import { NO_ANSWER, type SideLabels, sideLabels, type TopologyScene } from './side-labels.ts'
 import { sideMemberRows, sideMemberWidth } from './side-members.ts'
 
-/** Cells between two boxes. */
 const GAP = 3
-/** Width of a box's borders and padding. */
 const BORDER_CELLS = 4
 /** Wide enough for the text `no answer`. */
 const MIN_BOX_CELLS = 9 + BORDER_CELLS
-/** Maximum number of label rows between a box's node list and its read result. */
 const MAX_LABEL_ROWS = 3
 
 /** Returns at most `area.rows` rows. Two rows are enough for a few sides. */
@@ -34,7 +31,6 @@ export function topologyRows(scene: TopologyScene, area: Area, style: Style): re
   ].map((row) => fitRow(row, area.columns))
 }
 
-/** Returns a one-line legend for the diagram. */
 export function topologyHint({ nodes, bent }: TopologyScene, { ascii }: Style): string {
   const { sides } = networkSidesOf(
     nodes.map(({ id }) => id),
@@ -76,7 +72,6 @@ function boxedRows(
   return null
 }
 
-/** Returns the box width needed to list all members in one row. */
 function naturalWidth({ side, words: labels }: LabelledSide, nodes: readonly NodeScene[], foot: FooterStyle, style: Style): number {
   return BORDER_CELLS + Math.max(sideMemberWidth(side, nodes, style), ...footerRows(labels, foot).map(rowWidth))
 }
@@ -126,7 +121,6 @@ function toneOf({ answers, answer }: SideLabels): Tone {
   return answer?.reply === NO_ANSWER ? 'warn' : 'good'
 }
 
-/** Adds the nodes that hold each value to the read result, if they fit. */
 function appendHolders(foot: readonly StyledRow[], { answer }: SideLabels, cells: number): readonly StyledRow[] {
   const last = foot.at(-1)
   if (last === undefined || answer === null || answer.withHolders === null) return foot

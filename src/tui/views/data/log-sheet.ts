@@ -12,7 +12,6 @@ const GLYPHS = {
   ascii: { missing: '.', differs: '!', tick: '+', sure: '+' },
 } as const
 
-/** Minimum screen width for the fact columns after the log. */
 const FACT_COLUMNS = 100
 const FACTS = ['last', 'commit', 'applied', 'lag']
 
@@ -118,7 +117,6 @@ function logCells(
   return cells
 }
 
-/** Returns null if the index is outside the reported part of the log. */
 function termAt({ from, runs, last }: LogStrip, index: number): number | null {
   if (index < from || index > last) return null
   let at = from
@@ -129,7 +127,6 @@ function termAt({ from, runs, last }: LogStrip, index: number): number | null {
   return null
 }
 
-/** Returns the indexes at which two logs have different terms. */
 function divergentIndexes(nodes: readonly NodeScene[]): ReadonlySet<number> {
   const divergent = new Set<number>()
   const terms = new Map<number, number>()

@@ -120,7 +120,6 @@ interface TableLayout {
   readonly facts: readonly { readonly name: string; readonly cells: number }[]
   /** Width of the process-state column; 0 if all nodes are live. */
   readonly stateCells: number
-  /** Width of a share bar. */
   readonly bar: number
   readonly total: number
   /** The largest number of partitions owned by one node. */
@@ -145,7 +144,6 @@ function nodeRow(node: NodeScene, owned: number, table: TableLayout, ring: RingL
   ]
 }
 
-/** Width of a node's glyph and name. */
 const NODE_CELLS = 9
 const SHARE_CELLS = 6
 const MAX_FACTS = 8

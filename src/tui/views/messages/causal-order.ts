@@ -16,22 +16,18 @@ import type { MessageGroup } from './message-groups.ts'
 
 export interface EventSelection {
   readonly names: readonly string[]
-  /** The rest of the filter text. */
   readonly filter: string
 }
 
-/** A single message and its causal order relative to the selected event. */
 export interface OrderedMessage extends MessageGroup {
   readonly order: CausalOrder
 }
 
 export interface OrderedMessages {
   readonly messages: readonly OrderedMessage[]
-  /** A summary of one or two sentences for the user. */
   readonly said: string
 }
 
-/** Returns null if the filter names no event. */
 export function parseEventSelection(typed: string): EventSelection | null {
   const words = typed.split(/\s+/)
   const names = words.filter((word) => parseEventName(word) !== null).slice(0, 2)
@@ -67,7 +63,6 @@ function summariseOrder({ name }: StampedEvent, messages: readonly OrderedMessag
   return `${name}: ${plural(count('before'), 'message')} before it, ${count('after')} after it, ${count('concurrent')} concurrent`
 }
 
-/** Returns up to `capacity` messages, centred on the selected event. */
 export function centreOnSelection<T extends { readonly order?: CausalOrder }>(messages: readonly T[], capacity: number): readonly T[] {
   const at = Math.max(
     0,

@@ -16,7 +16,6 @@ export interface MessageGroup {
   readonly from: readonly EndpointId[]
   readonly to: readonly EndpointId[]
   readonly count: number
-  /** The longest transit time in the group. */
   readonly tookUs: number
 }
 

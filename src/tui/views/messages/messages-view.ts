@@ -30,9 +30,7 @@ const TIME_CELLS = 9
 const FATE_CELLS = 14
 const MAX_KIND_CELLS = 20
 const MAX_NAME_CELLS = 12
-/** Minimum lane width for labelling arrows with their message type. */
 const LABEL_LANE_CELLS = 14
-/** Minimum height at which the legend is shown. */
 const LEGEND_FROM_ROWS = 12
 
 export const messagesView = sheetView({
@@ -85,7 +83,6 @@ function samplingLabel({ messages, unseen }: Scene, drawn: number): string {
   return all === drawn ? '' : `a sample, ${drawn} of ${all}`
 }
 
-/** The grouped messages for one filter, and the endpoints involved. */
 interface Diagram {
   readonly filter: string
   readonly folds: readonly DiagramRow[]
@@ -96,7 +93,6 @@ interface Diagram {
   readonly said: string | null
 }
 
-/** `order` is the causal order relative to the selected event. */
 type DiagramRow = MessageGroup & { readonly order?: OrderedMessage['order'] }
 
 /** Many frames show the same messages, and grouping them is most of the rendering cost. */
@@ -144,7 +140,6 @@ interface DiagramLayout {
   readonly kindCells: number
   /** Width of the event-name column with its padding; 0 if there are no names or the lanes need the space. */
   readonly nameCells: number
-  /** Width of the causal-order column. */
   readonly orderCells: number
 }
 

@@ -7,7 +7,6 @@ import type { Style, StyledRow, Tone } from '../../style/styled-text.ts'
 
 export interface Lanes {
   readonly names: readonly string[]
-  /** Width of each lane, in cells. */
   readonly width: number
   laneOf(id: EndpointId): number
 }
@@ -36,7 +35,6 @@ export interface LaneArrow {
   readonly to: readonly EndpointId[]
   readonly passed: boolean
   readonly tone: Tone
-  /** Text drawn on the arrow, if it fits. */
   readonly label: string
 }
 

@@ -20,11 +20,9 @@ export interface CoordinatorStatus {
   readonly state: 'idle' | TaskKind | 'done' | 'failed'
   readonly failure: string | null
   readonly tasks: readonly TaskStatus[]
-  /** Total number of task attempts. */
   readonly runs: number
   /** Number of values shuffled from map to reduce tasks. */
   readonly pairs: number
-  /** Estimated remaining time; null if there is no estimate yet. */
   readonly leftUs: number | null
 }
 

@@ -30,7 +30,6 @@ import { WorkerPool } from './worker-pool.ts'
 
 type WorkerReport = Extract<MessageToCoordinator, { type: 'report' }>
 
-/** The settings that the coordinator reads, which may change at run time. */
 export interface MapReduceCoordinatorOptions {
   readonly now: { readonly silenceUs: number; readonly backups: boolean }
   set(name: string, value: string): void
@@ -62,7 +61,6 @@ export class MapReduceCoordinator implements ControllerLogic {
   /** The obsolete execution that each worker reported and must drop. */
   readonly #staleExecutions = new Map<EndpointId, string>()
   #lastEndedExecution: string | null = null
-  /** Final replies of earlier jobs, by request id. */
   #results = new BoundedMap<string, JobStatusReply>(MAX_RESULTS)
   #client: EndpointId | null = null
   #clientReplies: { readonly to: EndpointId; readonly message: JobStatusReply }[] = []
@@ -111,7 +109,6 @@ export class MapReduceCoordinator implements ControllerLogic {
     this.#resetJobTracking()
   }
 
-  /** Resets the volatile state for a job that is starting or being resumed. */
   #resetJobTracking(): void {
     this.#attemptStartUs.clear()
     this.#maxDurationUs.clear()

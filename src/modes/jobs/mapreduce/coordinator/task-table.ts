@@ -4,10 +4,7 @@
  */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 
-/**
- * The phases of a job, in order: a task may start once all earlier phases are done. `cut` (split the input) and `join` (merge the output)
- * exist only in jobs over files.
- */
+/** The phases in order; each waits for all earlier ones. Only file jobs have `cut` (split input) and `join` (merge output). */
 export const TASK_KINDS = ['cut', 'map', 'reduce', 'join'] as const
 export type TaskKind = (typeof TASK_KINDS)[number]
 
@@ -22,7 +19,6 @@ export interface TaskAttempt {
 
 export interface MapReduceTask {
   readonly kind: TaskKind
-  /** The task's number among those of its kind, from 1. */
   readonly number: number
   readonly attempts: TaskAttempt[]
   /** The task's output if it is small, or else a count (of splits, values or keys). */
@@ -56,10 +52,7 @@ interface StoredTaskTable {
 
 export class TaskTable {
   readonly spec: JobSpec
-  /**
-   * The unique id of this run of the job. A coordinator that has lost a job restarts it with attempt 1, so an attempt number is meaningful
-   * only together with this id.
-   */
+  /** The unique id of this run. A lost job restarts with attempt 1, so an attempt number is meaningful only with this id. */
   readonly execution: string
   readonly tasks: MapReduceTask[] = []
   failure: string | null = null
@@ -71,7 +64,6 @@ export class TaskTable {
     else this.addMaps(spec.lines.length)
   }
 
-  /** Adds the map tasks and the tasks of all later phases. */
   addMaps(maps: number): void {
     this.#add('map', maps)
     this.#add('reduce', this.spec.reducers)
@@ -98,9 +90,7 @@ export class TaskTable {
     return this.isDone || this.failure !== null
   }
 
-  /**
-   * The unfinished tasks of the earliest unfinished phase. This can go back to map tasks while reduce tasks wait for their re-execution.
-   */
+  /** The unfinished tasks of the earliest unfinished phase. A re-execution can take this back from reduce to map tasks. */
   get readyTasks(): readonly MapReduceTask[] {
     const first = this.tasks.find((task) => !isTaskDone(task))
     return first === undefined ? [] : this.tasks.filter((task) => task.kind === first.kind && !isTaskDone(task))
@@ -160,7 +150,6 @@ export class TaskTable {
     return JSON.stringify({ spec, execution, failure, tasks })
   }
 
-  /** The inverse of `serialize`. Returns null if no table is stored. */
   static deserialize(text: string | null): TaskTable | null {
     const stored = text === null ? null : (JSON.parse(text) as StoredTaskTable | null)
     if (stored === null) return null

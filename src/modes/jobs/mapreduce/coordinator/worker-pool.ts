@@ -45,17 +45,13 @@ export class WorkerPool {
     return this.#lastReports.size === this.#all.length
   }
 
-  /** Removes and returns the workers that have been silent for `silenceUs`, including those that never reported. */
   expireSilent(nowUs: number, silenceUs: number): readonly EndpointId[] {
     const expired = this.#all.filter((id) => nowUs - Math.max(this.#lastReports.get(id)?.atUs ?? 0, this.#listeningSinceUs) >= silenceUs)
     for (const id of expired) this.#lastReports.delete(id)
     return expired
   }
 
-  /**
-   * Picks the idle worker with the fewest attempts. A worker runs one map task and one other task at a time, because a reduce task may wait
-   * for a map task's re-execution.
-   */
+  /** Picks the idle worker with the fewest attempts. Map tasks get their own slot, as a reduce task may await a re-executed map. */
   pickIdleWorker(table: TaskTable, { kind, attempts }: MapReduceTask): EndpointId | null {
     const attemptCounts = new Map<EndpointId, number>()
     const busy = new Set<EndpointId>()

@@ -3,10 +3,8 @@ import type { HostTask } from '../../../../protocol/machine.ts'
 import type { JobConfig, TaskAssignment } from '../messages.ts'
 import type { TaskExecutor, TaskOutcome } from './worker.ts'
 
-/** The arguments of each kind of host task. */
 export interface HostTaskArgs {
   readonly run: { readonly terms: JobConfig; readonly order: TaskAssignment }
-  /** Cancels the `run` host task with this id. */
   readonly stop: { readonly id: number }
   readonly read: { readonly attempt: number; readonly piece: number; readonly at: number }
   readonly take: { readonly reduce: number; readonly map: number; readonly at: number; readonly bytes: Uint8Array }

@@ -7,7 +7,6 @@ import { findBuiltInJob, MapOutputBuffer, type MapReduceFunctions, reducePartiti
 import type { JobConfig, TaskAssignment } from '../messages.ts'
 import type { TaskExecutor, TaskOutcome } from './worker.ts'
 
-/** Maximum bytes of map output in one message. */
 const CHUNK_BYTES = 32_768
 
 export interface InMemoryExecutorOptions {

@@ -16,7 +16,6 @@ import {
 } from '../messages.ts'
 import { situations } from '../situations.ts'
 
-/** A task's output or error message. */
 export type TaskOutcome = Pick<AttemptResult, 'output' | 'failure'>
 
 export interface TaskExecutor {
@@ -57,7 +56,6 @@ export interface MapReduceWorkerStatus {
   readonly doing: readonly string[]
   /** The numbers of the map tasks whose output this worker holds. */
   readonly holds: readonly number[]
-  /** The id of the execution that the worker takes part in. */
   readonly execution: string | null
 }
 
@@ -69,7 +67,6 @@ export class MapReduceWorker {
   readonly #running = new Map<number, RunningAttempt>()
   /** Results of finished attempts, repeated in every report until the coordinator acknowledges them. */
   readonly #unacknowledged = new Map<number, AttemptResult>()
-  /** The map task number of each completed map attempt. */
   readonly #completedMaps = new Map<number, number>()
   readonly #closedAttempts = new Set<number>()
   readonly #missingOutputs = new Set<number>()

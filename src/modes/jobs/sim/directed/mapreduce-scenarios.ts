@@ -42,7 +42,6 @@ class MapReduceScene extends DirectedCluster {
     return worker
   }
 
-  /** Waits for the job, checks its result, and returns the number of task attempts. */
   awaitResult(): number {
     if (!this.world.runUntil(this.world.now() + MAX_JOB_US, () => this.hasResult(this.#job)))
       throw new Violation('a job ends', 'nobody can go on, and the client waits')

@@ -6,7 +6,6 @@ export function isGlobPattern(text: string): boolean {
   return /[*?]|\[.+\]|\{.*,.*\}/s.test(text)
 }
 
-/** Splits at the commas that are not between braces. */
 export function splitAtCommas(text: string): string[] {
   const parts = ['']
   const lastClosing = text.lastIndexOf('}')
@@ -38,9 +37,7 @@ export function expandBraces(pattern: string): string[] {
   return [...new Set(expanded)]
 }
 
-/**
- * Returns a matcher for one file name (no slashes) that runs in O(pattern length × name length). A wildcard does not match a leading dot.
- */
+/** Matches one file name (no slashes) in O(pattern length × name length). A wildcard does not match a leading dot. */
 export function nameMatcher(pattern: string): (name: string) => boolean {
   const tokens = pattern.normalize('NFC').match(/\[[!^]?.[^\]]*\]|./gsu) ?? []
   return (name) => {

@@ -7,10 +7,7 @@ import { expandBraces, isGlobPattern, nameMatcher, splitAtCommas } from './glob.
 /** Limit on input files, because their list must fit in the memory of one thread. */
 const MAX_FILES = 250_000
 
-/**
- * Returns absolute paths, in the order given and sorted within a folder. A file that is reached twice, also through a symbolic link, is
- * listed once.
- */
+/** Returns absolute paths in the order given, sorted within a folder. A file reached twice, even by a symlink, is listed once. */
 export function listInputFiles(list: string): string[] {
   const files: string[] = []
   const seen = new Set<string>()
@@ -51,7 +48,6 @@ function pathsOf(name: string): readonly string[] {
   return paths
 }
 
-/** Expands one path segment of a glob pattern within the paths that the earlier segments matched. */
 function matchSegment(paths: readonly string[], segment: string): string[] {
   const folders = paths.filter(isFolder)
   if (segment === '**') return withSubfolders(folders, new Set())

@@ -15,10 +15,7 @@ const MIN_TASK_BYTES = 4_194_304
 /** The file name length limit of ext4, APFS and most other file systems. */
 const MAX_NAME_BYTES = 255
 
-/**
- * Writes the splits to the job's plan file and returns the number of map tasks. Rejects with an Error that says what is wrong with the
- * files.
- */
+/** Writes the splits to the job's plan file and returns the number of map tasks. Rejects if the files are unusable. */
 export async function splitInput(
   { request, files, out }: JobConfig,
   folders: JobFolders,
@@ -65,7 +62,6 @@ function wholeRange(path: string): InputRange {
   }
 }
 
-/** Every split but the last gets at least `taskBytes` of input. */
 function groupIntoSplits(inputs: readonly InputRange[], taskBytes: number): InputRange[][] {
   const tasks: InputRange[][] = []
   let remainingBytes = 0
@@ -84,7 +80,6 @@ function groupIntoSplits(inputs: readonly InputRange[], taskBytes: number): Inpu
   return tasks
 }
 
-/** Reads the input ranges of a map task (numbered from 1) from the plan file. */
 export function rangesOf(folders: JobFolders, request: string, number: number): readonly InputRange[] {
   let count = 0
   for (const line of readFileLines(planFile(folders, request))) if (++count === number) return JSON.parse(line) as readonly InputRange[]

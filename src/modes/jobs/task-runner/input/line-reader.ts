@@ -14,9 +14,7 @@ const TOO_LONG = `a line of more than ${MAX_LINE_CHARACTERS / 1_048_576} MB: bre
 const SCAN_BYTES = 65_536
 const [LF, CR] = [10, 13]
 
-/**
- * Returns the offset of the first line start at or after `at`, or the file size if there is none. `at` must be past the first character.
- */
+/** Returns the offset of the first line start at or after `at`, or else the file size. `at` must be past the first character. */
 export function nextLineStart(path: string, at: number, size: number, encoding: UnicodeEncoding): number {
   const width = encoding === 'utf-8' ? 1 : 2
   const buffer = Buffer.allocUnsafe(SCAN_BYTES)
@@ -39,7 +37,6 @@ export function nextLineStart(path: string, at: number, size: number, encoding: 
   }
 }
 
-/** Yields the lines of a range in batches. Rejects with an Error that names the file and the line. */
 export async function* readRangeLines(range: InputRange): AsyncGenerator<readonly string[]> {
   try {
     yield* splitLines(textOf(range))
@@ -49,7 +46,6 @@ export async function* readRangeLines(range: InputRange): AsyncGenerator<readonl
   }
 }
 
-/** Formats the location of a range's `index`-th line, such as `text.txt:17`. */
 export async function lineLocation(range: InputRange, index: number): Promise<string> {
   return `${displayPath(range[0])}:${(await linesBefore(range)) + index + 1}`
 }

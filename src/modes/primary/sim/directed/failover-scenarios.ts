@@ -43,10 +43,7 @@ function startCluster(seed: number, bug: string, settings: Readonly<Record<strin
   return world
 }
 
-/**
- * The monitor's last lease reply is delayed, and a successor is appointed. A primary that counts its lease from the reply still serves
- * then.
- */
+/** The last lease reply is delayed and a successor is appointed. A primary that counts its lease from the reply still serves. */
 export function delayedLeaseReply(bug: string, seed: number): void {
   const world = startCluster(seed, bug)
   const old = awaitServingPrimary(world, world.nodes)

@@ -15,7 +15,6 @@ const LIMITS = { timeMs: 10_000, configurations: 100_000 }
 const NODES: readonly EndpointId[] = ['n1', 'n2', 'n3']
 const REPLICA = 'n3'
 
-/** A cluster of two servers that can become primary, and one read-only replica. */
 export class ReplicaReadScene extends DirectedCluster {
   constructor(seed: number, bug: string, settings: Readonly<Record<string, string>>) {
     const createChecker = (ids: readonly EndpointId[]): PrimaryInvariantChecker => new PrimaryInvariantChecker(ids, undefined, false)
@@ -32,7 +31,6 @@ export class ReplicaReadScene extends DirectedCluster {
     return NODES.find((id) => this.status(id)?.serves === true) ?? ''
   }
 
-  /** Holds back all further messages from the primary to the replica. */
   holdReplica(): void {
     this.world.network.hold(this.primaryId(), REPLICA)
   }

@@ -14,7 +14,6 @@ interface LeasedCluster {
   readonly others: readonly SimEndpoint[]
 }
 
-/** Starts a cluster whose leader holds a lease. */
 function startLeasedCluster(seed: number, bug: string, settings: Readonly<Record<string, string>>): LeasedCluster {
   const nodes = ['n1', 'n2', 'n3']
   const createChecker = (ids: readonly string[]): RaftInvariantChecker => new RaftInvariantChecker(ids)

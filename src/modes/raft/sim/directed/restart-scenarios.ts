@@ -30,7 +30,6 @@ export function waitForLeaderAmong(world: World, nodes: readonly SimEndpoint[]):
   return leader
 }
 
-/** Sends one put from every client to this node, and runs until all have completed or timed out. */
 function putAll(world: World, round: number, via: SimEndpoint): void {
   for (const [i, client] of CLIENTS.entries()) {
     world.invoke(client, {

@@ -10,9 +10,7 @@ import type { RaftStep } from './observed-step.ts'
 
 export class ClientReplyInvariants {
   readonly #members: MembershipInvariants
-  /**
-   * The outcome of each attempt, by client, request and attempt number. Kept across restarts, since duplicates in the network survive them.
-   */
+  /** Outcomes by client, request and attempt number. Kept across restarts, since duplicates in the network survive them. */
   readonly #attempts = new Map<string, 'appended' | 'refused'>()
 
   constructor(members: MembershipInvariants) {

@@ -14,13 +14,10 @@ interface Leader {
 }
 
 export class RaftGhostState {
-  /** The node and incarnation that led each term. */
   readonly #leaders = new Map<number, Leader>()
-  /** The log digest for each term and index. */
   readonly #digests = new Map<number, number>()
   /** The session table's digest, by applied index. */
   readonly #sessions = new Map<number, string>()
-  /** The hash of each snapshot, by its last index. */
   readonly #snapshots = new Map<number, string>()
   /** The entry digests of each term's leader. A leader's log only grows during its term. */
   readonly #leaderLogs = new Map<number, number[]>()
@@ -39,7 +36,6 @@ export class RaftGhostState {
     return this.#committed.length
   }
 
-  /** Returns the committed entries up to `index`, or all of them if fewer are committed. */
   readonly committedUpTo = (index: number): readonly ModelEntry[] => this.#committed.slice(0, index)
 
   /** Checks that snapshots at the same index are identical, as State Machine Safety implies (Raft paper §5.4.3). */
@@ -51,17 +47,14 @@ export class RaftGhostState {
     this.#snapshots.set(index, hash)
   }
 
-  /** The newest committed configuration; null if none has been committed. */
   get membership(): Membership | null {
     return this.#committed.at(-1)?.membership ?? null
   }
 
-  /** Number of distinct indexes at which a snapshot was taken. */
   get snapshotCount(): number {
     return this.#snapshots.size
   }
 
-  /** The highest term that had a leader. */
   get newestTerm(): number {
     return this.#newestTerm
   }
@@ -70,10 +63,7 @@ export class RaftGhostState {
     return this.#leaders.size
   }
 
-  /**
-   * Election Safety (Raft paper §5.2): at most one leader per term, where a restarted node counts as another. Returns true for a new
-   * leader.
-   */
+  /** Election Safety (Raft paper §5.2): at most one leader per term; a restarted node counts as another. True for a new leader. */
   recordLeader(node: EndpointId, incarnation: number, term: number, voter: string = node): boolean {
     const leader = { node, incarnation }
     const recorded = this.#leaders.get(term)
@@ -119,7 +109,6 @@ export class RaftGhostState {
     this.#leaderLogs.set(term, recorded)
   }
 
-  /** Whether a log with this digest at `index` equals the log of the term's leader up to that index. */
   matchesLeaderLog(term: number, index: number, digest: number | null): boolean {
     return index === 0 || this.#leaderLogs.get(term)?.[index - 1] === digest
   }

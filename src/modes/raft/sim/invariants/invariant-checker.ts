@@ -22,7 +22,6 @@ import { ReadInvariants } from './read-invariants.ts'
 import { VoteInvariants } from './vote-invariants.ts'
 import { RaftWalModel } from './wal-model.ts'
 
-/** The checker's state for one node. */
 interface ObservedNode {
   readonly id: EndpointId
   readonly records: RaftWalModel
@@ -50,9 +49,7 @@ export class RaftInvariantChecker implements InvariantChecker {
   readonly #membershipInvariants: MembershipInvariants
   /** Nodes whose removal was requested, with no later request to join. */
   readonly #leaving = new Set<EndpointId>()
-  /** The last leadership transfer started in each term. */
   readonly #transfers = new Map<number, { readonly to: EndpointId; readonly isAbandoned: boolean }>()
-  /** Number of snapshots that followers installed from a leader. */
   #installed = 0
   #checksEarly = true
 
@@ -142,7 +139,6 @@ export class RaftInvariantChecker implements InvariantChecker {
     node.status = after
   }
 
-  /** Returns the target of the last transfer started in this node's current term, or null. */
   transferTarget(id: EndpointId): EndpointId | null {
     return this.#transfers.get(this.#observed(id).status?.term ?? 0)?.to ?? null
   }
@@ -183,10 +179,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     }
   }
 
-  /**
-   * A candidate's vote and log must be durable before it requests votes, or after a crash it could campaign in that term with a shorter
-   * log.
-   */
+  /** A candidate's vote and log must be durable first, or after a crash it could campaign in that term with a shorter log. */
   #checkVoteRequest(from: EndpointId, durable: RaftLogModel, { term, lastIndex, lastTerm }: Extract<RaftMessage, { type: 'vote' }>): void {
     if (durable.term > term) return
     if (durable.term < term || durable.vote !== from) this.#failSentBeforeSync(from, `its candidacy in term ${term}`)
@@ -298,7 +291,6 @@ export class RaftInvariantChecker implements InvariantChecker {
     node.logBeforeWipe.copyFrom(node.records.durable)
   }
 
-  /** Checks and records one WAL record. Returns the entry that it holds, if any. */
   #recordStored(node: ObservedNode, bytes: Uint8Array, before: RaftStatus | null, after: RaftStatus): readonly DecodedEntry[] {
     const record = decodeRecordOrFail(node.id, bytes)
     const { stored } = node.records

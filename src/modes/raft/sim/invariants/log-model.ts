@@ -29,9 +29,7 @@ export class RaftLogModel {
   vote: string | null = null
   /** The incarnation in which the node lost its disk; 0 if it never did. */
   lostIn = 0
-  /** The longest lease promise that may still be in effect. */
   promiseUs = 0
-  /** The marker of the newest snapshot. */
   marker: SnapshotMarker | null = null
   readonly entries: ModelEntry[] = []
   readonly #committed: CommittedPrefix
@@ -53,12 +51,10 @@ export class RaftLogModel {
     return index === 0 ? 0 : (this.entries[index - 1]?.term ?? null)
   }
 
-  /** The newest configuration in the log; null if there is none. */
   get membership(): Membership | null {
     return this.entries.at(-1)?.membership ?? null
   }
 
-  /** The index of the newest configuration; 0 if there is none. */
   get membershipIndex(): number {
     const { membership } = this
     if (membership === null) return 0
@@ -106,7 +102,6 @@ export class RaftLogModel {
     return model
   }
 
-  /** Describes how this model differs from `other`; returns null if they are equal. */
   describeDifference(other: RaftLogModel): string | null {
     if (this.term !== other.term || this.vote !== other.vote)
       return `term ${this.term}, vote ${this.vote}, not ${other.term}, ${other.vote}`

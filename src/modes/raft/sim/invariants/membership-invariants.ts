@@ -16,7 +16,6 @@ export class MembershipInvariants {
     this.#initial = new Membership({ voters: initialVoters })
   }
 
-  /** Returns the configuration in effect for a node's log, or for the globally committed log. */
   configurationOf(log: { readonly membership: Membership | null }): Membership {
     return log.membership ?? this.#initial
   }
@@ -45,7 +44,6 @@ export class MembershipInvariants {
     )
   }
 
-  /** Checks that leader `node`, with this commit index, may append the configuration `next`. */
   checkChangeStart(node: EndpointId, log: RaftLogModel, commit: number, next: Membership): void {
     const { membershipIndex } = log
     const before = this.configurationOf(log)
@@ -59,7 +57,6 @@ export class MembershipInvariants {
     throw new Violation('membership', `${node} goes to ${next.description} before the change to ${before.description} is over`)
   }
 
-  /** Checks that `next` is a safe successor of the configuration in the node's log. */
   checkTransition(node: EndpointId, log: RaftLogModel, next: Membership): void {
     const before = this.configurationOf(log)
     const both = next.voters.find((id) => next.learners.includes(id))

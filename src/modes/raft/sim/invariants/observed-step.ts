@@ -20,14 +20,12 @@ export interface RaftStep {
   /** Includes messages that are still waiting for an fsync. */
   readonly sent: readonly ObservedMessage[]
   readonly events: readonly MachineEvent[]
-  /** The entries that the node wrote in this step. */
   readonly appended: readonly DecodedEntry[]
   /** Number of entries that the cluster had committed before the step. */
   readonly committed: number
   /** The status before the step; null in the first step of an incarnation. */
   readonly before: RaftStatus | null
   readonly after: RaftStatus
-  /** The node's log after the step. */
   readonly log: RaftLogModel
   /** The configurations in effect before and after the step. An invariant must hold under at least one of them. */
   readonly memberships: readonly Membership[]
@@ -43,7 +41,6 @@ export function sentMessagesOf({ send, sendAfter }: Output): readonly ObservedMe
   return (sendAfter.length === 0 ? send : [...send, ...sendAfter]).map(({ to, message }) => ({ peer: to, message: message as RaftMessage }))
 }
 
-/** Whether the node was leader of the same term before and after the step. */
 export function wasLeaderThroughout({ before, after }: Pick<RaftStep, 'before' | 'after'>): boolean {
   return before?.role === 'leader' && after.role === 'leader' && before.term === after.term
 }

@@ -50,7 +50,6 @@ export class VoteInvariants {
     }
   }
 
-  /** Checks a newly cast vote, for the node itself or for another. */
   #checkVote(step: RaftStep): void {
     const { id, nowUs, after, received, appended, log } = step
     const votes = `${id} votes for ${after.vote} in term ${after.term}`

@@ -12,7 +12,6 @@ interface PositionedRecord<T> {
   readonly record: T
 }
 
-/** One WAL stream within one incarnation. */
 class StreamModel<T> {
   readonly #count: WalRecordCount
   /** Synced records that have not been compacted. */
@@ -27,7 +26,6 @@ class StreamModel<T> {
     this.pending.push({ position: this.#count.store(), record })
   }
 
-  /** Returns the records that became durable, oldest first. */
   sync(upTo: number): readonly T[] {
     const newlySynced = this.pending.filter(({ position }) => position <= upTo)
     this.pending = this.pending.slice(newlySynced.length)
@@ -119,7 +117,6 @@ export class RaftWalModel {
     this.stored.copyFrom(this.durable)
   }
 
-  /** Checks that all chunks of the snapshot are durable and match its hash. */
   #checkSnapshotChunks({ series, about }: SnapshotMarker): void {
     const chunks = this.#bulk.retained.flatMap(({ record }) => (record.kind === 'chunk' && record.series === series ? [record.bytes] : []))
     if (chunks.length < about.chunks) {

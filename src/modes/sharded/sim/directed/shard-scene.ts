@@ -26,7 +26,6 @@ interface ShardSceneOptions {
   readonly allInvariants?: boolean
 }
 
-/** The cluster has two groups by default. */
 export class ShardScene extends DirectedCluster {
   readonly #placement: Placement
 
@@ -50,7 +49,6 @@ export class ShardScene extends DirectedCluster {
     return asShardControllerStatus(this.controller.inspect({ what: 'status' }))?.map ?? EMPTY_SHARD_MAP
   }
 
-  /** Returns a key's shard, the group that owns it, and another group. */
   locate(key = KEY): { readonly part: string; readonly group: string; readonly other: string } {
     const part = this.#shardOf(key)
     if (part === null) throw new Violation('scenario', `${key} has no part`)

@@ -7,7 +7,6 @@ import { ShardScene } from './shard-scene.ts'
 const TABLE = 'users'
 const LIMITS = { timeMs: 60_000, configurations: 100_000 }
 
-/** A cluster of two groups with the table `users`. */
 class TableScene extends ShardScene {
   constructor(seed: number, bug: string, fragmentation: string) {
     super(seed, { bug, settings: { 'cut-users': fragmentation } })

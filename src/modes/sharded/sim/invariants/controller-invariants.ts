@@ -9,7 +9,6 @@ import type { ShardMap } from '../../shard-map/shard-map.ts'
 import { situations } from '../../situations.ts'
 import type { ShardLedger } from './ownership-ledger.ts'
 
-/** A Raft message between replicated controllers. */
 interface ControllerRaftMessage {
   readonly type: 'council'
   readonly body: { readonly type: string; readonly term: number }

@@ -5,7 +5,6 @@ import { RaftInvariantChecker } from '../../../raft/sim/invariants/invariant-che
 import { groupOf, groupsOf } from '../../shard-map/shard-map.ts'
 import { asShardControllerStatus } from '../../view.ts'
 
-/** Number of servers per group in every simulated cluster. */
 export const REPLICAS = 3
 
 export class GroupRaftInvariants implements InvariantChecker {

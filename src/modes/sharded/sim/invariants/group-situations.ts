@@ -8,7 +8,6 @@ import type { WriteSite } from './write-ledger.ts'
 
 interface WriteObservation {
   readonly group: string
-  /** The group's shard that contains the key. */
   readonly shard: HeldShard | undefined
   /** The refusal or cached result; null if the write is applied. */
   readonly answer: StoreResponse | null
@@ -23,7 +22,6 @@ interface CommandObservation {
   /** A shard that changed is in both `added` and `removed`. */
   readonly added: readonly HeldShard[]
   readonly removed: readonly HeldShard[]
-  /** The keys that have a value in the affected shards. */
   readonly liveKeys: readonly string[]
 }
 
@@ -32,7 +30,6 @@ const REPEATABLE: readonly string[] = ['part-freeze', 'part-give', 'part-drop', 
 export class GroupSituations {
   /** The keys that each shard had when a group dropped it, by group and shard. */
   readonly #dropped = new Map<string, Map<string, readonly string[]>>()
-  /** The kind of command that last changed each shard's bounds. */
   readonly #reshapedBy = new Map<string, string>()
   readonly #claims = new Map<string, number>()
 

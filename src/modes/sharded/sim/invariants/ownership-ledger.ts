@@ -52,7 +52,6 @@ export class ShardLedger {
     return this.#openShardAt(this.#positionOf(key))
   }
 
-  /** Creates a group's shard state machine, wrapped so that it reports every operation to this ledger. */
   watch(group: string, keys: KvStore): ShardOwner {
     const parts = this.#createShards(keys)
     const groupState = { group, keys, parts }

@@ -24,7 +24,6 @@ export class ReferenceReplica {
   readonly #group: string
   readonly #ledger: ShardLedger
   readonly #store: ReplicatedStore
-  /** Each server's log entries that this replica has not applied yet, by index. */
   readonly #unapplied = new Map<EndpointId, Map<number, RaftCommand>>()
   /** The command count at each server's last comparison. A server without an entry is due. */
   readonly #comparedAt = new Map<EndpointId, number>()

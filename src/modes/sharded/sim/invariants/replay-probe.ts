@@ -25,7 +25,6 @@ const RECENT_COMMANDS = 6
 export class ReplayProbe {
   readonly #groupState: GroupShardState
   readonly #createShards: ShardStateMachineFactory
-  /** The commands that changed the group's state, oldest first. */
   readonly #commands: StoreCommand[] = []
 
   constructor(groupState: GroupShardState, createShards: ShardStateMachineFactory) {

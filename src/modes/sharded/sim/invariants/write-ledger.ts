@@ -21,20 +21,17 @@ function sequenceOf({ op = '' }: StoreCommand): number {
 }
 
 export class WriteLedger {
-  /** Applied writes, keyed by client and sequence number. */
   readonly #writes = new Map<string, AppliedWrite>()
   /** The writes that were reported as failed, as client and sequence number. */
   readonly #failed = new Set<string>()
   /** The last applied write of each client, by key. */
   readonly #last = new Map<string, Map<EndpointId, AppliedWrite>>()
-  /** Each client's highest applied sequence number. */
   readonly #newest = new Map<EndpointId, number>()
 
   firstSiteOf(change: StoreCommand): WriteSite | null {
     return this.#writes.get(`${change.client} ${sequenceOf(change)}`)?.site ?? null
   }
 
-  /** Returns the sequence number of the client's newest applied write, or 0 if there is none. */
   newestOf(client: EndpointId): number {
     return this.#newest.get(client) ?? 0
   }
@@ -54,7 +51,6 @@ export class WriteLedger {
     this.#newest.set(client, Math.max(sequenceOf(change), this.#newest.get(client) ?? 0))
   }
 
-  /** Checks the outcome that a client reports for a write against what the groups applied. */
   checkReportedOutcome(client: EndpointId, number: number, { outcome, why }: OperationResult): void {
     const name = `${client} ${number}`
     const write = this.#writes.get(name)
@@ -66,9 +62,7 @@ export class WriteLedger {
     this.#failed.add(name)
   }
 
-  /**
-   * A key's owner must not reapply any client's last write of that key, and must still have its result if the client may be waiting for it.
-   */
+  /** A key's owner must not reapply a client's last write of the key, and must keep its result while the client may be waiting. */
   checkDeduplication(group: string, owner: ShardOwner, key: string): void {
     for (const [client, { change, answer }] of this.#last.get(key) ?? []) {
       const retryResult = owner.intercept(change)

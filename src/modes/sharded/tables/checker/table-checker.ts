@@ -62,7 +62,6 @@ function invalid(why: string, formatCell: readonly RecordedOperation[]): StoreVe
   return { verdict: 'invalid', why, witness: formatCell }
 }
 
-/** Finds a row that is in two fragments or the wrong one or, under vertical fragmentation, missing from one. */
 function checkPlacement(
   table: FragmentedTable,
   fragments: readonly ReadonlyMap<string, TableRow>[],
@@ -91,7 +90,6 @@ function checkPlacement(
   return null
 }
 
-/** Compares the reconstructed table with the writes in the history. */
 function checkContents(
   table: FragmentedTable,
   rows: readonly KeyedRow[],

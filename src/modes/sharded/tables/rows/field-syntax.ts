@@ -47,13 +47,11 @@ function unescaped(text: string): string {
   }
 }
 
-/** Formats a value, with quotes only where they are needed. */
 export function formatFieldValue(value: string | null): string {
   if (value === null) return 'null'
   return BARE.test(value) && value !== 'null' ? value : JSON.stringify(value)
 }
 
-/** Formats fields as in `city="Tel Aviv" account=Normal`. */
 export function formatRowFields(fields: Iterable<readonly [name: string, value: string | null]>): string {
   return [...fields].map(([name, value]) => `${name}=${formatFieldValue(value)}`).join(' ')
 }

@@ -6,10 +6,7 @@
 export interface RowRecord {
   /** The columns as encoded by `encodeColumns`; null if the row is absent or has moved away and left a tombstone. */
   readonly columns: string | null
-  /**
-   * Increases with each write, so that a record never has the same text twice and a delayed compare-and-set cannot succeed (the ABA
-   * problem).
-   */
+  /** Increases with each write, so that a record's text never repeats and a delayed compare-and-set fails (the ABA problem). */
   readonly version: number
   /** Set while the row is moving away. `to` is the shard of its new fragment, and `id` is the version that took the lock. */
   readonly lock?: { readonly to: string; readonly id: number } | undefined
@@ -17,7 +14,6 @@ export interface RowRecord {
   readonly commits?: Readonly<Record<string, number>> | undefined
 }
 
-/** `text` is null if the key is absent. */
 export function parseRowRecord(text: string | null): RowRecord {
   const at = text?.lastIndexOf('\n') ?? -1
   if (text === null || at === -1) return { columns: text, version: 0 }

@@ -15,7 +15,6 @@ export function decodeColumns(text: string): TableRow {
   return new Map(parseNormalizedFields(text).flatMap(({ name, value }) => (name === null ? [] : [[name, value] as const])))
 }
 
-/** Parses the reply to a fragment scan into rows by primary key. */
 export function parseFragmentScan(text: string): ReadonlyMap<string, TableRow> {
   const lines = text.split('\n').filter((line) => line !== '')
   return new Map(lines.map((line) => [parseRowFields(line)[0]?.value ?? '', decodeColumns(line)]))
@@ -31,7 +30,6 @@ export function formatRowCells(row: TableRow, columns: readonly string[]): reado
   })
 }
 
-/** Formats columns on one line, such as `101 Rubi "Tel Aviv"`. */
 export function formatTableRow(row: TableRow, columns: readonly string[]): string {
   return columns.map((name) => (row.has(name) ? formatFieldValue(row.get(name) ?? null) : '?')).join(' ')
 }
@@ -40,7 +38,6 @@ export function columnNames({ columns }: Pick<FragmentedTable, 'columns'>): read
   return columns.map(({ name }) => name)
 }
 
-/** Returns the row's encoded primary key, or null if a key column is missing. */
 export function primaryKeyOf({ key }: Pick<FragmentedTable, 'key'>, row: TableRow): string | null {
   const values = key.map((name) => row.get(name) ?? '')
   return values.includes('') ? null : encodePrimaryKey(values)

@@ -53,12 +53,10 @@ const TABLES: Readonly<Record<string, BuiltInTable>> = {
 
 export const BUILT_IN_TABLE_NAMES: readonly string[] = Object.keys(TABLES)
 
-/** Returns the names of a table's fragmentations, the default first. */
 export function fragmentationsOf(name: string): readonly string[] {
   return Object.keys(TABLES[name]?.fragmentations ?? {})
 }
 
-/** Returns null if there is no such table or fragmentation. */
 export function builtInTable(name: string, fragmentationName: string): TableDefinition | null {
   const table = Object.hasOwn(TABLES, name) ? TABLES[name] : undefined
   const cut = table?.fragmentations[fragmentationName]

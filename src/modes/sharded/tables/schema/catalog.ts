@@ -29,10 +29,7 @@ export function findTable(name: string, settings: Settings, placement: Placement
   return definition === null ? null : buildTable(definition, placement)
 }
 
-/**
- * Rebuilds a table from a history's `cut` fact, which is a built-in table's fragmentation or a whole definition. Returns null if it is
- * neither.
- */
+/** Rebuilds a table from a history's `cut` fact: a built-in table's fragmentation or a whole definition. Null if it is neither. */
 export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTable | null {
   const declared = parseTableDefinitions(String(cut))
   const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)
@@ -40,7 +37,6 @@ export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTa
   return definition === null ? null : buildTable(definition, 'slots')
 }
 
-/** Returns why the table definitions in these settings are invalid, or null if they are valid. */
 export function validateTableSettings(settings: Settings, placement: Placement): string | null {
   const tables = parseTableDefinitions(definitionsTextIn(settings))
   if (typeof tables === 'string') return `${TABLES_SETTING}: ${tables}`

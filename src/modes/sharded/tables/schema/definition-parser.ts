@@ -45,7 +45,6 @@ function refuse(why: string): never {
   throw new DefinitionError(why)
 }
 
-/** Returns the definitions, or an error message. */
 export function parseTableDefinitions(text: string): readonly TableDefinition[] | string {
   try {
     const tables = split(tokenize(text), ';').flatMap((tokens) => (tokens.length === 0 ? [] : [parseTable(tokens, text)]))

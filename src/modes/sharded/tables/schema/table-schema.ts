@@ -31,7 +31,6 @@ export type Fragmentation =
 
 export interface TableDefinition {
   readonly name: string
-  /** The columns of the primary key. */
   readonly key: readonly string[]
   readonly columns: readonly TableColumn[]
   readonly cut: Fragmentation
@@ -39,7 +38,6 @@ export interface TableDefinition {
   readonly told: string
 }
 
-/** A fragment of a table, which is stored in one shard and so in one group. */
 export interface TableFragment {
   readonly name: string
   /** The id of the shard, such as `p16`. */
@@ -133,7 +131,6 @@ export const COLUMN_TYPES: Readonly<Record<TableColumn['kind'], ColumnType>> = {
   date: { description: 'a date like 1984-12-30', example: '1984-12-30', accepts: isDate },
 }
 
-/** Whether the text is a valid Gregorian date in the form YYYY-MM-DD. */
 function isDate(value: string): boolean {
   const [, year = 0, month = 0, day = 0] = /^(\d{4})-(\d\d)-(\d\d)$/.exec(value)?.map(Number) ?? []
   const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)

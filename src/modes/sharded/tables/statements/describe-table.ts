@@ -44,7 +44,6 @@ export function* describeTable(context: StatementContext): StatementRun {
   return { outcome: 'ok', value: [head, ...alignColumns(cells), count].join('\n'), facts }
 }
 
-/** The cells of one output line, such as `Normal  p16  g1  2 rows: 101 104`. */
 function fragmentCells(
   context: StatementContext,
   fragment: TableFragment,

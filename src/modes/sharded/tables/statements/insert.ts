@@ -53,7 +53,6 @@ export function* insert(context: StatementContext, text: string): StatementRun {
   )
 }
 
-/** Parses positional or named column values. Returns the row, or an error message. */
 export function parseInsertRow(table: FragmentedTable, text: string): TableRow | string {
   const names = columnNames(table)
   const fields = parseNormalizedFields(text)

@@ -13,7 +13,6 @@ import {
   statementFailure,
 } from './statement-steps.ts'
 
-/** A row's record as it was read from one fragment. */
 export interface RowCopy extends RowRecord {
   readonly fragment: TableFragment
   readonly key: string
@@ -30,7 +29,6 @@ export function rowReadRequest({ table }: StatementContext, fragment: TableFragm
 }
 
 export interface RowCopiesRead {
-  /** The records from the fragments that replied. */
   readonly copies: readonly RowCopy[]
   /** The error for a write that needs every fragment; null if all replied. */
   readonly failure: StatementResult | null
@@ -46,7 +44,6 @@ export function* readRowCopies(context: StatementContext, fragments: readonly Ta
   return { copies, failure: statementFailure('no-answer', why) }
 }
 
-/** Builds a compare-and-set that succeeds only if the record is unchanged since it was read. */
 export function casRequest(
   copy: RowCopy,
   changes: Parameters<typeof encodeNextVersion>[1],
@@ -62,10 +59,7 @@ export function keySpellingsOf({ table }: StatementContext, key: string): readon
   return isPossible ? [key, decomposed] : [key]
 }
 
-/**
- * Returns the Unicode form of the key that a write must use, or an error if a fragment does not reply. Only a key with accents costs a
- * read.
- */
+/** The Unicode form of the key that a write must use, or an error if a fragment is silent. Only accented keys cost a read. */
 export function* findStoredKey(
   context: StatementContext,
   fragments: readonly TableFragment[],

@@ -84,7 +84,6 @@ function factsOf(rows: readonly KeyedRow[], show: readonly string[], asked: stri
   return { asked, count: rows.length, rows: lines.join('\n') }
 }
 
-/** Returns the query, or an error message. */
 export function parseSelectQuery(table: FragmentedTable, text: string): SelectQuery | string {
   const names = columnNames(table)
   const where = new Map<string, string | null>()

@@ -18,15 +18,10 @@ export type StatementSteps<Result> = Generator<readonly FragmentRequest[], Resul
 
 export type StatementRun = StatementSteps<StatementResult>
 
-/** The statement's table, and where its fragments are stored. */
 export interface StatementContext {
   readonly table: FragmentedTable
-  /**
-   * Returns the shard that currently contains the fragment (splits and merges can change it) and its group, or null if no shard map is
-   * known.
-   */
+  /** The fragment's current shard (splits and merges can change it) and its group; null if no shard map is known. */
   shardOf(fragment: TableFragment): Pick<AssignedShard, 'id' | 'group'> | null
-  /** `none`, or the name of a known-bad variant. */
   readonly bug: string
 }
 
@@ -47,7 +42,6 @@ export function hasTooManyRows(answer: StatementResult | undefined): answer is S
   return answer?.code === 'too-many-rows'
 }
 
-/** Formats `g1 and g2 did not answer`, or the reason if a scan was too large. */
 export function formatUnanswered(
   context: StatementContext,
   unanswered: readonly TableFragment[],

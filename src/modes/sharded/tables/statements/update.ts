@@ -70,7 +70,6 @@ function hasRow({ columns }: RowCopy): boolean {
   return columns !== null
 }
 
-/** Parses the primary key and at least one `column=value`. Returns an error message if the text is invalid. */
 export function parseRowUpdate(table: FragmentedTable, text: string): RowUpdate | string {
   const fields = parseNormalizedFields(text)
   const [values, rest] = [fields.slice(0, table.key.length), fields.slice(table.key.length)]
