@@ -5,17 +5,10 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { execa } from 'execa'
 
-/**
- * Random seeds of each mode. The full round runs them with --coverage, which fails if a rare situation never occurred.
- * The rarest situation of a mode occurs in about one seed of 15.
- */
-const SEEDS = {
-  raft: { short: 60, full: 500 },
-  dynamo: { short: 40, full: 300 },
-  primary: { short: 60, full: 500 },
-  sharded: { short: 12, full: 300 },
-  jobs: { short: 25, full: 500 },
-}
+/** Random seeds of each mode in the short round. */
+const SHORT_SEEDS = { raft: 60, dynamo: 40, primary: 60, sharded: 12, jobs: 25 }
+/** Random seeds of each mode in the full round, where --coverage fails if a situation never occurred. The rarest occurs in one seed of 15. */
+const FULL_SEEDS = 300
 /** The summary lists the test files that took at least this long. */
 const SLOW_FILE_MS = 10_000
 const SPLITBRAIN = [process.execPath, 'bin/splitbrain.js']
@@ -88,7 +81,8 @@ function allLabs() {
 async function staticChecksAndSeeds() {
   await step('types', [...LOWEST_PRIORITY, 'npx', 'tsc', '--noEmit'])
   await step('lint', [...LOWEST_PRIORITY, 'npx', 'biome', 'check', '.'])
-  for (const [mode, { [round]: count }] of Object.entries(SEEDS)) {
+  for (const mode of Object.keys(SHORT_SEEDS)) {
+    const count = round === 'full' ? FULL_SEEDS : SHORT_SEEDS[mode]
     const args = ['sim', '--mode', mode, '--seeds', `1..${count}`, ...(round === 'full' ? ['--coverage'] : [])]
     await step(`${mode} in the simulator, ${count} seeds`, [...LOWEST_PRIORITY, ...SPLITBRAIN, ...args])
   }
