@@ -1,5 +1,4 @@
 /** The package's entry point: exposes the lab to TypeScript tests. */
-
 import type * as Api from './api-types.ts'
 import { bundledCourse } from './course/bundled-course.ts'
 import type { Lab } from './lab/lab.ts'

@@ -2,10 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-/**
- * Returns the path of a file or folder in the package, such as `labs/`. Sources and bundles lie at different depths, so the root is the
- * nearest ancestor with a package.json.
- */
+/** Sources and bundles lie at different depths, so the package root is the nearest ancestor with a package.json. */
 export function packagePath(name: string): string {
   let folder = new URL('.', import.meta.url)
   while (!existsSync(new URL('package.json', folder))) {

@@ -1,7 +1,4 @@
-/**
- * The command `splitbrain bench start|failover|shim|floor|raft|dynamo|sharded|jobs|nodes|screen`. It prints measurements and enforces no
- * thresholds.
- */
+/** The `splitbrain bench` command prints measurements and enforces no thresholds. */
 import { UsageError } from '../lab/usage-error.ts'
 import { benchDynamo } from './dynamo-throughput.ts'
 import { benchFailover } from './failover-time.ts'

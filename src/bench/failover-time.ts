@@ -1,7 +1,4 @@
-/**
- * Measures the time from killing the leader to the first acknowledged write, with the fast and the default preset. Uses one client with its
- * normal retries.
- */
+/** Measures the time from killing the leader to the first acknowledged write of one retrying client, for fast and default presets. */
 import { openLabFor } from '../lab/open-lab.ts'
 import { formatQuantiles } from './measurement/quantiles.ts'
 import { createScratchFolder } from './measurement/scratch-folder.ts'

@@ -1,7 +1,4 @@
-/**
- * Compares Raft mode with the baseline store and, if it is installed, with etcd. The runs are interleaved on one machine, with equal
- * numbers of clients and one socket per client.
- */
+/** Compares Raft mode with the baseline store and etcd (if installed), in interleaved runs with equal clients and sockets. */
 import { Lab } from '../lab/lab.ts'
 import { runOptionsOf } from '../lab/open-lab.ts'
 import { openBaselineCluster } from './baseline/baseline-cluster.ts'

@@ -55,10 +55,7 @@ export interface Checker {
   readonly help: string
   /** The store that this checker applies to. The checker is skipped if a history uses only other stores. */
   readonly of?: CheckedStore
-  /**
-   * The final reads to perform before checking: of every written key, of keys not read since their last write, of every queue, or of every
-   * object in a mode-specific store.
-   */
+  /** What to read before checking: all written keys, keys unread since their last write, all queues, or all mode-specific objects. */
   readonly wantsReads?: 'every-key' | 'unread-keys' | 'every-queue' | 'every-thing'
   /** The location of comparable values in a history file. Defaults to `fixed`. */
   readonly values?: ValueLayout

@@ -1,5 +1,4 @@
 /** Lifts a checker of one object to a history with many independent keys, like Jepsen's `independent/checker`. */
-
 import type { HistoryEvent } from '../history/event-types.ts'
 import { groupBy } from '../util/group-by.ts'
 import type { Checker, Verdict } from './checker.ts'

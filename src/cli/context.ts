@@ -1,5 +1,4 @@
 /** The environment that CLI commands run in (streams, variables, lazily loaded modules), and helpers for output and interrupts. */
-
 import type { Readable } from 'node:stream'
 import type { ReadStream, WriteStream } from 'node:tty'
 import { exit } from '../report/exit-codes.ts'

@@ -1,5 +1,4 @@
 /** Splits standard input into lines lazily, with backpressure, so that a long script is never held in memory. */
-
 import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
 import { UsageError } from '../lab/usage-error.ts'
@@ -27,10 +26,7 @@ function refuseOverlongLine(): never {
   throw new UsageError(`a line of more than ${MAX_LINE_BYTES} bytes`)
 }
 
-/**
- * Converts UTF-16 to UTF-8 and passes other text through. The encoding is detected from the first chunk alone, since the writer may wait
- * for an answer before sending more.
- */
+/** Converts UTF-16 to UTF-8. Only the first chunk decides the encoding, since the writer may await an answer before sending more. */
 async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
   let decoder: ChunkDecoder | null | undefined
   try {

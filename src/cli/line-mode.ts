@@ -2,7 +2,6 @@
  * Line mode: reads one command per line from standard input and waits for each unless it ends in `&`. Answers start in column 0, events
  * start with `#`, and errors go to standard error with the line number.
  */
-
 import type { Scene } from '../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../lab/answer-types.ts'
 import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../lab/language/command-classification.ts'

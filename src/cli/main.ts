@@ -1,5 +1,4 @@
 /** The CLI entry point. `bin/splitbrain.js` calls `launch`, which connects `main` to the real process. */
-
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
 import { UsageError } from '../lab/usage-error.ts'

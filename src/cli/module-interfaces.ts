@@ -1,8 +1,4 @@
-/**
- * The interface through which the CLI calls the rest of the program. Each module is loaded on first use to keep start-up fast, and tests
- * substitute fakes.
- */
-
+/** The CLI calls the rest of the program through this interface. Modules load lazily for a fast start, and tests substitute fakes. */
 import type { Readable } from 'node:stream'
 import type { Verdict } from '../checkers/checker.ts'
 import type { MarkResult } from '../course/marking/mark-labs.ts'

@@ -1,5 +1,4 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
-
 import { Command } from 'commander'
 import type { ModeSyntax } from '../lab/language/language-context.ts'
 import { invocationNote } from '../util/io/command-hint.ts'

@@ -1,5 +1,4 @@
 /** The virtual ports of all endpoints. Each is opened only once, even by concurrent callers. */
-
 import type { Shim } from '../network/types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { messageOf } from '../util/error-message.ts'

@@ -1,5 +1,4 @@
 /** Sends the address table to all nodes and clients whenever an endpoint joins or leaves. */
-
 import type { EndpointId } from '../protocol/machine.ts'
 import type { Addresses } from '../runtime/process/udp-endpoint.ts'
 import type { AddressBook } from './address-book.ts'

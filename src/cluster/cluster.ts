@@ -1,5 +1,4 @@
 /** The supervisor: spawns the node processes of one cluster and injects process, clock and disk faults. */
-
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../protocol/helper-kinds.ts'
@@ -103,9 +102,7 @@ export class Cluster extends ReadOnlyCluster {
     await this.#forEachMember(ids, (member) => this.#killMember(member))
   }
 
-  /**
-   * Kills each node if it is running, and starts its next incarnation on the same disk. Rejects with NodeDidNotStart if one halts at once.
-   */
+  /** Kills each running node and starts its next incarnation on the same disk. Rejects with NodeDidNotStart if one halts at once. */
   async restart(ids: readonly EndpointId[]): Promise<void> {
     await this.#forEachMember(ids, async (member) => {
       await this.#killMember(member)
@@ -168,10 +165,7 @@ export class Cluster extends ReadOnlyCluster {
     })
   }
 
-  /**
-   * Flips one bit in the synced part of each node's write-ahead log, which the node notices at its next restart. Rejects with
-   * NothingSynced, before damaging any log, if a node has synced nothing.
-   */
+  /** Flips one synced bit in each node's log, noticed on restart. If a node has none, rejects with NothingSynced and damages no log. */
   async flip(ids: readonly EndpointId[]): Promise<void> {
     const fault = ++this.#diskFaultCount
     await this.#forEachMember(ids, async (member) => syncedLogRange(member.id, dataDirOf(member)))
@@ -208,10 +202,7 @@ export class Cluster extends ReadOnlyCluster {
     for (const { nodeProcess, role } of this.roster.all) if (role === 'node') nodeProcess?.post({ type: 'watch-key', key })
   }
 
-  /**
-   * Connects a client to the network, and resolves to all virtual ports once the live nodes know its address. `onAddresses` is called
-   * whenever an endpoint joins or leaves later.
-   */
+  /** Resolves to all virtual ports once the live nodes know the client. `onAddresses` is called when an endpoint joins or leaves. */
   connect(id: EndpointId, realPort: number, onAddresses: AddressListener = () => {}): Promise<Addresses> {
     return this.#addressBroadcaster.connect(id, realPort, onAddresses)
   }
@@ -339,10 +330,7 @@ function dataDirOf({ id, dataDir }: Member): string {
   return dataDir
 }
 
-/**
- * Drops the nodes that halted on data from an earlier run, so that the rest of the cluster can start. If all halted, returns all, so that
- * the error surfaces.
- */
+/** Drops nodes that halted on an earlier run's data, so that the rest can start. If all halted, keeps them so the error surfaces. */
 async function withoutHalted<T>(launches: readonly Promise<T>[]): Promise<readonly Promise<T>[]> {
   const results = await Promise.allSettled(launches)
   const remaining = launches.filter((_, at) => {

@@ -1,5 +1,4 @@
 /** Disk faults applied to a node's files from outside: power failure, bit flip and wipe. */
-
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
 import { assert } from '../protocol/assert.ts'
 import type { EndpointId, Stream } from '../protocol/machine.ts'
@@ -36,10 +35,7 @@ export class NothingSynced extends Error {
   readonly code = 'nothing-synced'
 }
 
-/**
- * Picks a random length between the synced and the written length. The cut is at a batch boundary unless `torn` is set, in which case it
- * falls inside an unsynced batch if there is one.
- */
+/** Picks a length between synced and written: at a batch boundary or, with `torn`, inside an unsynced batch if there is one. */
 export function survivingLength({ begin, size, mark, ends }: StreamExtent, torn: boolean, random: Random): number {
   const syncedEnd = Math.max(begin, Math.min(mark, size))
   const boundaries = [syncedEnd, ...ends.filter((end) => end > syncedEnd && end <= size)]

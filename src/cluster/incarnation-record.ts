@@ -1,8 +1,4 @@
-/**
- * The per-process metadata in a run folder (`nodes/n3.json`). A resumed cluster continues from it, so that incarnation numbers are never
- * reused.
- */
-
+/** A resumed cluster continues from this per-process metadata (`nodes/n3.json`), so that incarnation numbers are never reused. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** The state of a cluster member that outlives its process: its folder, incarnation number, and disk and clock faults. */
-
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** The read-only half of a cluster: the status of its members, and queries to them. */
-
 import type { EndpointId, ProcessQuery } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
 import type { ClockFault, DiskFault, HostStatus, WatchedKey } from '../runtime/process/ipc-messages.ts'
@@ -39,10 +38,7 @@ export class ReadOnlyCluster {
     return this.roster.get(id).lostDisk
   }
 
-  /**
-   * Returns a token that changes with each kill, restart, pause or resume, so that a delayed undo can detect later commands. Null for a
-   * removed node.
-   */
+  /** The token changes on each kill, restart, pause or resume, so a delayed undo can detect later commands. A removed node has none. */
   stateTokenOf(id: EndpointId): string | null {
     const member = this.roster.all.find((candidate) => candidate.id === id)
     return member === undefined ? null : `${member.incarnation} ${member.state} ${member.nodeProcess?.resumedAtMs}`

@@ -1,5 +1,4 @@
 /** The current members of a cluster: its nodes and helpers. */
-
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'

@@ -1,5 +1,4 @@
 /** Draws the dashboard with blessed. Every snapshot redraws all panes, and blessed writes only the cells that changed. */
-
 import type { ReadStream, WriteStream } from 'node:tty'
 import blessed, { type Widgets } from 'blessed'
 import type { AttachSnapshot, DashboardScene } from '../lab/attach/attach-protocol.ts'

@@ -1,8 +1,4 @@
-/**
- * Entry point of `splitbrain top`, which the CLI loads in a process separate from the lab's. It has its own bundle, because blessed is
- * CommonJS and loads files relative to itself.
- */
-
+/** `splitbrain top` runs in its own process. It has its own bundle, because blessed is CommonJS and loads files relative to itself. */
 import type { ReadStream, WriteStream } from 'node:tty'
 import { exit, SIGNAL_EXIT_CODES } from '../report/exit-codes.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
@@ -76,10 +72,7 @@ export async function runDashboard(options: DashboardOptions): Promise<Dashboard
   return result
 }
 
-/**
- * Removes the terminal's background-colour reply from the input, because blessed would read its ESC as the quit key. Returns a function
- * that removes the filter.
- */
+/** Blessed would read the ESC of the terminal's background-colour reply as the quit key. Returns a function that ends the filter. */
 function filterBackgroundReply(input: ReadStream, query: BackgroundQuery, changed: () => void): () => void {
   const emit = input.emit as (event: string | symbol, ...args: unknown[]) => boolean
   const filtered = (event: string | symbol, ...args: unknown[]): boolean => {

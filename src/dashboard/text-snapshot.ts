@@ -1,5 +1,4 @@
 /** Renders one dashboard snapshot as plain text, for pipes and screen readers. */
-
 import type { DashboardScene } from '../lab/attach/attach-protocol.ts'
 import { formatLatencyMs } from '../tui/draw/number-format.ts'
 import type { Area } from '../tui/screen/types.ts'

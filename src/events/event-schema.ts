@@ -1,8 +1,4 @@
-/**
- * Validates events read from a file, which may be damaged or come from an older version. Unknown event types and fields that no view uses
- * are not checked.
- */
-
+/** Validates events from a possibly damaged or older file. Unknown event types and fields that no view uses are not checked. */
 import {
   anything,
   boolean,

@@ -1,8 +1,4 @@
-/**
- * The structured events of `events.jsonl`, with `time` in nanoseconds since the run began. The TUI, replay, dashboard and report render
- * only from these, so a recorded run looks the same as a live one.
- */
-
+/** All views render only from these events, so recorded and live runs look the same. `time` is in nanoseconds since the run began. */
 import type { InvariantRow, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from '../protocol/display-types.ts'
 import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Infers what a client on one side of a network partition would get, from the scene alone and without sending requests. */
-
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { ReplicaValues } from './event-types.ts'

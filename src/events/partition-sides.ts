@@ -1,5 +1,4 @@
 /** Computes the sides of a network partition: the connected components of servers with two-way links. Process state is ignored. */
-
 import { isHelper, isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { groupBy } from '../util/group-by.ts'

@@ -1,8 +1,4 @@
-/**
- * A resumed cluster holds values from an earlier run. Its history starts with writes of those values by a reserved client, so that checkers
- * know them but do not count them as client requests.
- */
-
+/** A resumed history starts with a reserved client's writes of the old values, so checkers know them without counting them. */
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'
 import { isFinalReadAt } from './final-reads.ts'

@@ -1,7 +1,4 @@
-/**
- * Identifies final reads: the reads of every key and queue that the lab performs before a check. They are in the history, under reserved
- * client ids.
- */
+/** Identifies final reads, which the lab performs on every key and queue before a check and records under reserved client ids. */
 import { modeStores } from '../modes/registry.ts'
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'

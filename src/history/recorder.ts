@@ -23,9 +23,7 @@ export interface RecorderOptions {
 
 /** A stream of events from another thread, with a watermark up to which it is complete. */
 export interface RecorderSource {
-  /**
-   * Adds events and advances the watermark to `upToNs`. Each client's events must be in order, and none older than the previous watermark.
-   */
+  /** Advances the watermark to `upToNs`. Each client's events must be in order, and none older than the previous watermark. */
   push(events: readonly HistoryEvent[], upToNs: number): void
   /** Ends the stream, so that its watermark no longer holds back the history. */
   close(): void
@@ -41,10 +39,7 @@ type Entry = HistoryEvent | FaultEvent
 const GRACE_NS = 50_000_000
 const DEFAULT_LIMIT = 2_000_000
 
-/**
- * Merges the events of several threads into one history in time order, with invocations first at ties. An event is buffered until the
- * watermarks of all sources have passed it.
- */
+/** Merges the events of several threads in time order, invocations first at ties. An event waits until all watermarks pass it. */
 export class HistoryRecorder {
   readonly #options: RecorderOptions
   readonly #limit: number
@@ -121,10 +116,7 @@ export class HistoryRecorder {
     }
   }
 
-  /**
-   * Subscribes to all events, including those beyond the limit. They arrive ordered per process but not globally. Returns a function that
-   * unsubscribes.
-   */
+  /** Subscribes to all events, even beyond the limit, ordered per process but not globally. Returns a function that unsubscribes. */
   listen(listener: (event: HistoryEvent) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
@@ -166,10 +158,7 @@ export class HistoryRecorder {
     return pairOperations([...this.events()])
   }
 
-  /**
-   * Moves a late completion up to the watermark, which is safe because it only widens the operation's interval. A late invocation is a bug
-   * in its source, and throws.
-   */
+  /** Moving a late completion is safe because it only widens the operation's interval. A late invocation is a bug, and throws. */
   #clampToWatermark(event: HistoryEvent): HistoryEvent {
     if (event.time >= this.#watermarkNs) return event
     if (event.type === 'invoke') throw new RangeError(`an invoke of ${event.time} ns came after ${this.#watermarkNs} ns was final`)

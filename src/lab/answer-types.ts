@@ -7,10 +7,7 @@ export interface Answer {
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
   /** The error code of a `fail` or `unknown` answer, such as `no-leader`, `timeout` or `conflict`. */
   readonly code?: string
-  /**
-   * The reason for a `fail`, `unknown` or `refused` answer. For `ok`, the text to print after it: `killed n3 (leader, term 4); undo:
-   * restart n3`.
-   */
+  /** The reason for a `fail`, `unknown` or `refused` answer, or the text to print after `ok`. */
   readonly text?: string
   /** The value of a `get` (null if absent), the new value after `add`, `mul` or `append`, or a command's output (`status`). */
   readonly value?: string | null

@@ -1,12 +1,8 @@
 /** Waits for a new cluster to become healthy before a lab starts. */
-
 import { abortableDelay } from './commands/command-scope.ts'
 import type { Lab } from './lab.ts'
 
-/**
- * Waiting for health makes a lab's first second the same on a slow host. After this timeout the lab starts anyway, for example with a
- * known-bad variant.
- */
+/** Waiting for health makes a lab's first second the same on a slow host. After this timeout the lab starts anyway. */
 const READY_TIMEOUT_MS = 5_000
 
 export async function waitUntilReady({ run }: Lab, signal: AbortSignal): Promise<void> {

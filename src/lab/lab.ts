@@ -1,8 +1,4 @@
-/**
- * The `Lab` class: executes the command language against one running cluster. The prompt, piped input, lab files and TypeScript tests all
- * go through it.
- */
-
+/** A `Lab` executes commands against one running cluster. The prompt, piped input, lab files and TypeScript tests all use it. */
 import { performance } from 'node:perf_hooks'
 import type { Verdict } from '../checkers/checker.ts'
 import { checkers } from '../checkers/registry.ts'
@@ -146,10 +142,7 @@ export class Lab implements LabPort {
     return this.#afterResets(() => this.#execute(command, executeOptions), executeOptions)
   }
 
-  /**
-   * User commands issued during a reset wait for the new cluster. Commands from chaos or the lab run at once, because closing the old
-   * cluster may wait for them.
-   */
+  /** User commands wait for a reset to finish. Chaos and lab commands run at once, because closing the old cluster may wait for them. */
   async #afterResets(work: () => Promise<Answer>, { signal, author = 'person' }: ExecuteOptions): Promise<Answer> {
     if (author !== 'person') return work()
     return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }

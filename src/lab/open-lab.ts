@@ -1,5 +1,4 @@
 /** Opens a lab from a user's request: mode, node count, seed and unparsed settings. */
-
 import type { StopSignal } from '../api-types.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { findMode, modes } from '../modes/registry.ts'

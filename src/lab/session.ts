@@ -1,5 +1,4 @@
 /** The state of a user's or lab file's session: variables, marks, pending commands and the transcript. It outlives a `reset`. */
-
 import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { Answer, LabEvent } from './answer-types.ts'

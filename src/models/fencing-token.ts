@@ -1,7 +1,4 @@
-/**
- * Fencing tokens: a write names a lock and a token, and is rejected once the lock has issued a newer token. This stops writes from a holder
- * that was paused past its lease, and writes that arrive late.
- */
+/** A fenced write is rejected once its lock has issued a newer token. This stops late writes and holders paused past their lease. */
 
 export interface Fence {
   readonly lock: string

@@ -1,5 +1,4 @@
 /** The table of logged operations: the state machine that handles each one, and the operand that it takes. */
-
 import type { OperationValue } from '../protocol/size-limits.ts'
 import { parseDuration } from '../util/units.ts'
 

@@ -1,7 +1,4 @@
-/**
- * The queue state machine, with at-least-once delivery. A taken job is hidden for a visibility timeout, and is delivered again if its
- * worker has not completed it by then.
- */
+/** The queue delivers at least once: a taken job is hidden for a visibility timeout, and redelivered if not completed by then. */
 import { AssertionFailed } from '../protocol/assert.ts'
 import { plural } from '../util/plural.ts'
 import { SortedMap } from '../util/sorted-map.ts'

@@ -1,5 +1,4 @@
 /** The registry of built-in modes. */
-
 import { withClockBugs } from '../protocol/logical-clock-variants.ts'
 import type { Mode } from '../protocol/mode.ts'
 import type { ModeStore } from '../protocol/mode-store.ts'

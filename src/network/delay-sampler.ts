@@ -1,7 +1,4 @@
-/**
- * Samples the actual delays of one directed link: a bounded uniform sample for each period of constant link rules. Staleness predictions
- * are based on these samples.
- */
+/** Keeps a bounded uniform sample of one directed link's delays for each period of constant rules, for staleness predictions. */
 import type { Random } from '../protocol/random.ts'
 
 /** The delays of a directed link during one period of constant rules. */

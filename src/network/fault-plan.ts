@@ -5,7 +5,6 @@
  * `heal` removes partitions, isolations and cuts. Holds last until `release`, so that stale messages can arrive after a heal, and
  * impairments until `link clear`. No fault affects the health probe.
  */
-
 import { isClient, isNode, PROBE } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { type FaultSides, formatLinkBlock, type LinkBlock, linkBlockWithout, linksBetween, withLinkBlock } from './link-blocks.ts'

@@ -47,10 +47,7 @@ export function validateImpairment(rules: Partial<ImpairmentRules>): void {
 export class LinkImpairments {
   #list: Impairment[] = []
 
-  /**
-   * Adds an impairment. Then drops values that later ones fully override, and default values that reset nothing, so the list stays bounded
-   * by the number of links.
-   */
+  /** Also drops fully overridden values and defaults that reset nothing, so the list stays bounded by the number of links. */
   add(impairment: Impairment): void {
     const last = this.#list.at(-1)
     const all =

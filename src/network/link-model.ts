@@ -101,10 +101,7 @@ export class Link {
     this.#rules = rules
   }
 
-  /**
-   * Accepts a datagram, and returns in order those that pass at once, start travelling or are dropped. The result may include a datagram
-   * that was deferred for reordering.
-   */
+  /** Returns, in order, the datagrams that pass at once, start travelling or are dropped, possibly with one deferred for reordering. */
   admit(arrived: Uint8Array, nowMs: number): LinkDatagram[] {
     const rules = this.#rules
     if (rules.cut) return [this.#drop('cut', arrived, nowMs)]

@@ -40,10 +40,7 @@ export function bridge(nodes: readonly EndpointId[]): Topology {
   return { name: 'bridge', cuts: pairsBetween(left, right), sides: [left, right], note: `, ${nodes[middle]} sees both` }
 }
 
-/**
- * Jepsen's majorities ring: each node reaches just enough neighbours on either side to see a majority (one on each side for five nodes),
- * and no two nodes see the same majority. Needs at least four nodes.
- */
+/** In Jepsen's majorities ring, each node reaches just enough neighbours to see a distinct majority. Needs at least four nodes. */
 export function ring(nodes: readonly EndpointId[]): Topology {
   requireNodes('ring', nodes, 4)
   const count = nodes.length

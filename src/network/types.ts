@@ -93,10 +93,7 @@ export interface Shim {
   detach(id: EndpointId): Promise<void>
   /** Applies all updates atomically. Resolves to the time they took effect, in nanoseconds since the run began. */
   apply(updates: readonly LinkUpdate[]): Promise<number>
-  /**
-   * Lifts every hold, delivers the held datagrams in order, and resolves to their fates. An `apply` that ends a hold delivers them too, so
-   * call this first if the counts matter.
-   */
+  /** Lifts every hold and delivers the held datagrams in order. `apply` can deliver them too, so call this first if counts matter. */
   release(): Promise<FateCounts>
   report(): Promise<ShimReport>
   /** Returns samples of the actual delays, keyed `from>to`, oldest period first. */

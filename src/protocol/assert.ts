@@ -4,10 +4,7 @@ export class AssertionFailed extends Error {
   readonly code = 'invariant'
 }
 
-/**
- * Asserts an invariant, in production too: a faulty node must stop rather than spread the damage. On hot paths, pass an interpolated
- * message as a function, since building it costs more than the test.
- */
+/** Runs in production too, so a faulty node stops before spreading damage. On hot paths, pass a costly message as a function. */
 export function assert(condition: unknown, message: string | (() => string)): asserts condition {
   if (!condition) throw new AssertionFailed(typeof message === 'string' ? message : message())
 }

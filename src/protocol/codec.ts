@@ -1,7 +1,4 @@
-/**
- * Encodes and decodes plain data as MessagePack, using only the pure JavaScript part of msgpackr. Maps with string keys decode to plain
- * objects; Uint8Array is preserved.
- */
+/** Encodes plain data as MessagePack with msgpackr's pure JavaScript part. String-keyed maps decode to objects; Uint8Array is kept. */
 import { Packr } from 'msgpackr/pack'
 import { Unpackr } from 'msgpackr/unpack'
 

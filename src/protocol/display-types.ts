@@ -1,8 +1,4 @@
-/**
- * Plain data that a mode provides for display: status rows, logs, the ring, shards, tasks and live invariants. The views that render it
- * know no protocol.
- */
-
+/** Plain data that a mode provides for display, such as status rows, logs and shards. The views that render it know no protocol. */
 import type { NodeView } from './cluster-view.ts'
 import type { EndpointId, MachineEvent } from './machine.ts'
 

@@ -5,7 +5,6 @@
  * A stamp is an event's Lamport time, its name, and its vector clock (the latest event of each other endpoint that happened before it):
  * `112 n3:57 n1:40 n2/2:33`.
  */
-
 import { PROBE } from './endpoint-ids.ts'
 import type { EndpointId } from './machine.ts'
 

@@ -1,5 +1,4 @@
 /** A mode's extensions to the lab language: commands, `expect` subjects, live checks and glossary entries. */
-
 import type { ClusterInspector, NodeView, Settings } from './cluster-view.ts'
 import type { EndpointId } from './machine.ts'
 
@@ -56,10 +55,7 @@ export interface LiveCheckSpec {
   readonly comparesReplicas?: true
   /** Returns how long the condition may take to hold after all faults have ended. */
   withinMs(settings: Settings, nodes: number): number
-  /**
-   * Tests the condition now. `why` names the offending node and key, or what was checked. `equalNow`: all replicas are equal, but not yet
-   * for long enough.
-   */
+  /** `why` names the offending node and key, or what was checked. `equalNow` means all replicas are equal, but not yet long enough. */
   evaluate(cluster: ClusterInspector): Promise<{ readonly holds: boolean; readonly why: string; readonly equalNow?: true }>
 }
 

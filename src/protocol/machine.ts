@@ -54,10 +54,7 @@ export interface VersionLineage {
 /** The result of a mode-specific operation as plain data, such as a lock's fencing token and the end of its lease. */
 export type ResultFacts = Readonly<Record<string, string | number>>
 
-/**
- * The outcome of an operation, as in Jepsen. `fail`: it certainly had no effect, since every attempt was rejected. `info`: unknown; it may
- * have taken effect or may still do so.
- */
+/** As in Jepsen, `fail` means certainly no effect (every attempt was rejected), and `info` means it may have or still take effect. */
 export interface OperationResult {
   readonly id: number
   readonly outcome: 'ok' | 'fail' | 'info'
@@ -89,10 +86,7 @@ export interface MachineEvent {
   readonly [field: string]: unknown
 }
 
-/**
- * Work that a machine cannot do itself, such as file I/O or running user code. The host runs it asynchronously and returns the result in a
- * `chore-done` control.
- */
+/** Work that a machine cannot do itself, such as file I/O. The host runs it asynchronously and replies with a `chore-done` control. */
 export interface HostTask {
   /** Unique within this incarnation of the machine. */
   readonly id: number

@@ -2,7 +2,6 @@
  * The plug-in interface of a protocol: its machines, settings, known-bad variants, health prediction, `expect` subjects and checks. All
  * members are pure. A mode is a folder in `modes/` with a `process-main.ts`, and a line in `modes/registry.ts`.
  */
-
 import type { ClusterInspector, DeadEnd, FaultView, LeaveProgress, NodeView, PredictedHealth, Settings } from './cluster-view.ts'
 import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout, StatusFact } from './display-types.ts'
 import type {
@@ -91,10 +90,7 @@ export interface HelperKind {
   readonly hasDisk?: true
   /** Whether clients reach the nodes through this helper, so that its failure stops all service. */
   readonly inRequestPath?: true
-  /**
-   * Whether several instances may run, with clients failing over between them. The simulator injects no faults into a helper that is
-   * neither redundant nor has a disk.
-   */
+  /** Whether clients may fail over between several instances. The simulator spares a helper that is not redundant and has no disk. */
   readonly redundant?: true
   /** Whether the helper starts with the current nodes rather than the initial ones, and receives the control `nodes` when they change. */
   readonly tracksNodes?: true
@@ -158,10 +154,7 @@ export interface ModeBanner {
   readonly keeps?: GlossaryEntry
 }
 
-/**
- * The health that the nodes' statuses imply. `none`: healthy. `unclear`: undecidable for now, as during an election, so the previous state
- * is kept. `why` has at most ten words.
- */
+/** `none` means healthy. `unclear` keeps the previous state, for example during an election. `why` has at most ten words. */
 export type HealthConcern =
   /** `settling` explains why nodes may not respond yet although none is missing. */
   | { readonly kind: 'none'; readonly settling?: string }
@@ -196,10 +189,7 @@ export interface Mode {
   readonly refillsAfterDiskLoss?: true
   /** Without `refillsAfterDiskLoss`: whether a wiped node or helper counts towards quorums again. Omitted if it never does. */
   hasRecoveredFromDiskLoss?(status: unknown): boolean
-  /**
-   * Whether membership changes are entries in the replicated log: the leader handles them, and a new node catches up before it votes.
-   * Otherwise the request goes to the joining or leaving node.
-   */
+  /** If set, the leader logs membership changes and a new node catches up before voting. Otherwise the affected node handles them. */
   readonly membershipInLog?: true
   /** Returns the current members according to the nodes' statuses, or null while unknown. Omitted if every node is a member. */
   membership?(nodes: readonly NodeView[]): { readonly members: readonly EndpointId[]; readonly voters: readonly EndpointId[] } | null

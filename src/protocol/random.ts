@@ -1,7 +1,4 @@
-/**
- * The seeded random number generator (sfc32), identical on every host. Each endpoint gets its own stream (`seededRandom('7/n3/2')`), so
- * that one node's draws never shift another's.
- */
+/** The seeded generator (sfc32) is identical on every host. Each endpoint has its own stream, so its draws never shift another's. */
 import { fnv1a } from '../util/fnv1a.ts'
 export interface Random {
   /** A float in [0, 1). */

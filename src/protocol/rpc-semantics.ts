@@ -1,7 +1,4 @@
-/**
- * The `rpc` setting: how a client retries a write that gets no response (call semantics, after Birrell and Nelson). Servers deduplicate a
- * request with a serial number; one without is executed each time it arrives.
- */
+/** The `rpc` setting decides how a client retries a write (Birrell and Nelson). Servers deduplicate only numbered requests. */
 import type { ResultFacts } from './machine.ts'
 import type { SettingSpec, Settings } from './mode.ts'
 import { parseChoiceSetting } from './setting-parsers.ts'

@@ -1,5 +1,4 @@
 /** Merges the run results of several machines, each of which ran one CI slice (`--shard`). */
-
 import { parseJsonObject } from '../util/io/json-lines.ts'
 import { fields, list, number, optional, text } from '../util/schema.ts'
 import { isSavedResult, upgradeSuite } from './recording/saved-result-schema.ts'

@@ -2,7 +2,6 @@
  * The result model that the runner fills, every reporter reads, and `result.json` stores. A suite is one lab in one mode, and a case is one
  * block. Durations are milliseconds, and event times are nanoseconds since the start of the run.
  */
-
 import type { Verdict } from '../checkers/checker.ts'
 import type { LabEvent } from '../events/event-types.ts'
 import type { HealthState } from '../protocol/mode.ts'

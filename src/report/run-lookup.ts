@@ -1,5 +1,4 @@
 /** Resolves a run argument: a folder, a run name, a unique prefix of one, or `latest`. */
-
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { isFolder } from '../util/io/make-folder.ts'

@@ -1,7 +1,4 @@
-/**
- * The interface between a mode and the simulator: a seed's scenario, invariant checker and workload, and the checks of the recovery phase.
- * The run loop, faults and clock are shared by all modes.
- */
+/** A mode gives the simulator a scenario, invariant checker, workload and recovery checks. The loop, faults and clock are shared. */
 import type { HistoryEvent } from '../history/event-types.ts'
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import type { FaultView, Mode } from '../protocol/mode.ts'

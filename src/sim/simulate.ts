@@ -1,5 +1,4 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
-
 import { AssertionFailed } from '../protocol/assert.ts'
 import { ImpureCall, withPureGlobals } from './invariants/determinism-guard.ts'
 import { Violation } from './invariants/invariant-checker.ts'

@@ -1,7 +1,4 @@
-/**
- * Escapes characters that control a display instead of appearing on it. Keys, values, titles and file names come from users, so all output
- * passes through here: terminal, HTML, XML and CI logs.
- */
+/** Escapes display control characters. Keys, values, titles and file names come from users, so all output passes through here. */
 
 /**
  * C0 and C1 controls except tab and line feed; line and paragraph separators; bidirectional embeddings, overrides and isolates (UAX #9) and

@@ -1,6 +1,4 @@
-/**
- * A FIFO queue with amortized constant-time removal. An array's `shift` moves all elements, and a resumed node can have thousands queued.
- */
+/** Removal takes amortized constant time. An array's `shift` moves all elements, and a resumed node can have thousands queued. */
 export class Fifo<T> {
   #items: T[] = []
   #head = 0

@@ -1,7 +1,4 @@
-/**
- * A map ordered by the time each key was last set. Deleting and re-inserting in a plain Map gives the same order, but makes V8 rebuild its
- * table repeatedly, and each old table keeps the next one alive.
- */
+/** A map ordered by each key's last update. Re-inserting in a plain Map makes V8 rebuild its table, and old tables retain new ones. */
 
 interface ListEntry<K, V> {
   readonly key: K

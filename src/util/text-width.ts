@@ -1,5 +1,4 @@
 /** Measures, truncates and wraps text by terminal cells. Width is counted per code point, as in most terminals. */
-
 import { eastAsianWidth } from 'get-east-asian-width'
 import { escapeControls } from './control-characters.ts'
 

@@ -1,7 +1,4 @@
-/**
- * Parses and formats durations, sizes, rates and percentages. Every parser returns null for invalid text, and reads its formatter's output
- * back as the same number.
- */
+/** Parses and formats durations, sizes, rates and percentages. Parsers return null for invalid text, and formatting round-trips. */
 
 const DAY_MS = 86_400_000
 const DURATION = /^(\d+(?:\.\d+)?)(ms|s|m)$/

@@ -1,5 +1,4 @@
 /** Runs a client machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
-
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, Operation, OperationResult } from '../protocol/machine.ts'
 import { EMPTY_STREAM } from '../runtime/node/host-interface.ts'
@@ -16,10 +15,7 @@ export interface ClientEndpointOptions {
   readonly machine: Machine
   /** The client's incarnation, from 1. Must be unique within a run, or two writes could get the same id. Default: a per-thread counter. */
   readonly incarnation?: number
-  /**
-   * Registers the real port with the network, and resolves to all virtual ports once the nodes know this client. `onAddresses` is called
-   * whenever an endpoint joins or leaves.
-   */
+  /** Resolves to all virtual ports once the nodes know this client. `onAddresses` is called whenever an endpoint joins or leaves. */
   connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
   onResult(result: OperationResult): void
   /** Called if the machine throws or the socket fails. No further results follow. */

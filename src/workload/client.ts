@@ -1,5 +1,4 @@
 /** The asynchronous client behind the prompt, labs and the API. Runs one operation at a time and timestamps each on the run clock. */
-
 import type { OperationRequest } from '../history/event-types.ts'
 import type { RunClock } from '../history/run-clock.ts'
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'

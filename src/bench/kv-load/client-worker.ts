@@ -1,7 +1,4 @@
-/**
- * Worker thread that runs a mode's clients for a benchmark. Unlike the lab's load generator it records no history and lasts for all time
- * slices, so its code stays JIT-compiled.
- */
+/** This worker runs benchmark clients without recording a history. It lasts for all time slices, so its code stays JIT-compiled. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'

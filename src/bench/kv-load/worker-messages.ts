@@ -1,5 +1,4 @@
 /** Messages between the benchmark's main thread and its client worker. */
-
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { Addresses } from '../../runtime/process/udp-endpoint.ts'

@@ -1,5 +1,4 @@
 /** Runs the load-balancing benchmark in the simulator, on a fault-free network. */
-
 import { jobs as mode } from '../../modes/jobs/mode.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../protocol/random.ts'
@@ -9,10 +8,7 @@ import { createNoopChecker, type InvariantChecker } from '../../sim/invariants/i
 import { type BalancerConfig, type BenchJob, jobOperation } from './workload.ts'
 
 const CLIENT = 'c1'
-/**
- * Maximum random delay of a job's arrival, which models CPU scheduling. Without it a deterministic policy such as `ewma` would repeat the
- * same run, and its variance could not be estimated.
- */
+/** Random arrival delay models CPU scheduling. Without it, a deterministic policy would repeat one run and show no variance. */
 const MAX_JITTER_US = 10 * MS
 /** Time for servers and balancers to discover each other. */
 const WARM_UP_US = SECOND

@@ -17,10 +17,7 @@ export async function compareInterleaved<T>(
   return { first: firsts, second: seconds, ratios: ratios(firsts, seconds) }
 }
 
-/**
- * Returns one result per system and round: the median of its slices. The systems alternate within a round and swap their order, so a short
- * burst of outside load spoils only one slice.
- */
+/** Returns each system's median slice per round. The systems take turns, so a burst of outside load spoils only one slice. */
 export async function measureInterleaved(rounds: number, sides: readonly (() => Promise<number>)[], slices = SLICES): Promise<number[][]> {
   const results = sides.map((): number[] => [])
   for (let round = 0; round < rounds; round++) {

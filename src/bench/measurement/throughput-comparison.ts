@@ -1,5 +1,4 @@
 /** Applies the same load to several clusters in interleaved slices, and formats the comparison as a table row. */
-
 import { plural } from '../../util/plural.ts'
 import type { BenchOperation } from '../kv-load/worker-messages.ts'
 import type { ClosedLoopResult } from './closed-loop.ts'

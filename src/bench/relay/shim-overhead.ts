@@ -1,5 +1,4 @@
 /** Measures the shim's throughput, with rules on every link, against a relay without rules. */
-
 import { OPEN_LINK, type Shim } from '../../network/types.ts'
 import { startShim } from '../../network/udp/shim.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'

@@ -1,7 +1,4 @@
-/**
- * Measures how much rendering the TUI delays traffic through the relay. Two extra endpoints ping each other in a lab under load, with and
- * without the TUI.
- */
+/** Measures how much the TUI delays relay traffic: two endpoints ping each other in a loaded lab, with and without the TUI. */
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -1,8 +1,4 @@
-/**
- * Runs the built CLI on a pseudo-terminal. util-linux's `script` provides the terminal, because the package ships no native code. A shell
- * sets its size, prints its pid and execs the lab.
- */
-
+/** Runs the built CLI on a pseudo-terminal from util-linux's `script`, because the package ships no native code. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'

@@ -1,8 +1,4 @@
-/**
- * `bench screen`: measures the TUI's terminal output, screen clears, CPU, memory, start time and key echo latency. Line mode (`--plain`) is
- * the baseline.
- */
-
+/** `bench screen` compares the TUI with `--plain` on output, screen clears, CPU, memory, start time and key echo latency. */
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'

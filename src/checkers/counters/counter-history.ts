@@ -1,5 +1,4 @@
 /** Interprets a history as adds and reads on counters. */
-
 import Big from 'big.js'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { computeDecimal, parseDecimal } from '../../util/decimal.ts'

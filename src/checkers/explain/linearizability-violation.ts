@@ -1,8 +1,4 @@
-/**
- * Explains why the operations of one key are not linearizable: the first impossible result, and the operations that contradict it. The
- * terminal, reports and replay all show this text.
- */
-
+/** Explains why a key is not linearizable by showing the first impossible result and the operations that contradict it. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import {
   isMutation,

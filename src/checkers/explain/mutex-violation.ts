@@ -1,5 +1,4 @@
 /** Explains a linearizability violation of a mutex in terms of acquire and release. */
-
 import type { KvOperation } from '../linearizability/register-model.ts'
 import type { KeyViolation } from '../linearizability/write-clusters.ts'
 import { describeOperation, operationTimeFormatter, withViolationTitle } from './violation-phrases.ts'

@@ -1,5 +1,4 @@
 /** Finds the evidence for a stale read: an operation which proves that the value had been overwritten. */
-
 import { isFinalRead } from '../../history/final-reads.ts'
 import { addToGroup } from '../../util/group-by.ts'
 import { isMutation, type KvOperation, type RegisterStep, type RegisterValue } from '../linearizability/register-model.ts'

@@ -1,5 +1,4 @@
 /** Formats values, times and counts for the checkers' explanations, and collects the events of a witness. */
-
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { CANONICAL_MARKER } from '../../history/formats/syntax/edn-values.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'

@@ -1,5 +1,4 @@
 /** The phrases from which all checkers build their explanations of a violation. */
-
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'

@@ -2,7 +2,6 @@
  * Infers the conventions of a key-value history from another tool, and reports them in the verdict's notes. The lab's store returns the new
  * value from an append or add, and null for a missing key. Other stores often echo the argument, and return "" for a missing key.
  */
-
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isProcessLabel } from '../../history/process-label.ts'
 import type { CheckLimits, Verdict } from '../checker.ts'

@@ -1,5 +1,4 @@
 /** Entry point of the subprocess that checks a history on its standard input. The arguments are the model, the history's name and the parent's pid. */
-
 import { BadHistory } from '../../history/bad-history-error.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exitWithParent } from '../../util/io/exit-with-parent.ts'

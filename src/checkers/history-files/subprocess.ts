@@ -1,7 +1,4 @@
-/**
- * Checks a history file in a subprocess, so that running out of memory yields the verdict `unknown`. V8 aborts a process whose heap is
- * full, and a worker thread can abort its whole process.
- */
+/** Checks a history in a subprocess, so that running out of memory yields `unknown`. A worker thread could abort the whole process. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { open } from 'node:fs/promises'

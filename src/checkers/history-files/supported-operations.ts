@@ -41,10 +41,7 @@ export function rejectUnsupportedOperations(history: readonly HistoryEvent[], mo
   throw new BadHistory(at + 1, `${why}${help}`)
 }
 
-/**
- * Rejects list-append histories of other tools. The models treat `append` as string concatenation and would mistake a returned list for
- * siblings. The lab's own histories are recognized by their client names.
- */
+/** Rejects other tools' list-append histories: our models treat `append` as concatenation and would mistake a list for siblings. */
 function rejectListAppends(history: readonly HistoryEvent[]): void {
   if (history.some(({ client }) => client !== undefined && !isProcessLabel(client))) return
   const appended = new Set(history.filter(({ f }) => f === 'append').map(({ key, value }) => `${key}\n${String(value)}`))

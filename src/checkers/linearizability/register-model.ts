@@ -1,5 +1,4 @@
 /** The sequential model of the linearizability checker: translates key-value operations into steps on a register. */
-
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'

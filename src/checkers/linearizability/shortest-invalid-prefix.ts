@@ -29,10 +29,7 @@ export function shortestInvalidPrefix(
   return last === undefined ? null : { operations: prefixUpTo(checked, last.end), last }
 }
 
-/**
- * Returns the index of the first completion that makes the prefix invalid, or null if inconclusive. Tries `guess` and its predecessor
- * first.
- */
+/** Returns the index of the first completion that makes the prefix invalid, or null if inconclusive. Starts near `guess`. */
 function bisect(
   completed: readonly HistoryOperation[],
   guess: number,

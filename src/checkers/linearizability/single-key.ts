@@ -1,5 +1,4 @@
 /** Checks the linearizability of one key: by the zone test where it applies, and by search otherwise. */
-
 import type { KvOperation, RegisterValue } from './register-model.ts'
 import { type SearchResult, searchLinearization } from './search.ts'
 import type { SearchBudget } from './search-budget.ts'

@@ -2,7 +2,6 @@
  * Interprets a history as operations on sets. It accepts Jepsen's `add` and `read`, and lists stored as text in the key-value store
  * (`append cart ,eggs` and `get cart`), where the set is the union of all siblings.
  */
-
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { nameOfOperation } from '../explain/value-format.ts'

@@ -1,7 +1,4 @@
-/**
- * Compares measured read freshness with the prediction of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). A mismatch means
- * that something other than message delays affects staleness.
- */
+/** Compares measured read freshness with the prediction of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). */
 import { seededRandom } from '../../protocol/random.ts'
 import type { CheckContext, Checker, Verdict } from '../checker.ts'
 import { eventsOfOperations } from '../explain/value-format.ts'
@@ -18,10 +15,7 @@ const MIN_IMMEDIATE_READS = 400
 const MIN_DELAY_SAMPLES = 300
 /** A read is immediate if it starts within this fraction of the mean message delay after the write. */
 const IMMEDIATE_FRACTION = 1 / 3
-/**
- * Allowed difference between measured and predicted P(fresh) for immediate reads. The next constant bounds the relative error of the time
- * scale.
- */
+/** The allowed error in P(fresh) for immediate reads. The next constant bounds the relative error of the time scale. */
 const PROBABILITY_TOLERANCE = 0.05
 const TIME_SCALE_TOLERANCE = 0.25
 /** Limit on unmeasured CPU waits, as a fraction of the mean message delay. Beyond it the prediction does not apply. */
@@ -101,10 +95,7 @@ function checkAgainstPrediction(
   return { verdict: 'unknown', why: `${summary}; but ${busy}`, witness: [], rows }
 }
 
-/**
- * Estimates scheduling delay, which the measured network delays omit. With R=1 the coordinator answers alone, so on an idle machine every
- * read takes about as long as the fastest.
- */
+/** Estimates scheduling delay, which network delays omit. With R=1, all reads on an idle machine take about as long as the fastest. */
 function estimateCpuWaitMs(probes: readonly FreshnessSample[], { r }: WarsQuorum): number {
   if (r !== 1) return 0
   const latenciesMs = probes.map(({ read }) => 2 * halfLatencyMs(read))
@@ -143,10 +134,7 @@ export function predictReads(
   })
 }
 
-/**
- * Estimates the transit time of the write's response and the read's request between client and coordinator. With a quorum of 1, each is
- * half the operation's latency.
- */
+/** Estimates client transit time for the write's response and the read's request. With a quorum of 1, each is half the latency. */
 function clientTransitMs({ read, write }: FreshnessSample, { r, w }: WarsQuorum): number {
   return (r === 1 ? halfLatencyMs(read) : 0) + (w === 1 ? halfLatencyMs(write) : 0)
 }

@@ -2,7 +2,6 @@
  * The WARS model of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). It predicts read freshness from four delays between
  * coordinator and replica: the write (W), its acknowledgement (A), the read request (R) and its response (S).
  */
-
 import { assert } from '../../protocol/assert.ts'
 import type { Random } from '../../protocol/random.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
@@ -21,10 +20,7 @@ export interface WarsQuorum {
   readonly n: number
   readonly r: number
   readonly w: number
-  /**
-   * The coordinators' location. `outside`: on no replica, as in the paper. `same`: both on one replica. `different`: on two different
-   * replicas. A replica's messages to itself take no time.
-   */
+  /** The coordinators are on no replica (as in the paper), on the same one, or on two. A replica's messages to itself take no time. */
   readonly coordinators?: 'outside' | 'same' | 'different'
 }
 

@@ -1,5 +1,4 @@
 /** Reports t-visibility: the probability that a read is fresh, by the time since the latest write was acknowledged. */
-
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'

@@ -2,7 +2,6 @@
  * Derives version lineage for stores with a single log, where each acknowledged write reports its log position. A read is matched to a
  * version by its value alone, since a stale or faulty server cannot be trusted to report it.
  */
-
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
 import type { VersionLineage } from '../../protocol/machine.ts'

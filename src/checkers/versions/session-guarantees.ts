@@ -1,8 +1,4 @@
-/**
- * Checks the four session guarantees of Terry et al. (1994), per client and key. A store that stays available under partitions promises
- * none of them, so the checker also reports violation rates.
- */
-
+/** Checks the four session guarantees (Terry et al., 1994) per client and key. Available stores promise none, so it reports rates. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'

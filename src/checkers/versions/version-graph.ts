@@ -1,7 +1,4 @@
-/**
- * The graph of which write superseded which, built from the `lineage` that clients record. It is independent of the nodes' vector clocks,
- * so it can serve as an oracle for them.
- */
+/** The graph of which write superseded which. It comes from the clients' `lineage`, so it is an oracle for the vector clocks. */
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
@@ -101,10 +98,7 @@ export function findAncestors(graph: VersionGraph, from: Iterable<string>, wante
   return searchAncestors(graph, from, wanted).found
 }
 
-/**
- * Like `findAncestors`. `vague` is true if the search met a version of unknown lineage, which may supersede anything. The search stops at
- * the oldest wanted version.
- */
+/** Like `findAncestors`, but stops at the oldest wanted version. `vague` means it met unknown lineage, which may hide any ancestor. */
 export function searchAncestors(
   graph: VersionGraph,
   from: Iterable<string>,

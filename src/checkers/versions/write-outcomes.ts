@@ -1,5 +1,4 @@
 /** Classifies the writes of a key as kept, lost or resurrected, from its version graph and its final read. */
-
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { addToGroup } from '../../util/group-by.ts'

@@ -1,5 +1,4 @@
 /** `splitbrain check HISTORY --model NAME`: checks a recorded history against a consistency model. */
-
 import type { Verdict } from '../../checkers/checker.ts'
 import { formatMeasurements } from '../../checkers/explain/verdict-format.ts'
 import { UsageError } from '../../lab/usage-error.ts'

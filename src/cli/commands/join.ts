@@ -1,5 +1,4 @@
 /** `splitbrain join RESULTS…`: merges the results that several machines produced with `--shard` into one table and one report. */
-
 import { copyFileSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { joinMarks } from '../../course/marking/csv/table-merge.ts'

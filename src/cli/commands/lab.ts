@@ -1,5 +1,4 @@
 /** `splitbrain [--mode M] [--nodes N] [--NAME VALUE]…`: opens the interactive lab, full-screen or in line mode. */
-
 import type { Command } from 'commander'
 import { emptyScene } from '../../events/scene/scene.ts'
 import type { ModeSyntax } from '../../lab/language/language-context.ts'

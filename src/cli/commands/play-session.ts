@@ -1,5 +1,4 @@
 /** Loads a lesson, opens its lab, and runs the full-screen session with the lesson panel. */
-
 import { resolve } from 'node:path'
 import { bundledCourse } from '../../course/bundled-course.ts'
 import { lessonList, nextLesson, readLesson } from '../../course/lessons/catalogue.ts'

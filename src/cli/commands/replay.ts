@@ -1,5 +1,4 @@
 /** `splitbrain replay [RUN]`: replays a recorded run in the TUI, where the arrow keys move through time, or prints one frame as text. */
-
 import { basename, join } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit } from '../../report/exit-codes.ts'

@@ -1,5 +1,4 @@
 /** `splitbrain run PATHS…`: runs lab files non-interactively, for scripts and CI. */
-
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'

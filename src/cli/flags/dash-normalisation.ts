@@ -1,7 +1,4 @@
-/**
- * Repairs flags pasted from a word processor or web page: `—check` and `–-check` become `--check`, and `–t` becomes `-t`. Arguments after
- * `--` are unchanged.
- */
+/** Repairs flags pasted from a word processor, so that `—check` becomes `--check`. Arguments after `--` are unchanged. */
 export function normaliseDashes(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--')
   return argv.map((arg, at) => {

@@ -1,5 +1,4 @@
 /** Parsers for numeric flag values. Each throws commander's InvalidArgumentError for a bad value. */
-
 import { InvalidArgumentError } from 'commander'
 import { MAX_NODES } from '../../lab/language/setting-parser.ts'
 import { type CiSlice, parseCiSlice } from '../../util/ci-slice.ts'

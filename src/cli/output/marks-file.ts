@@ -1,5 +1,4 @@
 /** Writes marks incrementally to standard output or to a CSV file. An existing file is continued, not replaced. */
-
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
@@ -53,10 +52,7 @@ export class MarksFile {
     if (this.#isIncremental && this.#writeError === null) this.#write(hasContent ? text : this.#table.text(), hasContent)
   }
 
-  /**
-   * Rewrites the file in submission order, unless another writer changed it. If writing failed, prints the marks to standard output so that
-   * they are not lost. Returns an exit code.
-   */
+  /** Rewrites the file in submission order unless another writer changed it, and returns an exit code. Unsaved marks are printed. */
   finish(students: readonly string[]): number {
     if (!this.#hasChanges && this.marked.size > 0) return exit.passed
     const text = this.#table.text(students)

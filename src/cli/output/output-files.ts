@@ -1,5 +1,4 @@
 /** Writes a command's output files, and checks that they are writable before the work starts. */
-
 import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { messageOf } from '../../util/error-message.ts'
@@ -11,10 +10,7 @@ export function writeOutput(file: string, text: string): void {
   writeFileSync(file, text)
 }
 
-/**
- * Throws EnvironmentFailure for the first unwritable file; `-` is standard output. Probe files are removed, but created folders stay
- * because a concurrent run may already use them.
- */
+/** Throws EnvironmentFailure for the first unwritable file. Folders it creates stay, because a concurrent run may already use them. */
 export function checkWritable(files: Iterable<string>): void {
   for (const file of files) {
     try {

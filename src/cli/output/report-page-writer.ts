@@ -2,7 +2,6 @@
  * Writes the HTML pages of `splitbrain run --report DIR`: one per suite, and one per cluster that `reset` replaced. A page is rendered as
  * soon as its suite ends, and the run folder is protected from cleanup until then.
  */
-
 import { basename, dirname, join } from 'node:path'
 import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'

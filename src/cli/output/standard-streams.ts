@@ -1,7 +1,4 @@
-/**
- * Makes terminal output non-blocking. The cluster's network runs in this process, so a terminal that stops reading (ctrl-S, a hung
- * connection) would otherwise freeze it.
- */
+/** Makes terminal output non-blocking, or a terminal that stops reading (ctrl-S) would freeze the network in this process. */
 import { fstatSync } from 'node:fs'
 import type { WriteStream } from 'node:tty'
 import type { CliContext } from '../context.ts'

@@ -42,10 +42,7 @@ export interface HealthOptions extends ProbeOptions {
 const FINDING_AFTER_MS = 5_000
 /** A prediction for a large cluster takes tens of milliseconds, so it is cached for this multiple of its computing time. */
 const PREDICTION_CACHE_FACTOR = 20
-/**
- * Health is evaluated at least every 250 ms, so a gap this long means that the lab stalled. A server stall this long means that the machine
- * is overloaded.
- */
+/** Health is evaluated at least every 250 ms, so a gap this long is a lab stall. A server stall this long indicates overload. */
 const STALL_MS = 750
 
 export class HealthMonitor {

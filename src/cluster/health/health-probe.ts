@@ -1,8 +1,4 @@
-/**
- * The health probe: reads an unused key through each node in round-robin order, and records when each replied. Probes bypass network
- * partitions and do not appear in the history.
- */
-
+/** The health probe reads an unused key through each node in turn. Probes bypass partitions and do not appear in the history. */
 import { PROBE_GRACE_MS } from '../../events/scene/probe-settling.ts'
 import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
@@ -28,20 +24,14 @@ export interface ProbeListener {
   onFailure(why: string): void
 }
 
-/**
- * A round over all nodes takes at most 1.5 s, so that each is probed again within the 2 s reply window. Very large clusters take longer, to
- * limit the load.
- */
+/** A round takes at most 1.5 s, to probe each node within the 2 s reply window. Very large clusters take longer, to limit load. */
 const MAX_PROBE_INTERVAL_MS = 250
 const ROUND_MS = 1_500
 /** Up to this many nodes, the cost of probing and predicting is negligible. */
 export const SMALL_CLUSTER_NODES = 16
 /** Number of nodes probed at once after a fault. The others follow one by one. */
 const MAX_PROBE_BURST = SMALL_CLUSTER_NODES
-/**
- * Limit on concurrent probes of failing nodes. A pending probe makes its coordinator retry, so probing a hundred slow nodes would keep them
- * slow.
- */
+/** A pending probe makes its coordinator retry, so probing a hundred slow nodes at once would keep them slow. */
 const MAX_FAILING_PROBES = 8
 /** Average interval between extra probes of failing or unconfirmed nodes. */
 const URGENT_INTERVAL_MS = 30
@@ -112,10 +102,7 @@ export class HealthProbe {
     return this.#watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)
   }
 
-  /**
-   * Whether the endpoint recently answered a probe sent after the latest fault. During the grace period an older reply counts, unless a
-   * newer probe failed.
-   */
+  /** Whether a probe sent after the latest fault was answered recently. In the grace period older ones count, unless a newer failed. */
   isResponsive(id: EndpointId, windowMs: number): boolean {
     const nowMs = performance.now()
     if (nowMs - (this.#answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false

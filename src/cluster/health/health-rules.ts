@@ -1,5 +1,4 @@
 /** Pure rules that derive the cluster's health from probe results and active faults. */
-
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

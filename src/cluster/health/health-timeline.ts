@@ -1,5 +1,4 @@
 /** The cluster's health over time. Times are nanoseconds since the run began. */
-
 import {
   type ClosedHealthInterval,
   FLICKER_NS,

@@ -1,8 +1,4 @@
-/**
- * The state machine of the health probe. It runs one client of the mode per node behind a single endpoint, so that a paused node does not
- * delay the probes of others. Replies are routed by their sender.
- */
-
+/** The health probe runs one client per node behind a single endpoint, so that a paused node does not delay the other probes. */
 import { isHelper, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, Input, Machine, Output, StepInput } from '../../protocol/machine.ts'
 import { emptyOutput } from '../../protocol/machine.ts'

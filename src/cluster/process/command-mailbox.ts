@@ -1,7 +1,4 @@
-/**
- * Queues IPC commands for one child process. A paused child reads nothing, so the pipe's buffer would grow without bound; the mailbox keeps
- * only the latest command of each kind until the child resumes.
- */
+/** Keeps only the latest IPC command of each kind for a paused child, since its pipe's buffer would otherwise grow without bound. */
 import type { ToChild } from '../../runtime/process/ipc-messages.ts'
 
 export class CommandMailbox {

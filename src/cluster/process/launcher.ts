@@ -1,5 +1,4 @@
 /** Starts a node's process: spawns it, waits for its port, attaches the port to the shim, and sends `go`. */
-
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
@@ -148,9 +147,7 @@ export class Launcher {
   }
 }
 
-/**
- * Returns a node's V8 flags. A small young generation saves 19–26 MB on a busy Raft leader at equal speed; a mode may ask for a larger one.
- */
+/** A small young generation saves 19–26 MB on a busy Raft leader at equal speed; a mode may ask for a larger one. */
 export function nodeFlags({ semiSpaceMb: youngMb = 1 }: Pick<Mode, 'semiSpaceMb'>): readonly string[] {
   return [`--max-semi-space-size=${youngMb}`]
 }

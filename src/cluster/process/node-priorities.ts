@@ -1,7 +1,4 @@
-/**
- * Lowers the CPU priority of node processes. All datagrams pass through the lab's shim, so if many busy nodes starve the lab, every message
- * is delayed and the nodes wrongly suspect each other, which adds more load.
- */
+/** Lowers the nodes' CPU priority. If they starved the lab's shim, all messages would be late and false suspicions would add load. */
 import { writeFile } from 'node:fs/promises'
 import { setPriority } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -1,8 +1,4 @@
-/**
- * One incarnation of a node: a process from spawn to exit. A restart creates a new NodeProcess, so late messages from a dead process cannot
- * be attributed to its successor.
- */
-
+/** Each incarnation of a node has its own NodeProcess, so late messages from a dead process are never attributed to its successor. */
 import { closeSync, existsSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -107,10 +103,7 @@ export class NodeProcess {
     return this.#ended.promise
   }
 
-  /**
-   * Resolves to the node's real port. Rejects with NodeDidNotStart if it exits or times out first, and with EnvironmentFailure if the spawn
-   * failed.
-   */
+  /** Resolves to the real port. Rejects with NodeDidNotStart on exit or timeout, and with EnvironmentFailure if the spawn failed. */
   async bound(): Promise<number> {
     const timer = setTimeout(
       () => this.#bound.reject(new NodeDidNotStart(this.id, `no word from it in ${BIND_TIMEOUT_MS / 1000} s`)),

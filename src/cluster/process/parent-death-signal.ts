@@ -1,7 +1,4 @@
-/**
- * The last defence against orphaned nodes: with `setpriv --pdeathsig`, the kernel kills a node when its parent exits. This covers the case
- * that the lab and the watchdog die together while a node is paused or busy.
- */
+/** With `setpriv --pdeathsig`, the kernel kills even a paused or busy node when the lab and the watchdog die together. */
 import type { StartProcess } from './process-starter.ts'
 
 const PREFIX = ['setpriv', '--pdeathsig', 'KILL', '--'] as const

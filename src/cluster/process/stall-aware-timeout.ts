@@ -1,7 +1,4 @@
-/**
- * A timeout that restarts if this process stalled. After a stall Node fires timers before it reads pending I/O, so a plain timeout would
- * expire while the reply is waiting in the pipe.
- */
+/** This timeout restarts after a stall, because Node then fires timers before it reads a reply that is waiting in the pipe. */
 
 /** A timer that fires this much too late indicates a stall. */
 const STALL_THRESHOLD_MS = 50

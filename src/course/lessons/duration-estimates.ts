@@ -1,5 +1,4 @@
 /** Estimates how long blocks and lessons take, before any measurement exists. */
-
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { innermostCommand } from '../../lab/language/command-classification.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
@@ -46,10 +45,7 @@ function commandMs(command: ParsedCommand): number {
   return waitMs + (time.steadyMs ?? 0)
 }
 
-/**
- * Estimates a whole lesson, including reading time. `runMs` is its duration without a reader. Uses only the Markdown structure, because
- * fully parsing every lesson would slow down the listing.
- */
+/** Adds reading time to `runMs`. Uses only the Markdown structure, because fully parsing every lesson would slow down the listing. */
 export function estimateLessonMs(text: string, runMs: number): number {
   return readMarkdown(text).reduce((sum, piece) => sum + pieceMs(piece), runMs)
 }

@@ -1,7 +1,4 @@
-/**
- * Persists lesson progress, one file per lesson, so that concurrent lessons never conflict and a corrupt file affects only one. Files are
- * replaced by atomic rename.
- */
+/** Stores each lesson's progress in its own atomically replaced file, so lessons never conflict and corruption affects only one. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
@@ -47,10 +44,7 @@ export function readProgress(folder: string): ReadonlyMap<string, LessonProgress
   return new Map(found)
 }
 
-/**
- * Merges with the stored progress, which never regresses: a finished lesson stays finished and keeps its best score. Returns an error
- * message, or null.
- */
+/** Stored progress never regresses: a finished lesson stays finished and keeps its best score. Returns an error message, or null. */
 export function saveProgress(folder: string, name: string, progress: LessonProgress): string | null {
   const file = join(folder, progressFileName(name))
   const before = readProgressFile(file)

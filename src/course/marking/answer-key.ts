@@ -1,5 +1,4 @@
 /** Reads the answer key: the teacher's lab file, with a reference solution in each todo block. */
-
 import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
 import { readMarkdown } from '../../lab/language/lab-file/markdown-pieces.ts'
 import { readPrediction } from '../../lab/language/lab-file/prediction-parser.ts'

@@ -1,5 +1,4 @@
 /** The engine behind `splitbrain mark`: runs each student's blocks inside the answer key, several students at a time. */
-
 import { realpathSync } from 'node:fs'
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'

@@ -1,5 +1,4 @@
 /** Formats marking results for the terminal: a few lines per student, and a summary table. */
-
 import { formatReportDuration } from '../../report/formats/shared-text.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'

@@ -1,7 +1,4 @@
-/**
- * Types for the one blessed-contrib widget in use. The package's own types do not compile, and a deep import keeps the rest out of the
- * bundle.
- */
+/** The types of blessed-contrib do not compile, so its one widget in use is declared here. A deep import keeps the bundle small. */
 declare module 'blessed-contrib/lib/widget/charts/line.js' {
   import type { Widgets } from 'blessed'
 

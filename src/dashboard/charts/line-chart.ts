@@ -1,5 +1,4 @@
 /** A framed time-series chart: braille lines drawn by blessed-contrib, or ASCII bars on terminals without braille. */
-
 import blessed, { type Widgets } from 'blessed'
 import line, { type LineWidget } from 'blessed-contrib/lib/widget/charts/line.js'
 import { peakValue, sparkRows } from '../../tui/draw/sparkline.ts'
@@ -116,10 +115,7 @@ export function fitTitle(titles: readonly string[], cells: number): string {
   return cutToWidth(parts.join(', '), cells)
 }
 
-/**
- * Makes the widget fill its frame, which by default it does not. The canvas is one row taller than the visible area, because the axis
- * labels are drawn above the canvas's last row.
- */
+/** The canvas is one row taller than the visible area, because the axis labels are drawn above the canvas's last row. */
 function fillFrame(widget: LineWidget): void {
   widget.calcSize = () => {
     const [columns, rows] = [Number(widget.width) - 2, Number(widget.height) - 2]

@@ -1,7 +1,4 @@
-/**
- * Per-second history of the nodes' CPU, memory and replication lag. The dashboard accumulates it, because a snapshot has only current
- * values.
- */
+/** Accumulates the nodes' CPU, memory and replication lag per second, because a snapshot has only current values. */
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import type { TimeSeries } from './time-series.ts'
 

@@ -1,5 +1,4 @@
 /** The dashboard's socket connection to one lab: a hello message, then snapshots until the lab ends. */
-
 import { connect, type Socket } from 'node:net'
 import {
   ATTACH_PROTOCOL_VERSION,

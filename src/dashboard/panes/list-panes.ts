@@ -1,5 +1,4 @@
 /** The dashboard's list panes: message rates by type, the log of faults and health changes, and active faults. */
-
 import type { DashboardScene, FaultLogLine } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
 import { formatElapsed } from '../../tui/draw/time-format.ts'

@@ -1,5 +1,4 @@
 /** The dashboard's node table: role, CPU, memory and the mode's own facts for each node. */
-
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
 import { localFaultText } from '../../tui/panes/scene-text.ts'

@@ -1,5 +1,4 @@
 /** The dashboard's three title rows (lab, health, active faults) and its row of key help. */
-
 import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'

@@ -1,5 +1,4 @@
 /** Explains the happened-before relation between two events, with the chain of messages that establishes it. */
-
 import {
   type CausalOrder,
   causalOrderOf,

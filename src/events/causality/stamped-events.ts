@@ -1,5 +1,4 @@
 /** Events with a logical timestamp, extracted from the event stream: message sends and events that nodes report. */
-
 import { eventNameOf, parseEventName } from '../../protocol/event-stamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { LabEvent, MessageRecord } from '../event-types.ts'

@@ -1,5 +1,4 @@
 /** The reducer that applies an event to the scene. All lists are bounded, because a run may last for days. */
-
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import {

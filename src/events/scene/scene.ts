@@ -1,8 +1,4 @@
-/**
- * The scene: the view model that `reduceScene` derives from the event stream for the TUI, replay, dashboard and report. It is immutable,
- * and unchanged parts keep their identity, so that views redraw only what changed.
- */
-
+/** The scene is the immutable view model derived from events. Unchanged parts keep their identity, so views redraw only changes. */
 import type { InvariantRow, JobProgress, RingLayout, ShardLayout } from '../../protocol/display-types.ts'
 import { DEFAULT_LEADER_LABELS, type DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Reads a history in any supported format: JSON Lines, a JSON array, EDN, or Jepsen's text log. */
-
 import { BadHistory } from '../bad-history-error.ts'
 import type { ChunkParser } from './chunk-parser.ts'
 import { HistoryBuilder, type ImportedHistory } from './history-builder.ts'

@@ -2,7 +2,6 @@
  * The one-way protocol from a lab to attached dashboards: JSON lines over a Unix socket. The lab sends `hello`, then a full snapshot twice
  * a second (never a diff, so a reader may miss any of them), and `bye` when it ends.
  */
-
 import type { SampledStatusRow } from '../../events/event-types.ts'
 import type { OpenHealthInterval, Scene, SceneFaultMark, ThroughputPoint } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'

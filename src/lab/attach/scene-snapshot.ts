@@ -1,5 +1,4 @@
 /** Reduces a scene, which may cover hours and a hundred nodes, to a dashboard snapshot within the size limit. */
-
 import type { LabEvent } from '../../events/event-types.ts'
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'

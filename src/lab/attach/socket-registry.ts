@@ -1,7 +1,4 @@
-/**
- * The per-user folder of lab sockets. A socket's name holds the pid, the lab's number and the pid namespace, so that hosts and containers
- * can share the folder without removing each other's sockets.
- */
+/** A lab socket's name holds the pid, lab number and pid namespace, so hosts and containers can safely share the per-user folder. */
 import { closeSync, existsSync, openSync, readdirSync, statSync, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { pidNamespaceId, processExists } from '../../util/io/process-identity.ts'
@@ -18,10 +15,7 @@ export interface SocketAddress {
   release(): void
 }
 
-/**
- * Returns an address within the length limit of socket paths. On Linux, a long path is reached through /proc/self/fd; without /proc it
- * throws.
- */
+/** Socket paths have a length limit, so on Linux a long path is reached through /proc/self/fd. Without /proc, such a path throws. */
 export function socketAddressOf(path: string): SocketAddress {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: () => {} }
   if (!existsSync(procPath('self/fd')))

@@ -1,5 +1,4 @@
 /** Executes `let`, `expect`, `always`, `mark` and `set`. */
-
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/expectation-evaluator.ts'
 import { createFactReader } from '../expect/fact-reader.ts'

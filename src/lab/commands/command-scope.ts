@@ -1,5 +1,4 @@
 /** The context in which a command executes, and the resolution of its node sets against the running cluster. */
-
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf, isStandby } from '../../protocol/helper-kinds.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'

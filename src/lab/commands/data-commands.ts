@@ -1,5 +1,4 @@
 /** Executes `put`, `get`, `del`, `cas`, `add`, `mul`, `append`, `resolve` and a mode's own data commands, each as one client operation. */
-
 import type { OperationRequest } from '../../history/event-types.ts'
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'

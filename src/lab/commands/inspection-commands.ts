@@ -1,8 +1,4 @@
-/**
- * Executes the read-only commands: `status`, `nodes`, `links`, `log`, `stderr`, `peek`, `ops`, `events`, `metrics`, `before`, `offset`,
- * `check` and `report`.
- */
-
+/** Executes the read-only commands, such as `status`, `log`, `peek`, `check` and `report`. */
 import { join, relative } from 'node:path'
 import type { Verdict } from '../../checkers/checker.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'

@@ -1,5 +1,4 @@
 /** Executes the scheduling commands `wait`, `at`, `after`, `every` and `await`. */
-
 import { messageOf } from '../../util/error-message.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'

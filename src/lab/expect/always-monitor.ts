@@ -1,8 +1,4 @@
-/**
- * Monitors the rules armed by `always`, polling them until the lab ends. Rules about a checker's verdict are evaluated only at the end,
- * because they cover the whole history.
- */
-
+/** Polls the `always` rules until the lab ends. Checker verdicts cover the whole history, so they are evaluated only at the end. */
 import type { Verdict } from '../../checkers/checker.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'

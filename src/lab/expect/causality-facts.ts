@@ -1,5 +1,4 @@
 /** Happened-before queries on recorded events, for `before`, `order`, `lamport` and `sent`. */
-
 import { type CausalOrderExplanation, explainCausalOrder } from '../../events/causality/happened-before.ts'
 import type { StampedEvent } from '../../events/causality/stamped-events.ts'
 import { lamportOf } from '../../protocol/event-stamps.ts'

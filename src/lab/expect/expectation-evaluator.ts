@@ -98,10 +98,7 @@ async function expectSteady(
 /** The health timeline also omits states shorter than this. */
 const MIN_HEALTH_STATE_MS = 1_000
 
-/**
- * On a busy host the observed health may briefly contradict the prediction. Such an observation counts as undecided until it has lasted
- * `MIN_HEALTH_STATE_MS`.
- */
+/** On a busy host, observed health may briefly contradict the prediction, so it is undecided until it lasts `MIN_HEALTH_STATE_MS`. */
 function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
   if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || evaluation.undecided) return evaluation
   const { observed, predicted } = run.health

@@ -1,5 +1,4 @@
 /** Reads the current value of a fact, the left side of a comparison in `expect`. Polling is left to the caller. */
-
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { percentile } from '../../util/percentile.ts'

@@ -2,7 +2,6 @@
  * Counts and latencies read directly from the history columns, without pairing all operations, because expectations poll many times a
  * second. The checkers' final reads and the writes of a resumed run are not counted.
  */
-
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'

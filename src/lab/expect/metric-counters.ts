@@ -1,14 +1,10 @@
 /** Flattens node and network counters to the names that `metric(NAME)` accepts: `rss-bytes`, `dropped-crc`, `links-corrupted`. */
-
 import type { ShimReport } from '../../network/types.ts'
 import type { HostStatus } from '../../runtime/process/ipc-messages.ts'
 
 export type MetricCounters = ReadonlyMap<string, number>
 
-/**
- * Returns one node's host and protocol counters. `dropped` is the total of rejected datagrams; `dropped-REASON` and `messages-out-TYPE`
- * appear after their first occurrence.
- */
+/** `dropped` is the total of rejected datagrams; `dropped-REASON` and `messages-out-TYPE` appear after their first occurrence. */
 export function nodeCounters(host: HostStatus | null, protocolCounters: Readonly<Record<string, number>> = {}): MetricCounters {
   const counters = flattenCounters('', { ...protocolCounters, ...host })
   if (host !== null)

@@ -167,10 +167,7 @@ export type ProcessCommand =
 export type MembershipCommand = MembershipChange & { readonly timeoutMs?: number }
 
 type MembershipChange =
-  /**
-   * `node` is the new node's name, or a variable that holds it. `seed` is the member to contact (null lets the lab choose). `standby` keeps
-   * the node a learner.
-   */
+  /** `node` is a name or a variable, `seed` is the member to contact (null lets the lab choose), and `standby` keeps it a learner. */
   | {
       readonly name: 'join'
       readonly node: string | { readonly variable: string }
@@ -261,10 +258,7 @@ export type DisturbanceCommand =
         | { readonly kind: 'stop' }
     }
   | { readonly name: 'recover' }
-  /**
-   * Null `nodes` or `mode` keeps the current one. `settings` override the current settings, and may include `preset`, `seed`, `sync` and
-   * `bug`.
-   */
+  /** Null `nodes` or `mode` keeps the current one. `settings` are overrides, and may include `preset`, `seed`, `sync` and `bug`. */
   | { readonly name: 'reset'; readonly nodes: number | null; readonly mode: string | null; readonly settings: readonly SettingChange[] }
 
 export type TimeCommand =

@@ -1,5 +1,4 @@
 /** Generates the text of `help TOPIC` from the command table and the glossary, in lines of about 100 columns at most. */
-
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
 import { commandsOf, hasCommand } from './commands/command-table.ts'

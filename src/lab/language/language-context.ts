@@ -1,5 +1,4 @@
 /** The context that a line is parsed in: the mode's additions to the language, and the known nodes, variables and checkers. */
-
 import type { EndpointId } from '../../protocol/machine.ts'
 import type {
   BugSpec,
@@ -90,10 +89,7 @@ export function liveCheckNames(mode: ModeSyntax): string[] {
   return (mode.liveChecks ?? []).map(({ name }) => name)
 }
 
-/**
- * Builds the error text for a word that only other modes have (`ring belongs to dynamo`), with the command that switches mode. Returns
- * undefined if no other mode has the word.
- */
+/** For a word that only other modes have, returns an error text (`ring belongs to dynamo`) with the command that switches mode. */
 export function otherModeHint(
   context: LanguageContext,
   word: string,

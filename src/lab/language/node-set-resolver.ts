@@ -1,5 +1,4 @@
 /** Resolves node set expressions to endpoint ids. A set is resolved once, when its command runs. */
-
 import { compareIds, isNode } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Glossary of the terms shown on screen: those common to all modes, plus each mode's own. */
-
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { matchesTerm } from './course-term.ts'
 import type { ModeSyntax } from './language-context.ts'

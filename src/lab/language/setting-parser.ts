@@ -1,5 +1,4 @@
 /** Validates and normalizes settings. Front matter, `--flags`, `reset` and `set` all use the same kebab-case names. */
-
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { SettingSpec } from '../../protocol/mode.ts'
 import { MAX_SETTING_VALUE } from '../../protocol/setting-parsers.ts'
@@ -106,10 +105,7 @@ export function checkSetting(settings: readonly Setting[], name: string, value: 
   return tryParse(() => readSetting(settings, name, value, 1, 1).value)
 }
 
-/**
- * Returns every setting of the mode in normalized form (`100ms`, `300-600ms`, `64kb`, `on`). Given values override the preset, which
- * overrides the defaults.
- */
+/** Returns every setting of the mode in normalized form. Given values override the preset, which overrides the defaults. */
 export function completeSettings(
   mode: ModeSyntax,
   given: readonly SettingChange[],

@@ -1,5 +1,4 @@
 /** Tab completion, driven by the command table. The functions are pure: the caller supplies the names of nodes, keys, clients and files. */
-
 import type { ArgKind, CommandSpec, OptionSpec } from './commands/command-spec.ts'
 import { commandsOf } from './commands/command-table.ts'
 import { helpTopics } from './help-text.ts'

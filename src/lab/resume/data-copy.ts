@@ -1,7 +1,4 @@
-/**
- * Copies the node data of an earlier run for `--resume`, leaving the original untouched. The copy is staged outside the runs folder, so an
- * interrupted copy never leaves a partial run.
- */
+/** Copies an earlier run's data for `--resume`. It is staged outside the runs folder, so an interruption leaves no partial run. */
 import { randomBytes } from 'node:crypto'
 import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -20,10 +17,7 @@ export class DataCopy {
   readonly #folder: string
   readonly #atExit = (): void => this.discard()
 
-  /**
-   * Copies `data/` and `history.jsonl` of the run folder `from` to a staging folder under `base`. On failure it cleans up and rejects with
-   * EnvironmentFailure.
-   */
+  /** Copies `data/` and `history.jsonl` to a staging folder under `base`. On failure, cleans up and rejects with EnvironmentFailure. */
   static async of(from: string, base: string): Promise<DataCopy> {
     const stagingRoot = join(base, '.splitbrain')
     const copy = new DataCopy(join(stagingRoot, `${PREFIX}${randomBytes(4).toString('hex')}`))

@@ -1,5 +1,4 @@
 /** Reads every known key of a resumed cluster before the first command runs. */
-
 import { finalReadClients } from '../../history/final-reads.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
 import type { RunPort } from '../run/run-port.ts'

@@ -1,7 +1,4 @@
-/**
- * Checks that a resumed cluster still has every write that the earlier run acknowledged, by appending the initial reads to that run's
- * history.
- */
+/** Checks that a resumed cluster has every write that the earlier run acknowledged, by appending the initial reads to its history. */
 import { appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs'
 import type { Verdict } from '../../checkers/checker.ts'
 import { finalReadClients } from '../../history/final-reads.ts'

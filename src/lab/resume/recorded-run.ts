@@ -1,5 +1,4 @@
 /** Loads from a run folder everything that is needed to restart its cluster on the same data. */
-
 import { createReadStream, existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { type IncarnationRecord, readIncarnationRecords } from '../../cluster/incarnation-record.ts'

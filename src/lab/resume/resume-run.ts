@@ -1,8 +1,4 @@
-/**
- * Resumes a cluster: seeds the new history with the store's current contents, so that verdicts cover only this run, and reports
- * acknowledged writes of the earlier run that are missing.
- */
-
+/** Seeds a resumed history with the store's contents, so verdicts cover only this run, and reports lost acknowledged writes. */
 import { existsSync, rmSync } from 'node:fs'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'

@@ -1,5 +1,4 @@
 /** The options for opening a run. */
-
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'

@@ -1,5 +1,4 @@
 /** The view of a run that its own parts use. They depend on this interface, because `Run` depends on them. */
-
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { Fault } from '../../history/event-types.ts'

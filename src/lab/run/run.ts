@@ -1,8 +1,4 @@
-/**
- * The `Run` class: one running cluster with its network, clients, load, history, health monitor and run folder. All fault state lives here,
- * so `reset` starts clean by opening a new run.
- */
-
+/** A `Run` is one running cluster with its network, clients and history. It holds all fault state, so `reset` just opens a new one. */
 import { randomInt } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import type { Cluster } from '../../cluster/cluster.ts'

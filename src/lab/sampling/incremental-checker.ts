@@ -2,7 +2,6 @@
  * Reruns a checker on the growing history during a run, in the checker thread. A violation is permanent; a valid verdict states how many
  * operations it covers. Once the history is too long, the verdict stays limited to a prefix.
  */
-
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
 import type { CheckRequest } from '../../checkers/checker-worker.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'

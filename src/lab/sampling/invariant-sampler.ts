@@ -1,8 +1,4 @@
-/**
- * Samples the invariants that are monitored during a run: the mode's own, the incremental checkers, no spontaneous crash, and health as
- * predicted.
- */
-
+/** Samples the monitored invariants: the mode's own, the incremental checkers, no spontaneous crash, and health as predicted. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'

@@ -1,5 +1,4 @@
 /** Samples each node's copy of the most recently used key. Nodes include it in their status, so sampling sends no queries. */
-
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ReplicaValues, SampleEvent } from '../../events/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Samples the blocked and impaired links, each with a text label. */
-
 import type { ImpairedLink, SampleEvent } from '../../events/event-types.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { LinkRules } from '../../network/types.ts'

@@ -1,5 +1,4 @@
 /** Samples recent messages for the views. It polls the shim's trace a few times a second, off the packet path. */
-
 import { messageKind } from '../../events/causality/message-kind.ts'
 import type { MessageRecord } from '../../events/event-types.ts'
 import type { Shim, TraceRecord } from '../../network/types.ts'

@@ -1,5 +1,4 @@
 /** Tracks the memory and CPU usage of each process, with hysteresis so that an idle process reports constant values. */
-
 import type { SampledStatusRow } from '../../events/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HostStatus } from '../../runtime/process/ipc-messages.ts'

@@ -1,5 +1,4 @@
 /** Samples the consistent-hashing ring, and the preference lists of recently mentioned keys. */
-
 import type { KeyPlacement, SampleEvent } from '../../events/event-types.ts'
 import type { ClusterInspector, Mode } from '../../protocol/mode.ts'
 import { ChangeDetector } from './change-detector.ts'

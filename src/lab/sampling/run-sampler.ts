@@ -1,8 +1,4 @@
-/**
- * Samples a run a few times a second and emits the changes as events, from which all views are drawn. It reads cached statuses and never
- * queries a node, so it does not disturb the cluster.
- */
-
+/** Emits a run's changes as events a few times a second. It reads only cached statuses, so it does not disturb the cluster. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'

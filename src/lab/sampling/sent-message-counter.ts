@@ -1,5 +1,4 @@
 /** Counts the messages that nodes sent between two samples, by type. A node's counters restart at zero with each incarnation. */
-
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HostStatus } from '../../runtime/process/ipc-messages.ts'
 

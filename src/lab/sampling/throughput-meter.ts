@@ -1,5 +1,4 @@
 /** Measures throughput and latency between samples. It counts events as they are recorded, so it keeps working when the history is full. */
-
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { percentile } from '../../util/percentile.ts'

@@ -1,5 +1,4 @@
 /** Counts datagrams per link between reports of the shim. Probe traffic is excluded, since faults do not apply to it. */
-
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
 import { PROBE } from '../../protocol/endpoint-ids.ts'

@@ -1,5 +1,4 @@
 /** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
-
 import type { CaseResult, CommandResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/errors.ts'

@@ -1,5 +1,4 @@
 /** The state of a lab block while it runs: compares answers with the expected lines, and builds the block's result. */
-
 import { abortedCommand, describeStall, significantStalls } from '../../report/formats/shared-text.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
 import type { Answer, LabEvent } from '../answer-types.ts'
@@ -108,10 +107,7 @@ export class BlockState {
     this.#why = why
   }
 
-  /**
-   * `begunNs` is on the clock of `events`. `cut` names what interrupted the block; it is then skipped, not failed, because the run's
-   * outcome reports the interruption.
-   */
+  /** `begunNs` is on the events' clock. A block interrupted by `cut` is skipped, not failed, because the run's outcome reports that. */
   end(nowNs: number, events: readonly LabEvent[], begunNs: number, cut: string | null): void {
     this.#endNs = nowNs
     const withText = events.filter((event) => event.text !== undefined).slice(-MAX_KEPT_EVENTS)

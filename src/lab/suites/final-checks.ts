@@ -11,10 +11,7 @@ import type { Run } from '../run/run.ts'
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
 const CHECK_TIMEOUT_MS = 180_000
 
-/**
- * With `modeChecks` false (`checks: none`), only the `always` rules are judged. If `signal` aborts, returns the results so far. `onCheck`
- * reports progress before each check.
- */
+/** With `modeChecks` false (`checks: none`), only the `always` rules are judged. If `signal` aborts, returns the results so far. */
 export async function runFinalChecks(
   lab: Lab,
   modeChecks: boolean,

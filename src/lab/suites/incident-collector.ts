@@ -1,8 +1,4 @@
-/**
- * Collects what happens during a suite besides the answers: stalls, node exits, health findings, verdicts and datagrams dropped by the
- * host.
- */
-
+/** Collects a suite's stalls, node exits, health findings, verdicts and datagrams dropped by the host. */
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { withNestedCommands } from '../language/command-queries.ts'
@@ -73,10 +69,7 @@ export class IncidentCollector {
     if (sameCategory.length < MAX_INCIDENTS) this.incidents.push({ time: this.#nowNs(), kind, text, explained })
   }
 
-  /**
-   * Returns what explains a node's exit, or null. The lab's faults can explain a deliberate halt, but only a known-bad variant explains a
-   * crash.
-   */
+  /** Returns the explanation, or null. The lab's faults can explain a deliberate halt, but only a known-bad variant explains a crash. */
   #explainExit(run: Run, node: string, halted: boolean): string | null {
     if (run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
     if (!halted) return null

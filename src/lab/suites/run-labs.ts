@@ -1,5 +1,4 @@
 /** The engine of `splitbrain run`: runs many labs, optionally in parallel and repeatedly. */
-
 import { resolve } from 'node:path'
 import { findMode } from '../../modes/registry.ts'
 import { packageVersion } from '../../package.ts'

@@ -1,5 +1,4 @@
 /** Builds the `SuiteResult` of a lab that was run or played. */
-
 import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
 import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'

@@ -1,5 +1,4 @@
 /** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
-
 import { RunClock } from '../../history/run-clock.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'

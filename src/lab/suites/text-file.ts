@@ -15,10 +15,7 @@ export function readTextFile(path: string): TextFile {
   return { text: withBom(decoded), foreign: decoded.encoding === 'windows-1252' }
 }
 
-/**
- * Applies `change` to the file's text, preserving all other bytes. Throws if the file no longer holds `expectedText`, or if its encoding
- * cannot represent the new text.
- */
+/** Preserves all bytes outside the change. Throws if the file no longer holds `expectedText` or cannot encode the new text. */
 export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
   const before = decodeText(readFileSync(path), 'windows-1252')
   if (withBom(before) !== expectedText) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)

@@ -1,7 +1,4 @@
-/**
- * Dynamo mode: an always-writable store that replicates each key on N nodes of a consistent-hashing ring, and leaves conflict resolution to
- * readers.
- */
+/** Dynamo mode is an always-writable store that keeps each key on N nodes of a hash ring and lets readers resolve conflicts. */
 import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { DataOptionSpec, Mode, Settings } from '../../protocol/mode.ts'
 import { bugs } from './bugs.ts'

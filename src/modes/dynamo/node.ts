@@ -1,5 +1,4 @@
 /** The Dynamo node's state machine. It builds the components, replays the disk into them, and dispatches each input. */
-
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'

@@ -1,5 +1,4 @@
 /** Known-bad variants of jobs mode: each leaves out one rule, and one check must catch it. */
-
 import type { BugSpec } from '../../protocol/mode.ts'
 import { type BugName, parseBugName } from '../shared/bug-names.ts'
 import { bugs as taskBugs } from './mapreduce/bugs.ts'

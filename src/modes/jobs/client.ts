@@ -1,8 +1,4 @@
-/**
- * The client of jobs mode. It sends a job to a balancer and fails over to the next one on timeout. With `via` it sends to the given
- * endpoint only.
- */
-
+/** The client sends a job to a balancer and fails over to the next one on timeout. With `via` it uses only the given endpoint. */
 import { unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'

@@ -1,8 +1,4 @@
-/**
- * A diskless server of jobs mode. It runs up to `slots` jobs at a time from a bounded queue, and acts as a MapReduce worker independently
- * of that queue.
- */
-
+/** A diskless server runs up to `slots` jobs at a time from a bounded queue, and independently acts as a MapReduce worker. */
 import type { Control, EndpointId, InspectQuery, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import type { Random } from '../../protocol/random.ts'

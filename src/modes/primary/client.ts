@@ -1,7 +1,4 @@
-/**
- * The client of primary mode. It sends requests to the primary as a Raft client does to the leader, and reads from other servers if the
- * `reads` setting allows it.
- */
+/** The client sends requests to the primary as a Raft client does to the leader, and reads from other servers if `reads` allows it. */
 import type { EndpointId, OperationResult, Output, StepInput } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'
 import type { ClientProfile } from '../shared/client/client-profile.ts'

@@ -1,5 +1,4 @@
 /** Invariants of primary mode that are checked on a live cluster, from the servers' statuses and events. */
-
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'

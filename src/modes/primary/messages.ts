@@ -19,10 +19,7 @@ export interface Ping {
   readonly life: number
   /** The send time on the server's clock, echoed in the reply. */
   readonly sentUs: number
-  /**
-   * From the primary only: the backups that have all entries from before this epoch. `near` lists the followers that lag little enough to
-   * become backups.
-   */
+  /** The primary lists the backups with all entries from before this epoch, and in `near` the followers close enough to become one. */
   readonly whole: readonly EndpointId[]
   readonly near: readonly EndpointId[]
   /** From the primary only: the latest incarnation that it has seen of each follower. */

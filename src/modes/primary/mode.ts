@@ -1,5 +1,4 @@
 /** Primary mode: primary-backup replication by log shipping, with a monitor that grants leases and performs failover. */
-
 import { operationsOf } from '../../models/operations.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import type { ControllerLogicFactory } from '../shared/controller/controller.ts'

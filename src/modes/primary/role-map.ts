@@ -1,8 +1,4 @@
-/**
- * The role map: which server is the primary and which are backups in an epoch. The monitor publishes it, and every process follows the
- * newest one that it knows.
- */
-
+/** The monitor's role map names an epoch's primary and backups. Every process follows the newest one that it knows. */
 import { compareIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { isCount } from '../../util/schema.ts'

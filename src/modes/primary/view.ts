@@ -1,5 +1,4 @@
 /** Presents primary mode to the lab: `expect` subjects, the cluster summary, status rows and event descriptions. */
-
 import type { LogStrip, NodeStatusRow, RoleClass } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'

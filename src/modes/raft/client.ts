@@ -1,5 +1,4 @@
 /** The Raft client: the shared leader-based client with Raft's timeouts and wording. */
-
 import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
 import type { ClientProfile } from '../shared/client/client-profile.ts'
 import { LeaderClient } from '../shared/client/leader-client.ts'

@@ -1,5 +1,4 @@
 /** Parses an incoming Raft message, checks its sender and term, and dispatches it to its handler. */
-
 import { unreachable } from '../../protocol/assert.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

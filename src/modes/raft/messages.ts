@@ -1,8 +1,4 @@
-/**
- * Raft's messages and their schemas. Each is a one-way datagram that may be lost, delayed, duplicated or reordered, so replies repeat what
- * they respond to.
- */
-
+/** Raft's messages are datagrams that may be lost, delayed, duplicated or reordered, so replies repeat what they respond to. */
 import { boolean, bytesField, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../util/schema.ts'
 import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../shared/client/messages.ts'
 import { nameField } from '../shared/protocol-fields.ts'

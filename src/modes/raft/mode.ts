@@ -1,5 +1,4 @@
 /** The `Mode` definition of Raft: one leader, a replicated log and a linearizable store. */
-
 import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
 import { operationsOf } from '../../models/operations.ts'
 import type { Mode } from '../../protocol/mode.ts'

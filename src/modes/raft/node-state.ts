@@ -1,8 +1,4 @@
-/**
- * All state of a Raft node, and the output of the current step. The protocol rules are functions over this state, in election/,
- * replication/, reads/, snapshot/ and membership/.
- */
-
+/** All state of a Raft node, and the current step's output. The protocol rules in the subfolders are functions over this state. */
 import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert } from '../../protocol/assert.ts'
 import {

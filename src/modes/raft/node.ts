@@ -1,5 +1,4 @@
 /** The Raft node as a `Machine`. Each step handles its inputs in order, and then commits, applies and replicates once for all of them. */
-
 import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Rejects combinations of Raft settings that are valid one by one but cannot work together. Each message says what to change. */
-
 import type { Settings } from '../../protocol/mode.ts'
 import { formatDuration } from '../../util/units.ts'
 import { parseRaftOptions, type RaftOptions } from './settings.ts'

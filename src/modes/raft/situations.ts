@@ -1,7 +1,4 @@
-/**
- * Rare situations in the Raft code, and the starting points of its multi-step procedures. The simulator counts them and targets faults at
- * them.
- */
+/** The simulator counts these rare situations and starting points of multi-step procedures, and targets faults at them. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('raft', {

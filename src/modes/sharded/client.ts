@@ -2,7 +2,6 @@
  * The client of the sharded store. It routes each key by a cached shard map, and fetches a newer map from the controller when a group
  * replies `moved`. Each operation has a unique id, so that a write retried at another group is applied only once.
  */
-
 import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
@@ -111,8 +110,6 @@ export class ShardClient extends DisklessMachine {
       else this.#finishWithError(control.operation, 'fail', 'overloaded', 'too many operations wait for this client')
     }
   }
-
-  // -- operations
 
   protected override work(): void {
     // Each iteration either finishes an operation or sends a request.
@@ -262,8 +259,6 @@ export class ShardClient extends DisklessMachine {
     this.#nextControllerRequestUs = Number.POSITIVE_INFINITY
     this.output.results.push(result)
   }
-
-  // -- requests to the controller
 
   #requestMap({ name, operation: { key, f } }: ActiveOperation): void {
     if (this.nowUs < this.#nextControllerRequestUs && Number.isFinite(this.#nextControllerRequestUs)) return

@@ -1,5 +1,4 @@
 /** Checks Raft's invariants on a live cluster, separately for each group. */
-
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Messages between clients and the shard controller. Clients talk to the groups with the ordinary Raft client messages. */
-
 import { isCount, type MessageSchema, messageParser, optional } from '../../util/schema.ts'
 import type { ChangeProgress } from '../shared/client/messages.ts'
 import { nameField, textField } from '../shared/protocol-fields.ts'
@@ -11,10 +10,7 @@ export type ShardControllerRequest =
   | { readonly type: 'map-wanted'; readonly version: number }
   /** Looks up one key under directory placement. A write assigns the key to a group if it has none. */
   | { readonly type: 'row-wanted'; readonly request: string; readonly key: string; readonly f: string }
-  /**
-   * Requests a change of the map, which starts only if `version` is current. `key` is a shard or a group, and `value` is the target group,
-   * the split point or the shard to merge with.
-   */
+  /** Applies only if `version` is current. `key` is a shard or group; `value` is the target group, split point or other shard. */
   | {
       readonly type: 'change'
       readonly request: string

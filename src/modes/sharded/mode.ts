@@ -1,5 +1,4 @@
 /** Sharded mode: the key space is divided into shards, each owned by a replica group that runs its own Raft log. */
-
 import { operationsOf } from '../../models/operations.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { raft } from '../raft/mode.ts'

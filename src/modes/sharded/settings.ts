@@ -1,5 +1,4 @@
 /** The settings of sharded mode: its own, and those of the Raft groups. */
-
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { settings as raftSettings } from '../raft/settings.ts'
 import { settingsReader } from '../shared/settings-reader.ts'

@@ -1,5 +1,4 @@
 /** Presents sharded mode to the lab: each group as a Raft cluster, and the controller with its shard map. */
-
 import type { NodeStatusRow, ShardLayout } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'

@@ -1,7 +1,4 @@
-/**
- * A ring buffer that records the fate and the first bytes (head) of each datagram. Uses typed arrays, so that recording barely allocates
- * and handing records to the main thread delays no packet.
- */
+/** A ring buffer of each datagram's fate and first bytes. Typed arrays avoid allocation and speed the handover to the main thread. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { headLength } from '../../runtime/node/wire/envelope.ts'
 import type { DropReason } from '../link-model.ts'

@@ -1,7 +1,4 @@
-/**
- * The relay's egress: sends the datagrams that passed their link to the receiver's real port, paced to fit its socket buffer, and traces
- * their fate.
- */
+/** Sends datagrams that passed their link to the receiver's real port, paced to fit its socket buffer, and traces their fate. */
 import type { Socket } from 'node:dgram'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -67,10 +64,7 @@ export class Egress {
     return nextMs
   }
 
-  /**
-   * Sends, queues or drops a datagram that has left its link, and returns its fate. A `passed` datagram may still wait in the pacing queue,
-   * usually for milliseconds.
-   */
+  /** Sends, queues or drops a datagram that has left its link. A `passed` one may still wait for pacing, usually for milliseconds. */
   finish(wire: RelayLink, datagram: LinkDatagram, nowMs: number): DatagramFate {
     assert(datagram.fate !== 'travels', 'what leaves a link has arrived or is dropped')
     if (datagram.fate !== 'passed') {

@@ -1,8 +1,4 @@
-/**
- * A FIFO queue that paces datagrams to one endpoint, so that its socket buffer does not overflow. Many senders can write at once, and a
- * held or delayed link releases seconds of traffic in one burst.
- */
-
+/** Paces datagrams to one endpoint in order, so that bursts from many senders or a released link do not overflow its socket buffer. */
 import { Pacer, RECEIVER_PACE } from '../../runtime/node/wire/pacer.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 

@@ -1,5 +1,4 @@
 /** The relay's worker thread. Serves the lab's requests, and exits on any unexpected error. */
-
 import { performance } from 'node:perf_hooks'
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert, unreachable } from '../../protocol/assert.ts'

@@ -2,7 +2,6 @@
  * The UDP relay. Each endpoint has one relay socket, its virtual address. A datagram from i's real port to j's virtual socket passes the
  * link i → j, and is forwarded from i's virtual socket, so that j sees i as the sender. The relay never decodes messages.
  */
-
 import type { EndpointId } from '../../protocol/machine.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { Heap } from '../../util/heap.ts'

@@ -1,5 +1,4 @@
 /** The network shim: starts the relay's worker thread and forwards requests to it. */
-
 import { Worker } from 'node:worker_threads'
 import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
@@ -27,10 +26,7 @@ export interface ShimOptions {
   readonly startNs: bigint
 }
 
-/**
- * How long the worker has to close its sockets before it is terminated. Terminating a thread while it receives a datagram aborts the whole
- * Node process (`FromJust` in `UDPWrap::OnRecv`, seen under load).
- */
+/** Time for the worker to close its sockets. Terminating it during a receive aborts the process (`FromJust` in `UDPWrap::OnRecv`). */
 const CLOSE_TIMEOUT_MS = 2_000
 
 interface PendingRequest {

@@ -1,5 +1,4 @@
 /** GitHub Actions output: error annotations on lab lines, and the Markdown step summary. */
-
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
 import { exitCodeLabel, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'

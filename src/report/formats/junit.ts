@@ -2,7 +2,6 @@
  * Writes the subset of JUnit XML that CI systems share: a suite per lab and mode, and a case per block and check. Failed and unknown map to
  * `failure`, environment to `error`, and not run to `skipped`.
  */
-
 import { unreachable } from '../../protocol/assert.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'

@@ -1,5 +1,4 @@
 /** Text fragments shared by the reporters: durations, stalls, incidents and failure details. */
-
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import { plural } from '../../util/plural.ts'

@@ -2,7 +2,6 @@
  * Exports events for ShiViz (https://bestchai.bitbucket.io/shiviz/), two lines each: `host {"host":3,"other":1}` and a description. ShiViz
  * requires each host's own counter to start at 1 and grow by one. A busy run records only some messages, so the events are renumbered.
  */
-
 import type { StampedEvent } from '../../events/causality/stamped-events.ts'
 import { type EventName, parseEventName } from '../../protocol/event-stamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -12,10 +11,7 @@ import { escapeControls } from '../../util/control-characters.ts'
 /** The value for ShiViz's "log parsing regular expression" field. ShiViz's default would expect the description first. */
 export const SHIVIZ_REGEX = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'
 
-/**
- * In an uploaded file, ShiViz reads line 1 as the regular expression and line 2 as the execution delimiter, which is empty here (see its
- * js/shiviz.js).
- */
+/** ShiViz reads line 1 of an upload as the regular expression and line 2 as the execution delimiter, empty here (js/shiviz.js). */
 export function shivizLog(all: readonly StampedEvent[]): string {
   const hosts = new Map<EndpointId, EventName[]>()
   for (const { name } of all) {

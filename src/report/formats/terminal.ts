@@ -1,5 +1,4 @@
 /** The terminal reporter: live progress, failure details after each suite, and a final verdict table. */
-
 import { unreachable } from '../../protocol/assert.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'

@@ -1,7 +1,4 @@
-/**
- * Neutralises GitHub Actions workflow commands in printed text. The runner (actions/runner, ActionCommand.cs) recognises `::name::data` at
- * the start of a line, after any whitespace, and `##[name]` anywhere.
- */
+/** Neutralises GitHub Actions commands in printed text: `::name::data` starting a line, and `##[name]` anywhere (ActionCommand.cs). */
 import { unicodeEscape } from '../../util/control-characters.ts'
 
 /** A second `::` must follow, so an IPv6 address such as `::1` is left alone. */

@@ -1,7 +1,4 @@
-/**
- * The page's optional script: copy buttons, chart zoom, message type filters, happens-before highlighting, and expanding all details for
- * printing.
- */
+/** An optional script adds copy buttons, chart zoom, message filters and happens-before highlighting, and expands details to print. */
 import { MAX_TRACKED_LOAD_CLIENTS } from '../../protocol/event-stamps.ts'
 import { Html } from './html.ts'
 

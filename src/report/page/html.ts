@@ -1,5 +1,4 @@
 /** A tagged template for HTML that escapes every interpolated value unless it is already `Html`. The output is also well-formed XML. */
-
 import { escapeJsonControls } from '../../util/control-characters.ts'
 import { escapeMarkup } from '../markup-escaping.ts'
 

@@ -1,8 +1,4 @@
-/**
- * Parses a `predict` block for display. This duplicates the lab language's grammar, which the report layer may not import;
- * `grammar-parity.test.ts` checks that the two agree.
- */
-
+/** Duplicates the `predict` grammar, which the report layer may not import; `grammar-parity.test.ts` checks that the two agree. */
 import { parseCheckboxChoice, parseWrongReason } from '../../util/markdown/checkbox-choice.ts'
 
 export interface ReportQuestion {

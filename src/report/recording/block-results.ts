@@ -1,7 +1,4 @@
-/**
- * Collects each block's result from `result.json`, or from the event stream if the run has no result yet, plus the commands typed outside
- * blocks.
- */
+/** Collects block results from `result.json`, or from events if the run has no result yet, plus the commands typed outside blocks. */
 import type { CaseResult, CaseStatus, CommandResult } from '../result.ts'
 import type { BlockMark, EventSummary, RecordedCommand, SavedResult } from './model.ts'
 

@@ -1,5 +1,4 @@
 /** Merges the verdicts from during the run with the final ones in `result.json`. */
-
 import type { EventSummary, ReportedCheck, SavedResult } from './model.ts'
 import { toShownOperations } from './operation-pairing.ts'
 

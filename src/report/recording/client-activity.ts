@@ -1,5 +1,4 @@
 /** Aggregates a streamed history into per-client tracks, and into throughput and latency buckets. */
-
 import { compareIds } from '../../protocol/endpoint-ids.ts'
 import { percentile } from '../../util/percentile.ts'
 import type { ClientTrack, ShownOperation, ShownOutcome, ThroughputBucket } from './model.ts'

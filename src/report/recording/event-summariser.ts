@@ -1,5 +1,4 @@
 /** Summarises `events.jsonl` in bounded memory: everything that a report shows except the messages. */
-
 import { withoutStartup } from '../../events/health-intervals.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { HealthState } from '../../protocol/mode.ts'

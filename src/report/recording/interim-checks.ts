@@ -1,7 +1,4 @@
-/**
- * Collects the checks made during a run. For each checker it keeps the latest verdict, and the latest violation unless a valid verdict
- * followed it.
- */
+/** Keeps each checker's latest verdict during a run, and its latest violation unless a valid verdict followed it. */
 import type { EventSummary } from './model.ts'
 
 type InterimCheck = EventSummary['checks'][number]

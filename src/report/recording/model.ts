@@ -1,5 +1,4 @@
 /** The data that a report page is rendered from. Times are nanoseconds since the start of the run. */
-
 import type { MessageRecord, SampledStatusRow } from '../../events/event-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { RoleClass } from '../../protocol/display-types.ts'

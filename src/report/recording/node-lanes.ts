@@ -1,5 +1,4 @@
 /** Builds each node's state timeline from the status rows (`faces` events) in the stream. */
-
 import type { RoleClass } from '../../protocol/display-types.ts'
 import { compareIds, nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

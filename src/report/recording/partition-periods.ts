@@ -1,8 +1,4 @@
-/**
- * Extracts the periods of network partition from the event stream: the members and leaders of each side, and what clients got there at the
- * end.
- */
-
+/** Extracts network partitions from the events: the members and leaders of each side, and what clients got there at the end. */
 import { validateEvent } from '../../events/event-schema.ts'
 import { MIN_OUTAGE_NS } from '../../events/health-intervals.ts'
 import { type SideAvailability, sideAvailabilityOf } from '../../events/partition-availability.ts'

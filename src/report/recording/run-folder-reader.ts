@@ -1,7 +1,4 @@
-/**
- * Reads a run folder for its report. The files are streamed twice, because the interesting time windows are known only after the first
- * pass.
- */
+/** Streams a run folder's files twice, because the interesting time windows are known only after the first pass. */
 import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'

@@ -1,5 +1,4 @@
 /** Validates a run folder's `result.json`, down to every field and list item that a page reads. An invalid file is treated as missing. */
-
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, NamedVerdict, Stall } from '../result.ts'

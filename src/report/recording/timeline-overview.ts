@@ -1,5 +1,4 @@
 /** Downsamples the health and node timelines for the whole-run chart. Space-time diagrams use the full ones. */
-
 import type { EventSummary, HealthInterval, TimelineOverview } from './model.ts'
 import { isSameNodeState } from './node-lanes.ts'
 import { downsampleTimeline } from './state-timeline.ts'

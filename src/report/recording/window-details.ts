@@ -1,5 +1,4 @@
 /** Collects the messages, operations and log events inside each selected time window, and samples them down to what a diagram can show. */
-
 import { messageKind } from '../../events/causality/message-kind.ts'
 import type { MessageRecord } from '../../events/event-types.ts'
 import { compareIds } from '../../protocol/endpoint-ids.ts'

@@ -1,7 +1,4 @@
-/**
- * Drains the socket before an overdue tick. A paused process resumes with expired timers and a full socket; acting on the timers first
- * would start an election although the leader's heartbeats are waiting.
- */
+/** Drains the socket before an overdue tick, or a resumed process would start an election while the leader's heartbeats wait. */
 
 /** A tick that is later than this waits until the socket is empty. */
 const LATE_US = 50_000

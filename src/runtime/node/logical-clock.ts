@@ -4,7 +4,6 @@
  *
  * Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Fidge and Mattern (1988) for vector clocks.
  */
-
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import { formatEventName, hasVectorEntry, TRACKED_INCARNATIONS } from '../../protocol/event-stamps.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
@@ -68,10 +67,7 @@ export class LogicalClock {
   /** The senders' wall-clock times of the datagrams received since the last turn. */
   #sentMs: number[] = []
   wallMs = 0
-  /**
-   * Number of datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time. The latter happens only in a
-   * known-bad variant.
-   */
+  /** Counts datagrams that seem to arrive before they were sent, by wall clock and by Lamport time (only in a known-bad variant). */
   readonly receivedBeforeSent = { wall: 0, lamport: 0 }
 
   constructor(id: EndpointId, incarnation: number, bug: ClockBug = 'none') {

@@ -1,8 +1,4 @@
-/**
- * The I/O-free runtime around a machine. Takes datagrams and completed writes, and returns the datagrams and writes of each turn. The host
- * (a process or the simulator) owns sockets, files and time.
- */
-
+/** The I/O-free runtime around a machine: each turn yields datagrams and writes. The host owns sockets, files and time. */
 import { assert } from '../../protocol/assert.ts'
 import { encodeTransient } from '../../protocol/codec.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'

@@ -3,10 +3,7 @@ import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../../prot
 import type { Settings } from '../../protocol/mode.ts'
 import type { CoreCounters } from '../node/counters.ts'
 
-/**
- * `always`: fsync before each reply that depends on the write. `batch`: the same, but groups writes for 10 ms. `never`: reply after the
- * write, and fsync every 5 s.
- */
+/** `always` fsyncs before dependent replies, `batch` also groups writes for 10 ms, and `never` replies first and fsyncs every 5 s. */
 export type SyncMode = 'always' | 'batch' | 'never'
 
 /** The one command-line argument of a node process, as JSON. */

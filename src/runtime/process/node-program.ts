@@ -1,5 +1,4 @@
 /** A node as an OS process: wires a machine to its UDP endpoint, its disk and the IPC channel to the lab. */
-
 import { writeSync } from 'node:fs'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
@@ -56,10 +55,7 @@ export class NodeProgram {
   #tornBytes = 0
   #replayedBytes = 0
   #halted = false
-  /**
-   * Inspect requests that arrived before the first turn; null afterwards. Until then the machine has not replayed its log and would report
-   * an empty state.
-   */
+  /** Holds inspect requests until the first turn (then null), since the machine would report an empty state before replaying its log. */
   #earlyRequests: InspectRequest[] | null = []
 
   constructor(config: NodeConfig, openHostTasks?: OpenHostTasks) {

@@ -1,7 +1,4 @@
-/**
- * Ends a node process when its IPC channel to the lab closes. A paused process cannot notice that, so each running node first kills its
- * siblings.
- */
+/** Ends a node when its IPC channel to the lab closes. A paused node cannot notice, so running nodes first kill their siblings. */
 import { processState } from '../../util/io/process-identity.ts'
 
 interface Sibling {

@@ -1,7 +1,4 @@
-/**
- * A node's IPC channel to the lab, with bounded buffering. If the lab is paused or overloaded, messages are dropped and lost events are
- * counted.
- */
+/** A node's IPC channel has a bounded buffer. If the lab is paused or overloaded, messages are dropped and lost events counted. */
 import type { MachineEvent } from '../../protocol/machine.ts'
 import type { FromChild } from './ipc-messages.ts'
 

@@ -1,7 +1,4 @@
-/**
- * The event loop of an endpoint on a real UDP socket: receives datagrams, runs a turn of the core, sends its output, and wakes at the
- * machine's deadline. Nodes and clients share this loop.
- */
+/** The event loop of a node or client on a UDP socket: receives datagrams, runs a turn, sends its output and wakes at the deadline. */
 import type { RemoteInfo, Socket } from 'node:dgram'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'

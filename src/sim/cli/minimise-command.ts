@@ -1,5 +1,4 @@
 /** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
-
 import { type ShrinkResult, shrinkSeed } from '../shrinking/shrinker.ts'
 import { simulate } from '../simulate.ts'
 import type { SimulatedMode } from '../simulation.ts'

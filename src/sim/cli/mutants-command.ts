@@ -1,5 +1,4 @@
 /** `splitbrain sim --mutants`: prints each known-bad variant with the invariant that caught it. */
-
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { runKnownBadVariants, type VariantResult } from '../runner/known-bad-variants.ts'
 import type { SimulatedMode } from '../simulation.ts'

@@ -1,5 +1,4 @@
 /** The `splitbrain sim` command: runs seeds, and prints the violations with commands that reproduce them. */
-
 import type { Mode } from '../../protocol/mode.ts'
 import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
 import { commandHint } from '../../util/io/command-hint.ts'

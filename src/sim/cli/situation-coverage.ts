@@ -1,5 +1,4 @@
 /** `sim --coverage`: in how many seeds each of a mode's declared situations occurred. */
-
 import type { Situation } from '../../protocol/situations.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 

@@ -1,5 +1,4 @@
 /** Runs the regular history checkers on a simulated run. They must agree with the simulator's own oracles. */
-
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
 import { storeOfOperation } from '../../checkers/history-filter.ts'
 import { checkers } from '../../checkers/registry.ts'

@@ -1,5 +1,4 @@
 /** Records the history of a simulated run for the checkers: one invocation and one completion per operation, in time order. */
-
 import type { HistoryEvent, OperationRequest } from '../../history/event-types.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'

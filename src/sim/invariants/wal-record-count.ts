@@ -1,7 +1,4 @@
-/**
- * Tracks the record positions of one write-ahead log stream, to check that recovery loses no synced record. Positions restart with each
- * incarnation.
- */
+/** Tracks a stream's record positions, which restart with each incarnation, to check that recovery loses no synced record. */
 import type { EndpointId, Stream } from '../../protocol/machine.ts'
 import { Violation } from './invariant-checker.ts'
 

@@ -1,7 +1,4 @@
-/**
- * Adds lock and queue requests to the key-value workload in some seeds. Uses its own random stream, so that other seeds are unaffected. The
- * checkers verify the results after the run.
- */
+/** Adds lock and queue requests to the workload in some seeds. It has its own random stream, so that other seeds are unaffected. */
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import type { ClientRequest } from '../sim-test.ts'

@@ -89,10 +89,7 @@ export class KvOracle {
     return fresh
   }
 
-  /**
-   * Detects a stale read or lost write: the result is v, although a write that certainly followed v's was acknowledged before the read
-   * began.
-   */
+  /** Detects a stale read or lost write: the read returns v, although a certainly later write was acknowledged before it began. */
   #checkRegister(invocation: KvInvocation, observed: string | null): void {
     const writes = this.#writesOf(invocation.key)
     const sources = writes.filter((write) => write.value === observed && !write.failed)

@@ -1,7 +1,4 @@
-/**
- * The simulator test of a linearizable key-value store. After the faults, the store must serve a new client, and all full replicas must be
- * equal.
- */
+/** Tests a linearizable key-value store. After the faults, it must serve a new client, and all full replicas must be equal. */
 import { storeOfOperation } from '../../checkers/history-filter.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { storeOf } from '../../models/operations.ts'

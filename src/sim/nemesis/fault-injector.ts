@@ -31,10 +31,7 @@ export interface FaultInjector {
   readonly liveSettings: readonly SettingSpec[]
   set(node: SimEndpoint, name: string, value: string): void
   releaseHeld(): void
-  /**
-   * Requests a membership or leadership change, and first starts a node that is to join. `done` receives whether the change certainly
-   * happened. Returns false if the admin client is busy.
-   */
+  /** Starts a joining node first. `done` receives whether the change certainly happened. Returns false if the admin client is busy. */
   changeMembership(what: MemberChange, node: SimEndpoint, done: (certain: boolean) => void): boolean
   /** Sends a mode-specific administrative request and returns its description; null if the admin client is busy or none applies. */
   sendAdminRequest(): string | null

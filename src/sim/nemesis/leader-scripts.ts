@@ -1,5 +1,4 @@
 /** Multi-step faults that steer a leader into a rare state. Each takes a few seconds of virtual time. */
-
 import type { Random } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
@@ -56,10 +55,7 @@ export function switchPartitionSides({ injector, random, after, mayWipe }: Fault
   return `${minority.join(' ')} apart from ${majority.join(' ')}`
 }
 
-/**
- * Holds all messages to the leader and pauses it while the others elect a new one. The old leader resumes, handles the queued client
- * requests, and only then receives the stale replies.
- */
+/** Pauses the leader while others elect a new one. On resuming, it handles queued client requests before the held stale replies. */
 export function delayRepliesToLeader({ injector, random, after }: FaultScriptContext): string | null {
   const leader = injector.leader()
   if (leader === null || leader.state !== 'up' || injector.nodes.length < 3) return null

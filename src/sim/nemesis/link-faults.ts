@@ -1,7 +1,4 @@
-/**
- * The nemesis's network faults: partitions, blocked and held links, and bursts of loss and delay. Partitions spare the clients, so that
- * stale sides get requests too.
- */
+/** Injects partitions, blocked and held links, loss and delay. Partitions spare the clients, so that stale sides get requests too. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'

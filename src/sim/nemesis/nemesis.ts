@@ -1,7 +1,4 @@
-/**
- * The nemesis: injects random faults and undoes them later. It knows no protocol or known-bad variant, and finds the leader through
- * `Mode.summarize`.
- */
+/** The nemesis injects and undoes random faults. It knows no protocol or known-bad variant; `Mode.summarize` tells it the leader. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import type { Situation } from '../../protocol/situations.ts'
@@ -202,10 +199,7 @@ export class Nemesis {
     this.#injector.log(text)
   }
 
-  /**
-   * Returns one running node that may be taken down, or none. If the protocol needs a majority with intact disks, an amnesiac node counts
-   * as already down.
-   */
+  /** Returns at most one running node to take down. If the protocol needs a majority of intact disks, an amnesiac counts as down. */
   #pickVictims(): SimEndpoint[] {
     const running = this.#nodes.filter((node) => node.state === 'up')
     const counting = this.#scenario.wipes === 'majority-remembers' ? running.filter((node) => !this.#injector.isAmnesiac(node)) : running

@@ -1,5 +1,4 @@
 /** Runs every known-bad variant of a mode until it is caught, by its directed scenario if it has one, or by random seeds. */
-
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'

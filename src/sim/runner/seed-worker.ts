@@ -1,5 +1,4 @@
 /** A worker thread of the simulator: runs batches of seeds and posts their results. */
-
 import { parentPort } from 'node:worker_threads'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'

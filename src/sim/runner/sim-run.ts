@@ -1,7 +1,4 @@
-/**
- * One simulated run: a fault phase in which clients work under the nemesis, then a recovery phase in which the test checks liveness and the
- * final state.
- */
+/** A run has a fault phase, in which clients work under the nemesis, and a recovery phase that checks liveness and the final state. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { FaultView, Mode } from '../../protocol/mode.ts'
@@ -222,10 +219,7 @@ export class SimRun implements RecoveryPhase {
     this.#isLoadRunning = false
   }
 
-  /**
-   * Sends a membership change through the admin client, one at a time. In a mode without membership in its log, a leave request goes to the
-   * leaving node or to any other.
-   */
+  /** Sends one change at a time through the admin client. Without membership in the log, a leave request may go to any node. */
   #changeMembership(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
     const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
     if (admin.pending !== null) return false

@@ -1,7 +1,4 @@
-/**
- * Replays the faults and requests of a recording. After shrinking, a client may still be busy when its next request is due; the request is
- * then sent as soon as the client is free.
- */
+/** Replays recorded faults and requests. If shrinking leaves a client busy when a request is due, the request waits for it. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { applyFaultAction, describeFaultActions } from '../nemesis/fault-actions.ts'
 import type { FaultInjector } from '../nemesis/fault-injector.ts'

@@ -1,5 +1,4 @@
 /** Shrinks a failing seed: removes faults and operations, and simplifies the scenario, as long as the same invariant is violated. */
-
 import { defaultSettings, type ScenarioChanges } from '../runner/scenario.ts'
 import { type SimResult, simulate } from '../simulate.ts'
 import type { SimulatedMode } from '../simulation.ts'

@@ -1,5 +1,4 @@
 /** Executes a transcript's commands, written in the style of the lab language, on a simulated cluster, and collects the output rows. */
-
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, InspectQuery, OperationResult } from '../../protocol/machine.ts'
 import { MS, SECOND } from '../../protocol/time.ts'

@@ -1,5 +1,4 @@
 /** Runs a transcript in the simulator, and compares the actual output with the expected. */
-
 import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import { findMode } from '../../modes/registry.ts'
 import { AssertionFailed } from '../../protocol/assert.ts'
@@ -17,10 +16,7 @@ export interface TranscriptResult {
   readonly difference: { readonly line: number; readonly expected: readonly string[]; readonly actual: readonly string[] } | null
 }
 
-/**
- * Throws TranscriptError, with the line number, for an invalid transcript. A violated invariant becomes an output row, since a lesson may
- * demonstrate one.
- */
+/** Throws TranscriptError for invalid text. A violated invariant becomes an output row, since a lesson may demonstrate one. */
 export async function playTranscript(text: string): Promise<TranscriptResult> {
   let cluster: TranscriptInterpreter | null = null
   let difference: TranscriptResult['difference'] = null

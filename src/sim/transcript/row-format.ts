@@ -26,10 +26,7 @@ interface LogEntry {
   readonly committed: boolean
 }
 
-/**
- * Formats a log as `n1 1.1 noop · 2.1 put x=1 | 3.1 put x=2`, each entry with index and term. The node does not know the entries after the
- * bar to be committed.
- */
+/** Formats a log as `n1 1.1 noop | 2.1 put x=1`, with index and term. Entries after the bar are not known to be committed. */
 export function formatLogRow(node: EndpointId, answer: unknown): string {
   const { entries } = answer as { readonly entries: readonly LogEntry[] }
   const formatEntries = (subset: readonly LogEntry[]): string =>

@@ -1,7 +1,4 @@
-/**
- * A node's simulated clocks. The monotonic clock has its own origin and rate; the wall clock can also jump. A pause does not stop them,
- * just as CLOCK_MONOTONIC runs on during SIGSTOP.
- */
+/** The monotonic clock has its own origin and rate, and the wall clock can also jump. As under SIGSTOP, a pause stops neither. */
 import { MS } from '../../protocol/time.ts'
 
 export class SimClock {

@@ -1,8 +1,4 @@
-/**
- * A simulated disk with a node's two segmented streams and their sync marks. A kill preserves the page cache; a power cut preserves the
- * synced data and a random prefix of the rest.
- */
-
+/** On this simulated disk, a kill preserves the page cache; a power cut preserves the synced data and a random prefix of the rest. */
 import { assert } from '../../protocol/assert.ts'
 import type { Stream } from '../../protocol/machine.ts'
 import { STREAMS } from '../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** A simulated endpoint: the production node core around a machine, with a simulated socket buffer, clock and (for nodes) disk. */
-
 import { assert } from '../../protocol/assert.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { Control, EndpointId, InspectQuery, Machine, OperationResult, Stream } from '../../protocol/machine.ts'

@@ -1,7 +1,4 @@
-/**
- * Decodes the messages in outgoing datagrams, for invariant checkers. The datagrams come straight from their sender, so they are not
- * validated.
- */
+/** Decodes outgoing datagrams for invariant checkers. They come straight from their sender, so they are not validated. */
 import { decode } from '../../protocol/codec.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { splitMessages } from '../../runtime/node/outbox.ts'

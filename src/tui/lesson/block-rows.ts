@@ -1,8 +1,4 @@
-/**
- * Renders a lesson's command block with a status mark per step. Consecutive checks collapse into one row, and a student task shows its
- * description instead of its command.
- */
-
+/** Renders a block with a status mark per step. Consecutive checks share a row, and a task shows its description, not its command. */
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
 import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'

@@ -1,5 +1,4 @@
 /** The lesson pane: a viewport that scrolls with the lesson's progress, and the lesson's key bindings on an empty prompt. */
-
 import { playLine } from '../../course/lessons/catalogue.ts'
 import { progressCounts, resumeCommand } from '../../course/lessons/lesson.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
@@ -221,10 +220,7 @@ export class LessonGuide implements Guide {
       this.rows(this.#lastViewport.area, this.#lastViewport.style)
   }
 
-  /**
-   * Keeps roughly the same text visible after a resize. A viewport at the end stays there; if the whole lesson was visible, it is
-   * positioned afresh.
-   */
+  /** Keeps roughly the same text visible. A viewport at the end stays there; one that showed the whole lesson is positioned afresh. */
   #resize({ columns, rows }: Area, length: number): void {
     const height = Math.max(1, rows)
     const same = columns === this.#columns && height === this.#height

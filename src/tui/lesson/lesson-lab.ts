@@ -1,5 +1,4 @@
 /** Wraps the lab during a lesson, so that commands replayed silently to reach a heading stay out of the transcript. */
-
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'

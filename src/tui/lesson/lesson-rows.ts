@@ -1,5 +1,4 @@
 /** Renders a lesson up to its current position: prose, completed blocks with their results, revealed answers, and the next block dimmed. */
-
 import { nextStopIndex } from '../../course/lessons/player/reducer.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'

@@ -1,5 +1,4 @@
 /** Renders a lesson's prediction questions and the feedback on the student's answer. */
-
 import { choiceOrder } from '../../course/lessons/player/questions.ts'
 import type { PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
 import type { Prediction } from '../../lab/language/lab-file/lab-file-types.ts'

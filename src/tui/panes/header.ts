@@ -1,5 +1,4 @@
 /** The two header rows: health with its reason, then leader, throughput and active faults. */
-
 import { isStarting } from '../../events/health-intervals.ts'
 import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -40,10 +39,7 @@ function healthRow(scene: Scene, heldSeconds: number | null, columns: number, st
   return fitting === undefined ? [] : justifyRow(fitting.row, fitting.end, columns)
 }
 
-/**
- * Renders the observed health in `cells`, leaving the last one blank. `withPrediction` appends the predicted change. `whole` is false if
- * the reason was truncated.
- */
+/** Leaves the last cell blank. `withPrediction` appends the predicted change; `whole` is false if the reason was truncated. */
 function healthSpans(
   scene: Scene,
   withPrediction: boolean,

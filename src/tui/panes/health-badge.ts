@@ -1,7 +1,4 @@
-/**
- * The health badge and its reason. Observed health lags behind a new fault, so until it catches up the reason comes from the predicted
- * health, to agree with the node table.
- */
+/** While observed health lags behind a new fault, the badge's reason comes from the prediction, to agree with the node table. */
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
 import { glyphFor, healthBadges } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'

@@ -1,5 +1,4 @@
 /** The health timeline: a band of recent cluster health, with fault and repair marks below it. */
-
 import type { OpenHealthInterval, Scene, SceneFaultMark } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import { printable, textWidth } from '../../util/text-width.ts'

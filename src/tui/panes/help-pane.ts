@@ -1,5 +1,4 @@
 /** The help pane, which replaces the screen's body and shows one topic at a time. */
-
 import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { textWidth } from '../../util/text-width.ts'

@@ -1,5 +1,4 @@
 /** Draws a node's log with one cell per entry. All rows align by log index, so that lag and divergence are visible at a glance. */
-
 import { isRecentOverwrite } from '../../events/scene/overwritten-entries.ts'
 import type { NodeScene } from '../../events/scene/scene.ts'
 import type { LogStrip, RingLayout } from '../../protocol/display-types.ts'
@@ -92,10 +91,7 @@ function entriesIn({ from, runs }: LogStrip, window: StripWindow): ReadonlyMap<n
   return entries
 }
 
-/**
- * Marks the ring partitions of which the node is the first replica. If a cell covers several partitions, its height shows the node's share
- * of them.
- */
+/** Marks the partitions whose first replica is this node. If a cell covers several, its height shows the node's share of them. */
 export function ringShareRow(node: NodeScene, ring: RingLayout, cells: number, style: Style): StyledRow {
   const nodeIndex = ring.nodes.indexOf(node.id)
   const count = ring.owners.length

@@ -1,5 +1,4 @@
 /** The node table: one row per node with its state, role, facts, and its log or share of the ring. */
-
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import type { Area } from '../screen/types.ts'

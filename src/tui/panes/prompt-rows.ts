@@ -1,5 +1,4 @@
 /** The bottom rows of the screen: the input line, completions or errors, and key hints. */
-
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { cutToWidth, ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { type EditorState, isSearchFailing } from '../prompt/line-editor.ts'

@@ -1,5 +1,4 @@
 /** The sidebar of a wide screen: network topology, throughput and latency charts, active faults and invariants. */
-
 import type { Scene } from '../../events/scene/scene.ts'
 import { printable } from '../../util/text-width.ts'
 import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'

@@ -1,6 +1,4 @@
-/**
- * Persists the prompt's command history in the user's state folder. I/O errors are ignored, so the prompt works without a writable home.
- */
+/** Saves the command history in the user's state folder. I/O errors are ignored, so the prompt works without a writable home. */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'

@@ -1,8 +1,4 @@
-/**
- * The prompt's line editor as a pure reducer from keys to state and effects. It owns the line, cursor, history, completion and search, so
- * that a burst of keys in one tick never sees stale state.
- */
-
+/** The line editor is a pure reducer that owns all editing state, so that a burst of keys in one tick never sees stale state. */
 import type { Completion } from '../session/lab-port.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { insertText, nextGrapheme, nextWordEnd, previousGrapheme, previousWordStart, removeRange } from './edit-buffer.ts'

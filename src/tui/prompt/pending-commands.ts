@@ -1,7 +1,4 @@
-/**
- * Tracks submitted commands until they end. Commands run concurrently, except that lines pasted together form a script and run in order.
- */
-
+/** Tracks submitted commands until they end. They run concurrently, except that lines pasted together run in order as a script. */
 import type { Answer } from '../../lab/answer-types.ts'
 import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { tokenize } from '../../lab/language/parser/tokenizer.ts'
@@ -66,10 +63,7 @@ export class PendingCommands {
     return this.#list
   }
 
-  /**
-   * Runs the lines in order as one script; with `follows`, after the previous script. Returns the number of lines accepted: at most
-   * MAX_PENDING may be pending.
-   */
+  /** Runs the lines as one script, after the previous one if `follows` is set. Returns how many were accepted under MAX_PENDING. */
   submit(lines: readonly string[], follows = false): number {
     if (!follows) this.#scriptCount++
     const commands = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#register(line, this.#scriptCount))

@@ -1,5 +1,4 @@
 /** Guidance for new users: the welcome banner, the suggested next command, and the tip below the prompt. */
-
 import { networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -32,10 +31,7 @@ export function tourSteps(scene: Scene): readonly TourStep[] {
   return [...fixedLines.map((line) => ({ id: line, line })), ...conflictingWriteSteps(scene)]
 }
 
-/**
- * Suggests conflicting writes on two sides of a partition. They use two clients, because one client would supersede its own write. There
- * are no steps if a third node still connects the two sides.
- */
+/** Uses two clients, because one would supersede its own write. There are no steps if a third node connects the partition's sides. */
 function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly TourStep[] {
   if (banner?.partsApart !== true) return []
   const cut = new Set(bent.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))

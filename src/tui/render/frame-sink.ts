@@ -2,7 +2,6 @@
  * The output stream given to Ink. It diffs each frame against the previous one and writes only the changed rows at absolute positions, so
  * the screen never clears or scrolls. The cursor is set separately, because Ink trims trailing spaces.
  */
-
 import { EventEmitter } from 'node:events'
 import type { Area } from '../screen/types.ts'
 

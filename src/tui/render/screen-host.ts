@@ -1,8 +1,4 @@
-/**
- * Hosts a full-screen UI on a terminal: reads keys, draws frames, suspends on ctrl-z and restores the terminal. Render errors go to the
- * delegate.
- */
-
+/** Hosts a full-screen UI: reads keys, draws frames, suspends on ctrl-z and restores the terminal. The delegate gets render errors. */
 import { createElement } from 'react'
 import type { ScreenFrame } from '../screen/frame.ts'
 import { Screen } from '../screen/Screen.tsx'

@@ -1,5 +1,4 @@
 /** Parses a line of events.jsonl, and adds display text to events that were recorded without it. */
-
 import { validateEvent } from '../../events/event-schema.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 

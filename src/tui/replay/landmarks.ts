@@ -1,5 +1,4 @@
 /** Landmarks are the moments that a replay can jump to: faults, repairs, health and leader changes, and failures. */
-
 import type { LabEvent } from '../../events/event-types.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'

@@ -1,5 +1,4 @@
 /** The replay's playback state and its key bindings, as a pure reducer. A replay has no prompt, so the arrow keys move through time. */
-
 import { initialScreenState, type KeyContext, reduceScreen, type ScreenState } from '../screen/screen-state.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { type Landmark, type LandmarkKind, nextLandmark, previousLandmark, timeBeforeFirstFailure } from './landmarks.ts'

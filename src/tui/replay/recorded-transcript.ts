@@ -1,5 +1,4 @@
 /** Rebuilds the transcript at one moment of a recorded run: commands, the results received by then, and events. */
-
 import type { LabEvent } from '../../events/event-types.ts'
 import type { CommandScene, Scene } from '../../events/scene/scene.ts'
 import { mergeEvent } from '../transcript/event-merging.ts'

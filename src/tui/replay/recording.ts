@@ -1,8 +1,4 @@
-/**
- * A seekable recording of a run. One pass over events.jsonl saves a bounded number of scene checkpoints, and a seek replays events from the
- * nearest one, so the events need not fit in memory.
- */
-
+/** A seek replays events from the nearest of a bounded number of scene checkpoints, so the events need not fit in memory. */
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
 import type { LabEvent } from '../../events/event-types.ts'
 import { emptyScene, type Scene, startingNode } from '../../events/scene/scene.ts'

@@ -1,5 +1,4 @@
 /** A pure function from a recorded run and the playback state to the frame on screen. */
-
 import type { Scene } from '../../events/scene/scene.ts'
 import { promptRow } from '../panes/prompt-rows.ts'
 import type { CursorPosition } from '../render/frame-sink.ts'

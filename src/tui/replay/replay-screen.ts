@@ -1,5 +1,4 @@
 /** The full-screen replay viewer. Keys and the playback timer move the cursor, and each frame shows the scene at the cursor. */
-
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'

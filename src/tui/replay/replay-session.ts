@@ -1,5 +1,4 @@
 /** Runs the replay viewer on a real terminal, handles signals, and restores the terminal on every exit path. */
-
 import type { ReadStream, WriteStream } from 'node:tty'
 import type { TerminalTheme } from '../style/theme.ts'
 import { installTerminalExitHandlers } from '../terminal/exit-handlers.ts'

@@ -1,6 +1,4 @@
-/**
- * The React component tree of the screen. Panes are memoised on their slice of the scene, so that a keystroke does not redraw the charts.
- */
+/** The screen's panes are memoised on their slice of the scene, so that a keystroke does not redraw the charts. */
 import { Box, Text } from 'ink'
 import { memo } from 'react'
 import { withoutStartup } from '../../events/health-intervals.ts'

@@ -1,5 +1,4 @@
 /** A pure function from the screen's model to the frame's props, layout and cursor position. */
-
 import { networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { plural } from '../../util/plural.ts'

@@ -1,8 +1,4 @@
-/**
- * The controller of the full-screen lab. Commands never block the prompt: each stays in the transcript until its result arrives. Keys
- * repaint at once; scene updates are throttled by their source.
- */
-
+/** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once; the source throttles scene updates. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { UsageError } from '../../lab/usage-error.ts'

@@ -1,6 +1,4 @@
-/**
- * Divides the screen among the panes, as a pure function of its size and content. Panes that do not fit are dropped, least important first.
- */
+/** Divides the screen among the panes, purely by its size and content. Panes that do not fit are dropped, least important first. */
 import type { Area } from './types.ts'
 
 export const WIDE_SCREEN_COLUMNS = 110

@@ -1,7 +1,4 @@
-/**
- * Single-letter hotkeys for the selected node. Each submits an ordinary command, which teaches the language. Heuristics detect a user who
- * is typing a whole command instead.
- */
+/** Each hotkey submits an ordinary command for the selected node, to teach the language. Heuristics detect a user typing a command. */
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import type { Completer } from '../prompt/line-editor.ts'
 

@@ -1,8 +1,4 @@
-/**
- * The screen's keyboard-controlled state, as a pure reducer, so that a burst of keys in one tick never sees stale state. Side effects are
- * returned as editor effects.
- */
-
+/** The screen's state is a pure reducer that returns its side effects, so that a burst of keys in one tick never sees stale state. */
 import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-line.ts'
 import { type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
 import type { Tone } from '../style/styled-text.ts'

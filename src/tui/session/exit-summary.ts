@@ -1,5 +1,4 @@
 /** The three or four summary lines printed to the normal screen when the user leaves the lab. */
-
 import { isStarting } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'

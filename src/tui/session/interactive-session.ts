@@ -1,5 +1,4 @@
 /** Runs the interactive lab on a real terminal: handles signals and the history file, and restores the terminal on every exit path. */
-
 import { join } from 'node:path'
 import type { ReadStream, WriteStream } from 'node:tty'
 import type { Scene } from '../../events/scene/scene.ts'

@@ -1,5 +1,4 @@
 /** The subset of the Lab interface that the TUI and piped mode use. Tests supply a fake. */
-
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'

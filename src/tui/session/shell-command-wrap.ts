@@ -1,5 +1,4 @@
 /** Wraps output lines that end in a shell command, so that the command can still be copied and is never split inside a word. */
-
 import { commandHint } from '../../util/io/command-hint.ts'
 import { textWidth, wrapWords } from '../../util/text-width.ts'
 

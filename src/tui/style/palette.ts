@@ -1,7 +1,4 @@
-/**
- * SGR codes of each tone for dark and light backgrounds. The colours come from the fixed part of the 256-colour palette, and have a
- * contrast of at least 4.5:1 (WCAG 2), so that they stay legible on a projector.
- */
+/** The tones use the fixed part of the 256-colour palette, with a contrast of at least 4.5:1 (WCAG 2) to be legible on a projector. */
 
 /** Hues only distinguish things such as terms and nodes, and imply neither good nor bad. */
 type Hue = `hue${0 | 1 | 2 | 3 | 4 | 5}`

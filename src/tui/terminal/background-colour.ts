@@ -1,7 +1,4 @@
-/**
- * Detects the terminal's background colour, from the reply to xterm's OSC 11 query or else from `COLORFGBG`. The reply arrives mixed with
- * keystrokes, and may be late, split or missing.
- */
+/** Detects the background by an OSC 11 query or else `COLORFGBG`. The reply is mixed with keys, and may be late, split or missing. */
 
 export const BACKGROUND_QUERY = '\x1b]11;?\x07'
 

@@ -1,7 +1,4 @@
-/**
- * Parses raw terminal bytes into keys. The result does not depend on chunk boundaries: a chunk may hold many keys, and an escape sequence
- * may span two chunks.
- */
+/** Parses terminal bytes into keys regardless of chunk boundaries: a chunk may hold many keys, and an escape sequence may span two. */
 
 export type Key =
   | { readonly type: 'text'; readonly text: string }

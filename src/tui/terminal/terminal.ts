@@ -1,8 +1,4 @@
-/**
- * The terminal interface and its TTY implementation. Every `start` needs a `stop`, or raw mode and the alternate screen outlive the
- * process.
- */
-
+/** Every `start` of a terminal needs a `stop`, or raw mode and the alternate screen outlive the process. */
 import type { ReadStream, WriteStream } from 'node:tty'
 import type { Area } from '../screen/types.ts'
 import type { TerminalTheme } from '../style/theme.ts'

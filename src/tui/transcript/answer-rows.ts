@@ -1,5 +1,4 @@
 /** Formats command results, errors and plain text as screen rows. */
-
 import type { Answer } from '../../lab/answer-types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { chopToWidth, printable, textWidth, wrapLine } from '../../util/text-width.ts'

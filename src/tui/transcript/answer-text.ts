@@ -1,5 +1,4 @@
 /** Formats command results and events as text, shared by the interactive prompt and piped mode. */
-
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'

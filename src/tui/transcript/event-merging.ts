@@ -1,5 +1,4 @@
 /** Merges identical events from several nodes into one transcript line, e.g. when every peer reports the same node as down. */
-
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { compareIds } from '../../protocol/endpoint-ids.ts'
 import type { EventItem, TranscriptItem } from './transcript-items.ts'

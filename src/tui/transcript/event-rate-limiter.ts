@@ -1,7 +1,4 @@
-/**
- * A token bucket that limits event lines in the transcript, so that an event storm leaves the prompt usable. Suppressed events are counted;
- * verdicts, health changes and faults always pass.
- */
+/** Limits event lines to keep the prompt usable in a storm, and counts the rest. Verdicts, health changes and faults always pass. */
 import type { LabEvent } from '../../lab/answer-types.ts'
 
 /** Bucket size: enough lines for an election among nine nodes. */

@@ -1,5 +1,4 @@
 /** Accumulates the transcript from the user's commands and the lab's events. */
-
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { isBookkeeping } from '../../lab/language/command-classification.ts'
 import { tryParse } from '../../lab/language/parser/parse-errors.ts'

@@ -1,5 +1,4 @@
 /** Renders the transcript of commands, results and events, wrapped to any width. */
-
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'
 import { mayStillHappenSuffix } from '../../lab/language/command-classification.ts'
@@ -28,10 +27,7 @@ export interface TranscriptView {
   readonly nowMs: number
 }
 
-/**
- * Returns the visible rows and the scroll offset, clamped to the transcript's length. `hidden` counts the rows of the newest command that
- * were cut off at the top.
- */
+/** Returns the visible rows and the clamped scroll offset. `hidden` counts the newest command's rows that were cut off at the top. */
 export function transcriptRows(
   items: readonly TranscriptItem[],
   view: TranscriptView,

@@ -1,5 +1,4 @@
 /** The events view: a filterable list of the run's events, newest at the bottom. */
-
 import { stampOf } from '../../events/causality/stamped-events.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import { eventNameOf } from '../../protocol/event-stamps.ts'

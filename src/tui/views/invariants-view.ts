@@ -1,5 +1,4 @@
 /** The invariants view: the status of each continuously checked invariant. A violation stays listed with its evidence. */
-
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { printable, wrapLine } from '../../util/text-width.ts'
 import { fitColumn } from '../draw/cells.ts'

@@ -1,5 +1,4 @@
 /** Summarises faulty links in few lines: `n1 n2 ↔ n3 n4 n5  cut` instead of twelve separate links. */
-
 import type { ImpairedLink } from '../../events/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Style, Tone } from '../style/styled-text.ts'

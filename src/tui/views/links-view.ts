@@ -1,5 +1,4 @@
 /** The links view: a matrix of traffic and faults from sender (row) to receiver (column), with the faults listed below it. */
-
 import type { ImpairedLink } from '../../events/event-types.ts'
 import { isHeld } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'

@@ -1,7 +1,4 @@
-/**
- * Row filters such as `/vote n3 !append`: every word must occur, and no `!word` may. Endpoint ids match whole words, so `n1` does not match
- * `n12`.
- */
+/** In a filter like `/vote n3 !append`, every word must occur and no `!word` may. Ids match whole words, so `n1` excludes `n12`. */
 
 interface FilterTerm {
   readonly word: string

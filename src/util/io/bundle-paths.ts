@@ -21,10 +21,7 @@ export type BundleName =
   | 'puts.js'
   | 'etcd.js'
 
-/**
- * Returns the path of a bundle. Prefers the one next to this file, so that all programs of a lab come from one build. Under the test
- * runner, falls back to `dist/`, which the tests build first.
- */
+/** Prefers the bundle next to this file, so that a lab's programs come from one build. Tests fall back to their fresh `dist/`. */
 export function bundlePath(name: BundleName): string {
   // Inside a build's folder, ES modules have the extension `.mjs`.
   const sibling = fileURLToPath(new URL(name.replace(/\.js$/, '.mjs'), import.meta.url))

@@ -9,10 +9,7 @@ export interface ProcessInvocation {
   readonly path: string
 }
 
-/**
- * Replaces the leading `splitbrain` with a form that works in this terminal, such as `npx splitbrain`. Do not use it for text that is read
- * elsewhere.
- */
+/** Replaces the leading `splitbrain` with a form that works in this terminal, such as `npx splitbrain`. It may not work elsewhere. */
 export function commandHint(command: string, invocation: ProcessInvocation = currentInvocation()): string {
   return command.replace(/^splitbrain(?= |$)/, () => programOf(invocation))
 }

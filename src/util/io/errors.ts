@@ -1,12 +1,8 @@
 /** Errors caused by the environment, and helpers that turn an error into text. */
-
 import { getSystemErrorMap } from 'node:util'
 import { messageOf } from '../error-message.ts'
 
-/**
- * The operating system denied something: spawning a process, writing a folder or binding a port. This is no verdict on the store; the run
- * ends with exit code 3.
- */
+/** The operating system denied a process, folder or port. This is no verdict on the store; the run ends with exit code 3. */
 export class EnvironmentFailure extends Error {
   static override readonly name = 'EnvironmentFailure'
   readonly code = 'environment'

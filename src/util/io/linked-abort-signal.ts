@@ -1,9 +1,6 @@
 import { setMaxListeners } from 'node:events'
 
-/**
- * An abort signal that follows its parents until `release` is called. `AbortSignal.any` would leave a listener on a long-lived parent for
- * each of thousands of commands.
- */
+/** Follows its parents until `release`. `AbortSignal.any` would leave a listener per command on a long-lived parent. */
 export class LinkedAbortSignal {
   readonly #controller = new AbortController()
   readonly #parents: readonly AbortSignal[]

@@ -26,10 +26,7 @@ export function processExists(pid: number): boolean {
   }
 }
 
-/**
- * Identifies the scope in which pids are valid: one boot of one machine, and one container on it. Folders can be shared across such scopes.
- * The id has eight characters, since socket paths must be short.
- */
+/** Identifies the boot and container in which pids are valid, as folders can be shared. Eight characters keep socket paths short. */
 export function pidNamespaceId(): string {
   cachedNamespaceId ??= createHash('sha256').update(describePidNamespace()).digest('hex').slice(0, 8)
   return cachedNamespaceId

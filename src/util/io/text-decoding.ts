@@ -16,10 +16,7 @@ export { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding }
 
 export type Encoding = UnicodeEncoding | 'windows-1252'
 
-/**
- * How to handle invalid UTF-8. Such bytes do not identify their one-byte encoding (F8 is ø in Norway and ř in Czechia), so the fallback
- * suits prose only, never names or data.
- */
+/** Invalid UTF-8 does not identify its one-byte encoding (F8 may be ø or ř), so the fallback suits prose only, never names or data. */
 export type InvalidUtf8Policy = 'refuse' | 'windows-1252'
 
 export interface DecodedText {

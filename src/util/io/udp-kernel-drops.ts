@@ -16,10 +16,7 @@ export async function readKernelDrops(ports: ReadonlySet<number>, table = PROC_N
   }
 }
 
-/**
- * Sums the last column of /proc/net/udp for these ports; returns null if there is no `drops` column. Parses only matching rows, since every
- * node polls once a second and a lab under load has hundreds of sockets.
- */
+/** Returns null without a `drops` column. Parses only matching rows, since every node polls hundreds of sockets once a second. */
 export function countDrops(table: string, ports: ReadonlySet<number>): number | null {
   const headerEnd = table.indexOf('\n')
   if (headerEnd < 0 || !table.slice(0, headerEnd).trimEnd().endsWith('drops')) return null

@@ -5,10 +5,7 @@ export const LOOPBACK = '127.0.0.1'
 
 /** Buffer sizes to try, in this order. Some systems clamp silently, others reject a size that is too large. */
 const BUFFER_BYTES = [8 << 20, 4 << 20, 2 << 20, 1 << 20, 512 << 10, 256 << 10]
-/**
- * Environment variable that caps the requested buffer size in bytes, for tests and for investigating packet loss. 212992 reproduces the
- * Linux default (`net.core.rmem_max`).
- */
+/** Caps the requested buffer size in bytes, for tests and packet loss studies. The Linux default (`net.core.rmem_max`) is 212992. */
 const BUFFER_LIMIT_ENV = 'SPLITBRAIN_SOCKET_BUFFER'
 
 /** Resolves when bound to a port the system chose; rejects with the system's error (`EMFILE`, `EPERM`, …). */

@@ -1,5 +1,4 @@
 /** Starts and controls the load generator's worker thread. */
-
 import { Worker } from 'node:worker_threads'
 import type { RunClock } from '../../history/run-clock.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

@@ -1,7 +1,4 @@
-/**
- * Generates a load client's operations from a seed. Each written value is unique in the run (client, load epoch, counter), so a checker can
- * map a value to its write.
- */
+/** Generates a load client's operations from a seed. Written values are unique in the run, so a checker can map each to its write. */
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'

@@ -1,7 +1,4 @@
-/**
- * Schedules the operations of all load clients, in a closed loop or at a fixed rate, and records their results. Runs in the load worker.
- */
-
+/** Runs in the load worker, scheduling all clients' operations in a closed loop or at a fixed rate and recording their results. */
 import type { HistoryEvent, OperationRequest } from '../../history/event-types.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { RunClock } from '../../history/run-clock.ts'

@@ -1,17 +1,10 @@
-/**
- * Decides whether a student's command is equivalent to the one a lesson asks for. Node sets are compared by the nodes they resolve to, not
- * by their spelling.
- */
-
+/** Decides whether a student's command matches the one a lesson asks for. Node sets are compared by their nodes, not by spelling. */
 import type { ParsedCommand, SetExpr, SetItem } from '../../../lab/language/command-ast.ts'
 import { resolveGroups, type SetContext } from '../../../lab/language/node-set-resolver.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 
-/**
- * Returns `written` if the command equals the lesson's apart from spelling and timeouts, `typed` if it is a valid instance of a wildcard
- * such as `follower`, and null if it differs.
- */
+/** Returns `written` if only spelling and timeouts differ, `typed` for a valid instance of a wildcard like `follower`, else null. */
 export function matchCommand(wanted: ParsedCommand, typed: ParsedCommand, context: SetContext): 'written' | 'typed' | null {
   if (wanted.text === typed.text) return 'written'
   const [want, have] = [setsIn(wanted), setsIn(typed)]

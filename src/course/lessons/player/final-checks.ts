@@ -1,5 +1,4 @@
 /** Runs a lesson's final checks, and saves the result in the run folder in the same format as `splitbrain run`. */
-
 import type { LabRun } from '../../../lab/language/lab-file/lab-file-types.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import type { BlockState } from '../../../lab/suites/block-state.ts'

@@ -1,5 +1,4 @@
 /** A command that the lesson asks the student to type. Completes when it is typed or skipped. */
-
 import { setContextOf } from '../../../lab/commands/command-scope.ts'
 import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
 import type { Lab } from '../../../lab/lab.ts'

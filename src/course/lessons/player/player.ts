@@ -1,5 +1,4 @@
 /** Plays a lesson on a running lab: executes the reducer's effects one at a time and feeds their results back as inputs. Never rejects. */
-
 import { RunClock } from '../../../history/run-clock.ts'
 import type { LabEvent } from '../../../lab/answer-types.ts'
 import { abortableDelay } from '../../../lab/commands/command-scope.ts'

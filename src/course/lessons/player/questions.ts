@@ -1,5 +1,4 @@
 /** The prediction questions of a lesson: choice order, the closing review of wrong answers, and the score. */
-
 import type { Prediction } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import type { PlayState } from './state.ts'
@@ -23,10 +22,7 @@ export function isCorrectChoice({ choices }: Prediction, choice: number | undefi
   return choices[choice ?? -1]?.right === true
 }
 
-/**
- * Returns the first question to ask again: one answered wrongly, or skipped by `--until` (otherwise a lesson played in two sittings could
- * never be completed). A handout has no answers, and so no review.
- */
+/** Returns the first question answered wrongly or skipped by `--until`, so a lesson can span two sittings. A handout has no review. */
 export function nextReviewQuestion(state: PlayState): number | null {
   const { predictions, atLast } = state
   const due = questionsOf(state).find(

@@ -1,5 +1,4 @@
 /** The lesson player's pure reducer: maps a state and an input to the next state and a list of effects. */
-
 import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { unreachable } from '../../../protocol/assert.ts'
 import type { CaseResult } from '../../../report/result.ts'

@@ -1,5 +1,4 @@
 /** The immutable state of a lesson being played, and the reducer's inputs and effects. */
-
 import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
 import type { CaseResult, CaseStatus, SuiteResult } from '../../../report/result.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'

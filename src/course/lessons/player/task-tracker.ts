@@ -31,10 +31,7 @@ export class LessonTaskTracker {
     return 'done-early'
   }
 
-  /**
-   * Resolves to the step as the student typed it, or as written if the task is skipped or `stopped` aborts. Calls `onWaiting` when it
-   * starts to wait.
-   */
+  /** Resolves to the step as the student typed it, or as written if the task is skipped or `stopped` aborts. */
   async wait(lab: Lab, written: LabStep, stopped: AbortSignal, onWaiting: () => void): Promise<LabStep> {
     const early = this.#early
     this.#early = null

@@ -1,5 +1,4 @@
 /** Tracks which changes to the cluster came from the student rather than the lesson, so that they can be undone before the next block. */
-
 import type { Answer, LabEvent } from '../../../lab/answer-types.ts'
 import { abortableDelay } from '../../../lab/commands/command-scope.ts'
 import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'

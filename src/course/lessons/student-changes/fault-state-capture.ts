@@ -1,5 +1,4 @@
 /** Captures the active faults of a running lab as a `FaultState`. */
-
 import type { Run } from '../../../lab/run/run.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import type { FaultState, NodeFaultState } from './fault-state-diff.ts'

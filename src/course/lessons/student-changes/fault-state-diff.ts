@@ -1,5 +1,4 @@
 /** Compares two snapshots of the active faults, and derives the commands that undo a student's changes. */
-
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** In-memory model of the marks CSV. A later marking run extends the table without losing existing rows or columns. */
-
 import type { MarkRow } from '../mark-row.ts'
 import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
@@ -85,10 +84,7 @@ export class MarksTable {
     return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
   }
 
-  /**
-   * Merges another table, which may overlap with this one. Each block of a submission keeps one row: ours, unless it is "not marked".
-   * Returns the students whose points conflict.
-   */
+  /** Where both tables have a row for a block, ours wins unless it is "not marked". Returns the students whose points conflict. */
   merge(other: MarksTable): readonly string[] {
     this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
     const ours = this.#handIns()
@@ -116,10 +112,7 @@ export class MarksTable {
     return [...differing]
   }
 
-  /**
-   * Adds rows and returns the text to append to the file. A partly marked submission is rerun in full, so blocks that already have marks
-   * are skipped to avoid counting them twice.
-   */
+  /** Returns the text to append to the file. Blocks that already have marks are skipped, since a partly marked submission is rerun. */
   add(rows: readonly MarkRow[]): string {
     const alreadyMarked = new Set(this.#existingRows.filter((cells) => !this.#isUnmarked(cells)).map((cells) => this.#workKeyOf(cells)))
     const from = this.#added.length
@@ -132,10 +125,7 @@ export class MarksTable {
     return this.#formatRows(added.map(({ cells }) => cells))
   }
 
-  /**
-   * Formats the whole table: existing rows, then added rows in the order of `students`. A "not marked" row is dropped if there is a newer
-   * row for the same student and block.
-   */
+  /** Formats existing rows, then added ones in the order of `students`. A newer row for the same block replaces a "not marked" row. */
   text(students: readonly string[] = []): string {
     const place = new Map(students.map((student, at) => [student, at]))
     const added = [...this.#added].sort((a, b) => (place.get(a.student) ?? 0) - (place.get(b.student) ?? 0)).map(({ cells }) => cells)

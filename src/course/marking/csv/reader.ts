@@ -1,7 +1,4 @@
-/**
- * Parses a marks table leniently, as saved by spreadsheets, R or by hand: any supported separator, a `sep=` line, quotes, padding, and
- * columns in any case and order.
- */
+/** Parses a marks table leniently: any supported separator, a `sep=` line, quotes, padding, and columns in any case and order. */
 import { dsvFormat } from 'd3-dsv'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { type CsvSeparator, MARK_COLUMNS, SEPARATORS } from './writer.ts'

@@ -1,5 +1,4 @@
 /** Merges the marks tables of several machines, each of which marked one CI slice of the class. */
-
 import { UsageError } from '../../../lab/usage-error.ts'
 import { findSliceGaps, type SliceGaps } from '../../../util/ci-slice-gaps.ts'
 import { MarksTable } from './marks-table.ts'

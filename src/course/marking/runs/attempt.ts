@@ -1,5 +1,4 @@
 /** Runs one submission under one seed in every mode of the answer key, saves the run for the teacher, and detects host interference. */
-
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { LabRun, ParsedLab as LabText } from '../../../lab/language/lab-file/lab-file-types.ts'
@@ -75,10 +74,7 @@ function failoverTimeoutMs({ mode, nodes, settings }: RunOptions): number {
   return nodes === 1 ? Number.POSITIVE_INFINITY : (mode.failureTimeoutMs?.(settings) ?? Number.POSITIVE_INFINITY)
 }
 
-/**
- * Ignores stalls during start-up, which itself keeps two CPUs busy. Such a stall can only change who leads, and `unexpectedLeader` checks
- * that.
- */
+/** Start-up itself keeps two CPUs busy. Its stalls can only change who leads, and `unexpectedLeader` checks that. */
 function stallsAfterReady({ readyNs, result }: SuiteOutcome): readonly Stall[] {
   return result.stalls.filter(({ time }) => readyNs === null || time >= readyNs)
 }

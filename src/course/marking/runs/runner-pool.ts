@@ -1,7 +1,4 @@
-/**
- * A pool of child processes that run submissions concurrently. They cannot share one event loop: starting a cluster blocks it for about 250
- * ms, which the other labs would record as a host stall.
- */
+/** Submissions run in separate processes: starting a cluster blocks the event loop for about 250 ms, which would stall other labs. */
 import { processStarter, type StartedProcess, type StartProcess } from '../../../cluster/process/process-starter.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import type { RunnerReply, RunnerRequest } from './runner-main.ts'

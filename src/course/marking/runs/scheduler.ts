@@ -1,7 +1,4 @@
-/**
- * Schedules marking in three passes: all submissions at high concurrency, then CPU-starved ones at low concurrency, then any still
- * unsettled one at a time.
- */
+/** Marks in three passes: all submissions at high concurrency, CPU-starved ones at low concurrency, then unsettled ones singly. */
 import { forEachAdaptively } from './adaptive-concurrency.ts'
 import type { ConcurrencyLimits } from './concurrency-limits.ts'
 import type { SubmissionGroup } from './submission-group.ts'

@@ -1,7 +1,4 @@
-/**
- * Runs a submission under several seeds until its points are reliable. Runs start concurrently with other submissions, and a run that host
- * load may have affected is repeated alone.
- */
+/** Runs a submission under several seeds until its points are reliable. A run that host load may have affected is repeated alone. */
 import type { MarkingAttempt } from './attempt.ts'
 
 export const DEFAULT_SEED_COUNT = 3
@@ -91,10 +88,7 @@ export class SeedSampler {
     return [...this.#triesBySeed.values()].flatMap((tries) => tries.findLast(({ attempt }) => attempt.spoiled === null) ?? tries.slice(-1))
   }
 
-  /**
-   * If every run was starved of CPU, the same delay may have cost each the same points. The loss must then be confirmed by a run that is
-   * alone or not starved.
-   */
+  /** If every run was starved of CPU, all may have lost the same points to it. A solo or unstarved run must then confirm the loss. */
   #lostWhileStarved(all: readonly RecordedTry[]): boolean {
     const reliable = all.filter(({ attempt }) => attempt.spoiled === null)
     const hasLost = ({ points }: ScoredAttempt): boolean =>

@@ -1,8 +1,4 @@
-/**
- * Selects marking seeds that each elect a different first leader, so that no submission earns points because the node it names happened to
- * lead.
- */
-
+/** Selects seeds that each elect a different first leader, so that no submission earns points because its node happened to lead. */
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Runs a submission in one mode on a fresh cluster. The request and the result are serialisable for IPC. */
-
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'

@@ -1,5 +1,4 @@
 /** A group of identical submissions, usually just one. It is run once, and yields the mark rows of each member. */
-
 import { exit, unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { incidentLine } from '../../../report/formats/shared-text.ts'
 import { messageOf } from '../../../util/error-message.ts'

@@ -1,5 +1,4 @@
 /** Converts suite results into points. A check block earns all of its points or none. */
-
 import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { statusOfCheck } from '../../../report/exit-codes.ts'
 import { failureLocation, failureSummary } from '../../../report/formats/shared-text.ts'

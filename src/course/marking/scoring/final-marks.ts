@@ -1,8 +1,4 @@
-/**
- * Combines the points earned under each seed into one row per block. Differing results are reported, never averaged, and unreliable ones
- * are left unmarked.
- */
-
+/** Combines all seeds' points into one row per block. Differences are reported, never averaged; unreliable results stay unmarked. */
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { SeedSample } from '../runs/seed-sampler.ts'
 

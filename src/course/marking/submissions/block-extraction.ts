@@ -1,5 +1,4 @@
 /** Extracts a student's todo blocks into a runnable lab, and gives a reason for each block that is rejected. */
-
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
 import { namesNode } from '../../../lab/language/command-queries.ts'
 import { inspectionCommands } from '../../../lab/language/commands/inspection-syntax.ts'

@@ -1,5 +1,4 @@
 /** Finds the submission files under the given paths, and derives a unique student name for each. */
-
 import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
 import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/markdown-pieces.ts'
@@ -51,10 +50,7 @@ function filesAt(path: string): string[] {
   return found.length === 0 ? [resolve(path)] : [...found, ...emptyFolders(resolve(path), found)]
 }
 
-/**
- * Finds student folders without a submission. Below the top level this needs two sibling folders with submissions, since a single one may
- * be a student's own subfolder.
- */
+/** Finds student folders without a submission. Nested ones need two siblings with submissions, as one may be a student's subfolder. */
 function emptyFolders(folder: string, found: readonly string[]): string[] {
   const full = new Map<string, Set<string>>()
   for (const file of found)
@@ -65,10 +61,7 @@ function emptyFolders(folder: string, found: readonly string[]): string[] {
   )
 }
 
-/**
- * Finds Markdown files and files that contain a todo block. Other files count only if the student has no such file in their folder or under
- * the same name.
- */
+/** Finds Markdown files and files with a todo block. Others count only if the student has no such file by folder or by name. */
 function submissionsBelow(folder: string): string[] {
   const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsTodo(path))
   const folders = texts.map((path) => dirname(path))

@@ -1,5 +1,4 @@
 /** Prepares a submission for marking: extracts its blocks, chooses its seeds, and groups identical submissions. */
-
 import { createHash } from 'node:crypto'
 import { basename } from 'node:path'
 import { stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
@@ -66,10 +65,7 @@ function seedsOf(
   return selectSeeds(Number(first), seeds, runOptionsForLab({ source, labRun }, { ...request, seed: first }))
 }
 
-/**
- * Derives a stable seed from the first four bytes of the SHA-256 of the file name without `.md`. The student name is not used, because its
- * folder prefix depends on which other files are marked with it.
- */
+/** Hashes the file name without `.md`, not the student name, whose folder prefix depends on which other files are marked with it. */
 export function seedFromFileName(file: string): string {
   const name = stripMarkdownExtension(basename(file))
   return String(createHash('sha256').update(name.normalize('NFC')).digest().readUInt32BE(0) % SEED_LIMIT)

@@ -63,10 +63,7 @@ interface ProcessState {
   answered: boolean
 }
 
-/**
- * Assigns a new process number to an invocation with the same time as the client's previous completion. Throws BadHistory if a process's
- * time goes backwards.
- */
+/** An invocation at the time of its client's last completion gets a new process number. Throws BadHistory if time goes backwards. */
 function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProcess: number, file: string): void {
   const clients = new Map<number, ProcessState>()
   let next = firstFreeProcess

@@ -6,10 +6,7 @@ const OPERATIONS_WITHOUT_ARGUMENT: ReadonlySet<string> = new Set(['read', 'get',
 
 type KeyValuePair = readonly [key: unknown, value: unknown]
 
-/**
- * Unpacks the `[key, value]` tuples of Jepsen's `independent` workloads. The format is recognized by an invocation such as a read with the
- * value `[key, null]`, and applies if all invocations are tuples.
- */
+/** Unpacks Jepsen's `independent` `[key, value]` tuples, if all invocations are tuples and one is like a read of `[key, null]`. */
 export function extractIndependentKeys(drafts: DraftHistory, file: string): void {
   const { events, lines } = drafts
   const keyOnlyAt = events.findIndex((event) => isKeyOnlyInvoke(event))

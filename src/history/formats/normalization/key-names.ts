@@ -1,5 +1,4 @@
 /** Gives each key of a history file a distinct string name. A key may be any value, and `1` and `"1"` are different keys. */
-
 import { CANONICAL_MARKER, canonicalText } from '../syntax/edn-values.ts'
 import type { DraftEvent } from './event-order.ts'
 

@@ -1,7 +1,4 @@
-/**
- * Parses a history's timestamps. Nanoseconds since 1970 exceed the precision of a JavaScript number, so such times are made relative to the
- * first one.
- */
+/** Nanoseconds since 1970 exceed the precision of a JavaScript number, so such timestamps are made relative to the first one. */
 export class TimestampParser {
   #base: bigint | null = null
 

@@ -1,7 +1,4 @@
-/**
- * The values of a history file: plain JSON values, and a Literal for each type that JSON lacks. Two values are equal exactly if their
- * `canonicalText` is.
- */
+/** History values are plain JSON, or a Literal for types that JSON lacks. Two are equal exactly if their `canonicalText` is. */
 
 /** A keyword, symbol, character, ratio, EDN map or tagged value, or a number that JavaScript would round. */
 export class Literal {
@@ -45,10 +42,7 @@ export function ednTagged(tag: string, value: unknown): unknown {
   return value
 }
 
-/**
- * Returns readable text that is identical for equal values: `"1"`, `1`, `:a`, `[1, 2]`, `#{1, 2}`, `{"a": 1}`. Map keys and set elements
- * are sorted.
- */
+/** Returns readable text that is identical for equal values, such as `#{1, 2}` or `{"a": 1}`. Map keys and set elements are sorted. */
 export function canonicalText(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value)
   if (typeof value !== 'object' || value === null) return String(value ?? null)

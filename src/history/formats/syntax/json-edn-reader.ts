@@ -5,7 +5,6 @@
  * Fields that checkers compare keep their EDN types (see `Literal`). In other fields, values that JSON lacks become their source text
  * (`:ok`, `1/2`), and tags are dropped.
  */
-
 import { ednMap, ednSet, ednTagged, Literal } from './edn-values.ts'
 import { parseExactNumber } from './exact-number.ts'
 

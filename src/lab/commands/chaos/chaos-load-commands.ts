@@ -1,5 +1,4 @@
 /** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
-
 import { seededRandom } from '../../../protocol/random.ts'
 import { CHAOS_FAULTS, type DisturbanceCommand } from '../../language/command-ast.ts'
 import type { ActiveChaos } from '../../run/run-port.ts'

@@ -1,5 +1,4 @@
 /** Executes `clock` and `disk`: clock skew, clock drift and disk faults on individual nodes. */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import type { DisturbanceCommand } from '../../language/command-ast.ts'
@@ -28,10 +27,7 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
 }
 
-/**
- * Returns the value to set for a chaos fault. A `wanted` of 0 undoes the fault and restores the previous value, unless the user has changed
- * it since.
- */
+/** Returns the value to set. A `wanted` of 0 undoes the fault and restores the previous value, unless the user has changed it. */
 function layerChaosValue({ chaosOverrides: chaosBends }: Run, target: string, current: number, wanted: number): number {
   const before = chaosBends.get(target)
   chaosBends.delete(target)

@@ -1,8 +1,4 @@
-/**
- * Executes `partition`, `isolate`, `cut`, `heal`, `hold`, `release` and `link`: updates the fault plan, then applies it to the shim
- * atomically.
- */
-
+/** Executes network fault commands such as `partition` and `heal`: updates the fault plan, then applies it to the shim atomically. */
 import type { Fault } from '../../../history/event-types.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'

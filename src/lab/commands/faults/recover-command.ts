@@ -1,5 +1,4 @@
 /** Executes `recover`: undoes all faults, waits for health, and reports what it did. */
-
 import { controllerDeadEnd } from '../../../protocol/controller-majority-loss.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { DeadEnd, FaultView, NodeView } from '../../../protocol/mode.ts'

@@ -1,5 +1,4 @@
 /** Helpers shared by the membership commands: choosing nodes, refusing invalid changes and reading error results. */
-
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'

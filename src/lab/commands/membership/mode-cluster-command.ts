@@ -1,7 +1,4 @@
-/**
- * Executes a mode's own administrative commands, such as `promote n2`. A client sends them over the network, so a partition can block them.
- */
-
+/** Executes a mode's administrative commands, such as `promote n2`. A client sends them, so a partition can block them. */
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { formatDuration } from '../../../util/units.ts'

@@ -1,7 +1,4 @@
-/**
- * Executes `leave` and `remove` for ring membership, and stops the node's process afterwards. `leave` waits until the node has handed off
- * its data, unless it is dead. `remove` skips the handoff.
- */
+/** Executes `leave` and `remove` on a ring, then stops the node. Only `leave` waits for the data handoff, unless the node is dead. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
 import type { LeaveOutcome } from '../../run/membership/leave-tracker.ts'

@@ -1,8 +1,4 @@
-/**
- * Runs a checker on the history so far, or a live check on the cluster. A history with no acknowledged operation, or a truncated one, is
- * never reported as valid.
- */
-
+/** Runs a checker on the history or a live check on the cluster. A truncated history, or one with no acknowledgement, never passes. */
 import type { CheckContext, Checker, Verdict } from '../../../checkers/checker.ts'
 import { storeOfOperation } from '../../../checkers/history-filter.ts'
 import { checkers } from '../../../checkers/registry.ts'

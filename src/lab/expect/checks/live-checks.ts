@@ -1,7 +1,4 @@
-/**
- * Runs a mode's live checks, such as `converged`, which query the nodes directly. They are polled, because an eventually consistent store
- * needs time.
- */
+/** Live checks such as `converged` query the nodes directly. They are polled, because an eventually consistent store needs time. */
 import type { Verdict } from '../../../checkers/checker.ts'
 import type { LiveCheckSpec } from '../../../protocol/mode.ts'
 import { abortableDelay } from '../../commands/command-scope.ts'
@@ -20,10 +17,7 @@ export function liveCheckTimeoutMs({ settings, cluster, options }: Run, spec: Li
   return spec.withinMs(settings, cluster.ids.length) * options.patience
 }
 
-/**
- * Returns `valid` as soon as the check passes, and `invalid` on timeout. While faults are active or a load is running, the check need not
- * pass, so one failed poll returns `unknown`.
- */
+/** Polls until the check passes (`valid`) or times out (`invalid`). Under faults or load it need not pass, so a miss is `unknown`. */
 export async function runLiveCheck(run: Run, spec: LiveCheckSpec): Promise<Verdict> {
   const ms = liveCheckTimeoutMs(run, spec)
   const endNs = run.clock.nowNs() + ms * 1e6

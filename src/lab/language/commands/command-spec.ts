@@ -1,7 +1,4 @@
-/**
- * The declarative description of a command, which drives the parser, help, completion and the typed API. Modes declare their commands in
- * this form.
- */
+/** The declarative description of a command, also used by modes. It drives the parser, help, completion and the typed API. */
 
 export const COMMAND_GROUPS = [
   'data',

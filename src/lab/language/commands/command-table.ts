@@ -1,5 +1,4 @@
 /** The table of all commands, shared by the parser, help, completion, lab files, line mode and the typed API. */
-
 import type { ModeSyntax } from '../language-context.ts'
 import { assertionCommands } from './assertion-syntax.ts'
 import type { CommandSpec } from './command-spec.ts'

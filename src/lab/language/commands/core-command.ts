@@ -5,10 +5,7 @@ import type { Token } from '../parser/tokenizer.ts'
 import type { CommandSpec } from './command-spec.ts'
 
 export interface CoreCommand extends CommandSpec {
-  /**
-   * How the arguments are read. `free`: unknown options are treated as settings. `raw`: the command parses the rest of the line itself.
-   * `wraps`: it takes a duration and a nested command.
-   */
+  /** `free` treats unknown options as settings, `raw` leaves parsing to the command, and `wraps` takes a duration and a command. */
   readonly reads?: 'free' | 'raw' | 'wraps'
   parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody
 }

@@ -1,5 +1,4 @@
 /** Syntax and help of the data commands (`put`, `get`, `cas` and others), and of the options that modes add to them. */
-
 import type { DataCommandSpec, DataOptionSpec } from '../../../protocol/mode.ts'
 import { MAX_SETTING_VALUE } from '../../../protocol/setting-parsers.ts'
 import { formatDuration } from '../../../util/units.ts'

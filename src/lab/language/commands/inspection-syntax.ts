@@ -1,5 +1,4 @@
 /** Syntax and help of the read-only commands, such as `status`, `log`, `peek` and `check`. */
-
 import { checkNames, liveCheckNames, otherModeHint } from '../language-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { parseEventReference } from '../parser/event-references.ts'

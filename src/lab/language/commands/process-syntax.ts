@@ -1,5 +1,4 @@
 /** Syntax and help of `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe`. */
-
 import type { ArgSpec } from './command-spec.ts'
 import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
 

@@ -1,7 +1,4 @@
-/**
- * Repairs common, unambiguous mistakes in front matter so that it parses as YAML. Line numbers are preserved, and a title may contain any
- * character.
- */
+/** Repairs unambiguous mistakes so that front matter parses as YAML. Line numbers are kept, and a title may contain any character. */
 import { normalizeForComparison, toAsciiPunctuation } from '../parser/unicode-normalizer.ts'
 
 const FREE_TEXT_KEYS = ['title']

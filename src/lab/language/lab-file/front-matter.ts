@@ -1,5 +1,4 @@
 /** Parses the YAML front matter of a lab file. Unknown keys are errors, reported with their line. */
-
 import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
 import { DEFAULT_MODE } from '../../../modes/default-mode.ts'
 import { parseDuration } from '../../../util/units.ts'

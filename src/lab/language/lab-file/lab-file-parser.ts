@@ -1,5 +1,4 @@
 /** Parses a lab file: Markdown with front matter and `lab` and `predict` blocks. All problems are reported together, each with its line. */
-
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'

@@ -51,10 +51,7 @@ export interface LabBlock {
   readonly steps: readonly LabStep[]
 }
 
-/**
- * A student fills in a `todo` block. A `check` block tests the todo of the same name, and is worth `points` in `splitbrain mark`. A
- * `hidden` check is left out of the handout.
- */
+/** A student fills in a `todo`, and the `check` of the same name tests it for `points`. The handout omits a `hidden` check. */
 export type BlockRole =
   | { readonly kind: 'steps' }
   | { readonly kind: 'todo'; readonly name: string }

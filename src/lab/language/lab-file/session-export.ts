@@ -1,5 +1,4 @@
 /** Converts an interactive session to a lab file, for `save`. The output is parsed again, so a saved lab is always valid. */
-
 import { formatDuration } from '../../../util/units.ts'
 import { asPattern } from '../answers/answer-matching.ts'
 import type { ParsedCommand, SettingChange } from '../command-ast.ts'

@@ -1,7 +1,4 @@
-/**
- * Finds lab blocks that Markdown does not parse as blocks. A silently skipped block could make a failing lab pass, so every line that looks
- * like an opening fence is accounted for.
- */
+/** Finds apparent lab blocks that Markdown does not parse as blocks, because silently skipping one could make a failing lab pass. */
 import { MAX_DEPTH, type MarkdownBlock, readBlocks } from '../../../util/markdown/blocks.ts'
 import { findFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
@@ -16,10 +13,7 @@ export interface SkippedBlock {
 
 /** Matches a well-formed opening fence, after any quote or list markers. */
 const OPENING = /^[\s>*+\-\d.)]*(?:`{3,}|~{3,})\s*(?:lab|predict)(?:\s[^`]*)?$/i
-/**
- * Matches a fence with too few or wrong characters, text before it, or a trailing backtick. It counts only above a command, since prose can
- * match too.
- */
+/** Matches a malformed opening fence. A match counts only above a command, since prose can match too. */
 const MALFORMED_OPENING = /[`~'´‘’‛′ˋ｀]{2}\s*lab(?:\s[^`~'´‘’‛′ˋ｀]*)?$|^[\s>]*`{3,}\s*lab\s*`+\s*$/i
 const ONE_LINE_BLOCK = /^\s*`{3,}\s*lab\s+>\s.*`\s*$/i
 const COMMAND = /^\s*>\s*\S/
@@ -97,10 +91,7 @@ function explainReadAsProse(block: MarkdownBlock, text: string): string {
 
 type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
 
-/**
- * An outer fence may quote a lab block on purpose. It counts as left open only if it never closes, or if a fence of its own kind opens
- * inside it.
- */
+/** An outer fence may quote a lab block on purpose, so it counts only if it never closes or a fence of its kind opens inside it. */
 function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
   const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
   return closed && !reopened ? [] : openings

@@ -1,5 +1,4 @@
 /** Parses `[not] SUBJECT [= != < <= > >= VALUE] [within T] [for T]` into a typed claim, and the fact on the right side of `let`. */
-
 import { normalizeDecimal } from '../../../util/decimal.ts'
 import { parseDuration } from '../../../util/units.ts'
 import {

@@ -1,8 +1,4 @@
-/**
- * Converts full-width letters, typographic dashes and arrows to ASCII in the keywords of a command. Keys, values and comparison operands
- * are user data and stay unchanged.
- */
-
+/** Converts full-width letters, typographic dashes and arrows in keywords to ASCII. User data such as keys and values is unchanged. */
 import type { ArgKind, CommandSpec } from '../commands/command-spec.ts'
 import { type NormalizedLine, toAsciiPunctuation } from './unicode-normalizer.ts'
 

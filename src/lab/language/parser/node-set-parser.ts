@@ -1,8 +1,4 @@
-/**
- * Parses node sets: `n1 3`, `n1,n2`, `random(2)`, `rest`, `$old`; in leader-based modes `leader` and `followers(2)`; with preference lists
- * `replica(K,1)`.
- */
-
+/** Parses node sets, such as `n1,n2`, `random(2)`, `rest` and `$old`, and mode-specific ones such as `leader` and `replica(K,1)`. */
 import type { LeaderLabels } from '../../../protocol/mode.ts'
 import { parseCount } from '../../../util/units.ts'
 import type { SetExpr, SetItem } from '../command-ast.ts'

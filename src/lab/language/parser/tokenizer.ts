@@ -2,10 +2,7 @@
 import { reject } from './parse-errors.ts'
 import { survivesNormalization } from './unicode-normalizer.ts'
 
-/**
- * A token of a command line. `start` and `end` are offsets; a column is an offset plus one. A quoted token is never an option, operator,
- * set or comment.
- */
+/** `start` and `end` are offsets; a column is an offset plus one. A quoted token is never an option, operator, set or comment. */
 export type Token =
   | { readonly kind: 'word'; readonly text: string; readonly start: number; readonly end: number }
   | { readonly kind: 'quoted'; readonly text: string; readonly start: number; readonly end: number }

@@ -1,7 +1,4 @@
-/**
- * Normalizes pasted command lines. Phones, word processors and web pages insert typographic quotes, unusual spaces and invisible
- * characters. Text inside quotes is preserved.
- */
+/** Normalizes typographic quotes, unusual spaces and invisible characters in pasted commands. Text inside quotes is preserved. */
 
 export interface NormalizedLine {
   readonly text: string
@@ -15,9 +12,7 @@ const BLANK = /[\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/
 const INVISIBLE = /[\u00ad\u061c\u180e\u200b\u200e\u200f\u202a-\u202e\u2060-\u2064\u2066-\u2069\ufeff]/
 /** Zero-width joiners are meaningful in some scripts and in emoji, but not next to ASCII. */
 const JOINER = /[\u200c\u200d]/
-/**
- * Each opening quote with its closing quotes: English “x”, German „x“, Swedish ”x”, French «x», Danish »x«, Finnish »x», and full width.
- */
+/** Covers English “x”, German „x“, Swedish ”x”, French «x», Danish »x«, Finnish »x», and full-width quotes. */
 const CLOSING_QUOTES: Readonly<Record<string, string>> = {
   '“': '”',
   '„': '“”',

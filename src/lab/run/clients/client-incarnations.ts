@@ -1,8 +1,4 @@
-/**
- * Persistent counters for client incarnations and load epochs. Dynamo clients derive write ids from them, and writes with the same id count
- * as one, so a resumed run must continue the numbering.
- */
-
+/** Client incarnations and load epochs persist on resume: Dynamo write ids derive from them, and equal ids count as one write. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../util/error-message.ts'

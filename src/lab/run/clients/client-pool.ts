@@ -1,5 +1,4 @@
 /** The clients of a run. Each is opened on first use, and contacts only the nodes on its side of a partition. */
-
 import type { NetworkPlan } from '../../../network/fault-plan.ts'
 import type { Shim } from '../../../network/types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

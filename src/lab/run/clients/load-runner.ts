@@ -1,5 +1,4 @@
 /** Starts and stops the load generator of a run, one load at a time. Its operations go into the run's history. */
-
 import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { type LoadGenerator, type LoadOptions, startLoad } from '../../../workload/load/load-generator.ts'

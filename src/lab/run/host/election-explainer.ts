@@ -3,10 +3,7 @@ import type { LabEvent } from '../../../events/event-types.ts'
 import { commandNameOfLine } from '../../language/command-classification.ts'
 import { typeOfNodeEvent } from '../../session.ts'
 
-/**
- * Maximum time between a stall and the election that it explains, in either order. Stalls are reported when they end, the shim's up to a
- * second later.
- */
+/** The maximum gap, in either order, between a stall and an election it explains. Stalls are reported up to 1 s after they end. */
 const CORRELATION_WINDOW_NS = 1.5e9
 /** A fault change, or an earlier explanation, accounts for all elections within this time. */
 const EXPLAINED_NS = 5e9
@@ -15,10 +12,7 @@ export interface ElectionExplainerContext {
   readonly elected: string
   minStallMs(): number
   hasActiveFault(): boolean
-  /**
-   * The time of the last fault change. Events cannot supply it: they are emitted when the command ends, and `recover` ends after the
-   * elections that it caused.
-   */
+  /** Events cannot supply this time: they are emitted when the command ends, and `recover` ends after the elections that it caused. */
   lastFaultChangeNs(): number
   /** Whether the command changes roles on purpose, as `transfer` does. */
   changesRoles(word: string): boolean

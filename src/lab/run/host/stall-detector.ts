@@ -1,7 +1,4 @@
-/**
- * Detects event-loop stalls from late timers. A stall means that the host was busy or the process was suspended (ctrl-Z), not that the
- * store was slow.
- */
+/** Detects event-loop stalls from late timers. A stall means a busy host or a suspended process (ctrl-Z), not a slow store. */
 import { performance } from 'node:perf_hooks'
 
 const TICK_MS = 25

@@ -1,7 +1,4 @@
-/**
- * Tracks nodes that were asked to leave the ring. Reports what each is waiting for, and stops its process once its handoff is complete,
- * even if no command is still waiting.
- */
+/** Reports what each node leaving the ring is waiting for, and stops it after its handoff, even if no command is still waiting. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, NodeView } from '../../../protocol/mode.ts'
 import type { RunPort } from '../run-port.ts'

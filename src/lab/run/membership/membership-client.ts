@@ -4,10 +4,7 @@ import type { RunPort } from '../run-port.ts'
 
 export type MembershipOperation = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
 
-/**
- * A client runs one operation at a time, so membership requests get their own pool and block neither user operations, final reads nor each
- * other. Users cannot name these clients: `as=` takes c0 to c99.
- */
+/** Membership requests get their own clients, so they block no other operation. Users cannot name them: `as=` takes c0 to c99. */
 const CLIENTS: readonly EndpointId[] = Array.from({ length: 20 }, (_, i) => `c${100 + i}`)
 
 export interface MembershipRequest {

@@ -1,5 +1,4 @@
 /** The operation history of a run: kept in memory for `expect`, and written to history.jsonl for checkers and reports. */
-
 import { appendFileSync, closeSync, openSync } from 'node:fs'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import { HistoryRecorder, type RecorderOptions } from '../../../history/recorder.ts'

@@ -65,10 +65,7 @@ export function removeRunFolder(path: string): void {
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
 
-/**
- * Returns the argument that selects this run in `replay` and `report`: empty for the latest run, else its name, or its path if it is under
- * another directory.
- */
+/** Returns what selects this run in `replay` and `report`: nothing for the latest, else its name, or its path if it is elsewhere. */
 export function runArgumentFor(path: string, cwd = process.cwd()): string {
   const base = baseOfRun(path)
   if (base === null) return basename(path)

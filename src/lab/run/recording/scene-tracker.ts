@@ -1,5 +1,4 @@
 /** Maintains the current scene of a run by reducing its events, and owns the sampler that feeds them. */
-
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'

@@ -1,7 +1,4 @@
-/**
- * Compares two Merkle trees of one partition from the root down, descending only where hashes differ (Dynamo §4.7). The caller fetches the
- * hashes, so it need not hold either tree.
- */
+/** Compares two Merkle trees, descending only where hashes differ (Dynamo §4.7). The caller fetches hashes, so no tree is needed. */
 import { childPath, isLeafPath } from './xor-merkle-tree.ts'
 
 /** The hashes of an inner node's children, in order. */
@@ -36,10 +33,7 @@ export class MerkleComparison {
     return this.#pendingPaths.length === 0 ? { differing: this.#leaves } : { ask: this.#pendingPaths.slice(0, this.#batchSize) }
   }
 
-  /**
-   * Consumes the child hashes for the last step. Paths that either side left out are requested again. Returns false if the tree shapes
-   * differ.
-   */
+  /** Consumes the last step's child hashes. Paths that either side left out are requested again. Returns false if tree shapes differ. */
   addAnswers(mine: readonly ChildHashes[], theirs: readonly ChildHashes[]): boolean {
     const answered = Math.min(mine.length, theirs.length, this.#batchSize, this.#pendingPaths.length)
     const paths = this.#pendingPaths.slice(0, answered)

@@ -1,7 +1,4 @@
-/**
- * The responder's side of a sync session. It only tracks which sessions are open and expires idle ones, so an aborted session leaves no
- * state behind.
- */
+/** The responder of a sync only tracks open sessions and expires idle ones, so an aborted session leaves no state behind. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
 import { readKey } from '../../shared/protocol-fields.ts'

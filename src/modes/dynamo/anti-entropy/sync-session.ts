@@ -3,7 +3,6 @@
  * peer by Merkle tree, and exchanges the differing copies in bounded messages that are acknowledged once durable. The responder is in
  * sync-server.ts.
  */
-
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -114,8 +113,6 @@ class SyncSession {
     this.#call('sync-open', { push: this.#goal.push }, opened, tries)
   }
 
-  // -- comparing
-
   #descend(comparison: MerkleComparison): void {
     const next = comparison.next()
     if ('differing' in next) {
@@ -151,8 +148,6 @@ class SyncSession {
       this.#diffLeaves(leaves.slice(theirs.length), [...found, ...differ])
     })
   }
-
-  // -- exchanging
 
   #exchange(differ: readonly Difference[]): void {
     if (differ.length === 0) {
@@ -227,8 +222,6 @@ class SyncSession {
     this.#skipped += count
     if (count > 0) this.#ctx.count('sync-skipped', count)
   }
-
-  // -- requests and completion
 
   #call(
     type: string,

@@ -1,7 +1,4 @@
-/**
- * The Merkle tree of one partition (Dynamo §4.7), updated incrementally. A leaf is the XOR of the hashes of its keys, so an update takes
- * constant time and order does not matter. Inner hashes are computed lazily.
- */
+/** A partition's Merkle tree (Dynamo §4.7). A leaf is the XOR of its keys' hashes, so updates take constant time and commute. */
 import { assert } from '../../../protocol/assert.ts'
 import type { MerkleTree } from './merkle-tree.ts'
 

@@ -1,7 +1,4 @@
-/**
- * The Dynamo client. It runs one operation at a time and sends its causal context with every write (Dynamo §4.4). Retries repeat the same
- * request, so an operation takes effect once.
- */
+/** The client runs one operation at a time and sends its causal context with each write (Dynamo §4.4). Retries are idempotent. */
 import { assert, unreachable } from '../../../protocol/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'

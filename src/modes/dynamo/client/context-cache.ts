@@ -1,5 +1,4 @@
 /** A client's LRU cache of the causal context of each key, fed by its reads and acknowledged writes. */
-
 import { byText, coversContext, unionContexts } from '../versions/causal-context.ts'
 import { type ClientContext, EMPTY_CONTEXT } from './context-token.ts'
 

@@ -1,5 +1,4 @@
 /** Encodes a client's causal context as an opaque token. A checksum detects a token that is truncated or belongs to another key. */
-
 import { NO_EVENTS, normalizeContext } from '../versions/causal-context.ts'
 import { Hash64 } from '../versions/hash64.ts'
 import { parseActor, parseWriteId } from '../versions/version-parsers.ts'

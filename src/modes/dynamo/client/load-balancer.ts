@@ -1,7 +1,4 @@
-/**
- * The load balancer for server-driven coordination (Dynamo §6.4). It forwards requests round-robin without knowing the ring, so most
- * requests take an extra hop to their coordinator.
- */
+/** The load balancer (Dynamo §6.4) forwards round-robin without knowing the ring, so most requests take an extra hop. */
 import type { Control, EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
@@ -83,10 +80,7 @@ export class DynamoLoadBalancer extends DisklessMachine {
     }
   }
 
-  /**
-   * Forwards the request to the next node, and after a timeout to the following one, trying each node once. The body is the same in every
-   * attempt.
-   */
+  /** Forwards the same body to one node after another, moving on after a timeout and trying each node once. */
   #forward(from: EndpointId, id: string, body: MessageBody, tried: Set<EndpointId>): void {
     const node = this.#pickNode(tried)
     if (node === null) {

@@ -1,7 +1,4 @@
-/**
- * Keeps a client's membership map fresh (Dynamo §6.4). The map is fetched before the first operation, periodically, and whenever a reply
- * carries a different digest.
- */
+/** Fetches a client's membership map (Dynamo §6.4) before the first operation, periodically, and when a reply's digest differs. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Timers } from '../../shared/timers.ts'
 import type { MessageBody } from '../core/node-context.ts'

@@ -1,5 +1,4 @@
 /** Validates a client operation with its options, and turns it into a plan or a one-line rejection. */
-
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { Operation } from '../../../protocol/machine.ts'
 import { fitsInBytes, isTooLarge, MAX_VALUE_BYTES } from '../../../protocol/size-limits.ts'

@@ -1,5 +1,4 @@
 /** Validation of the replies that nodes send to clients. A malformed reply parses to null. */
-
 import { readCount, readFields, readFlag, readList, readNullable, readOneOf, readPair, readText } from '../../../util/schema.ts'
 import { readEndpoint, readValue } from '../../shared/protocol-fields.ts'
 import type { MessageBody } from '../core/node-context.ts'

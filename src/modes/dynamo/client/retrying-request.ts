@@ -1,7 +1,4 @@
-/**
- * Retries one client request on successive nodes until a reply or the deadline. All attempts carry the same idempotent request, and a late
- * reply to an earlier attempt is still accepted.
- */
+/** Retries one idempotent request on successive nodes until a reply or the deadline. A late reply to an earlier attempt counts. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import type { MessageBody } from '../core/node-context.ts'

@@ -1,7 +1,4 @@
-/**
- * The `keyfor A B C` command: finds a key that is replicated on the given nodes, so that an experiment knows which nodes to fail. The
- * result is deterministic for a ring.
- */
+/** `keyfor A B C` deterministically finds a key replicated on the given nodes, so that an experiment knows which nodes to fail. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'

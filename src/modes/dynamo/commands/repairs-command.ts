@@ -1,7 +1,4 @@
-/**
- * The `repairs` command: shows which mechanism updated stale replicas, and when (Dynamo §4.6, §4.7, §5). Each node remembers only its
- * recent repairs.
- */
+/** `repairs` shows which mechanism updated stale replicas, and when (Dynamo §4.6, §4.7, §5). Nodes remember only recent repairs. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import { liveStatusesOf } from '../view/cluster-view.ts'

@@ -1,5 +1,4 @@
 /** The `ring` command: shows partition ownership, load balance, and the nodes with a different membership map. */
-
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, NodeView, Settings, ViewCommandResult } from '../../../protocol/mode.ts'

@@ -1,7 +1,4 @@
-/**
- * The `strategies` command: compares the three partitioning strategies of Dynamo §6.2, against the paper's Figure 8 and on the running
- * cluster.
- */
+/** `strategies` compares the three partitioning strategies of Dynamo §6.2, against the paper's Figure 8 and on the running cluster. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import { nextLamportTime } from '../membership/history-merge.ts'

@@ -1,8 +1,4 @@
-/**
- * Coordinates a read (Dynamo §4.5): queries N nodes, waits for R replies, returns all causally unrelated versions, and repairs stale
- * replicas (§5).
- */
-
+/** A read (Dynamo §4.5) queries N nodes, waits for R, returns all causally unrelated versions, and repairs stale replicas (§5). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount, readFlag, readList, readNullable } from '../../../util/schema.ts'

@@ -1,8 +1,4 @@
-/**
- * Coordinates a write (Dynamo §4.5): creates the new version on the local copy, sends the whole copy to N nodes, and replies after W
- * acknowledgements. An unresponsive replica is replaced by a fallback node (§4.6).
- */
-
+/** A write (Dynamo §4.5) updates the local copy, sends it to N nodes and waits for W. Fallbacks replace silent replicas (§4.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount } from '../../../util/schema.ts'

@@ -1,5 +1,4 @@
 /** Read repair (Dynamo §5): sends the merged result of a read to the replicas that returned a stale copy. */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { NodeContext } from '../core/node-context.ts'

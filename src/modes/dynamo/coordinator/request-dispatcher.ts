@@ -1,7 +1,4 @@
-/**
- * The entry point for client reads and writes: validates each request, then coordinates it or forwards it to a node that can (Dynamo §4.5).
- */
-
+/** Validates each client read or write, then coordinates it or forwards it to a node that can (Dynamo §4.5). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'

@@ -2,7 +2,6 @@
  * Forwards a request to a node that can coordinate it. That node first acknowledges it within `forward-timeout`, and reports the outcome
  * later. A dead coordinator is thus detected quickly, while a slow one is not mistaken for dead.
  */
-
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

@@ -1,5 +1,4 @@
 /** Validates a client's read or write request, and resolves its R, W and quorum type. */
-
 import { readNullable } from '../../../util/schema.ts'
 import { readKey, readValue } from '../../shared/protocol-fields.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'

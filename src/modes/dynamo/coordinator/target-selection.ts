@@ -1,7 +1,4 @@
-/**
- * Selects the nodes that serve a request (Dynamo §4.5, §4.6): the first N healthy nodes of the preference list in this node's view. A
- * target that is not a replica of the key is a fallback node for one that is down.
- */
+/** A request goes to the first N preference-list nodes that seem healthy. Any non-replica is a fallback (Dynamo §4.5, §4.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { Ring } from '../ring/ring.ts'

@@ -2,7 +2,6 @@
  * Admission control for background tasks (Dynamo §6.5). The p99 latency of client requests in the last minute sets the rate of background
  * work: unlimited while well below the target, throttled as it nears the target, but never zero.
  */
-
 import type { NodeComponent } from './node-component.ts'
 import type { AdmissionControl, NodeContext } from './node-context.ts'
 

@@ -1,5 +1,4 @@
 /** The component factories of a production Dynamo node. */
-
 import { createAntiEntropy } from '../anti-entropy/anti-entropy-scheduler.ts'
 import { XorMerkleTree } from '../anti-entropy/xor-merkle-tree.ts'
 import { createHintStore } from '../handoff/hint-delivery.ts'

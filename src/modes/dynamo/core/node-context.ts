@@ -96,10 +96,7 @@ export type UpdateCause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merk
 /** The node's own copies: the keys that it replicates, and those that it still has to hand off. */
 export interface ReplicaStore {
   get(key: string): KeyCopy | null
-  /**
-   * Merges a copy into the store. Returns the log position that must be durable before an acknowledgement, or null if the data is durable
-   * already or is held in the write buffer.
-   */
+  /** Returns the log position that must be durable before an acknowledgement, or null if the data is durable or in the write buffer. */
   merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
   /** Returns the actor id for the key's next dot. It is never an id whose counter this node may have forgotten. */
   actorFor(key: string, base: KeyCopy): string

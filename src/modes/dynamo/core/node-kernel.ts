@@ -91,8 +91,6 @@ export class NodeKernel implements NodeContext {
     this.#components = components
   }
 
-  // -- called by DynamoNode
-
   /** The incarnation becomes part of every request id, so that replies to an earlier incarnation are ignored. */
   start(incarnation: number): void {
     this.incarnation = incarnation
@@ -165,8 +163,6 @@ export class NodeKernel implements NodeContext {
     return { last: this.#positions[stream], durable: this.#durable[stream] }
   }
 
-  // -- NodeContext
-
   call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     assert(to !== this.id, 'a node asks others')
     assert(this.#rpc !== null, 'a node starts before it asks')
@@ -226,8 +222,6 @@ export class NodeKernel implements NodeContext {
   drop(reason: string): void {
     this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1)
   }
-
-  // -- internals
 
   get #attached(): Components {
     assert(this.#components !== null, 'parts are asked once all of them exist')

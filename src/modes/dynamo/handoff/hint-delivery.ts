@@ -1,8 +1,4 @@
-/**
- * Hint delivery. A fallback node periodically checks which replicas are back, and sends them their hints in rate-limited batches, one batch
- * at a time, so that a recovering replica is not overloaded.
- */
-
+/** A fallback node sends hints to recovered replicas in rate-limited batches, one at a time, so that they are not overloaded. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readFields, readList } from '../../../util/schema.ts'

@@ -2,7 +2,6 @@
  * Hint storage for hinted handoff (Dynamo §4.6). Hints are kept apart from the node's own copies, in the bulk stream. They survive
  * restarts, are visible to reads, and are deleted only after their recipients acknowledge them.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { NodeComponent } from '../core/node-component.ts'

@@ -1,8 +1,4 @@
-/**
- * The failure detector (Dynamo §4.8.3). A peer is marked down when a request to it has waited for `detector-timeout` without any reply from
- * it, and up again on a reply. The verdict is local and is not gossiped.
- */
-
+/** A peer is down if silent for `detector-timeout` after a request, until it replies. This is never gossiped (Dynamo §4.8.3). */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MessageBody, NodeContext, PeerFailureDetector, Respond } from '../core/node-context.ts'

@@ -1,7 +1,4 @@
-/**
- * Membership gossip (Dynamo §4.8.1). Each round, a node compares digests with a random peer, and both keep the union of their histories.
- * Some rounds go to a seed, which prevents logical partitions (§4.8.2).
- */
+/** Nodes merge histories with random peers (Dynamo §4.8.1), and sometimes with a seed to prevent logical partitions (§4.8.2). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import { servePeers } from '../rpc/peer-handlers.ts'

@@ -1,5 +1,4 @@
 /** Creating, parsing and merging membership histories (Dynamo §4.8.1). A history is a set of changes, and two histories merge by union. */
-
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { sortChanges } from '../ring/membership-history.ts'

@@ -1,8 +1,4 @@
-/**
- * Handles a node's own join (Dynamo §4.8.1): it fetches the history from a seed, then records and announces its join. If the seed is
- * unreachable, nothing changes.
- */
-
+/** A joining node fetches the history from a seed, then records and announces its join (Dynamo §4.8.1), or else changes nothing. */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext, Respond } from '../core/node-context.ts'

@@ -1,8 +1,4 @@
-/**
- * Handles a node's own graceful leave (decommission): it records the leave, hands off its data, and finishes when no member needs it. The
- * leave continues without a waiting client, and after a restart.
- */
-
+/** A leaving node hands off its data until no member needs it. The leave continues without a waiting client, and after a restart. */
 import { compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress } from '../../../protocol/mode.ts'

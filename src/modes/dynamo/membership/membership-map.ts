@@ -2,7 +2,6 @@
  * A node's membership map (Dynamo §4.8.1): a history that grows by explicit joins and leaves and by gossip, never by failure detection.
  * Each change is durable before any peer learns of it.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress } from '../../../protocol/mode.ts'
 import { reached } from '../../../protocol/situations.ts'

@@ -1,5 +1,4 @@
 /** Batches the failure detector's up and down changes into one event for users. Programs read the individual events instead. */
-
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'

@@ -1,8 +1,4 @@
-/**
- * Queries on a membership history, which is a set of changes (Dynamo §4.8.1). Changes are applied in one canonical order, so the order of
- * their arrival does not matter.
- */
-
+/** A membership history is a set of changes (Dynamo §4.8.1). They apply in a canonical order, so arrival order does not matter. */
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { fingerprint } from '../../shared/ring-hash.ts'

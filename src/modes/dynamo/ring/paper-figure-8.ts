@@ -1,6 +1,4 @@
-/**
- * Reproduces Figure 8 of the Dynamo paper (§6.2): the load-balancing efficiency of each partitioning strategy against its metadata size.
- */
+/** Reproduces Figure 8 of the Dynamo paper (§6.2): each partitioning strategy's load-balancing efficiency against metadata size. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { balanceOf } from './load-efficiency.ts'
 import type { RingChange } from './ring.ts'

@@ -1,7 +1,4 @@
-/**
- * The messages between clients and nodes. A request carries `id` and its reply carries `re` (rpc-caller.ts). Any node accepts a request,
- * and forwards it if it cannot coordinate it.
- */
+/** A client request carries `id` and its reply `re` (rpc-caller.ts). Any node accepts a request, and coordinates or forwards it. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { RingChange } from '../ring/ring.ts'
 import type { CausalContext } from '../versions/version-types.ts'

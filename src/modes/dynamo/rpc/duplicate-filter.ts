@@ -1,7 +1,4 @@
-/**
- * Detects duplicate requests. The network may deliver a datagram twice, and a request that was definitely refused must not execute on its
- * second arrival.
- */
+/** The network may deliver a datagram twice, and a request that was definitely refused must not execute on its second arrival. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 
 /** Number of request ids per generation, which covers a few seconds of traffic. */

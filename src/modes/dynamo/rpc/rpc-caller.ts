@@ -30,10 +30,6 @@ export class DynamoRpcCaller {
     this.#options = options
   }
 
-  get pendingCount(): number {
-    return this.#pending.size
-  }
-
   /** Sends a request. `done` is always called asynchronously, with the reply or with null on timeout. */
   call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     const { idPrefix, timers, send } = this.#options

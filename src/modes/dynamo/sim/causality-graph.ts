@@ -1,7 +1,4 @@
-/**
- * The oracle's graph of which write superseded which. An edge leads from a write to each write in its context. It is built from the
- * clients' results (`lineage`), so it is independent of the clocks under test.
- */
+/** The oracle links each write to those in its context. It uses the clients' `lineage`, so it is independent of the tested clocks. */
 
 export interface GraphWrite {
   readonly op: string

@@ -27,10 +27,7 @@ export class ClusterDisks {
     return this.#graph.covers(this.#lostByReplicas, op)
   }
 
-  /**
-   * Whether the node would recover the write or a successor, whether or not its unsynced records survive. Returns `unknown` if a pending
-   * write may have superseded it.
-   */
+  /** Whether the write or a successor is recovered even if unsynced records are lost; `unknown` if a pending write may supersede it. */
   coverageOn({ synced, written }: NodeDiskModel, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
     const inSynced = this.#graph.coverage(synced.copiesOf(key).flatMap(writeIdsOf), op)
     const inWritten = this.#graph.coverage(written.copiesOf(key).flatMap(writeIdsOf), op)

@@ -1,7 +1,4 @@
-/**
- * Checks that a simulated cluster has converged: one membership map, no pending work, and equal copies of each key on exactly its replicas.
- */
-
+/** A simulated cluster has converged if it has one membership map, no pending work, and equal copies on exactly a key's replicas. */
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence.ts'

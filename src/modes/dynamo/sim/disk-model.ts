@@ -1,6 +1,4 @@
-/**
- * The invariant checker's model of one Dynamo node's disk: the records written, those synced, and the state that a restart would recover.
- */
+/** The invariant checker's model of a node's disk: the records written, those synced, and the state that a restart would recover. */
 import { decode } from '../../../protocol/codec.ts'
 import type { EndpointId, Stream } from '../../../protocol/machine.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'

@@ -1,5 +1,4 @@
 /** Checks reads against the causality graph. At the end of a run, a new client must read exactly the versions that nothing superseded. */
-
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { CausalityGraph } from './causality-graph.ts'
 

@@ -152,8 +152,6 @@ export class DynamoInvariantChecker implements InvariantChecker {
     return this.#clocks.countDots(op) > 1
   }
 
-  // -- records
-
   #diskOf(id: EndpointId): NodeDiskModel {
     const node = this.#nodes.get(id)
     if (node === undefined) throw new Violation('message', `${id} is no node of this cluster`)
@@ -216,8 +214,6 @@ export class DynamoInvariantChecker implements InvariantChecker {
         return
     }
   }
-
-  // -- invariants
 
   /** A replica that never got the tombstone would resurrect the value once the others have purged it. */
   #checkReplicasHadTombstone(node: EndpointId, key: string, tombstone: KeyCopy): void {

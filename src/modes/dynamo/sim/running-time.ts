@@ -1,6 +1,4 @@
-/**
- * Measures how long each node has been running since an event elsewhere. Time spent paused is excluded, because a paused node cannot react.
- */
+/** Measures how long each node has run since an event elsewhere. Pauses are excluded, because a paused node cannot react. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SECOND } from '../../../protocol/time.ts'
 

@@ -1,8 +1,4 @@
-/**
- * Draws a random Dynamo scenario from a seed: varied settings, and half a minute of faults that last long enough for the failure detectors
- * to notice.
- */
-
+/** Draws a scenario from a seed: varied settings, and half a minute of faults long enough for the failure detectors to notice. */
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
@@ -98,9 +94,7 @@ export function drawDynamoScenario(mode: Mode, seed: number): DynamoScenario {
 /** The fraction of seeds that test strict reads under disk loss. */
 const STRICT_SHARE = 0.1
 
-/**
- * Draws minimally overlapping quorums (R + W = N + 1) with slow repair, so that after a disk loss only the refill rule keeps reads fresh.
- */
+/** Draws minimal quorums (R + W = N + 1) with slow repair, so that after a disk loss only the refill rule keeps reads fresh. */
 function drawStrict(size: number, random: Random): Record<string, string> {
   const n = Math.min(size, random.pick([2, 3, 3, 3, 4, 5]))
   const r = random.between(1, n - 1)

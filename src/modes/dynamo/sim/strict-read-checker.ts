@@ -1,8 +1,4 @@
-/**
- * Checks the guarantee of strict quorums with R + W > N: a read returns every write acknowledged before it began, or a write that
- * superseded it. Sloppy operations have no such guarantee.
- */
-
+/** With strict quorums and R + W > N, a read must return every write acknowledged before it began, or one that superseded it. */
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { ClientRequest } from '../../../sim/sim-test.ts'
 import type { DynamoOptions } from '../settings.ts'

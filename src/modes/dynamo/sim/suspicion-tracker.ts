@@ -1,7 +1,4 @@
-/**
- * Tracks which peers each node suspects and which of its requests are unanswered, to check that hints are stored only for suspected
- * replicas.
- */
+/** Tracks each node's suspected peers and unanswered requests, to check that hints are stored only for suspected replicas. */
 import type { EndpointId, MachineEvent, StepInput } from '../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
 

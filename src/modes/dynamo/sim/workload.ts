@@ -1,7 +1,4 @@
-/**
- * The simulator's client workload for Dynamo, on a few keys: gets, puts with and without a context, appends, deletes and sibling
- * resolution.
- */
+/** The simulated workload on a few keys: gets, puts with and without a context, appends, deletes and sibling resolution. */
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import type { ClientRequest } from '../../../sim/sim-test.ts'

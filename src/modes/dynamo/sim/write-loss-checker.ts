@@ -1,7 +1,4 @@
-/**
- * Checks that no acknowledged write is lost: it must stay on some disk until it is superseded, or until faults have destroyed every disk
- * that held it.
- */
+/** An acknowledged write must stay on some disk until it is superseded, or until faults have destroyed every disk that held it. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
@@ -14,10 +11,7 @@ import { type NodeDiskModel, writeIdsOf } from './disk-model.ts'
 import type { RingCache } from './ring-cache.ts'
 import { RunningTimeTracker } from './running-time.ts'
 
-/**
- * How long a node may rely on the confirmation of a replica that has since lost its disk: the protocol's 10 s, plus a sync session that was
- * in progress.
- */
+/** How long a node may trust a confirmation from a replica that then lost its disk: the protocol's 10 s, plus one sync session. */
 const TRANSFER_ACK_VALID_US = 20 * SECOND
 /** The same limit for a hint. Its holder accepts an acknowledgement for 1 s, and may process it late. */
 const HINT_ACK_VALID_US = 2 * SECOND
@@ -87,8 +81,6 @@ export class WriteLossChecker {
   wasPurged(op: string): boolean {
     return this.#graph.covers(this.#purged, op)
   }
-
-  // -- events
 
   stepped(node: EndpointId, nowUs: number): void {
     this.#runningTime.stepped(node, nowUs)
@@ -172,8 +164,6 @@ export class WriteLossChecker {
     this.#checkHeldElsewhere(node, key, before, `confirmed its hint for ${replica}`)
   }
 
-  // -- invariants
-
   /** Dropping only tombstones is a purge. Any other copy may be dropped only if all replicas have it. */
   #checkDrop(node: NodeDiskModel, key: string, before: KeyCopy): void {
     if (before.versions.every(({ value }) => value === null)) {
@@ -234,10 +224,7 @@ export class WriteLossChecker {
     return Math.max(node.wipedEra, this.#droppedEra.get(`${node.node} ${key}`) ?? 0) > era
   }
 
-  /**
-   * A fallback node may deliver its hint before the client gets its reply, and a leaving one may pass it to a node that already has the
-   * write.
-   */
+  /** A fallback node may deliver its hint before the client's reply, and a leaving one may pass it to a node that has the write. */
   #hasDeliveredHint({ node }: NodeDiskModel, key: string, op: string): boolean {
     return this.#graph.coverage(this.#deliveredHints.get(`${node} ${key}`) ?? [], op) !== 'uncovered'
   }

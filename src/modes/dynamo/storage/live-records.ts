@@ -1,6 +1,4 @@
-/**
- * Tracks the live records of a stream for compaction: the newest record of each subject that still exists. All other records are garbage.
- */
+/** Tracks a stream's live records for compaction: the newest record of each subject that still exists. All others are garbage. */
 import { unreachable } from '../../../protocol/assert.ts'
 import type { DynamoRecord } from '../core/node-context.ts'
 

@@ -1,8 +1,4 @@
-/**
- * Compaction of the append-only streams. When enough records are obsolete, the live ones are appended again in small batches. Once those
- * are durable, the old prefix is dropped.
- */
-
+/** When enough records are obsolete, compaction appends the live ones in batches and, once they are durable, drops the prefix. */
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

@@ -1,8 +1,4 @@
-/**
- * A node's own copies of keys. They live in memory, indexed by partition with one Merkle tree each, and every change is appended to the
- * write-ahead log.
- */
-
+/** A node's copies live in memory, with one Merkle tree per partition. Every change is appended to the write-ahead log. */
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
@@ -51,8 +47,6 @@ export class InMemoryReplicaStore implements ReplicaStore {
     this.#buffer = new WriteBuffer(ctx, (key, copy) => this.#appendRecord(key, copy))
   }
 
-  // -- NodeComponent
-
   recover(record: DynamoRecord): void {
     if (record.kind === 'copy') {
       this.#copies.set(record.key, record.copy)
@@ -85,8 +79,6 @@ export class InMemoryReplicaStore implements ReplicaStore {
       if (!hasSamePartitions(before, now)) this.#reindex(now)
     })
   }
-
-  // -- ReplicaStore
 
   get size(): number {
     return this.#copies.size
@@ -179,8 +171,6 @@ export class InMemoryReplicaStore implements ReplicaStore {
     return tree
   }
 
-  // -- inspection
-
   keys(): IterableIterator<string> {
     return this.#copies.keys()
   }
@@ -194,8 +184,6 @@ export class InMemoryReplicaStore implements ReplicaStore {
     for (const siblings of this.#siblingCounts.values()) max = Math.max(max, siblings)
     return max
   }
-
-  // -- internals
 
   #put(key: string, copy: KeyCopy, bypassBuffer: boolean): number | null {
     assert(

@@ -3,7 +3,6 @@
  * replica has it, and no other node holds the key, even as a hint. One replica collects votes from all members, tells them to purge, and
  * purges last.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readList, readOneOf, readPair, readText } from '../../../util/schema.ts'
@@ -21,9 +20,7 @@ const SCANS_PER_GRACE = 8
 const MIN_SCAN_INTERVAL_US = 100_000
 const MAX_SCAN_INTERVAL_US = 1_000_000
 const TIMEOUT_US = 2_000_000
-/**
- * Each further replica in the preference list waits this fraction of the grace period longer, so that normally the first one does the work.
- */
+/** Each later replica in the preference list waits this fraction of the grace period longer, so the first normally does the work. */
 const STAGGER_FRACTION = 0.5
 /** Maximum number of tombstones tracked at once. The rest are picked up later. */
 const MAX_WATCHED = 50_000
@@ -113,8 +110,6 @@ class TombstoneCollector implements NodeComponent {
     return transfers.substitutesFor(partition) === null ? membership.ring.replicasOf(partition).indexOf(id) : -1
   }
 
-  // -- collecting votes
-
   #requestVotes(due: readonly KeyDigest[], then: () => void): void {
     const { membership, options } = this.#ctx
     const { peers, ring } = membership
@@ -181,8 +176,6 @@ class TombstoneCollector implements NodeComponent {
     }
   }
 
-  // -- voting
-
   #onVoteRequest(body: MessageBody, reply: Respond): void {
     const keys = parseKeyDigests(body.keys)
     if (keys === undefined) {
@@ -213,8 +206,6 @@ class TombstoneCollector implements NodeComponent {
     for (const [key, digest] of keys) if (this.#hasTombstone(key, digest)) this.#purge(key)
     reply({ type: 'reaped' })
   }
-
-  // -- internals
 
   #hasTombstone(key: string, digest: string): boolean {
     return this.#isDeleted(key) && this.#digestOf(key) === digest

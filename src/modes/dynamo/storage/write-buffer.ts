@@ -1,7 +1,4 @@
-/**
- * The in-memory write buffer of Dynamo §6.1. It is flushed at 1,000 keys or after `flush-every`. Its writes are already acknowledged, and
- * are lost if the process dies.
- */
+/** The write buffer (Dynamo §6.1) is flushed at 1,000 keys or after `flush-every`. A crash loses its already acknowledged writes. */
 import { assert } from '../../../protocol/assert.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { KeyCopy } from '../versions/version-types.ts'

@@ -1,7 +1,4 @@
-/**
- * Compares the Merkle roots of many incoming partitions with a source in one message, before any sync session starts. Most partitions are
- * empty or equal, and need no session.
- */
+/** Compares the Merkle roots of many incoming partitions in one message, since most are empty or equal and need no sync session. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readList, readText } from '../../../util/schema.ts'
 import { MAX_ROOTS_PER_REQUEST } from '../anti-entropy/sync-server.ts'

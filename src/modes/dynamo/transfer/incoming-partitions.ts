@@ -2,7 +2,6 @@
  * Fetches the partitions that this node has to receive, from each source in turn. The node counts towards read quorums only after merging
  * enough sources (incomplete-partitions.ts), and towards strict write quorums only once enough sources share its membership map.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { SyncGoal } from '../anti-entropy/sync-session.ts'
@@ -21,10 +20,7 @@ import {
 import { MapWitnesses } from './map-witnesses.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
 
-/**
- * How long to wait for all sources of a partition before R of them suffice. A write that began before the disk loss may still be in flight
- * to a source that is already merged, but not for this long.
- */
+/** After this wait R sources suffice, since no write from before the disk loss can still be in flight to an already merged source. */
 const WAIT_FOR_ALL_US = 3_000_000
 /**
  * An unresponsive source that has left the ring may never return, which would block reads forever. It is given up after this time, or after
@@ -116,10 +112,7 @@ export class IncomingPartitions {
     return this.#ownIncomplete().filter((partition) => !this.#countsInQuorum(partition)).length
   }
 
-  /**
-   * The partitions that do not count towards quorums yet, or that expect more data soon. Once R sources are merged, a member that is down
-   * is not waited for.
-   */
+  /** The partitions that do not count towards quorums yet, or expect data soon. Once R sources are merged, down members are ignored. */
   get waiting(): readonly number[] {
     const { membership, detector } = this.#ctx
     const isDownMember = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
@@ -146,8 +139,6 @@ export class IncomingPartitions {
       return partition !== null && membership.ring.replicasOf(partition).includes(id) ? [partition] : []
     })
   }
-
-  // -- fetching
 
   fetch(): void {
     const { ring } = this.#ctx.membership

@@ -14,15 +14,9 @@ import type { PartitionedRing } from '../ring/ring-builder.ts'
 export interface IncompletePartition {
   /** Nodes that may have the missing data, former replicas first. */
   readonly sources: readonly EndpointId[]
-  /**
-   * Sources whose data has been fully merged, each with the largest R that it counted towards at that time. The value is 0 if the source
-   * was incomplete too, or was given up.
-   */
+  /** Maps each fully merged source to the largest R that it counted towards then, or to 0 if it was incomplete too or given up. */
   readonly merged: ReadonlyMap<EndpointId, number>
-  /**
-   * Sources that may answer a read instead of this node: its fellow replicas, or the replicas just before it became one. Replicas of an
-   * even older ring are excluded, because they may have missed later writes.
-   */
+  /** Fellow replicas, or those just before this node became one, may answer reads for it. Older replicas may have missed writes. */
   readonly substitutes: readonly EndpointId[]
 }
 
@@ -112,10 +106,7 @@ export function unownedPartitions(id: EndpointId, ring: PartitionedRing): Incomp
   return found
 }
 
-/**
- * Marks every partition as incomplete after a disk loss, including those the node replicated in the past. The sources are the current
- * replicas and the replicas under the `earlier` rings.
- */
+/** Marks every partition incomplete, even formerly replicated ones. The sources are the replicas of the current and earlier rings. */
 export function incompleteAfterDiskLoss(
   id: EndpointId,
   ring: PartitionedRing,
@@ -178,10 +169,7 @@ export function encodeIncompletePartitions(incomplete: IncompletePartitions): un
   return [...incomplete].map(([name, { sources, merged, substitutes }]) => [name, [...sources], [...merged], [...substitutes]])
 }
 
-/**
- * Parses incomplete partitions from a log record, or returns undefined if malformed. Older record formats have only the sources, or lack
- * the substitutes.
- */
+/** Returns undefined if the log record is malformed. Older record formats have only the sources, or lack the substitutes. */
 export function parseIncompletePartitions(raw: unknown): IncompletePartitions | undefined {
   const read = readList(raw, parseIncompletePartition, MAX_PARTITIONS)
   return read === undefined ? undefined : new Map(read)

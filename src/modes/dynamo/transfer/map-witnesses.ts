@@ -31,10 +31,7 @@ export class MapWitnesses {
     this.#inFlight.clear()
   }
 
-  /**
-   * Returns the largest number of these nodes that had the map simultaneously. A single one among several counts as 0, since one disk loss
-   * would erase it.
-   */
+  /** Returns the most nodes that had the map at once. A single one among several counts as 0, since one disk loss would erase it. */
   countSimultaneous(nodes: readonly EndpointId[]): number {
     const intervals = nodes.flatMap((node) => this.#witnesses.get(node) ?? [])
     const overlaps = intervals.map(({ sinceUs: at }) => intervals.filter(({ sinceUs, untilUs }) => sinceUs <= at && at <= untilUs).length)

@@ -1,8 +1,4 @@
-/**
- * Moves partitions after a ring change (Dynamo §4.9, §6.2). A former replica pushes its copies to every current replica, and drops them
- * only after all have confirmed. The receiving side is in incoming-partitions.ts.
- */
-
+/** After a ring change, a former replica pushes its copies to all current ones and drops them once all confirm (Dynamo §4.9, §6.2). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { SyncGoal } from '../anti-entropy/sync-session.ts'
@@ -102,9 +98,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     this.#schedulePoll()
   }
 
-  /**
-   * With W = 1, a write may exist only on a former replica that is still handing it off. With a larger W, a current replica knows of it.
-   */
+  /** With W = 1, a write may exist only on a former replica that is handing it off. With a larger W, a current replica knows of it. */
   #ringsToSearch(): readonly PartitionedRing[] {
     const { options, membership } = this.#ctx
     return options.quorum === 'strict' && options.w === 1 ? membership.previousRings() : []
@@ -169,8 +163,6 @@ class PartitionTransfers implements TransferState, NodeComponent {
     return new Map([...this.#incoming.all, ...this.#handedOff])
   }
 
-  // -- scheduling
-
   /** Returns the partitions that this node stores keys in, but no longer replicates. */
   #displaced(): readonly number[] {
     const { membership, copies, id } = this.#ctx
@@ -198,8 +190,6 @@ class PartitionTransfers implements TransferState, NodeComponent {
     for (const partition of this.#displaced()) this.#handOff(partition)
   }
 
-  // -- handoff
-
   #handOff(partition: number): void {
     const { membership, detector } = this.#ctx
     const { ring } = membership
@@ -221,10 +211,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     }
   }
 
-  /**
-   * Returns the replicas that have not confirmed the current data under the current ring. If all have, returns those whose confirmation has
-   * expired.
-   */
+  /** Returns the replicas that have not confirmed the current data and ring or, if all have, those whose confirmation has expired. */
   #unconfirmed(partition: number): readonly EndpointId[] {
     const { membership, copies, nowUs, bug } = this.#ctx
     const [name, { root }] = [membership.ring.nameOf(partition), copies.tree(partition)]
@@ -234,10 +221,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     return replicas.filter((replica) => nowUs - (this.#confirmed.get(`${name} ${replica}`)?.atUs ?? 0) > CONFIRMATION_TTL_US)
   }
 
-  /**
-   * Drops the partitions that all replicas have confirmed. The handoff is persisted first, so that a node that asks under a later ring does
-   * not conclude that they were empty.
-   */
+  /** Drops fully confirmed partitions. The handoff is persisted first, so a node asking under a later ring does not think them empty. */
   #scheduleDrop(): void {
     if (this.#isDropScheduled) return
     this.#isDropScheduled = true

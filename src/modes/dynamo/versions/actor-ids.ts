@@ -2,7 +2,6 @@
  * Chooses the actor id for a key's next dot. A reused counter loses acknowledged writes, because replicas treat the new dot as already
  * seen. So each incarnation has its own actor id, and switches to a new one when it has dropped a copy that it wrote to.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { DynamoOptions } from '../settings.ts'

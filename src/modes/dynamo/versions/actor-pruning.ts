@@ -3,7 +3,6 @@
  * key unreadable. The oldest incarnations are pruned by id alone, so all replicas prune alike. At worst, a superseded version returns as a
  * sibling.
  */
-
 import { byActor, toVectorClock } from './causal-context.ts'
 import type { CausalContext, ValueVersion } from './version-types.ts'
 

@@ -2,7 +2,6 @@
  * The Dynamo paper's scheme (§4.4): one vector clock per version, with a counter per coordinator. Its known flaw is kept on purpose: if two
  * concurrent writes with the same context use one coordinator, the second clock dominates the first, and that write is lost.
  */
-
 import { advanceTo, counterOf, NO_EVENTS, unionContexts } from './causal-context.ts'
 import { nextCounter, truncateClock, truncateContext, truncateOwnEntry, truncationFloorOf } from './clock-truncation.ts'
 import {

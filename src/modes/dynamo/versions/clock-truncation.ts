@@ -2,7 +2,6 @@
  * Vector clock truncation (Dynamo §4.4). These clocks have no timestamps, so the entries with the smallest counters are dropped, with ties
  * broken by actor id. That rule is independent of merge order, so all replicas truncate alike.
  */
-
 import { byActor, counterOf, lastCounterOf, normalizeContext, toVectorClock } from './causal-context.ts'
 import type { CausalContext, Dot, VectorClock } from './version-types.ts'
 

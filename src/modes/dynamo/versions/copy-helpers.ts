@@ -1,5 +1,4 @@
 /** Helpers that all versioning schemes share: version order, merging, context trimming and digests. */
-
 import { byActor, byDot, byText, hasDot, isSameDot, NO_EVENTS } from './causal-context.ts'
 import { Hash64 } from './hash64.ts'
 import type { CausalContext, Dot, KeyCopy, ValueVersion, Versioning } from './version-types.ts'
@@ -32,10 +31,7 @@ export function isSameVersion(a: ValueVersion, b: ValueVersion): boolean {
   return a.op === b.op && isSameDot(a.dot, b.dot)
 }
 
-/**
- * Drops a context's oldest dots. Forgetting an event is safe and at worst creates a false sibling, whereas claiming an unseen one loses a
- * write.
- */
+/** Drops the oldest dots. Forgetting an event at worst creates a false sibling, whereas claiming an unseen one loses a write. */
 export function trimContext(set: CausalContext, readDots: readonly Dot[]): CausalContext {
   if (set.dots.length <= MAX_CONTEXT_DOTS) return set
   const kept = set.dots.filter((dot) => readDots.some((other) => isSameDot(other, dot)))
@@ -44,10 +40,7 @@ export function trimContext(set: CausalContext, readDots: readonly Dot[]): Causa
   return { clock: set.clock, dots: kept.sort(byDot) }
 }
 
-/**
- * Orders dots by rank within their actor: the newest of each actor first, then the second newest, and so on. Counters of different actors
- * are not comparable: n1:2 may be newer than n2:25.
- */
+/** Orders dots by rank within their actor, since counters of different actors are not comparable: n1:2 may be newer than n2:25. */
 function newestFirst(dots: readonly Dot[]): readonly Dot[] {
   const counted = new Map<string, number>()
   const ranked = [...dots]

@@ -2,7 +2,6 @@
  * Dotted version vectors, stored as one causal container: the events seen and the versions not yet superseded. A context names exactly the
  * events that its client saw, so a write supersedes only those, even when many clients share a coordinator.
  */
-
 import { pruneOldActors } from './actor-pruning.ts'
 import { addDot, hasDot, lastCounterOf, NO_EVENTS, unionContexts } from './causal-context.ts'
 import {
@@ -44,10 +43,7 @@ function write(copy: KeyCopy, { context, value, op, actor, wallMs }: VersionedWr
   }
 }
 
-/**
- * A retried write can get two dots from two coordinators, and a client may have seen only one. Superseding either dot supersedes the write,
- * so the merge drops the other as well.
- */
+/** A retried write can get two dots, and a client may have seen only one. Superseding either supersedes the write, so both go. */
 function withoutSupersededDuplicates(kept: ValueVersion[], a: KeyCopy, b: KeyCopy): ValueVersion[] {
   const isSuperseded = (version: ValueVersion): boolean => !kept.some((other) => isSameVersion(other, version))
   const hasSupersededDuplicate = ({ op }: ValueVersion): boolean => {

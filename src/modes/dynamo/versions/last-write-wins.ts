@@ -1,8 +1,4 @@
-/**
- * Last write wins, by the coordinators' wall clocks. There are no siblings, and a write through a node whose clock is behind may be
- * silently lost.
- */
-
+/** The last write by the coordinators' wall clocks wins. There are no siblings, and a lagging clock can silently lose a write. */
 import { byActor, byText, NO_EVENTS } from './causal-context.ts'
 import { digestCopy, EMPTY_COPY, type VersioningFactory } from './copy-helpers.ts'
 import type { ValueVersion, Versioning } from './version-types.ts'

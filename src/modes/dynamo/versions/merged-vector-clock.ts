@@ -2,7 +2,6 @@
  * One vector clock for all siblings of a key, as in Riak before 2.0. The clock cannot tell which siblings a client saw, so a write
  * supersedes all or none. Two clients that write without reading cause a sibling explosion.
  */
-
 import { addDot, advanceTo, coversContext, hasDot, lastCounterOf, NO_EVENTS, unionContexts } from './causal-context.ts'
 import { nextCounter, truncateContext, truncateOwnEntry } from './clock-truncation.ts'
 import {

@@ -1,8 +1,4 @@
-/**
- * A table of recent writes by write id. A duplicated request can be coordinated twice and so get two dots. A write that supersedes one of
- * them must supersede both.
- */
-
+/** Tracks recent writes by id, since a duplicated request can get two dots and a write that supersedes one must supersede both. */
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readList, readPair } from '../../../util/schema.ts'

@@ -5,10 +5,7 @@ export function isDeleted({ versions }: KeyCopy): boolean {
   return versions.length > 0 && versions.every(({ value }) => value === null)
 }
 
-/**
- * Whether the copy has only tombstones past the grace period. Anti-entropy does not send such a copy to a node that lacks the key, or
- * replicas would keep restoring each other's purged tombstones.
- */
+/** Whether the copy has only expired tombstones. Anti-entropy never sends it to a node without the key, or purges would be undone. */
 export function isPurgeable(copy: KeyCopy, wallMs: number, graceUs: number): boolean {
   return isDeleted(copy) && copy.versions.every((version) => wallMs - version.wallMs >= graceUs / 1000)
 }

@@ -52,10 +52,7 @@ export interface VersionedWrite {
  */
 export interface Versioning {
   readonly empty: KeyCopy
-  /**
-   * Applies a client's write. Returns the new copy and the client's new context, which covers its old context and the new dot, but no
-   * unseen sibling.
-   */
+  /** Returns the new copy and the client's new context, which covers its old context and the new dot, but no unseen sibling. */
   write(copy: KeyCopy, write: VersionedWrite): { readonly copy: KeyCopy; readonly context: CausalContext }
   merge(a: KeyCopy, b: KeyCopy): KeyCopy
   /** Returns the context for a client that has read all versions of this copy. */

@@ -1,5 +1,4 @@
 /** The lab's summary of a Dynamo cluster: the subjects of `expect`, and the health concerns that the nodes themselves report. */
-
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type {
@@ -154,9 +153,7 @@ function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly Endpoin
   return [...down].sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
 }
 
-/**
- * Returns the node involved in every suspicion among the reporting nodes, if it is cut off from several of them. Otherwise returns null.
- */
+/** Returns the node involved in every suspicion among the reporting nodes if it is cut off from several of them, or else null. */
 function findIsolatedNode(statuses: readonly DynamoStatus[]): EndpointId | null {
   const reporting = new Set(statuses.map(({ id }) => id))
   const pairs = statuses.flatMap(({ id, down }) => down.filter((peer) => reporting.has(peer)).map((peer) => [id, peer]))

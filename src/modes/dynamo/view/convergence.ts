@@ -1,7 +1,4 @@
-/**
- * The definition of a converged cluster, shared by the lab and the simulator: the time bound, key placement, and equal copies and Merkle
- * trees.
- */
+/** Defines convergence for the lab and the simulator: the time bound, key placement, and equal copies and Merkle trees. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import type { DynamoOptions } from '../settings.ts'

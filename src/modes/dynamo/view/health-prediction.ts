@@ -6,7 +6,6 @@
  * Only replicas count in a strict quorum, and in W without hinted handoff. A replica that came back empty does not count until others have
  * refilled it (reads) or confirmed its map (strict writes). With a load balancer, clients reach only the nodes that it reaches.
  */
-
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView, HealthState, PredictedHealth } from '../../../protocol/mode.ts'
@@ -126,9 +125,7 @@ function worstCaseOf(coordinators: readonly Coordinator[], options: DynamoOption
   }
 }
 
-/**
- * Returns the health of a replica set through this coordinator, and how many more nodes may fail in the worst case before it is unhealthy.
- */
+/** Returns a replica set's health through this coordinator, and how many more failures it tolerates in the worst case. */
 function partitionHealthOf(
   { id, reach, refilling }: Coordinator,
   replicas: readonly EndpointId[],
@@ -165,9 +162,7 @@ function whyUncounted(coordinators: readonly Coordinator[], counting: string): s
   return `${counting} do not count ${abbreviateIds([...empty])} without ${abbreviateIds([...unreachable])}`
 }
 
-/**
- * The prediction is for the worst coordinator. If others still serve, the probe observes `degraded`, and "only" explains the difference.
- */
+/** The prediction is for the worst coordinator. If others still serve, the probe observes `degraded`, which "only" explains. */
 function formatVia(by: readonly EndpointId[], only: boolean): string {
   return `${only ? 'only ' : ''}via ${by.length <= 2 ? by.join(' ') : `${by.length} nodes`}`
 }

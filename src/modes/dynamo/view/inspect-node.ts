@@ -1,6 +1,4 @@
-/**
- * A node's handlers for `inspect` queries, whose types are in node-status.ts. They are read-only and return plain data of at most 64 KB.
- */
+/** A node's `inspect` handlers are read-only and return plain data of at most 64 KB. Their types are in node-status.ts. */
 import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'

@@ -1,5 +1,4 @@
 /** Checks on a running cluster once it is quiescent: all replicas of a key are equal, and each key is stored on exactly its replicas. */
-
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, LiveCheckSpec, NodeView, Settings } from '../../../protocol/mode.ts'
@@ -105,10 +104,7 @@ async function checkConverged({ port, ring, members, copies, roots }: ClusterSna
   return { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
 }
 
-/**
- * Describes the newest repair within the quiet period, or returns null. Only an update that changed a copy is a repair, so reads of equal
- * copies and health probes do not count.
- */
+/** Describes the newest repair in the quiet period, or returns null. Only updates that changed a copy count as repairs. */
 async function findRecentRepair(port: ClusterInspector, members: readonly EndpointId[]): Promise<string | null> {
   const quietMs = quietPeriodMs(port.settings)
   const answers = await Promise.all(members.map(async (id) => ({ id, healed: await fetchRepairs(port, id, null) })))

@@ -1,8 +1,4 @@
-/**
- * Invariants checked continuously on the statuses of a running Dynamo cluster. Agreement of maps and copies is only eventual, so it is not
- * checked here.
- */
-
+/** Invariants checked continuously on node statuses. Maps and copies agree only eventually, so their agreement is not checked here. */
 import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

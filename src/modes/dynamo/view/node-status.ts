@@ -1,7 +1,4 @@
-/**
- * The types of a Dynamo node's replies to `inspect` queries, used by screens, health checks and `expect`. Each is plain data of at most 64
- * KB.
- */
+/** A node's replies to `inspect` queries, used by screens, health checks and `expect`. Each is plain data of at most 64 KB. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, Settings } from '../../../protocol/mode.ts'
 import type { UpdateCause } from '../core/node-context.ts'

@@ -1,7 +1,4 @@
-/**
- * Load balancing policies: (weighted) round robin, random, least request, power of two choices, and EWMA latency. Each uses only this
- * balancer's local view.
- */
+/** The policies (round robin, random, least request, power of two choices, EWMA latency) use only this balancer's local view. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'
@@ -34,9 +31,7 @@ export function updateEwma(averageUs: number | null, sampleUs: number, idleUs: n
   return averageUs === null ? sampleUs : averageUs * oldWeight + sampleUs * (1 - oldWeight)
 }
 
-/**
- * One cycle of weighted round robin, as server indexes. Weights 3 and 1 give 0 0 0 1 in blocks, or 0 0 1 0 with nginx's smooth algorithm.
- */
+/** Returns one cycle of server indexes. Weights 3 and 1 give 0 0 0 1 in blocks, or 0 0 1 0 with nginx's smooth algorithm. */
 export function weightedSchedule(weights: readonly number[], order: 'blocks' | 'smooth'): readonly number[] {
   if (order === 'blocks') return weights.flatMap((weight, place) => Array.from({ length: weight }, () => place))
   const sum = weights.reduce((all, weight) => all + weight, 0)

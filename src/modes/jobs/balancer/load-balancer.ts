@@ -1,8 +1,4 @@
-/**
- * A load balancer with retries and passive health checking. It knows the servers only from its own traffic, and shares no state with other
- * balancers.
- */
-
+/** A load balancer with retries and passive health checks. It knows the servers only from its own traffic, and shares no state. */
 import type { Control, EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'

@@ -1,5 +1,4 @@
 /** The client side of a MapReduce job: validates its options, then polls the coordinator until the job ends. */
-
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { fitsInBytes } from '../../../protocol/size-limits.ts'

@@ -1,7 +1,4 @@
-/**
- * The built-in map and reduce functions, and the partitioning, sorting and grouping between them. Shared by the in-memory executor and the
- * task runner.
- */
+/** The built-in map and reduce functions, and the partitioning, sorting and grouping between them. */
 import { decodeValues, encodeValue } from './value-encoding.ts'
 
 export type KeyValuePair = readonly [key: string, value: unknown]

@@ -1,5 +1,4 @@
 /** MapReduce messages between clients, the coordinator and workers, and their parsers. */
-
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import {

@@ -1,5 +1,4 @@
 /** Builds and formats the user's overview of a job's tasks: who runs each one, and which attempts were lost. */
-
 import type { JobProgress, TaskProgress } from '../../../protocol/display-types.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

@@ -1,7 +1,4 @@
-/**
- * Encodes a job's keys and values as text. `JSON.stringify` alone would silently turn NaN into null and a Set into {}; here they are
- * errors.
- */
+/** Encodes a job's keys and values as text, rejecting what `JSON.stringify` would silently corrupt, such as NaN or a Set. */
 
 /** A function of the job returned something unusable. The message continues "map returned …" or "reduce returned …". */
 export class BadOutput extends Error {}

@@ -1,8 +1,4 @@
-/**
- * The receiving side of jobs mode's RPC, used by servers and balancers. It deduplicates retransmitted requests and resends their cached
- * replies.
- */
-
+/** The RPC receiver of servers and balancers. It deduplicates retransmitted requests and resends their cached replies. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'

@@ -2,7 +2,6 @@
  * The calling side of jobs mode's RPC. A request is retransmitted until it is answered or the receiver times out. Each request names the
  * receiver's incarnation, so that a delayed duplicate has no effect after a restart.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { Timers } from '../../shared/timers.ts'

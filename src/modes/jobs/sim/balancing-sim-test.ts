@@ -1,5 +1,4 @@
 /** The simulator test of load balancing: clients send jobs while servers and balancers crash, pause and are partitioned. */
-
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'

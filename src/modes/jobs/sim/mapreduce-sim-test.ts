@@ -1,5 +1,4 @@
 /** The simulator test of MapReduce: jobs run while workers and coordinators crash, pause and are partitioned. */
-
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'

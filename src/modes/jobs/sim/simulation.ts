@@ -1,5 +1,4 @@
 /** The `Simulation` of jobs mode. */
-
 import type { SimTestFactory } from '../../../sim/sim-test.ts'
 import { drawBalancingSimTest } from './balancing-sim-test.ts'
 import { mapIsLost, mapRunsTwice, pausedWorkerFinishesLate, workerCrashesAfterReduce } from './directed/mapreduce-scenarios.ts'

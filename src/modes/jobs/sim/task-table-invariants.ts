@@ -1,5 +1,4 @@
 /** Invariants of the coordinator's task table, checked on its status before and after a step. */
-
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { CoordinatorStatus, TaskStatus } from '../mapreduce/coordinator/coordinator-status.ts'
 

@@ -5,9 +5,7 @@ import { inspect } from 'node:util'
 import { displayPath } from './user-file-errors.ts'
 
 const OWN_FOLDER = dirname(fileURLToPath(import.meta.url))
-/**
- * Matches a stack frame: `at name (file:///a/b.ts:2:7)`, `at /a/b.js:2:7`, or the `file:///a/b.ts:2` above the stack of a failed import.
- */
+/** Matches `at name (file:///a/b.ts:2:7)`, `at /a/b.js:2:7`, or the `file:///a/b.ts:2` above the stack of a failed import. */
 const STACK_FRAME = /^(?: +at (?:async )?(?:[^(/]* \()?)?((?:file:\/\/)?\/.*?):(\d+)(?::\d+\)?)?$/gm
 
 function userLocation(script: string, line: number): string | null {

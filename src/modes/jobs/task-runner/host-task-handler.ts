@@ -54,8 +54,6 @@ export class HostTaskHandler {
     }
   }
 
-  // -- running tasks
-
   #runNext(): void {
     const [task] = this.#tasks
     if (task === undefined) return
@@ -75,8 +73,6 @@ export class HostTaskHandler {
     this.#runner.stop()
     this.#runNext()
   }
-
-  // -- shuffle
 
   /** Reads a chunk of map output. Returns null bytes if the file was lost in a restart or a disk wipe. */
   async #readPartition({ attempt, piece, at }: HostTaskArgs['read']): Promise<PartitionChunk> {

@@ -20,10 +20,7 @@ export function* readFileLines(path: string): Generator<string> {
   }
 }
 
-/**
- * Writes the lines from `produce` to `draft`, then renames it to `path`. Two attempts at one file therefore never mix, and a failed one
- * leaves nothing behind. Returns the number of `write` calls.
- */
+/** Writes to `draft` and renames it, so attempts never mix and a failed one leaves nothing. Returns the number of `write` calls. */
 export async function writeLinesAtomically(
   path: string,
   draft: string,

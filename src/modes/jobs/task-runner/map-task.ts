@@ -1,7 +1,4 @@
-/**
- * A map task over files. Pairs are sorted in memory, spilled to disk when the buffer is full, and merged into one partition per reduce
- * task.
- */
+/** A map task sorts pairs in memory, spills them to disk when the buffer is full, and merges them into a partition per reduce task. */
 import { renameSync, rmSync } from 'node:fs'
 import { groupLines, MapOutputBuffer } from '../mapreduce/map-reduce-functions.ts'
 import { formatUserError } from './error-location.ts'

@@ -1,5 +1,4 @@
 /** The worker thread that runs a job's functions, one task at a time. Any error in user code becomes a task failure. */
-
 import { writeSync } from 'node:fs'
 import { register } from 'node:module'
 import { pathToFileURL } from 'node:url'

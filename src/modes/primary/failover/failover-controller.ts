@@ -4,7 +4,6 @@
  * promoted. If no server is in sync, none takes over. A restarted primary goes through the same steps, since it may have lost the tail of
  * its log.
  */
-
 import { abbreviateIds, compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../protocol/mode.ts'
@@ -44,10 +43,7 @@ export class FailoverController implements ControllerLogic {
   #leaseBoundUs = 0
   /** The primary being replaced. Null if an earlier monitor began the failover: then any server may hold a lease. */
   #outgoing: { readonly id: EndpointId; readonly incarnation: number } | null = null
-  /**
-   * The other servers that were in sync when the primary was appointed. The primary acknowledges nothing until the monitor confirms it, so
-   * they may still take over if it fails before that.
-   */
+  /** The servers in sync when the primary was appointed. It acknowledges nothing until confirmed, so until then they may take over. */
   #previousInSync: readonly EndpointId[] = []
   #wasStateLost = false
   #blockedReason: string | null = 'the servers have not been heard yet'
@@ -140,8 +136,6 @@ export class FailoverController implements ControllerLogic {
     this.#host.sendWhenDurable(to, message, needsLeadership)
   }
 
-  // -- incoming messages
-
   receive(from: EndpointId, raw: unknown): void {
     const message = parsePrimaryMessage(raw)
     if (message?.type === 'ping' && isNode(from)) this.#onPing(from, message)
@@ -173,8 +167,6 @@ export class FailoverController implements ControllerLogic {
   #storeLeaseBound(): void {
     if (this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs) !== this.#leaseBoundUs) this.#persist(this.#map, this.#inSync)
   }
-
-  // -- failover decisions
 
   decide(): void {
     const { primary, epoch, life } = this.#map
@@ -219,10 +211,7 @@ export class FailoverController implements ControllerLogic {
     }
   }
 
-  /**
-   * Starts a failover by publishing a role map without a primary. No write is acknowledged meanwhile, so every in-sync server remains a
-   * candidate, including the old primary.
-   */
+  /** Publishes a role map with no primary. No write is acknowledged meanwhile, so all in-sync servers, even the old primary, qualify. */
   #deposePrimary(primary: EndpointId): void {
     const { epoch, life } = this.#map
     const isRestart = !this.#failureDetector.hasLostDisk(primary) && (this.#failureDetector.pingOf(primary)?.life ?? 0) > life
@@ -370,8 +359,6 @@ export class FailoverController implements ControllerLogic {
     this.#leaseBoundUs = this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs)
     this.#host.persist(serializeMonitorRecord({ map, whole: inSync, leaseUs: this.#leaseBoundUs }))
   }
-
-  // -- the promote command
 
   #onChangeRequest(client: EndpointId, change: ChangeRequest): void {
     const { request, attempt } = change

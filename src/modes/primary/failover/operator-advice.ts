@@ -1,7 +1,4 @@
-/**
- * The monitor's advice to an operator: whether a server can be promoted, and which command helps if the cluster cannot recover by itself.
- */
-
+/** The monitor advises an operator whether a server can be promoted, and which command helps if the cluster cannot recover alone. */
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { DeadEnd } from '../../../protocol/mode.ts'

@@ -1,5 +1,4 @@
 /** The follower's side of log shipping: it appends and applies the primary's entries, and acknowledges its durable log position. */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { PrimaryPeerMessage } from '../messages.ts'
@@ -70,10 +69,7 @@ function appendEntries(state: ServerState, { prevIndex, prevEpoch, entries }: Sh
   return appended
 }
 
-/**
- * With `fencing=off`, a follower acknowledges a deposed primary's entry if it has any entry at that index. The old primary then
- * acknowledges a write that is lost.
- */
+/** With `fencing=off`, a follower acknowledges a deposed primary's entry if it has any entry at that index, so the write is lost. */
 function ackWithoutFencing(state: ServerState, from: EndpointId, { epoch, round, prevIndex, prevEpoch, entries }: ShipMessage): void {
   const newest = decodeEntry(entries.at(-1) ?? new Uint8Array())
   const end = { last: newest?.index ?? prevIndex, lastEpoch: newest?.epoch ?? prevEpoch }

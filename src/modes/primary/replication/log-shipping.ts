@@ -1,5 +1,4 @@
 /** The primary's side of log shipping: it streams entries and heartbeats to the followers, and handles their acknowledgements. */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { MAX_SHIPPED_BYTES, type Ping, type PrimaryPeerMessage } from '../messages.ts'

@@ -1,6 +1,4 @@
-/**
- * Decides when the primary may reply to a client (once the replicas that the replication mode requires have the entry), and sends refusals.
- */
+/** The primary replies to a client once the replicas that the replication mode requires have the entry. Refusals are sent here too. */
 import type { RefusalCode } from '../../shared/client/messages.ts'
 import type { ClientAttempt } from '../../shared/replication/refused-clients.ts'
 import { followersIn } from '../role-map.ts'

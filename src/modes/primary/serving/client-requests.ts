@@ -1,5 +1,4 @@
 /** Handles client requests on a server: opening a session, writes and reads. */
-
 import { isOperand, operationsOf } from '../../../models/operations.ts'
 import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

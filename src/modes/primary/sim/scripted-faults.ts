@@ -17,10 +17,7 @@ const STRAY_CLIENTS = ['c70', 'c71', 'c72', 'c73', 'c74', 'c75']
 const STRAY_KEY = 'r9'
 const POLL_US = 20 * MS
 
-/**
- * Partitions the primary from its peers but not from clients. Meanwhile the lease is shortened or turned off everywhere else, and the
- * active monitor restarts.
- */
+/** Cuts the primary off from peers but not clients, while the lease is shortened or disabled elsewhere and the monitor restarts. */
 export const leaseShortened: PrimaryFaultScript = (script, settings) => {
   const { injector: arena, random, after } = script
   const old = servingPrimary(arena)

@@ -1,7 +1,4 @@
-/**
- * The simulator test of primary mode. It uses `replication=sync`, which must be linearizable; the other replication modes lose writes by
- * design.
- */
+/** The simulator tests `replication=sync`, which must be linearizable; the other replication modes lose writes by design. */
 import { seededRandom } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'

@@ -1,7 +1,4 @@
-/**
- * Records the epoch in which each log entry was written. An epoch has a single primary, so two logs with the same epoch at an index are
- * identical up to that index (like Raft's Log Matching property).
- */
+/** Records each entry's epoch. An epoch has one primary, so logs with the same epoch at an index match up to it, as in Raft. */
 import { assert } from '../../../protocol/assert.ts'
 
 export type EpochStart = readonly [epoch: number, index: number]

@@ -1,5 +1,4 @@
 /** Rebuilds a server's state from its write-ahead log at startup. */
-
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { joinChunks } from '../../shared/replication/snapshot-chunks.ts'

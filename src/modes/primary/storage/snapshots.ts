@@ -2,7 +2,6 @@
  * Snapshots of the store: written periodically to compact the log, and sent to followers that cannot catch up from the log. They are
  * written in batches of chunks, each after the previous one is durable, so that pings and entries are not delayed.
  */
-
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -170,10 +169,7 @@ export function handleSnapshotChunk(state: ServerState, from: EndpointId, messag
   else state.drop('store-hash')
 }
 
-/**
- * Replaces the store and log with the snapshot, discarding entries that the primary lacks. `primaryEpochs` and `upTo` describe the
- * primary's log, and must come from the same message.
- */
+/** Discards entries that the primary lacks. `primaryEpochs` and `upTo` describe its log, and must come from the same message. */
 function installSnapshot(
   state: ServerState,
   { about: received, chunks, series, firstAt }: IncomingSnapshot,

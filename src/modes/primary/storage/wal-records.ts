@@ -1,7 +1,4 @@
-/**
- * The records of a server's write-ahead log (entries, role maps and snapshot chunks) and the monitor's stored record. An entry is encoded
- * once: the same bytes are stored and shipped.
- */
+/** The records that a server and the monitor store. An entry is encoded once: the same bytes are stored and shipped. */
 import { decodeList, encode } from '../../../protocol/codec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { isCount } from '../../../util/schema.ts'

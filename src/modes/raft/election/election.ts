@@ -1,5 +1,4 @@
 /** Leader election (Raft paper §5.2, §5.4.1), with PreVote (dissertation §9.6). */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { quorumSize } from '../membership/quorum.ts'

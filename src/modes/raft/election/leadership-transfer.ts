@@ -2,7 +2,6 @@
  * Leadership transfer (Raft dissertation §3.10): the leader brings the target up to date and sends TimeoutNow, on which the target starts
  * an election at once. New writes are refused meanwhile, so that the target can catch up.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { RaftPeerMessage } from '../messages.ts'

@@ -1,5 +1,4 @@
 /** Raft's role and term transitions. All go through this file, so that no state of the previous role is left over. */
-
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

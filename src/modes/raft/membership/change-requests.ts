@@ -2,7 +2,6 @@
  * Handles the client requests `join`, `promote`, `leave`, `remove` and `transfer`. The client polls the current leader until the change is
  * done. Each request names a term and a configuration index and starts nothing under any other, so a delayed duplicate is harmless.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { ChangeProgress } from '../../shared/client/messages.ts'

@@ -1,8 +1,4 @@
-/**
- * Pure functions that derive the next configuration. Learners are added and removed in one step. Voter changes take two steps, through
- * joint consensus (Raft paper §6).
- */
-
+/** Derives the next configuration. Learner changes take one step; voter changes take two, through joint consensus (Raft paper §6). */
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { Membership, type MembershipFields } from './membership.ts'

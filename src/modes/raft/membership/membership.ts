@@ -1,8 +1,4 @@
-/**
- * An immutable cluster configuration and its quorum rules. Configurations are stored in the log and in snapshots, and a node uses its
- * newest one from the moment it is appended (Raft dissertation §4.1).
- */
-
+/** An immutable configuration and its quorum rules. A node uses its newest one as soon as it is appended (Raft dissertation §4.1). */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { highestReachedBy, quorumSize } from './quorum.ts'

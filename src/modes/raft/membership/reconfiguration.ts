@@ -2,7 +2,6 @@
  * The leader's side of membership changes (Raft dissertation §4). Changes run one at a time, and only after the leader has committed an
  * entry of its term; until then an earlier leader's change may still be in effect somewhere (the 2015 correction to §4.1).
  */
-
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

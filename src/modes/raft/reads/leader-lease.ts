@@ -8,7 +8,6 @@
  * The host reads the clock after it has received a step's datagrams, so a lease that is valid at `nowUs` was valid when the read arrived. A
  * process pause before the reply is sent only delays a result that was correct after the read began.
  */
-
 import type { RaftState } from '../node-state.ts'
 import { quorumProgress } from '../replication/quorum-progress.ts'
 

@@ -3,7 +3,6 @@
  * until the index is applied, and reply. The leader numbers the rounds itself: with an id that a client or the network can repeat, an old
  * acknowledgement could confirm a new read.
  */
-
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { ClientMessage } from '../../shared/client/messages.ts'

@@ -1,7 +1,4 @@
-/**
- * Chooses the followers for a ReadIndex heartbeat round. A quorum suffices and each message costs a wake-up, so the leader contacts only
- * the fastest followers of the last round, and falls back to all if they are slow.
- */
+/** A ReadIndex round needs only a quorum and messages cost wake-ups, so it goes to the fastest followers, or to all if they lag. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'

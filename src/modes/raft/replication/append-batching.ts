@@ -2,14 +2,10 @@
  * Batches the leader's messages, since waking a receiver usually costs more than the payload. New entries go to all followers at once, so
  * that their logs are equally long and any of them can be elected if the leader fails.
  */
-
 import type { RaftState } from '../node-state.ts'
 import type { FollowerProgress } from './follower-progress.ts'
 
-/**
- * New entries wait until the previous batch is committed, but at most this long, so that one fsync covers many entries. A longer delay
- * would leave a slow disk idle between fsyncs.
- */
+/** Entries wait up to this long for the previous batch to commit, to share an fsync. A longer wait would leave a slow disk idle. */
 const MAX_BATCH_DELAY_US = 3_000
 /** Delay before a new commit index is sent on its own, if no append has carried it. */
 const COMMIT_NOTICE_DELAY_US = 10_000

@@ -1,5 +1,4 @@
 /** Proposes client writes and session opens, applies committed entries, and replies to the clients (Raft paper §8; dissertation §6.3). */
-
 import { parseFence } from '../../../models/fencing-token.ts'
 import { isOperand, needsLogTime } from '../../../models/operations.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Log replication (Raft paper §5.3) and commitment (§5.4.2), on both the leader and the follower. */
-
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

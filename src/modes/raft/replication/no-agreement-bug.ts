@@ -2,7 +2,6 @@
  * The known-bad variant `no-agreement`: replication without consensus. Every node serves reads and writes from its local store and forwards
  * writes, which peers apply in arrival order. Elections still run but have no effect, and nothing is persisted.
  */
-
 import { isOperand } from '../../../models/operations.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClientMessage } from '../../shared/client/messages.ts'

@@ -1,8 +1,4 @@
-/**
- * Raft's simulator test: the linearizable key-value workload under Raft's invariants, with a per-seed subset of tight limits, membership
- * requests and scripted faults.
- */
-
+/** Runs the key-value workload under Raft's invariants, with tight limits, membership requests and scripted faults chosen per seed. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'

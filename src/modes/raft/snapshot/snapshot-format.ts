@@ -2,7 +2,6 @@
  * The format of Raft snapshots (Raft paper §7): metadata, datagram-sized chunks and their WAL records. Equal stores give equal chunks, so a
  * follower may receive one snapshot from several leaders and verify it with one hash.
  */
-
 import { assert } from '../../../protocol/assert.ts'
 import { decodeList, encode } from '../../../protocol/codec.ts'
 import { formatDigest, isDigest, type LogPoint, parseDigest } from '../../shared/replication/hash-chain.ts'

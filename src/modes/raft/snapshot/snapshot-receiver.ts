@@ -1,8 +1,4 @@
-/**
- * The follower's side of InstallSnapshot (Raft paper §7). Chunks are accepted only in order and each reply requests the next, so a transfer
- * resumes after loss, duplication, delay or a leader change.
- */
-
+/** A follower accepts snapshot chunks only in order and requests the next, so an interrupted transfer resumes (Raft paper §7). */
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

@@ -1,7 +1,4 @@
-/**
- * The leader's side of InstallSnapshot (Raft paper §7): sends a window of chunks to a follower whose next entry was compacted. Heartbeats
- * and other followers are not delayed.
- */
+/** Sends snapshot chunks to a follower whose next entry was compacted (Raft paper §7), without delaying heartbeats or other peers. */
 import { assert } from '../../../protocol/assert.ts'
 import type { RaftPeerMessage } from '../messages.ts'
 import type { RaftState } from '../node-state.ts'
@@ -50,10 +47,7 @@ export function handleSnapshotReply(
   transfer.acknowledge(reply.next, reply.missing, raft.nowUs)
 }
 
-/**
- * Returns the highest index that may be compacted, since a follower needs the entries after the snapshot it is receiving. Transfers that
- * are too slow ever to catch up are ignored, and get a newer snapshot.
- */
+/** A follower needs the entries after the snapshot it is receiving. Transfers too slow to catch up get a newer snapshot instead. */
 export function compactionLimit({ leadership, nowUs, options, snapshots }: RaftState): number {
   let limit = Number.POSITIVE_INFINITY
   for (const { snapshotTransfer: transfer, lastAckUs } of leadership?.progress.values() ?? []) {

@@ -1,5 +1,4 @@
 /** A node's snapshots: the active one, and those being written, sent or received. */
-
 import { ChunkWindow } from '../../shared/replication/chunk-window.ts'
 import type { Digest, LogPoint } from '../../shared/replication/hash-chain.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'

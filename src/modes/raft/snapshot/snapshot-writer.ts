@@ -1,7 +1,4 @@
-/**
- * Takes a snapshot of the store (Raft paper §7) while the node keeps serving. Chunks are written in small batches, each after the previous
- * one is durable, so that votes, heartbeats and appends can interleave.
- */
+/** Writes a snapshot (Raft paper §7) in small batches, each after the last is durable, so that the node keeps serving meanwhile. */
 import { reached } from '../../../protocol/situations.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest, type LogPoint } from '../../shared/replication/hash-chain.ts'
 import { splitIntoChunks } from '../../shared/replication/snapshot-chunks.ts'

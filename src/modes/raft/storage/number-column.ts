@@ -1,7 +1,4 @@
-/**
- * A growable list of numbers, stored in fixed-size chunks to avoid the spare capacity of a growing array. Dropping a prefix does not change
- * the indexes of the rest.
- */
+/** A list of numbers in fixed-size chunks, to avoid a growing array's spare capacity. Dropping a prefix keeps the other indexes. */
 
 const CHUNK_LENGTH = 4_096
 

@@ -168,10 +168,7 @@ export class RaftLog {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.last)
   }
 
-  /**
-   * Returns the largest index up to `from` whose term is at most `term`; no later entry can match a log with that term. The result may be a
-   * compacted index, whose term is unknown.
-   */
+  /** Returns the largest index up to `from` with a term of at most `term`, as no later one can match. It may be a compacted index. */
   findConflictByTerm(from: number, term: number): number {
     let index = Math.min(from, this.last)
     while (index > 0 && (this.termAt(index) ?? 0) > term) index--

@@ -1,7 +1,4 @@
-/**
- * Stores many small byte records back to back in large buffers, because an object per record would cost several times its payload. Dropping
- * a prefix does not change the indexes of the rest.
- */
+/** Packs small records into large buffers, as an object each would cost several times its payload. Dropping a prefix keeps indexes. */
 import { NumberColumn } from './number-column.ts'
 
 const SLAB_BYTES = 65_536

@@ -1,8 +1,4 @@
-/**
- * Rebuilds a Raft node's state from its write-ahead log at startup. The `log` stream may have been compacted up to a snapshot, and its
- * oldest remaining records may refer to compacted entries.
- */
-
+/** Rebuilds a node's state from its write-ahead log, whose oldest remaining records may refer to entries compacted into a snapshot. */
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { joinChunks } from '../../shared/replication/snapshot-chunks.ts'

@@ -12,9 +12,7 @@ import { parseSnapshotMarker, type SnapshotMarker } from '../snapshot/snapshot-f
 
 export type RaftCommand =
   /** The no-op entry with which a leader starts its term (Raft paper §8). */
-  | { readonly kind: 'noop' }
-  | { readonly kind: 'members'; readonly membership: Membership }
-  | ClientCommand
+  { readonly kind: 'noop' } | { readonly kind: 'members'; readonly membership: Membership } | ClientCommand
 
 export interface DecodedEntry {
   readonly index: number

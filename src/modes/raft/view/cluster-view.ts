@@ -1,5 +1,4 @@
 /** The lab's view of a Raft cluster: `expect` subjects, the status line summary, and event descriptions. */
-
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterSummary, HealthConcern, NodeView, SubjectSpec } from '../../../protocol/mode.ts'

@@ -1,5 +1,4 @@
 /** Predicts the health of a Raft cluster from the active faults and the current configuration. */
-
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView, PredictedHealth } from '../../../protocol/mode.ts'

@@ -2,7 +2,6 @@
  * Checks Raft's safety properties (Ongaro & Ousterhout 2014, Figure 3) on the real cluster, from statuses sampled a few times a second.
  * This sees less than the simulator does. Logs are compared by chained digests, so any difference shows at every later index.
  */
-
 import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'

@@ -1,6 +1,4 @@
-/**
- * Predicts how one-way links affect leadership, depending on PreVote, CheckQuorum and lease refusal (Raft dissertation §4.2.3, §6.2, §9.6).
- */
+/** Predicts how one-way links affect leaders under PreVote, CheckQuorum and lease refusal (Raft dissertation §4.2.3, §6.2, §9.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView } from '../../../protocol/mode.ts'
 import type { RaftOptions } from '../settings.ts'
@@ -49,10 +47,7 @@ export function hasDisruptiveNode(
   return up.some((a) => up.some((b) => a !== b && view.isOpen(a, b) && sideOf.get(a) !== sideOf.get(b)))
 }
 
-/**
- * Whether a removed node, which may not know of its removal, is running and can disrupt the leader with vote requests (Raft dissertation
- * §4.2.3). `pre-vote` or `lease-refusal` prevents that.
- */
+/** An unaware removed node can disrupt the leader unless `pre-vote` or `lease-refusal` is on (Raft dissertation §4.2.3). */
 export function hasDisruptiveRemovedNode(view: FaultView, members: readonly EndpointId[], { preVote, leaseRefusal }: RaftOptions): boolean {
   if (preVote || leaseRefusal) return false
   return view.nodes.some(({ id }) => !members.includes(id) && view.isUp(id))

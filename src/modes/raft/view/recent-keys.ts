@@ -1,5 +1,4 @@
 /** Collects the keys written by the newest log entries of all nodes. */
-
 import { storeOf } from '../../../models/operations.ts'
 import type { ClusterInspector } from '../../../protocol/mode.ts'
 import type { RaftLogPage } from './inspect.ts'

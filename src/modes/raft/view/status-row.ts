@@ -51,10 +51,7 @@ function clampToLeader(status: RaftStatus | null, nodes: readonly NodeView[]): R
   return { ...status, last, tail, commit, applied: Math.min(status.applied, commit) }
 }
 
-/**
- * Returns the number of the leader's entries that this node lacks. The node's own last status is used too, because a new leader has no
- * match index for a follower that it has not reached.
- */
+/** Counts the leader's entries that this node lacks. Its own status is used too, as a new leader may have no match index for it. */
 function lagOf({ id, state }: NodeView, reported: RaftStatus | null, nodes: readonly NodeView[]): Omit<StatusFact, 'name'> {
   const leader = findRaftLeader(nodes)
   if (leader === null) return { value: UNKNOWN }

@@ -1,5 +1,4 @@
 /** Validates requested changes of the shard map (move, grow, drain, split, merge) and plans their steps. All functions are pure. */
-
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { MapChangeRequest } from '../messages.ts'
 import {

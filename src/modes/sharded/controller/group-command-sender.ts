@@ -1,6 +1,4 @@
-/**
- * Sends the controller's commands to the groups. Each command is a write to one group's Raft log, and is retried until the group replies.
- */
+/** Sends each controller command as a write to one group's Raft log, and retries it until the group replies. */
 import type { EndpointId, Message, OperationResult } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
@@ -59,10 +57,7 @@ export class GroupCommandSender {
     return Math.min(...[...this.#clients.values()].map((client) => client.deadlineUs))
   }
 
-  /**
-   * Drops all callbacks and queued commands. A command in flight may still take effect, but a queued one must not start after another
-   * controller has been active.
-   */
+  /** Drops callbacks and queued commands, which must not start after another controller was active. One in flight may still apply. */
   reset(): void {
     this.#steps.clear()
     if (this.#operations > 0) this.#clients = this.#newClients()

@@ -13,7 +13,6 @@
  * 3. Shards that no group has were never opened. They get their group from the initial map.
  * 4. Only then persist the map. After a crash the next controller restarts at step 1, and again finds one of the cases above.
  */
-
 import type { ClaimReply, ShardCommand, ShardState } from '../group/shard-state-machine.ts'
 import { findShard, isDirectoryPlacement } from '../shard-map/placement.ts'
 import { type AssignedShard, initialShardMap } from '../shard-map/shard-map.ts'
@@ -21,10 +20,7 @@ import type { ClusterLayout } from './change-planner.ts'
 import type { GroupCommandSender } from './group-command-sender.ts'
 import { decodeShard, EMPTY_CONTROLLER_STATE, type ShardControllerState } from './persistent-state.ts'
 
-/**
- * A claim uses the next multiple of this as its version. Adding 1 would not be enough: clients may know map versions that no group has
- * seen, such as one that only added an empty group.
- */
+/** A claim's version is the next multiple of this. Adding 1 is not enough: clients may know map versions that no group has seen. */
 const VERSION_LEAP = 1_000_000
 
 /** Shard states in order of precedence for ownership. */

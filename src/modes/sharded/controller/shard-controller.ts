@@ -1,8 +1,4 @@
-/**
- * The shard controller owns the shard map: it serves the map to clients and validates and plans changes. `shard-migrator.ts` carries them
- * out.
- */
-
+/** The controller serves the shard map to clients, and validates and plans changes. `shard-migrator.ts` carries them out. */
 import type { EndpointId, Message } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../protocol/mode.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -144,8 +140,6 @@ export class ShardController implements ControllerLogic {
     for (const group of groups) this.#commandSender.addGroup(group, serversOf(group, this.#options.replicas))
   }
 
-  // -- incoming messages
-
   receive(from: EndpointId, raw: unknown): void {
     const message = parseControllerRequest(raw)
     if (message?.type === 'map-wanted') this.#sendMap(from, message.version)
@@ -162,8 +156,6 @@ export class ShardController implements ControllerLogic {
   #send(to: EndpointId, message: ShardControllerReply, needsLeadership: boolean): void {
     this.#host.sendWhenDurable(to, message, needsLeadership)
   }
-
-  // -- directory placement
 
   #onDirectoryLookup(to: EndpointId, { request, key, f }: Extract<ShardControllerRequest, { type: 'row-wanted' }>): void {
     const { map } = this.#state
@@ -200,8 +192,6 @@ export class ShardController implements ControllerLogic {
     // The directory is full. Clients are told so when they retry.
     else this.#pendingLookups.clear()
   }
-
-  // -- commands to the groups
 
   decide(): void {
     if (this.#state.map.version === 0 && this.#recovery === null) this.#createInitialMap()
@@ -244,8 +234,6 @@ export class ShardController implements ControllerLogic {
     this.#host.persist(serializeControllerState(state))
   }
 
-  // -- changes of the map
-
   #onChangeRequest(client: EndpointId, change: MapChangeRequest): void {
     const { version } = this.#state.map
     const result = this.#state.begun.includes(change.request)
@@ -254,10 +242,7 @@ export class ShardController implements ControllerLogic {
     this.#send(client, { type: 'changed', request: change.request, version, ...result }, true)
   }
 
-  /**
-   * Handles a request whose outcome a disk loss has made unknown. The reply echoes the client's map version, so that retries are still
-   * recognised as predating the loss.
-   */
+  /** A disk loss made the outcome unknown. The reply echoes the client's map version, so retries are still seen to predate the loss. */
   #replyAfterDiskLoss(change: MapChangeRequest): MapChangeResult | null {
     const { version } = change
     if (this.#recovery !== null) {

@@ -1,7 +1,4 @@
-/**
- * Carries out shard migrations (freeze, copy, drop), splits and merges, one at a time. Each step is an idempotent command to one group, so
- * a new controller can restart an interrupted migration from the beginning.
- */
+/** Runs migrations, splits and merges one at a time. Each step is idempotent, so a new controller can restart an interrupted one. */
 import { reached } from '../../../protocol/situations.ts'
 import type { ShardCommand } from '../group/shard-state-machine.ts'
 import type { AssignedShard } from '../shard-map/shard-map.ts'

@@ -5,7 +5,6 @@
  *
  * A shard's deduplication table migrates with its keys, so that a write retried at another group is applied only once.
  */
-
 import type { KvStore } from '../../../models/kv-store.ts'
 import type { ShardOwner, SnapshotRow, StoreCommand, StoreResponse } from '../../../models/state-machine.ts'
 import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
@@ -69,8 +68,6 @@ export class ShardStateMachine implements ShardOwner {
     this.#bug = bug
   }
 
-  // -- client operations
-
   intercept(change: StoreCommand): StoreResponse | null {
     const shard = this.#servedShardOf(change.key)
     if (shard === null) return this.#movedReply(change.key)
@@ -97,8 +94,6 @@ export class ShardStateMachine implements ShardOwner {
   #movedReply(key: string): StoreResponse {
     return { status: 'moved', value: null, why: `this group does not have the part of ${key}` }
   }
-
-  // -- controller commands
 
   apply({ f, key, value }: StoreCommand): StoreResponse {
     const command = JSON.parse(String(value)) as ShardCommand
@@ -232,8 +227,6 @@ export class ShardStateMachine implements ShardOwner {
     this.#serializedShard = null
     return OK
   }
-
-  // -- inspection and snapshots
 
   /** Read by the simulator's invariants. A shard that changes is replaced by a new object. */
   get heldShards(): readonly HeldShard[] {

@@ -1,7 +1,4 @@
-/**
- * Placement strategies: how keys map to shards, and shards to groups. Each key has a position (a string), and a shard is a range of
- * positions.
- */
+/** Placement maps keys to shards, and shards to groups. Each key has a position (a string), and a shard is a range of positions. */
 import { RING_SIZE, ringPositionOf } from '../../shared/ring-hash.ts'
 
 export const PLACEMENTS = ['slots', 'mod', 'hash-range', 'range', 'directory', 'round-robin'] as const

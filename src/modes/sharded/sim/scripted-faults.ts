@@ -169,10 +169,7 @@ export class ShardedFaults {
     arena.restart(controller)
   }
 
-  /**
-   * Partitions the active controller from its peers and pauses it. Once a successor is elected, runs `meanwhile`, then resumes the old
-   * controller with its queued messages.
-   */
+  /** Isolates and pauses the active controller. Once a successor is elected, runs `meanwhile`, then resumes it with its queued input. */
   *#depose(runner: FaultScriptRunner, meanwhile: (peers: readonly EndpointId[]) => FaultScriptSteps<void>): FaultScriptSteps<void> {
     const { arena } = runner
     const old = arena.helpers.find(({ id }) => id === this.#checker.activeController?.id)
@@ -198,10 +195,7 @@ export class ShardedFaults {
     yield 320 * MS
   }
 
-  /**
-   * A controller crashes while its commands are delayed. They arrive after its successor has finished the change or recovered, and has
-   * moved the shard again.
-   */
+  /** A crashed controller's commands arrive after its successor has finished the change or recovered, and has moved the shard again. */
   *#delayCommands(runner: FaultScriptRunner): FaultScriptSteps<void> {
     const { arena, random } = runner
     const { activeController: decider } = this.#checker

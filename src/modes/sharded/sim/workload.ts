@@ -2,7 +2,6 @@
  * Extends the shared key-value workload, whose few keys are overwritten so often that they hide what a migration loses or resurrects. It
  * adds new keys throughout a run, keys that stay deleted, and values longer than one migration chunk.
  */
-
 import { storeOf } from '../../../models/operations.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'

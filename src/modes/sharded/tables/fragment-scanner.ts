@@ -1,5 +1,4 @@
 /** Wraps a group's shard state machine so that one read can return all rows of a table fragment. Writes pass through unchanged. */
-
 import type { KvStore } from '../../../models/kv-store.ts'
 import type { ShardOwner, SnapshotRow, StoreCommand, StoreResponse } from '../../../models/state-machine.ts'
 import { fitsInBytes, MAX_VALUE_BYTES } from '../../../protocol/size-limits.ts'

@@ -1,7 +1,4 @@
-/**
- * The client of sharded mode, which adds table statements to the key-value client. A statement is scattered as key operations over parallel
- * sub-clients (lanes), so its latency is that of the slowest group.
- */
+/** The table client scatters a statement over parallel key-value clients (lanes), so its latency is that of the slowest group. */
 import {
   type Control,
   emptyOutput,

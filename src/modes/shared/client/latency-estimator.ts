@@ -1,7 +1,4 @@
-/**
- * A client's moving average of reply latency. The retry timeout is at least twice the average, so that retries do not keep a slow cluster
- * overloaded.
- */
+/** The retry timeout is at least twice the moving average of reply latency, so that retries do not keep a slow cluster overloaded. */
 
 /** Weight of the newest sample: about four slow replies raise the average, and one outlier after a partition decays quickly. */
 const SAMPLE_WEIGHT = 1 / 4

@@ -1,8 +1,4 @@
-/**
- * The client of leader-based modes. It runs one operation at a time and numbers each write within a session, so that a retried write is
- * applied once (Raft dissertation §6.3). Reads need no session.
- */
-
+/** The client runs one operation at a time and numbers writes within a session, so each applies once (Raft dissertation §6.3). */
 import { parseFence } from '../../../models/fencing-token.ts'
 import { describeOperand, isOperand, storeOf } from '../../../models/operations.ts'
 import { assert } from '../../../protocol/assert.ts'

@@ -1,7 +1,4 @@
-/**
- * Messages between clients and nodes in leader-based modes. Each is a one-way datagram that may be lost, delayed, duplicated or reordered,
- * so replies repeat the id of their request.
- */
+/** Client messages are datagrams that may be lost, delayed, duplicated or reordered, so replies repeat the id of their request. */
 import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
 import type { OperationValue } from '../../../protocol/size-limits.ts'
 import { boolean, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../../util/schema.ts'
@@ -14,10 +11,7 @@ export type ClientMessage =
       readonly request: string
       /** Increases with every message of the session, across requests. Network duplicates share the number. */
       readonly attempt: number
-      /**
-       * The node incarnation that this attempt is addressed to; 0 if unknown. No other incarnation may run it, because a later one cannot
-       * know whether an earlier one did.
-       */
+      /** Only this node incarnation (0 if unknown) may run the attempt, because a later one cannot know whether an earlier one did. */
       readonly life: number
       readonly session: number
       readonly serial: number

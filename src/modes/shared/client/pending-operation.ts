@@ -150,10 +150,7 @@ export class PendingOperation {
     return ['stepped-down', 'no-leader', 'no-lease'].includes(this.lastCode) ? code : this.lastCode
   }
 
-  /**
-   * For a write without a serial number, records how many copies may have been applied. A failure of a later copy, such as a cas that finds
-   * its own new value, says nothing about earlier copies.
-   */
+  /** Records how many copies of an unnumbered write may have been applied. A later copy's failure says nothing about earlier ones. */
   withCopies(result: OperationResult): OperationResult {
     const copies = this.sent - this.refusedAttempts.size
     if (this.rpc === 'at-most-once' || copies === 0) return result

@@ -3,7 +3,6 @@
  * has stored it. Messages that only the active controller may send, such as a primary's lease, wait until a majority has confirmed its
  * leadership. One replica may fail, and two are never active at once.
  */
-
 import type { WipedControllerStatus } from '../../../protocol/controller-majority-loss.ts'
 import {
   type Control,
@@ -117,8 +116,6 @@ export class ReplicatedController implements Machine, ControllerHost {
     return Object.assign({ lostSeat: wipedStatus }, standby)
   }
 
-  // -- Embedded Raft node and client
-
   #routeInput(input: Input): boolean {
     if (input.kind === 'message') {
       if (this.#handleDiskLossNotice(input.from, input.message)) return true
@@ -204,8 +201,6 @@ export class ReplicatedController implements Machine, ControllerHost {
     return { to: this.#helpers[replicaIndex] ?? '', message: { type: 'council', for: to.startsWith('n') ? 'node' : 'client', body } }
   }
 
-  // -- Leadership
-
   /** A replica becomes active when it is the Raft leader and has read the saved state, and stops when it loses that term. */
   #trackLeadership(): void {
     const { role, term } = this.#node.inspect({ what: 'status' }) as RaftStatus
@@ -276,8 +271,6 @@ export class ReplicatedController implements Machine, ControllerHost {
     const message = this.#node.lostIn > 0 ? { ...refusal, lostDisk: true } : refusal
     this.#output.send.push({ to: from, message })
   }
-
-  // -- ControllerHost
 
   persist(text: string): void {
     this.#saveOperationId = this.#enqueue('cas', [this.#savedState, text])

@@ -1,7 +1,4 @@
-/**
- * The sender's go-back-N window for a snapshot transfer. Only the first chunk is sent until the receiver acknowledges. After loss,
- * duplication or delay, sending resumes at the chunk that the receiver requests.
- */
+/** A go-back-N window for snapshots. It sends only the first chunk until acknowledged, and resumes where the receiver requests. */
 
 /** Chunks in flight to one receiver: 72 kB, within the 106 kB burst that send pacing allows per receiver. */
 const WINDOW_CHUNKS = 12

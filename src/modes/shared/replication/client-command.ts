@@ -1,15 +1,11 @@
 /** The client commands in a replicated log, and their encoding in a log record. Shared by all leader-based modes. */
-
 import { isOperand } from '../../../models/operations.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { OperationValue } from '../../../protocol/size-limits.ts'
 import { isCount } from '../../../util/schema.ts'
 
 export type ClientCommand =
-  /**
-   * Opens a session whose id is this entry's index (Raft dissertation §6.3). `request` is the client's request id; it is absent in logs
-   * written by earlier versions.
-   */
+  /** Opens a session whose id is this entry's index (Raft dissertation §6.3). Older logs lack `request`, the client's request id. */
   | { readonly kind: 'open'; readonly client: EndpointId; readonly request?: string }
   | {
       readonly kind: 'write'

@@ -1,8 +1,4 @@
-/**
- * The state that a replicated log builds on each node: the state machines, plus the client sessions that deduplicate retried requests (Raft
- * dissertation §6.3). Deterministic: equal logs give equal stores.
- */
-
+/** The state machines and the sessions that deduplicate retries (Raft dissertation §6.3). Equal logs give equal stores. */
 import { CompositeStore, type ShardOwnerFactory } from '../../../models/composite-store.ts'
 import { parseFence } from '../../../models/fencing-token.ts'
 import { decodeSections, encodeSections } from '../../../models/snapshot-encoding.ts'

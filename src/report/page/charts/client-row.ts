@@ -1,7 +1,4 @@
-/**
- * Draws a client's operations over time: ok in the middle, failed below, and indeterminate above. Large numbers of operations are merged
- * into bands.
- */
+/** Draws a client's operations over time: ok in the middle, failed below, indeterminate above. Large numbers merge into bands. */
 import { finalReadClients } from '../../../history/final-reads.ts'
 import { TIME_SLICES } from '../../recording/client-activity.ts'
 import type { ClientTrack, ShownOperation, ShownOutcome } from '../../recording/model.ts'

@@ -1,5 +1,4 @@
 /** Draws an SVG chart of labelled lanes over a shared time axis, with vertical rules at marked times. */
-
 import { EMPTY_HTML, type Html, html, truncateText } from '../html.ts'
 import { GUTTER, PICTURE_WIDTH, roundPx, type TimeAxis } from './time-axis.ts'
 

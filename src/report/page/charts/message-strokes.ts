@@ -1,7 +1,4 @@
-/**
- * Assigns a line style to each message type, consistently across a page. Types with the same first word (`append`, `append-reply`) share a
- * colour. Dash patterns distinguish them, and also families that reuse a colour.
- */
+/** Message types with the same first word share a colour across a page. Dash patterns distinguish types that have the same colour. */
 
 /** Number of colours. The last one is faint and goes to the busiest family, which would otherwise hide the rest. */
 const COLOURS = 8
@@ -9,10 +6,7 @@ const DASHES = 3
 
 export type MessageStrokes = ReadonlyMap<string, string>
 
-/**
- * Returns the CSS classes of each type. The first class is unique to the type, since two types may look alike. `counts` holds the messages
- * per type.
- */
+/** Returns each type's CSS classes; the first is unique, since two types may look alike. `counts` holds the messages per type. */
 export function assignStrokes(counts: ReadonlyMap<string, number>): MessageStrokes {
   const types = [...counts.keys()].sort()
   const families = new Map<string, string[]>()

@@ -1,5 +1,4 @@
 /** Draws a node's state over time. The bar's height shows its role, and a cross marks a crash. */
-
 import type { EventSummary, NodeInterval, NodeLane } from '../../recording/model.ts'
 import { stateAt } from '../../recording/node-lanes.ts'
 import { EMPTY_HTML, type Html, html } from '../html.ts'

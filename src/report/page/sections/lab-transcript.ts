@@ -1,6 +1,4 @@
-/**
- * Report section with the lab text, each block's result and each command's answer. For an interactive session it shows the typed commands.
- */
+/** Shows the lab text, each block's result and each command's answer, or the typed commands of an interactive session. */
 import { plural } from '../../../util/plural.ts'
 import { formatReportDuration } from '../../formats/shared-text.ts'
 import { type BlockResults, collectBlockResults, type ShownCase } from '../../recording/block-results.ts'

@@ -1,5 +1,4 @@
 /** Report section on network partitions: one frame per side, as in the TUI. */
-
 import type { ReplicaValueList } from '../../../events/partition-availability.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import { plural } from '../../../util/plural.ts'

@@ -1,5 +1,4 @@
 /** Report section with space-time diagrams: a lane per client and node, and a line per message from send to arrival. */
-
 import type { MessageRecord } from '../../../events/event-types.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { eventNameOf } from '../../../protocol/event-stamps.ts'

@@ -20,10 +20,7 @@ export class SegmentIndex {
     return this.#starts[0]?.offset ?? 0
   }
 
-  /**
-   * Returns the start of the segment for a batch at this offset, and starts a new segment if the last is full. `records` is the number of
-   * records before the batch.
-   */
+  /** Returns the start of the batch's segment, opening a new one if the last is full. `records` counts the records before the batch. */
   segmentForWrite(offset: number, records: number): number {
     const last = this.#starts.at(-1)?.offset ?? 0
     if (offset - last < this.#segmentBytes) return last

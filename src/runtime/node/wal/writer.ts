@@ -1,7 +1,4 @@
-/**
- * Batches the records of one write-ahead log stream. One write is in flight at a time, and records that arrive meanwhile join the next
- * (group commit).
- */
+/** One write per stream is in flight at a time, and records that arrive meanwhile join the next one (group commit). */
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { Fifo } from '../../../util/fifo-queue.ts'
@@ -93,10 +90,7 @@ export class WalWriter {
     this.#noticeDurable = true
   }
 
-  /**
-   * Returns the offset before which segments may now be deleted, or null if there is nothing new. Waits for the drop notice to be durable;
-   * otherwise recovery would take the missing segments for data loss.
-   */
+  /** Returns a new offset to delete up to, or null. The drop notice must be durable first, or recovery would see data loss. */
   takeDropOffset(): number | null {
     if (!this.#noticeDurable || this.#segments.startOffset >= this.#noticeOffset) return null
     this.#segments.drop(this.#noticeOffset)

@@ -9,17 +9,13 @@
  * four bytes as its seed. The incarnation does not fence: a message sent before a crash may still be delivered, as in any asynchronous
  * network.
  */
-
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Crc32 } from '../crc32-type.ts'
 import type { SendTimestamp } from '../logical-clock.ts'
 import { SlabAllocator } from '../slab-allocator.ts'
 
-/**
- * macOS rejects datagrams above 9,216 bytes by default. On Linux, one of up to 7,808 bytes takes 8 KiB of socket buffer, and a larger one
- * 16 KiB.
- */
+/** By default macOS rejects datagrams over 9,216 bytes. On Linux, one over 7,808 bytes takes 16 KiB of socket buffer instead of 8. */
 export const MAX_DATAGRAM_BYTES = 7800
 
 /** A `time` envelope is a request or response of the clock offset probe. */

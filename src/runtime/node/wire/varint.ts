@@ -12,10 +12,7 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
   return end
 }
 
-/**
- * Stops reading after the seventh continuation byte. Valid values need at most five bytes, and hostile input must not yield `Infinity`, on
- * which `writeVarint` would loop forever.
- */
+/** Valid values need at most five bytes. This limit keeps hostile input from yielding `Infinity`, which would hang `writeVarint`. */
 const MAX_SCALE = 2 ** 42
 
 export class VarintReader {

@@ -1,5 +1,4 @@
 /** A node's real disk: writes and fsyncs both write-ahead log streams according to the sync mode, and injects disk faults. */
-
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Stream } from '../../../protocol/machine.ts'
 import { STREAMS } from '../../../protocol/machine.ts'
@@ -44,10 +43,7 @@ interface StreamState {
   syncedLength: number
 }
 
-/**
- * A requested segment deletion, with the lengths of both streams at that time. The replacement data may be in either stream, and in `never`
- * mode is not yet synced.
- */
+/** Records both streams' lengths at the request, as the replacement data may be in either and in `never` mode is not yet synced. */
 interface PendingDrop extends SegmentDrop {
   readonly lengths: Readonly<Record<Stream, number>>
 }

@@ -1,7 +1,4 @@
-/**
- * File names of a write-ahead log stream: its segments and its sync mark. The first segment has the stream's name (`log`); later ones add
- * their byte offset (`log.4194304`).
- */
+/** Names a stream's segments and sync mark. The first segment has the stream's name; later ones add their offset (`log.4194304`). */
 import { readdirSync, statSync, truncateSync, unlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Stream } from '../../../protocol/machine.ts'
@@ -35,10 +32,7 @@ export function listSegmentFiles(dataDir: string, stream: Stream): SegmentFile[]
     })
 }
 
-/**
- * Truncates the stream to this length and returns the remaining segments. Deletes the newest first, so that a crash leaves no gap. The
- * oldest segment is kept even if empty.
- */
+/** Returns the remaining segments. Deletes the newest first, so that a crash leaves no gap, and keeps the oldest even if empty. */
 export function truncateSegments(segments: readonly SegmentFile[], length: number): readonly SegmentFile[] {
   const kept = segments.filter(({ offset }, i) => i === 0 || offset < length)
   for (const { path } of segments.slice(kept.length).reverse()) unlinkSync(path)

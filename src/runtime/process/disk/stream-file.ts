@@ -70,10 +70,7 @@ export class StreamFile {
     this.writeMark(mark)
   }
 
-  /**
-   * Writes a batch to the page cache synchronously, which is safe because batches are bounded. Returns true if that created a file, so that
-   * the folder needs an fsync.
-   */
+  /** Writes synchronously, which is safe as batches are bounded. Returns true if it created a file, so the folder needs an fsync. */
   append({ segment, offset, bytes }: Pick<DiskWrite, 'segment' | 'offset' | 'bytes'>): boolean {
     const isNewFile = this.#open.at(-1)?.offset !== segment && this.#openSegment(segment)
     const fd = this.#open.at(-1)?.fd ?? -1

@@ -1,5 +1,4 @@
 /** The labels for one side of a network partition: its leader, and what a client on that side reads for the most recently used key. */
-
 import {
   type AvailabilityScene,
   type ReplicaValueList,

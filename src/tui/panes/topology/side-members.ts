@@ -1,5 +1,4 @@
 /** Lists the nodes on one side of a network partition, with link marks if they are not fully connected. */
-
 import type { NetworkSide } from '../../../events/partition-sides.ts'
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

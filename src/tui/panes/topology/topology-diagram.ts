@@ -1,5 +1,4 @@
 /** The network topology diagram: a box around each set of connected nodes, and a gap at each network partition. */
-
 import { type NetworkSide, type NetworkSides, networkSidesOf } from '../../../events/partition-sides.ts'
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'

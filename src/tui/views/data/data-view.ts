@@ -1,5 +1,4 @@
 /** The view of the nodes' stored state: the hash ring, the shards or the tasks if the mode has them, or else the replicated logs. */
-
 import type { BodyView } from '../../screen/types.ts'
 import { span } from '../../style/styled-text.ts'
 import { sheetTitle, sheetView } from '../sheet.ts'

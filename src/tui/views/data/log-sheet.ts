@@ -1,5 +1,4 @@
 /** Shows the replicated logs aligned by index, one row per node, and marks where they diverge. */
-
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { LogStrip } from '../../../protocol/display-types.ts'
 import { BLANK_CELL, fitColumn, joinCells, type ScreenCell } from '../../draw/cells.ts'

@@ -1,5 +1,4 @@
 /** Shows the consistent-hash ring: the owner of each partition, each node's share, and the preference lists of recently used keys. */
-
 import type { NodeScene, Scene } from '../../../events/scene/scene.ts'
 import type { RingLayout } from '../../../protocol/display-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

@@ -1,5 +1,4 @@
 /** Shows which replica group owns each shard, which shards are migrating, and the state of each group. */
-
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { ShardLayout } from '../../../protocol/display-types.ts'
 import { printable } from '../../../util/text-width.ts'

@@ -1,8 +1,4 @@
-/**
- * Marks each message as before, after or concurrent with an event selected by a filter such as `/n1:42`. Selecting two events compares
- * them.
- */
-
+/** Marks each message as before, after or concurrent with an event selected like `/n1:42`. Selecting two events compares them. */
 import { explainCausalOrder } from '../../../events/causality/happened-before.ts'
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import { type StampedEvent, stampedEventOfMessage, stampedEventsOf } from '../../../events/causality/stamped-events.ts'

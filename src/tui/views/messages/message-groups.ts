@@ -1,5 +1,4 @@
 /** Groups related messages (a fan-out, its replies, a run of heartbeats) into single rows of the sequence diagram. */
-
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import type { MessageRecord } from '../../../events/event-types.ts'
 import { eventNameOf } from '../../../protocol/event-stamps.ts'

@@ -1,5 +1,4 @@
 /** The messages view: recent messages as a sequence diagram, with one lane per endpoint and the newest row at the bottom. */
-
 import type { MessageRecord } from '../../../events/event-types.ts'
 import type { Scene } from '../../../events/scene/scene.ts'
 import { isClient, isNode } from '../../../protocol/endpoint-ids.ts'

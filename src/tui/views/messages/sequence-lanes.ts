@@ -1,5 +1,4 @@
 /** Draws one row of a sequence diagram: a lane per endpoint, and an arrow between lanes. */
-
 import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { BLANK_CELL, joinCells, type ScreenCell } from '../../draw/cells.ts'

@@ -1,5 +1,4 @@
 /** The coordinator's status, as read by screens, commands and checks. */
-
 import { statusWith } from '../../../shared/status-view.ts'
 import { completedAttemptOf, type StoredAttempt, type TaskKind, type TaskTable } from './task-table.ts'
 

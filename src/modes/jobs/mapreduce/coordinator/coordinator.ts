@@ -3,7 +3,6 @@
  * tasks, and starts backup tasks for stragglers. The task table is persisted, so that a successor resumes the job; if it is lost, the
  * client's next request restarts the job as a new execution.
  */
-
 import { compareIds, isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../../protocol/mode.ts'
@@ -139,8 +138,6 @@ export class MapReduceCoordinator implements ControllerLogic {
     return this.#table?.isOver === false ? this.#table : null
   }
 
-  // -- clients
-
   receive(from: EndpointId, raw: unknown): void {
     const message = parseCoordinatorMessage(raw)
     if (message?.type === 'change') this.#onSubmit(from, message.spec)
@@ -224,8 +221,6 @@ export class MapReduceCoordinator implements ControllerLogic {
     if (table.isDone) return { ...base, state: 'done', why: '', value: jobResultOf(table) }
     return { ...base, state: 'waiting', why: 'its tasks are not done' }
   }
-
-  // -- workers
 
   #onReport(from: EndpointId, report: WorkerReport): void {
     if (!this.#workers.recordReport(from, report.life, this.#nowUs)) {
@@ -321,8 +316,6 @@ export class MapReduceCoordinator implements ControllerLogic {
     this.#host.emit('tasks-lost', { worker, why, tasks: tasks.slice(0, 8), more: Math.max(0, tasks.length - 8) })
     return true
   }
-
-  // -- scheduling
 
   decide(): void {
     const { silenceUs } = this.#options.now

@@ -1,7 +1,4 @@
-/**
- * The coordinator's persistent record of one job: its tasks and their attempts. Map output is local to its worker and lost with it; the
- * output of other tasks is in shared storage and survives.
- */
+/** The persistent record of a job's tasks and attempts. Map output is lost with its worker; other output is in shared storage. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 
 /** The phases in order; each waits for all earlier ones. Only file jobs have `cut` (split input) and `join` (merge output). */

@@ -1,7 +1,4 @@
-/**
- * The executor for jobs with `lines=`, which runs inside the machine. The real work takes negligible time, so each task is delayed by the
- * server's `work` setting.
- */
+/** Runs jobs with `lines=` inside the machine. The real work is negligible, so each task is delayed by the `work` setting. */
 import type { Timers } from '../../../shared/timers.ts'
 import { findBuiltInJob, MapOutputBuffer, type MapReduceFunctions, reducePartitionOf, reducePartitions } from '../map-reduce-functions.ts'
 import type { JobConfig, TaskAssignment } from '../messages.ts'

@@ -2,7 +2,6 @@
  * A MapReduce worker. It runs the tasks that the coordinator assigns, serves its map output to other workers, and fetches the partitions of
  * its reduce tasks. A `TaskExecutor` does the actual work, in memory or over files.
  */
-
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { reached } from '../../../../protocol/situations.ts'
 import type { Timers } from '../../../shared/timers.ts'
@@ -97,8 +96,6 @@ export class MapReduceWorker {
     return message !== null
   }
 
-  // -- messages from the coordinator
-
   #onAssignments({ terms, tasks, over, retired }: Extract<MessageToWorker, { type: 'orders' }>): void {
     if (retired === this.#execution) this.#switchJob(null)
     if (this.#jobConfig === null) this.#switchJob(terms)
@@ -172,8 +169,6 @@ export class MapReduceWorker {
     this.#unacknowledged.set(attempt, { attempt, ...outcome })
     this.#report()
   }
-
-  // -- shuffle
 
   /**
    * Fetches a reduce task's partitions one at a time. The request is retried on each coordinator heartbeat. If the source stays silent, its

@@ -1,7 +1,4 @@
-/**
- * Invariants on one node's replies to clients: a definitely refused write is never appended, and a change reported as done is committed.
- */
-
+/** Checks a node's replies to clients: a definitely refused write is never appended, and a change reported as done is committed. */
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { Membership } from '../../membership/membership.ts'
 import type { MembershipRequest } from '../../messages.ts'

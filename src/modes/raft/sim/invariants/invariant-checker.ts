@@ -31,10 +31,7 @@ interface ObservedNode {
   /** Last indexes of the snapshots of which this incarnation has received a chunk. */
   readonly offeredSnapshots: Set<number>
   incarnation: number
-  /**
-   * The node's durable log before it lost its disk; null once it is readmitted. Its earlier acknowledgements were valid, so this log still
-   * counts when checking that committed entries are on a quorum.
-   */
+  /** The durable log before a disk loss; null once readmitted. Its acknowledgements were valid, so it still counts in quorum checks. */
   logBeforeWipe: RaftLogModel | null
   /** Number of disks that the node has had. With each new disk it counts as a new voter. */
   disks: number
@@ -391,10 +388,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     }
   }
 
-  /**
-   * Checks that every committed entry is durable on a quorum, so that no power loss can remove it. A quorum of any one of the
-   * configurations suffices, since a newer one takes effect as soon as its leader appends it.
-   */
+  /** Committed entries must be durable on a quorum to survive power loss. Any configuration counts, as new ones apply on append. */
   #checkCommittedOnQuorum(memberships: readonly Membership[], when: string): void {
     const tip = this.#ghost.committed
     const holders = [...this.#nodes.values()]

@@ -1,5 +1,4 @@
 /** A model of a node's term, vote and log, rebuilt from its WAL records rather than from the status that it reports. */
-
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { crc32 } from '../../../../util/io/native-crc32.ts'
 import type { Membership } from '../../membership/membership.ts'

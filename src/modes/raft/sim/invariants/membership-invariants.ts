@@ -1,7 +1,4 @@
-/**
- * Invariants on Raft membership changes (dissertation §4), checked on the logs: quorums of consecutive configurations intersect, changes do
- * not overlap, and no node is both voter and learner.
- */
+/** Checks that consecutive quorums intersect, changes do not overlap, and no voter is also a learner (Raft dissertation §4). */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { Membership } from '../../membership/membership.ts'

@@ -1,7 +1,4 @@
-/**
- * Invariants on one node's reads (Raft dissertation §6.4), checked when the node replies. They catch an unsafe read of any key, whereas a
- * client notices one only if the key has just changed.
- */
+/** Checks each read as the node replies (Raft dissertation §6.4). A client notices an unsafe read only if the key just changed. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { RaftGhostState } from './ghost-state.ts'

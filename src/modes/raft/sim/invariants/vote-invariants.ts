@@ -1,7 +1,4 @@
-/**
- * Invariants on one node's terms and votes (Raft paper §5.1, §5.2, §5.4.1). They fail at the offending step, even if no second leader
- * results.
- */
+/** Invariants on terms and votes (Raft paper §5.1, §5.2, §5.4.1). They fail at the offending step, even without a second leader. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { RaftMessage } from '../../messages.ts'

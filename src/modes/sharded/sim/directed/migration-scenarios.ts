@@ -27,10 +27,7 @@ export function replyLostDuringMigration(bug: string, seed: number): void {
   scene.mustRead('exactly once', 'Oslo;Voss;Bergen;')
 }
 
-/**
- * The controller crashes after the target has opened the shard but before it records that. A client writes at the target, and the migration
- * restarts.
- */
+/** The controller crashes before recording that the target opened the shard. A client writes there, and the migration restarts. */
 export function controllerCrashesDuringMigration(bug: string, seed: number): void {
   const scene = sceneOf(bug, seed)
   const { part: shard, other } = scene.locate()

@@ -20,9 +20,7 @@ interface ShardSceneOptions {
   readonly nodes?: readonly EndpointId[]
   readonly settings?: Readonly<Record<string, string>>
   readonly network?: NetworkProfile
-  /**
-   * Whether to also check the ownership and controller invariants. Without them, a known-bad variant runs until a client sees the damage.
-   */
+  /** Also checks the ownership and controller invariants. Without them, a known-bad variant runs until a client sees the damage. */
   readonly allInvariants?: boolean
 }
 

@@ -1,6 +1,4 @@
-/**
- * Invariants on the messages that shard controllers send: only the current leader gives authoritative replies, and every map is accurate.
- */
+/** Checks the shard controllers' messages: only the current leader gives authoritative replies, and every map is accurate. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { reached } from '../../../../protocol/situations.ts'
 import { type NodeStep, Violation } from '../../../../sim/invariants/invariant-checker.ts'

@@ -1,5 +1,4 @@
 /** Detects a group's rare situations, for coverage, from the effects of its committed entries. */
-
 import type { StoreCommand, StoreResponse } from '../../../../models/state-machine.ts'
 import { reached } from '../../../../protocol/situations.ts'
 import type { HeldShard } from '../../group/shard-state-machine.ts'

@@ -1,8 +1,4 @@
-/**
- * Shard ownership invariants, checked at each committed entry of any group. The ledger is ghost state: it knows each key's current value
- * and every applied write, and compares the groups' contents with that.
- */
-
+/** Checks shard ownership at each commit, by comparing the groups' contents with a ledger of all current values and applied writes. */
 import type { KvStore } from '../../../../models/kv-store.ts'
 import type { ShardOwner, StoreCommand, StoreResponse } from '../../../../models/state-machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'

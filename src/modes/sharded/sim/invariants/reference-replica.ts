@@ -2,7 +2,6 @@
  * A reference replica of one group. It applies each entry at the moment when the first server commits it, and never restarts. The ledger
  * checks this replica entry by entry; the servers, which apply in batches and load snapshots, must have the same store.
  */
-
 import { storeOf } from '../../../../models/operations.ts'
 import type { EndpointId, InspectQuery } from '../../../../protocol/machine.ts'
 import { type NodeStep, Violation } from '../../../../sim/invariants/invariant-checker.ts'

@@ -2,7 +2,6 @@
  * At any time a server may restore a snapshot, or an earlier controller's command may arrive late. A seed rarely does either at the
  * critical moment, so this probe tries both on the reference replica after a group's shards change.
  */
-
 import { KvStore } from '../../../../models/kv-store.ts'
 import type { StoreCommand } from '../../../../models/state-machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'

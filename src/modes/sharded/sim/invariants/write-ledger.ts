@@ -1,5 +1,4 @@
 /** Records every write applied in any group, and checks that each is applied once and that its client reports the true outcome. */
-
 import type { ShardOwner, StoreCommand, StoreResponse } from '../../../../models/state-machine.ts'
 import type { EndpointId, OperationResult } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'

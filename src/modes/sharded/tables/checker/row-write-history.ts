@@ -42,10 +42,7 @@ export class RowWriteHistory {
     return writes.filter(({ operation }) => operation.end >= lastBegin).map(({ sets }) => sets.get(column) ?? null)
   }
 
-  /**
-   * Whether an acknowledged write overlapped the read, or an indeterminate one began during it. The fragments may then show different
-   * points in time.
-   */
+  /** Whether an acknowledged write overlapped the read or an indeterminate one began during it, so that fragments may disagree. */
   changesDuring({ begin, end }: ReadInterval): boolean {
     return this.#writes.some(
       ({ operation }) => operation.begin < end && (operation.outcome === 'ok' ? operation.end : operation.begin) > begin,

@@ -1,7 +1,4 @@
-/**
- * The text syntax of rows and queries, such as `101 Rubi "Tel Aviv" null` or `city="Tel Aviv" show=fname`. It is used in commands, in
- * storage and in histories.
- */
+/** The syntax of rows and queries in commands, storage and histories, such as `101 Rubi "Tel Aviv" null` or `city=Oslo show=fname`. */
 
 export interface RowField {
   /** The name before `=`; null for a positional value. */

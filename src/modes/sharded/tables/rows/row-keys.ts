@@ -1,5 +1,4 @@
 /** The store keys of table rows. A row's key names its shard, so that all rows of a fragment are in one group. */
-
 import { shardNumberInKey } from '../../shard-map/placement.ts'
 import { type FragmentedTable, isValueLess, type TableFragment } from '../schema/table-schema.ts'
 

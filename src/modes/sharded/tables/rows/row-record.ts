@@ -1,7 +1,4 @@
-/**
- * The stored form of a row in a fragment: the columns on one line, and update metadata as JSON on a second. A row that was never updated,
- * or was stored by an earlier version, has no second line.
- */
+/** A stored row has a line of columns and a JSON line of update metadata, which never-updated rows and older formats lack. */
 
 export interface RowRecord {
   /** The columns as encoded by `encodeColumns`; null if the row is absent or has moved away and left a tombstone. */

@@ -1,5 +1,4 @@
 /** Table rows: their encoding, formatting, validation and assignment to fragments. */
-
 import { type FragmentedTable, fragmentAccepts, type TableFragment, validateValue } from '../schema/table-schema.ts'
 import { formatFieldValue, formatRowFields, parseNormalizedFields, parseRowFields } from './field-syntax.ts'
 import { decodePrimaryKey, encodePrimaryKey } from './row-keys.ts'

@@ -44,10 +44,7 @@ export interface TableFragment {
   readonly part: string
   /** The fragment's columns, without the primary key. */
   readonly columns: readonly string[]
-  /**
-   * The value ranges of a horizontal fragment, or `'null'` for the one that takes null values. Null for a vertical fragment, which has
-   * every row.
-   */
+  /** A horizontal fragment's value ranges, or `'null'` if it takes null values. Null for a vertical fragment, which has every row. */
   readonly range: readonly ValueRange[] | 'null' | null
 }
 
@@ -80,10 +77,7 @@ export function buildTable({ cut, ...base }: TableDefinition, placement: Placeme
   return { ...base, rangeColumn: cut.column, fragments: base.key.includes(cut.column) ? ranged : [...ranged, nullFragment] }
 }
 
-/**
- * Spreads the fragments evenly over the shards, so that each group gets its share. Under `mod`, consecutive shards already alternate
- * between groups.
- */
+/** Spreads fragments evenly over the shards, so each group gets a share. Under `mod`, consecutive shards already alternate groups. */
 function shardForFragment(i: number, count: number, placement: Placement): string {
   return `p${placement === 'mod' ? i : Math.floor(((i + 0.5) * initialShards(placement).length) / count)}`
 }
@@ -105,10 +99,7 @@ export function rangesOverlap(a: ValueRange, b: ValueRange): boolean {
   return !isLeft(a, b) && !isLeft(b, a)
 }
 
-/**
- * Numbers sort numerically and before all other values, which sort as text (correct for ISO dates too). `007` is distinct from `7`, as it
- * may be a postcode.
- */
+/** Numbers sort numerically and first; other values, including ISO dates, sort as text. `007` is not `7`, as it may be a postcode. */
 export function isValueLess(a: string, b: string): boolean {
   const [first, second] = [isNumber(a), isNumber(b)]
   if (first !== second) return first

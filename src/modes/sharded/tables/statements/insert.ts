@@ -1,8 +1,4 @@
-/**
- * The `insert` statement, such as `insert users 101 Rubi Boim "Tel Aviv" Israel Normal null`. It takes one write under horizontal
- * fragmentation, and one per fragment under vertical.
- */
-
+/** The `insert` statement takes one write under horizontal fragmentation, and one per fragment under vertical fragmentation. */
 import { parseNormalizedFields } from '../rows/field-syntax.ts'
 import { rowKey } from '../rows/row-keys.ts'
 import { parseRowRecord } from '../rows/row-record.ts'

@@ -8,7 +8,6 @@
  * The client may fail after any step. The next update of the row finds the lock and looks at the new fragment: it finishes a committed move, and aborts
  * any other. So only one copy takes updates at any time, and a copy is deleted only after its content was written elsewhere.
  */
-
 import type { TableFragment } from '../schema/table-schema.ts'
 import { casRequest, type RowCopy, rowCopyOf } from './row-copies.ts'
 import {
@@ -54,10 +53,7 @@ export function* moveRow(context: StatementContext, { from, to, columns, asked }
   return { outcome: 'info', code: 'two-rows', why }
 }
 
-/**
- * Finishes or aborts the move that locked `copy`; `target` is the record in its new fragment. Returns null if the caller should reread the
- * row, or the error of a failed write.
- */
+/** Finishes or aborts the move that locked `copy`. Returns null if the caller should reread the row, or a failed write's error. */
 export function* resolveLock(copy: RowCopy, target: RowCopy): StatementSteps<StatementResult | null> {
   if (target.commits?.[copy.fragment.part] === copy.lock?.id) return yield* unlock(copy, null)
   // The commit may still be in flight. Fence it by writing a new version of the target before the old copy is unlocked.

@@ -1,7 +1,4 @@
-/**
- * The `select` statement, such as `select users city="Tel Aviv" show=fname`: a scatter-gather over the relevant fragments. There is no
- * snapshot across fragments, so a concurrent write may be partly visible.
- */
+/** `select` is a scatter-gather over the relevant fragments. It takes no snapshot, so a concurrent write may be partly visible. */
 import { alignColumns } from '../../../../util/aligned-columns.ts'
 import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
 import { comparePrimaryKeys } from '../rows/row-keys.ts'

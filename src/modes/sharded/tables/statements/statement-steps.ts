@@ -1,7 +1,4 @@
-/**
- * A table statement is a generator: each step yields a batch of parallel fragment requests and resumes with all their results. It has no
- * clock and no network; its caller sends the requests.
- */
+/** A statement is a generator that yields batches of parallel fragment requests. Its caller sends them and passes back the results. */
 import type { Operation, OperationResult } from '../../../../protocol/machine.ts'
 import type { AssignedShard } from '../../shard-map/shard-map.ts'
 import { fragmentScanKey } from '../rows/row-keys.ts'

@@ -1,8 +1,4 @@
-/**
- * The `update` statement, such as `update users 101 account=Premium`. Under horizontal fragmentation, changing the range column moves the
- * row.
- */
-
+/** The `update` statement moves the row if it changes the range column under horizontal fragmentation. */
 import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
 import { decodePrimaryKey, encodePrimaryKey } from '../rows/row-keys.ts'
 import {
@@ -57,10 +53,7 @@ export function* update(context: StatementContext, text: string): StatementRun {
   return statementFailure('conflict', `other clients keep moving row ${key}; nothing was changed (${formatGroupsAsked(context, asked)})`)
 }
 
-/**
- * Fragments are not read atomically, so during a move they may show the row twice, or only tombstones. Such a read is trusted only if it
- * equals the previous one.
- */
+/** During a move, a non-atomic read may show the row twice or only tombstones. It is then trusted only if it equals the last read. */
 function isStableRead({ copies, failure: readFailure }: RowCopiesRead, before: readonly RowCopy[]): boolean {
   if (readFailure !== null || copies.filter(hasRow).length === 1) return true
   return copies.every(({ text }, i) => text === (before[i]?.text ?? null))
