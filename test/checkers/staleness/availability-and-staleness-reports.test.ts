@@ -35,7 +35,9 @@ describe('availability', () => {
 
   test('clients that no fault tells apart are one, if they are many', () => {
     const many = Array.from({ length: 5 }, (_, at) => `l${at} put A${at} = l${at}.1 @ ${at}-10`)
-    const rows = availabilityChecker.check(lineageScript(many.join('\n')), LIMITS, [{ ...CUT, text: 'cut l2 | n1' }]).rows
+    const rows = availabilityChecker.check(lineageScript(many.join('\n')), LIMITS, [
+      { ...CUT, text: 'cut l2 | n1', nodes: ['l2', 'n1'] },
+    ]).rows
     expect(rows?.map((row) => row[1])).toEqual(['who', '4 l clients', 'l2'])
   })
 

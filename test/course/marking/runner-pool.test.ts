@@ -34,7 +34,7 @@ test('each of two labs at once runs in a process of its own, and no process is l
   const processes = new RunnerPool()
   const ran = await Promise.all([processes.runOnce(orderOf('> put a 1'), calm), processes.runOnce(orderOf('> get a', '1'), calm)])
   expect(ran.map(statuses)).toEqual([['passed'], ['failed']])
-  const marking = [...living().values()].filter((line) => line.includes('marking.mjs'))
+  const marking = [...living().values()].filter((line) => line.includes('/marking.'))
   expect(marking).toHaveLength(2)
   await processes.close()
   expect(await leftAfter(() => [...living().values()], 10_000)).toEqual([])
@@ -45,7 +45,7 @@ test('a process that dies is told, and the next lab has a new one', async () => 
   const processes = new RunnerPool()
   const ran = processes.runOnce(orderOf('> put a 1', '> expect leader = none within 60s'), calm)
   const lost = expect(ran).rejects.toThrow('the process that ran it ended')
-  const [pid] = await vi.waitUntil(() => [...living()].find(([, line]) => line.includes('marking.mjs')))
+  const [pid] = await vi.waitUntil(() => [...living()].find(([, line]) => line.includes('/marking.')))
   process.kill(pid, 'SIGKILL')
   await lost
   expect(statuses(await processes.runOnce(orderOf('> put a 1'), calm))).toEqual(['passed'])

@@ -34,7 +34,8 @@ function cluster(makeParts?: ShardStateMachineFactory): { readonly ledger: Shard
 
 describe('the ledger', () => {
   const variant = (bug: string) => (keys: KvStore) => new ShardStateMachine(keys, 'range', bug)
-  const without = (method: 'drop' | 'take') => (keys: KvStore) => variant('none')(Object.assign(keys, { [method]: () => undefined }))
+  const without = (method: 'deleteKeys' | 'insertRows') => (keys: KvStore) =>
+    variant('none')(Object.assign(keys, { [method]: () => undefined }))
   const forgetting = (kind: string) => (keys: KvStore) =>
     new (class extends ShardStateMachine {
       override snapshot(): Iterable<SnapshotRow> {
@@ -45,8 +46,8 @@ describe('the ledger', () => {
   test.each<[string, ShardStateMachineFactory, string | null]>([
     ['the shipped store', variant('none'), null],
     ['a store that serves a frozen part', variant('serve-while-frozen'), 'one owner'],
-    ['a store that keeps the keys of a dropped part', without('drop'), 'no stray keys'],
-    ['a store that ignores the keys of a given part', without('take'), 'keys travel'],
+    ['a store that keeps the keys of a dropped part', without('deleteKeys'), 'no stray keys'],
+    ['a store that ignores the keys of a given part', without('insertRows'), 'keys travel'],
     ['a store that gives no deduplication table', variant('sessions-stay-behind'), 'deduplication travels'],
     ['a store that obeys an old map', variant('accept-old-map'), 'late orders'],
     ['a snapshot without the parts', forgetting('part'), 'restored alike'],

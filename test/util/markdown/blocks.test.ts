@@ -24,8 +24,8 @@ describe('the blocks of a text', () => {
         kind: 'list',
         ordered: true,
         items: [
-          { sign: '3.', blocks: [{ line: 8, end: 9, kind: 'paragraph', text: 'four' }] },
-          { sign: '4.', blocks: [{ line: 9, end: 10, kind: 'paragraph', text: 'five' }] },
+          { marker: '3.', blocks: [{ line: 8, end: 9, kind: 'paragraph', text: 'four' }] },
+          { marker: '4.', blocks: [{ line: 9, end: 10, kind: 'paragraph', text: 'five' }] },
         ],
       },
       {

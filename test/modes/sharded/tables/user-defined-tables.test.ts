@@ -174,7 +174,7 @@ test('no cluster begins with tables that cannot be', () => {
   expect(why('none')).toBe(null)
   expect(why(ORDERS)).toBe(null)
   expect(why('users: id city, columns')).toBe('tables: there is a table users already')
-  expect(why(ORDERS, 'directory')).toMatch(/^tables: placement=directory puts each key in a part of its own/)
+  expect(why(ORDERS, 'directory')).toMatch(/^tables: placement=directory puts each key in a shard of its own/)
   expect(why('t: id a=number, rows a: 1 | 2 | 3 | 4 | 5 | 6 | 7', 'hash-range')).toBe(
     'tables: t has more fragments than placement=hash-range has room for',
   )
