@@ -28,6 +28,7 @@ const isolated = readdirSync(join(import.meta.dirname, 'test'), { recursive: tru
   .filter((file) => USES_SHARED_STATE.test(readFileSync(join(import.meta.dirname, file), 'utf8')))
 
 export default defineConfig({
+  resolve: { alias: { 'splitbrain/protocol': join(import.meta.dirname, 'src/protocol/public/index.ts') } },
   test: {
     globalSetup: 'test/scratch.ts',
     testTimeout: 60_000,

@@ -165,6 +165,8 @@ export type ReadSource = 'lead' | 'one' | 'several'
 
 export interface Mode {
   readonly name: string
+  /** The user's file that defines the mode, as an absolute path. Omitted in a built-in mode. */
+  readonly source?: { readonly path: string }
   /** Other names that users may try for this mode. They are refused with a hint. */
   readonly synonyms?: readonly string[]
   readonly settings: readonly SettingSpec[]

@@ -45,6 +45,7 @@ const projects = [
 ]
 
 export default defineConfig({
+  resolve: { alias: { 'splitbrain/protocol': `${import.meta.dirname}/../../src/protocol/public/index.ts` } },
   test: {
     globalSetup: 'test/scratch.ts',
     testTimeout: 1_800_000,

@@ -1,0 +1,22 @@
+/** Converts between the lab's operations and those of `splitbrain/protocol`. */
+import type { Operation, OperationResult } from '../../protocol/machine.ts'
+import type { Id, Op, Result } from '../../protocol/public/types.ts'
+import { KV_OPERATIONS } from './program.ts'
+
+/** The arguments of a protocol's own operation travel as JSON text in `Operation.value`. */
+export function toOp({ f, key, value, via }: Operation, client: Id, seq: number): Op {
+  const base = { id: `${client}.${seq}`, client, seq, f, key, ...(via !== undefined && { via }) }
+  if (typeof value === 'object' && value !== null) return { ...base, expected: value[0], value: value[1], args: {} }
+  return KV_OPERATIONS.includes(f) ? { ...base, value, args: {} } : { ...base, value: null, args: JSON.parse(value ?? '{}') }
+}
+
+export function toOperationResult({ id, f }: Operation, result: Result): OperationResult {
+  if (!result.ok) {
+    const { ok: _, ...failure } = result
+    return { id, outcome: 'fail', attempts: 1, ...failure }
+  }
+  if (f === 'put' || f === 'del' || f === 'cas') return { id, outcome: 'ok', attempts: 1 }
+  const { value } = result
+  const isText = value === null || (typeof value === 'string' && KV_OPERATIONS.includes(f))
+  return { id, outcome: 'ok', attempts: 1, value: isText ? value : JSON.stringify(value) }
+}

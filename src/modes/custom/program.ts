@@ -1,0 +1,63 @@
+/** A user's protocol definition with its defaults filled in. */
+import { isClient, isHelper, isNode, PROBE } from '../../protocol/endpoint-ids.ts'
+import type { Definition, Id, OperationSpec, Role, SettingSpec } from '../../protocol/public/types.ts'
+import { defaultClient } from './default-client.ts'
+import { ProtocolMistake } from './mistake.ts'
+
+export const KV_OPERATIONS: readonly string[] = ['get', 'put', 'del', 'cas', 'add', 'append']
+
+export interface Program {
+  readonly name: string
+  readonly definition: Definition
+  readonly nodeCount: number
+  readonly helpers: readonly Id[]
+  readonly client: Role
+  /** Whether a node filters repeats of a write before its `request` handler sees them. */
+  readonly filtersRepeats: boolean
+  readonly resendMs: number
+  readonly operations: Readonly<Record<string, OperationSpec>>
+  readonly settings: Readonly<Record<string, SettingSpec>>
+  /** The rule that each known-bad variant breaks, by name. */
+  readonly bugs: Readonly<Record<string, string>>
+  readonly checks: readonly string[]
+}
+
+/** Throws ProtocolMistake. */
+export function toProgram(definition: Definition, fileName: string): Program {
+  const { roles, client = {}, operations = ['put', 'get'], settings = {}, bugs = [] } = definition
+  const ids = Object.keys(roles)
+  const wrong = ids.find((id) => id !== 'n' && !isNode(id) && !isHelper(id))
+  if (wrong !== undefined)
+    throw new ProtocolMistake(`roles has "${wrong}". Write n for every node, n1 for one node, or a helper such as v0`)
+  const specs = byName<OperationSpec>(operations, {})
+  const isKv = Object.keys(specs).some((name) => KV_OPERATIONS.includes(name))
+  const isRole = 'kind' in client
+  return {
+    name: definition.name ?? fileName,
+    definition,
+    nodeCount: definition.nodes ?? Math.max(ids.includes('n') ? 3 : 1, ...ids.filter(isNode).map((id) => Number(id.slice(1)))),
+    helpers: ids.filter(isHelper),
+    client: isRole ? client : defaultClient(client),
+    filtersRepeats: !isRole && client.delivery !== 'at-least-once',
+    resendMs: definition.resendMs ?? 200,
+    operations: Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, { readOnly: name === 'get', ...spec }])),
+    settings: Object.fromEntries(
+      Object.entries(settings).map(([name, spec]) => [name, typeof spec === 'object' ? spec : { default: spec }]),
+    ),
+    bugs: byName(bugs, 'a rule of the protocol'),
+    checks: definition.checks ?? (isKv ? ['linearizable'] : []),
+  }
+}
+
+function byName<T>(given: readonly string[] | Readonly<Record<string, T>>, fallback: T): Readonly<Record<string, T>> {
+  return Array.isArray(given) ? Object.fromEntries(given.map((name) => [name, fallback])) : (given as Readonly<Record<string, T>>)
+}
+
+export function isClientId(id: Id): boolean {
+  return isClient(id) || id === PROBE
+}
+
+/** Returns undefined for a process that the protocol does not have. */
+export function roleOf({ definition: { roles }, client }: Program, id: Id): Role | undefined {
+  return isClientId(id) ? client : (roles[id] ?? (isNode(id) ? roles.n : undefined))
+}

@@ -1,0 +1,40 @@
+/** The entry point `splitbrain/protocol`. It only tags plain objects, so a file may import it from any copy of the package. */
+import { computeDecimal } from '../../util/decimal.ts'
+import type { Message, ProtocolBuilder, Request, Result } from './types.ts'
+
+export type * from './types.ts'
+
+export function protocol<M extends Message = never>(): ProtocolBuilder<M> {
+  return {
+    role: (state, handlers) => ({ kind: 'role', state, handlers }),
+    define: (definition) => ({ ...definition, kind: 'protocol' }),
+  }
+}
+
+export function applyOp(values: Record<string, string>, { f, key = '', value = null, expected = null }: Request): Result {
+  const was = Object.hasOwn(values, key) ? (values[key] ?? null) : null
+  const write = (next: string | null, reply: string | null): Result => {
+    // An assignment would ignore the key `__proto__`.
+    if (next === null) delete values[key]
+    else Object.defineProperty(values, key, { value: next, writable: true, enumerable: true, configurable: true })
+    return { ok: true, value: reply }
+  }
+  switch (f) {
+    case 'get':
+      return { ok: true, value: was }
+    case 'put':
+      return write(value, null)
+    case 'del':
+      return write(null, null)
+    case 'cas':
+      return was === expected ? write(value, null) : { ok: false, code: 'conflict', was }
+    case 'append':
+      return write(`${was ?? ''}${value}`, `${was ?? ''}${value}`)
+    case 'add': {
+      const sum = computeDecimal(was ?? '0', 'add', value ?? '0')
+      return sum === null ? { ok: false, code: 'not-a-number' } : write(sum, sum)
+    }
+    default:
+      throw new TypeError(`applyOp knows get, put, del, cas, add and append, not ${f}`)
+  }
+}
