@@ -273,6 +273,16 @@ export interface Protocol extends Definition {
   readonly kind: 'protocol'
 }
 
+/** A graded part of an exercise. The exercise's `rules.ts` exports a list of them as `stages`. See docs/marking.md. */
+export interface Stage {
+  readonly name: string
+  readonly points: number
+  /** The points are given if seeds 1 to `seeds` of `sim` pass. */
+  readonly seeds: number
+  /** Replaces the submission's definition, except for `roles`, `client`, `resendMs`, and its own settings and bugs. */
+  readonly rules: Partial<Definition>
+}
+
 export interface ProtocolBuilder<M extends Message> {
   role<S extends State>(state: S, handlers: Handlers<M, S>): Role<S>
   /** The result is the file's default export. */
