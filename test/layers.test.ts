@@ -32,11 +32,13 @@ const LAYERS: readonly (readonly string[])[] = [
   ['package', 'api-types'],
 ]
 const REGISTRY = 'modes/registry.ts'
+const LOOKUP = 'modes/load-mode.ts'
 const SIMULATIONS = 'modes/simulations.ts'
 /** The folders of modes/ that run Raft inside: its groups, and the replicated controller. */
 const BUILT_ON_RAFT = ['sharded', 'shared']
 const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|workload|runtime)\//
-const PURE = /^(?:util\/(?!io\/)|protocol\/|models\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|runtime\/node\/|lab\/language\/)/
+const PURE =
+  /^(?:util\/(?!io\/)|protocol\/|models\/|modes\/(?!jobs\/task-runner\/|custom\/loader\/|\w+\/process-main\.ts)|runtime\/node\/|lab\/language\/)/
 const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
 const sources: Sources = Object.fromEntries(
@@ -100,7 +102,7 @@ function importsIntoModes(all: Sources): string[] {
   return importsOf(all)
     .filter(({ from, to }) => {
       const [importer, imported] = [modeFolderOf(from), modeFolderOf(to)]
-      if (imported === undefined || importer === imported || [REGISTRY, SIMULATIONS].includes(from) || moduleOf(from) === 'bench')
+      if (imported === undefined || importer === imported || [REGISTRY, LOOKUP, SIMULATIONS].includes(from) || moduleOf(from) === 'bench')
         return false
       if (importer === undefined) return true
       return imported !== 'shared' && !(imported === 'raft' && BUILT_ON_RAFT.includes(importer))

@@ -48,7 +48,7 @@ const plainSigns = {
 const shortNames = {
   name: 'short-names',
   setup({ onLoad }) {
-    const filter = /node_modules.(?:sucrase|react-reconciler|@observablehq|d3-\w+|yaml|blessed|gl-matrix|markdown-it)[/\\].*\.m?js$/
+    const filter = /node_modules.(?:sucrase|acorn|react-reconciler|@observablehq|d3-\w+|yaml|blessed|gl-matrix|markdown-it)[/\\].*\.m?js$/
     onLoad({ filter }, async ({ path }) => ({ contents: (await transform(readFileSync(path), { minifyIdentifiers: true })).code }))
   },
 }
@@ -76,6 +76,7 @@ const common = {
 const programs = {
   cli: 'src/cli/main.ts',
   api: 'src/api.ts',
+  protocol: 'src/protocol/public/index.ts',
   load: 'src/workload/load/worker.ts',
   check: 'src/checkers/checker-worker.ts',
   'check-file': 'src/checkers/history-files/subprocess-main.ts',
@@ -182,8 +183,9 @@ const results = await Promise.all([
 // Blessed looks for its terminfo files in `../usr`, relative to its code.
 mkdirSync(`${draft}/usr`)
 for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/blessed/usr/${name}`, `${draft}/usr/${name}`)
-// The package's type declarations are a single file without imports.
+// The type declarations of each entry point are a single file without imports.
 copyFileSync('src/api-types.ts', `${draft}/api.d.ts`)
+copyFileSync('src/protocol/public/types.ts', `${draft}/protocol.d.ts`)
 writeFileSync(`${draft}/THIRD-PARTY.txt`, licences(results).join(`\n${'-'.repeat(80)}\n\n`))
 publish({
   dist: 'dist',
@@ -194,7 +196,7 @@ publish({
     'shim.cjs',
     'top/top.cjs',
   ],
-  copies: ['api.d.ts', 'THIRD-PARTY.txt'],
+  copies: ['api.d.ts', 'protocol.d.ts', 'THIRD-PARTY.txt'],
   // Rebuilding on every save would fill the disk within a day.
   keptMs: dev ? 15 * 60_000 : undefined,
 })

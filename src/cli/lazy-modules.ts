@@ -1,7 +1,10 @@
 /** Implements `CliModules` with dynamic imports. Each import path is a literal, so that the bundler puts it in a chunk of its own. */
+
 import type { Course } from '../lab/lab-services.ts'
 import { UsageError } from '../lab/usage-error.ts'
+import { isModePath } from '../modes/mode-path.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
+import type { Mode } from '../protocol/mode.ts'
 import type { CliModules } from './module-interfaces.ts'
 import { unknownWordMessage } from './spelling-suggestions.ts'
 
@@ -9,7 +12,14 @@ async function loadCourse(): Promise<Course> {
   return (await import('../course/bundled-course.ts')).bundledCourse
 }
 
+async function modeFromFlag(name: string): Promise<Mode> {
+  const [{ loadMode }, { modes }] = await Promise.all([import('../modes/load-mode.ts'), import('../modes/registry.ts')])
+  if (!isModePath(name) && !modes.has(name)) throw new UsageError(unknownWordMessage('mode', name, [...modes.keys()]))
+  return loadMode(name)
+}
+
 export const lazyModules: Partial<CliModules> = {
+  loadMode: modeFromFlag,
   modes: async () => [...(await import('../modes/registry.ts')).modes.values()],
   openLab: async ({ mode, nodes, seed, settings, baseDir, resume }) => {
     const { openLabFor } = await import('../lab/open-lab.ts')
@@ -60,12 +70,7 @@ export const lazyModules: Partial<CliModules> = {
     return checkInChild(typeof history === 'string' ? findHistory(process.cwd(), history) : history, model)
   },
   simulate: async ({ mode: name, bug, jobs, ...request }, print, onReport) => {
-    const [{ findMode, modes }, { runSimCommand }] = await Promise.all([
-      import('../modes/registry.ts'),
-      import('../sim/cli/sim-command.ts'),
-    ])
-    const mode = findMode(name)
-    if (mode === null) throw new UsageError(unknownWordMessage('mode', name, [...modes.keys()]))
+    const [mode, { runSimCommand }] = await Promise.all([modeFromFlag(name), import('../sim/cli/sim-command.ts')])
     return runSimCommand({
       ...request,
       mode,

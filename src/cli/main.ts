@@ -3,13 +3,14 @@ import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
 import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
+import { isModePath } from '../modes/mode-path.ts'
 import { packageVersion } from '../package.ts'
 import { exit, exitOfError } from '../report/exit-codes.ts'
 import { messageOf } from '../util/error-message.ts'
 import { commandHint } from '../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../util/io/errors.ts'
 import { printable } from '../util/text-width.ts'
-import { type CliContext, printLine, withWorkflowGuard } from './context.ts'
+import { type CliContext, printLine, requireModule, withWorkflowGuard } from './context.ts'
 import { normaliseDashes } from './flags/dash-normalisation.ts'
 import { detectSwallowedFlags } from './flags/npm-swallowed-flags.ts'
 import { lazyModules } from './lazy-modules.ts'
@@ -45,7 +46,8 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   const modes = isSubcommand || context.modules.modes === undefined ? [] : await context.modules.modes()
   const resumed = isSubcommand ? null : await resumedCluster(argv, context)
   const modeName = flagValue('--mode', argv) ?? resumed?.mode ?? DEFAULT_MODE
-  const mode = modes.find((one) => one.name === modeName) ?? null
+  const isFile = !isSubcommand && isModePath(modeName)
+  const mode = isFile ? await requireModule(context, 'loadMode')(modeName) : (modes.find((one) => one.name === modeName) ?? null)
   if (modes.length > 0 && mode === null) {
     const names = modes.map((one) => one.name)
     throw new UsageError(`${unknownWordMessage('mode', modeName, names)} (${names.join(', ')})`)

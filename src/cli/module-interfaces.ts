@@ -1,10 +1,12 @@
 /** The CLI calls the rest of the program through this interface. Modules load lazily for a fast start, and tests substitute fakes. */
+
 import type { Readable } from 'node:stream'
 import type { Verdict } from '../checkers/checker.ts'
 import type { MarkResult } from '../course/marking/mark-labs.ts'
 import type { MarkRequest, StudentMarked } from '../course/marking/mark-request.ts'
 import type { ModeSyntax } from '../lab/language/language-context.ts'
 import type { RunLabsRequest } from '../lab/suites/run-labs.ts'
+import type { Mode } from '../protocol/mode.ts'
 import type { SuitePage } from '../report/page/index-page.ts'
 import type { RunEvent, RunResult } from '../report/result.ts'
 import type { SimReport } from '../sim/cli/json-report.ts'
@@ -58,6 +60,8 @@ export interface LabInfo {
 
 export interface CliModules {
   modes(): Promise<readonly ModeSyntax[]>
+  /** Loads a built-in mode, or a user's protocol by its path. */
+  loadMode(nameOrPath: string): Promise<Mode>
   openLab(request: OpenLabRequest): Promise<LabPort>
   /** Describes the run named by `--resume`, looking below `baseDir`. Throws UsageError if it cannot be resumed. */
   earlierCluster(run: string, baseDir: string): Promise<ResumedCluster>

@@ -1,6 +1,8 @@
 /** Opens a lab from a user's request: mode, node count, seed and unparsed settings. */
 import type { StopSignal } from '../api-types.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
+import { loadMode, ModeLoadError } from '../modes/load-mode.ts'
+import { isModePath } from '../modes/mode-path.ts'
 import { findMode, modes } from '../modes/registry.ts'
 import type { Mode } from '../protocol/mode.ts'
 import { Lab } from './lab.ts'
@@ -14,6 +16,7 @@ import type { RunOptions } from './run/run-options.ts'
 import { UsageError } from './usage-error.ts'
 
 export interface LabRequest {
+  /** The name of a built-in mode, or the path of a user's protocol. */
   readonly mode?: string
   readonly nodes?: number
   /** An earlier run to resume: `latest`, a run name or a folder. It supplies the defaults for the other fields. */
@@ -36,7 +39,9 @@ export interface LabRequest {
 export async function openLabFor(request: LabRequest): Promise<Lab> {
   const { signal } = request
   const { resume, baseDir = process.cwd() } = request
-  const lab = await Lab.open(runOptionsOf(request, resume === undefined ? undefined : await loadRecordedRun(baseDir, resume)))
+  const recorded = resume === undefined ? undefined : await loadRecordedRun(baseDir, resume)
+  const mode = await requireMode(request.mode ?? recorded?.mode ?? DEFAULT_MODE)
+  const lab = await Lab.open(runOptionsOf(request, recorded, mode))
   const close = (): void => void lab.close()
   // The signal may outlive many labs, so remove the listener when this one closes.
   lab.stopped.addEventListener('abort', () => signal?.removeEventListener('abort', close), { once: true })
@@ -45,8 +50,12 @@ export async function openLabFor(request: LabRequest): Promise<Lab> {
   return lab
 }
 
-export function runOptionsOf(request: LabRequest, goesOnFrom?: RecordedRun): RunOptions {
-  const mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? DEFAULT_MODE)
+/** Without `mode`, the request must name a built-in one. */
+export function runOptionsOf(
+  request: LabRequest,
+  goesOnFrom?: RecordedRun,
+  mode: Mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? DEFAULT_MODE),
+): RunOptions {
   if (goesOnFrom !== undefined && mode.name !== goesOnFrom.mode) {
     throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
   }
@@ -62,6 +71,13 @@ export function runOptionsOf(request: LabRequest, goesOnFrom?: RecordedRun): Run
     // The suite runner is loaded on first use, to keep start-up short.
     services: { course: request.course, runLabFile: async (...args) => (await import('./suites/run-labs.ts')).runLabFile(...args) },
   }
+}
+
+async function requireMode(nameOrPath: string): Promise<Mode> {
+  if (!isModePath(nameOrPath)) return findModeOrThrow(nameOrPath)
+  return loadMode(nameOrPath).catch((error: unknown) =>
+    Promise.reject(error instanceof ModeLoadError ? new UsageError(error.message) : error),
+  )
 }
 
 function findModeOrThrow(name: string): Mode {

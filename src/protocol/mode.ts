@@ -23,6 +23,14 @@ export type * from './cluster-view.ts'
 export type { StatusFact } from './display-types.ts'
 export type * from './language-extensions.ts'
 
+/** A user's protocol as it was when it was loaded. */
+export interface ModeSource {
+  /** Absolute. */
+  readonly path: string
+  /** The compiled code of this file and of those that it imports. Only the loader reads it. */
+  readonly compiled: string
+}
+
 /** Declares a setting, which front matter, a `--flag` or `set` gives as a kebab-case name and a text value. */
 export interface SettingSpec {
   readonly name: string
@@ -165,8 +173,8 @@ export type ReadSource = 'lead' | 'one' | 'several'
 
 export interface Mode {
   readonly name: string
-  /** The user's file that defines the mode, as an absolute path. Omitted in a built-in mode. */
-  readonly source?: { readonly path: string }
+  /** The user's file that defines the mode. Omitted in a built-in mode. */
+  readonly source?: ModeSource
   /** Other names that users may try for this mode. They are refused with a hint. */
   readonly synonyms?: readonly string[]
   readonly settings: readonly SettingSpec[]

@@ -30,7 +30,11 @@ const BUILT_IN_FLAGS = ['mode', 'nodes', 'seed', 'plain', 'folder', 'resume', 't
 /** Adds the lab's flags. Every mode setting becomes a flag, so `--pre-vote off` equals `pre-vote: off` in a lab file. */
 export function addLabFlags(program: Command, modes: readonly ModeSyntax[], mode: ModeSyntax | null): void {
   program
-    .option('--mode <name>', `the protocol: ${modes.map((one) => one.name).join(', ') || DEFAULT_MODE}`, mode?.name ?? DEFAULT_MODE)
+    .option(
+      '--mode <name>',
+      `the protocol: ${modes.map((one) => one.name).join(', ') || DEFAULT_MODE}, or a file of yours: ./mine.ts`,
+      mode === null ? DEFAULT_MODE : (mode.source?.path ?? mode.name),
+    )
     .option('--nodes <count>', 'how many servers', parseNodeCount)
     .option('--seed <seed>', 'decides every random choice', parseSeedFlag)
     .option('--plain', 'line mode, also on a terminal')
@@ -75,7 +79,11 @@ export async function openLabCommand(
   const locals = new Map([['labs', async () => (await import('./labs.ts')).bundledLabLines(context)]])
   if (context.terminal !== null && flags.plain !== true && !usesScreenReader(context.env)) {
     const { runInteractiveSession: runSession } = await import('../../tui/session/interactive-session.ts')
-    const starting = emptyScene(request.mode, resumed?.servers ?? nodeIds(request.nodes ?? defaultNodeCount(mode)), mode?.banner ?? null)
+    const starting = emptyScene(
+      mode?.name ?? request.mode,
+      resumed?.servers ?? nodeIds(request.nodes ?? defaultNodeCount(mode)),
+      mode?.banner ?? null,
+    )
     const { code, lesson } = await runSession(open, { ...context.terminal, env: withTheme(context.env, flags.theme), locals, starting })
     if (lesson === null) return flushAfterScreen(context, context.terminal.output, code)
     const { playSession } = await import('./play-session.ts')

@@ -1,7 +1,9 @@
 /** Starts a node's process: spawns it, waits for its port, attaches the port to the shim, and sends `go`. */
+import { writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
-import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { Mode, ModeSource, Settings } from '../../protocol/mode.ts'
 import { incarnationSeed } from '../../protocol/random.ts'
 import type { NodeConfig } from '../../runtime/process/ipc-messages.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
@@ -41,6 +43,7 @@ export class Launcher {
   readonly #context: LauncherOptions
   #settings: Settings
   #watchedKey: string | null = null
+  #isSourceWritten = false
 
   constructor(context: LauncherOptions) {
     this.#context = context
@@ -123,12 +126,21 @@ export class Launcher {
     else if (performance.now() - nodeProcess.resumedAtMs > RESUME_GRACE_MS) this.#context.emit({ type: 'stall', time, node, ms: event.ms })
   }
 
+  /** Writes the loaded protocol once, for all incarnations. A resumed run overwrites the file, so it never runs what it found there. */
+  #writeSource(source: ModeSource): string {
+    const file = resolve(this.#context.options.runDir, 'nodes', 'protocol.json')
+    if (!this.#isSourceWritten) writeFileSync(file, JSON.stringify(source))
+    this.#isSourceWritten = true
+    return file
+  }
+
   #config(member: Member): NodeConfig {
     const { mode, seed, sync, runId, bug = 'none', bugNodes } = this.#context.options
     const { founders } = this.#context
     const initialMembers = member.joined ? founders.filter((id) => id !== member.id) : founders
     return {
       mode: mode.name,
+      ...(mode.source !== undefined && { sourceFile: this.#writeSource(mode.source) }),
       id: member.id,
       role: member.role,
       members: this.#followsNodes(member) ? this.#context.nodes() : initialMembers,
@@ -153,5 +165,5 @@ export function nodeFlags({ semiSpaceMb: youngMb = 1 }: Pick<Mode, 'semiSpaceMb'
 }
 
 function defaultCommand(mode: Mode): readonly string[] {
-  return [process.execPath, ...nodeFlags(mode), bundlePath(`node-${mode.name}.cjs`)]
+  return [process.execPath, ...nodeFlags(mode), bundlePath(mode.source === undefined ? `node-${mode.name}.cjs` : 'node-custom.cjs')]
 }

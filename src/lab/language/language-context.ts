@@ -28,6 +28,8 @@ export type ModeCommandSyntax = Omit<ViewCommandSpec, 'run'>
 /** Everything that a mode adds to the language, as data. Every `Mode` satisfies this interface. */
 export interface ModeSyntax {
   readonly name: string
+  /** The file of a user's protocol. */
+  readonly source?: { readonly path: string }
   readonly synonyms?: readonly string[]
   readonly settings: readonly SettingSpec[]
   readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>

@@ -27,7 +27,14 @@ const NODE_GROUPS = /^n[1-9]\d*([,/]n[1-9]\d*)*$/
 export function generalSettings(mode: ModeSyntax, modes: readonly ModeSyntax[] = [mode]): Setting[] {
   const presets = Object.keys(mode.presets)
   return [
-    { name: 'mode', kind: 'choice', choices: modes.map(({ name }) => name), defaultValue: mode.name, live: false, help: 'the protocol' },
+    {
+      name: 'mode',
+      kind: 'choice',
+      choices: [...new Set([...modes, mode].map(({ name }) => name))],
+      defaultValue: mode.name,
+      live: false,
+      help: 'the protocol',
+    },
     {
       name: 'nodes',
       kind: 'count',

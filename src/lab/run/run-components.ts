@@ -1,8 +1,10 @@
 /** Opens the components of a run in order: shim, node processes, clients, health monitor and load generator. */
+
 import type { Cluster } from '../../cluster/cluster.ts'
 import { type HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { ClusterEvent } from '../../cluster/options-and-events.ts'
 import type { RunClock } from '../../history/run-clock.ts'
+import { handleOf } from '../../modes/load-mode.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Shim } from '../../network/types.ts'
 import { startShim } from '../../network/udp/shim.ts'
@@ -79,7 +81,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
   closers.push(() => health.close())
   const onFailure = (error: Error): void => context.onFailure(error)
   const load = new LoadRunner(
-    () => ({ ...endpointOptions(), mode: mode.name, bug: options.bug, onFailure }),
+    () => ({ ...endpointOptions(), mode: handleOf(mode), bug: options.bug, onFailure }),
     history.recorder,
     () => incarnations.next('loads'),
   )

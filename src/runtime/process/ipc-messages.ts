@@ -9,6 +9,8 @@ export type SyncMode = 'always' | 'batch' | 'never'
 /** The one command-line argument of a node process, as JSON. */
 export interface NodeConfig {
   readonly mode: string
+  /** For a user's protocol: the file that holds its `ModeSource` as JSON. */
+  readonly sourceFile?: string
   readonly id: EndpointId
   /** A `helper` is a process beside the nodes (`Mode.createHelper`). */
   readonly role: 'node' | 'helper'

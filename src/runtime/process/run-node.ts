@@ -4,14 +4,17 @@ import type { Mode } from '../../protocol/mode.ts'
 import type { NodeConfig } from './ipc-messages.ts'
 import { NodeProgram, type OpenHostTasks } from './node-program.ts'
 
-/** Reads a NodeConfig as JSON from the process's only argument, and exits with code 2 if it is invalid. */
 export function runNode(mode: Mode, openHostTasks?: OpenHostTasks): void {
+  const config = readNodeConfig((given) => given.mode === mode.name)
+  void new NodeProgram(config, openHostTasks).start(mode.source === undefined ? withClockBugs(mode) : mode)
+}
+
+/** Reads a NodeConfig as JSON from the process's only argument, and exits with code 2 if it is invalid. */
+export function readNodeConfig(isValid: (config: NodeConfig) => boolean): NodeConfig {
   const config = readConfig(process.argv[2])
-  if (config?.mode !== mode.name) {
-    console.error('a node process is started by the lab, with its configuration as its one argument')
-    process.exit(2)
-  }
-  void new NodeProgram(config, openHostTasks).start(withClockBugs(mode))
+  if (config !== null && isValid(config)) return config
+  console.error('a node process is started by the lab, with its configuration as its one argument')
+  process.exit(2)
 }
 
 function readConfig(argument: string | undefined): NodeConfig | null {

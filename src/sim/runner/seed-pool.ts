@@ -1,6 +1,8 @@
 /** Runs a range of seeds on a pool of worker threads. Workers take small batches, so that slow seeds do not leave others idle. */
+
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
+import { handleOf, type ModeHandle } from '../../modes/load-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import type { SimResult } from '../simulate.ts'
@@ -50,7 +52,7 @@ export interface SeedRangeSummary {
 }
 
 export interface SeedJob {
-  readonly mode: string
+  readonly mode: ModeHandle
   readonly bug: string
   readonly seeds: readonly number[]
 }
@@ -71,7 +73,7 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
     if (next > to || invalid.length >= maxInvalid) return null
     const seeds: number[] = []
     while (seeds.length < SEEDS_PER_JOB && next <= to) seeds.push(next++)
-    return { mode: mode.name, bug, seeds }
+    return { mode: handleOf(mode), bug, seeds }
   }
   const onResults = (batch: readonly SimResult[]): void => {
     for (const result of batch) {

@@ -1,6 +1,8 @@
 /** Starts and controls the load generator's worker thread. */
+
 import { Worker } from 'node:worker_threads'
 import type { RunClock } from '../../history/run-clock.ts'
+import type { ModeHandle } from '../../modes/load-mode.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
@@ -11,7 +13,7 @@ import type { LoadPlan, LoadReport } from '../types.ts'
 import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
 
 export interface LoadOptions {
-  readonly mode: string
+  readonly mode: ModeHandle
   readonly bug?: string
   readonly settings: Settings
   readonly nodes: readonly EndpointId[]

@@ -1,4 +1,5 @@
 /** Messages between the main thread and the load worker. */
+import type { ModeHandle } from '../../modes/load-mode.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
@@ -6,7 +7,7 @@ import type { LoadPlan, LoadReport } from '../types.ts'
 
 export interface LoadWorkerData {
   readonly plan: LoadPlan
-  readonly mode: string
+  readonly mode: ModeHandle
   readonly bug: string
   readonly settings: Settings
   readonly nodes: readonly EndpointId[]

@@ -1,7 +1,7 @@
 /** The load generator's worker thread. Runs all load clients, each on its own socket, where rendering and checking cannot slow them. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { RunClock } from '../../history/run-clock.ts'
-import { findMode } from '../../modes/registry.ts'
+import { loadMode } from '../../modes/load-mode.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { seededRandom } from '../../protocol/random.ts'
@@ -17,13 +17,12 @@ const DRAIN_MS = 500
 /** How long clients then have to report what they know of abandoned operations, such as the write ids that a checker needs. */
 const GIVE_UP_MS = 200
 
-const { plan, mode: modeName, bug, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
+const { plan, mode: handle, bug, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
 assert(parentPort !== null, 'the load worker runs in a thread')
 const port = parentPort
 const post = (message: FromLoadWorker): void => port.postMessage(message)
 const clock = new RunClock(startNs)
-const mode = findMode(modeName)
-assert(mode !== null, `a load for an unknown mode ${modeName}`)
+const mode = await loadMode(handle)
 const scheduler = new LoadScheduler({ plan, epoch, clock })
 const endpoints = new Map<EndpointId, ClientEndpoint>()
 type AddressListener = (addresses: Addresses) => void
@@ -63,7 +62,6 @@ async function start(): Promise<void> {
 }
 
 async function addClient(id: EndpointId): Promise<void> {
-  assert(mode !== null, 'the mode is known')
   const random = seededRandom(`${plan.seed}/${id}/${epoch}`)
   const endpoint = await ClientEndpoint.open({
     id,

@@ -8,20 +8,16 @@ import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compileFunction } from 'node:vm'
 import { transform } from 'sucrase'
-import { displayPath, readScript } from './user-file-errors.ts'
-
-const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
+import { displayPath, importCandidates, readScript } from '../../../util/io/user-files.ts'
 
 function isUserFile(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/')
 }
 
-/** `./util` and `./util.js` may both mean `./util.ts`. */
 export const resolve: ResolveHook = (specifier, context, next) => {
   const { parentURL = '' } = context
   if (!isUserFile(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
-  const candidates = [specifier, specifier.replace(/\.(m?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
-  const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
+  const found = importCandidates(specifier).find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
   if (found !== undefined) return next(found, context)
   const parent = fileURLToPath(parentURL)
   const line =

@@ -6,12 +6,12 @@ import { format } from 'node:util'
 import { parentPort } from 'node:worker_threads'
 import { messageOf } from '../../../util/error-message.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
+import { displayPath } from '../../../util/io/user-files.ts'
 import { findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
 import { findThrowSite, formatUserError } from './error-location.ts'
 import type { FileTask } from './job-files.ts'
 import { executeTask } from './task-execution.ts'
-import { displayPath } from './user-file-errors.ts'
 
 let hasHooks = false
 /** Fails the current task and all later ones when user code throws outside a call of map or reduce, for example in a timer. */

@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { displayPath } from '../../../util/io/user-files.ts'
 import { BUILT_IN_JOB_NAMES, findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import { findThrowSite, formatUserError } from './error-location.ts'
-import { displayPath } from './user-file-errors.ts'
 
 /** A user's functions may return anything; `user-function-calls.ts` validates the results. */
 export interface UserFunctions {

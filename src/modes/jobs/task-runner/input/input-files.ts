@@ -1,7 +1,7 @@
 /** Turns the text of `files=` into a list of files. Only hidden files are left out silently; whatever else cannot be read is an error. */
 import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
-import { displayPath, withPathInErrors } from '../user-file-errors.ts'
+import { displayPath, withPathInErrors } from '../../../../util/io/user-files.ts'
 import { expandBraces, isGlobPattern, nameMatcher, splitAtCommas } from './glob.ts'
 
 /** Limit on input files, because their list must fit in the memory of one thread. */

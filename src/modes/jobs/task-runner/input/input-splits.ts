@@ -3,10 +3,10 @@ import { accessSync, closeSync, constants, fstatSync, openSync, readSync } from 
 import { basename, dirname } from 'node:path'
 import { systemReasonOf } from '../../../../util/io/errors.ts'
 import { detectFormat, HEAD_BYTES, requireTextFormat } from '../../../../util/io/text-decoding.ts'
+import { withPathInErrors } from '../../../../util/io/user-files.ts'
 import { type JobConfig, MAX_MAPS } from '../../mapreduce/messages.ts'
 import { type JobFolders, planFile } from '../job-files.ts'
 import { readFileLines, writeLinesAtomically } from '../line-files.ts'
-import { withPathInErrors } from '../user-file-errors.ts'
 import { listInputFiles, pathExists } from './input-files.ts'
 import { type InputRange, nextLineStart } from './line-reader.ts'
 

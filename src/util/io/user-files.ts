@@ -1,8 +1,8 @@
-/** Helpers that name the user's files in error messages. */
+/** Reads a user's scripts, and names their files in messages. */
 import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
-import { systemReasonOf } from '../../../util/io/errors.ts'
-import { decodeText, TextDecodingError } from '../../../util/io/text-decoding.ts'
+import { systemReasonOf } from './errors.ts'
+import { decodeText, TextDecodingError } from './text-decoding.ts'
 
 /** Returns the path relative to the working directory if it is inside it, as the user probably typed it. */
 export function displayPath(path: string): string {
@@ -26,4 +26,11 @@ export function withPathInErrors<T>(path: string, read: () => T): T {
 /** Reads a source file. Falls back to Windows-1252, since scripts with comments in that encoding are common. */
 export function readScript(path: string): string {
   return withPathInErrors(path, () => decodeText(readFileSync(path), 'windows-1252').text)
+}
+
+const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
+
+/** Returns what a relative import may mean, in order: `./util` and `./util.js` may both mean `./util.ts`. */
+export function importCandidates(specifier: string): readonly string[] {
+  return [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
 }

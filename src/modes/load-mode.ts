@@ -1,0 +1,32 @@
+/** The one lookup of a mode, in every thread and process: a built-in mode by its name, or a user's protocol by its file. */
+import type { Mode, ModeSource } from '../protocol/mode.ts'
+import { displayPath } from '../util/io/user-files.ts'
+import { ModeLoadError } from './custom/loader/load-error.ts'
+import { isModePath } from './mode-path.ts'
+import { modes } from './registry.ts'
+
+export { ModeLoadError }
+
+/** What another thread needs to load the same version of a mode, even if its file has changed since. */
+export type ModeHandle = string | ModeSource
+
+/** A path is relative to `baseDir`, by default the working directory, and is read afresh by each call. Rejects with ModeLoadError. */
+export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<Mode> {
+  if (typeof nameOrPath !== 'string') return (await import('./custom/loader/evaluate-mode.ts')).evaluateMode(nameOrPath)
+  if (isModePath(nameOrPath)) {
+    const { compileProtocol } = await import('./custom/loader/module-graph.ts')
+    return loadMode(compileProtocol(nameOrPath, baseDir, [...modes.keys()]))
+  }
+  const mode = modes.get(nameOrPath)
+  if (mode === undefined) throw new ModeLoadError(`unknown mode ${nameOrPath}; there is ${[...modes.keys()].join(', ')}`)
+  return mode
+}
+
+export function handleOf({ name, source }: Pick<Mode, 'name' | 'source'>): ModeHandle {
+  return source ?? name
+}
+
+/** Returns what to write after `--mode`, before shell quoting: the name, or the path from the working directory. */
+export function modeArgument({ name, source }: Pick<Mode, 'name' | 'source'>): string {
+  return source === undefined ? name : displayPath(source.path).replace(/^(?!\/)/, './')
+}
