@@ -10,7 +10,7 @@ import {
 } from '../../protocol/machine.ts'
 import type { Id, Message, Random, Role, Settings } from '../../protocol/public/types.ts'
 import { DurableState } from './durable-state.ts'
-import { abandonOperation, handle, initialState, type ProcessEvent, type ProcessState } from './interpreter.ts'
+import { abandonOperation, type Effects, handle, initialState, type ProcessEvent, type ProcessState } from './interpreter.ts'
 import { toOp, toOperationResult } from './operations.ts'
 import type { Program } from './program.ts'
 
@@ -24,7 +24,15 @@ export interface RoleMachineOptions {
   readonly random: Random
 }
 
+/** Lets the simulator see each call of a handler. */
+export interface HandlerObserver {
+  before(event: ProcessEvent): void
+  /** `upTo` is the position in the log that makes this step durable, or null if it is durable already. */
+  after(effects: Effects, upTo: number | null, output: Output): void
+}
+
 export class RoleMachine implements Machine {
+  observer: HandlerObserver | null = null
   readonly #options: RoleMachineOptions
   readonly #state: ProcessState
   readonly #durable: DurableState
@@ -44,8 +52,10 @@ export class RoleMachine implements Machine {
     const { program, id, nodes, settings, bug, random } = this.#options
     const state = this.#state
     const run = (event: ProcessEvent): void => {
+      this.observer?.before(event)
       const effects = handle(program, state, event, { id, nodes, settings, bug, random, ...this.#start, nowMs: nowUs / 1000, wallMs })
       const upTo = this.#durable.flush(output)
+      this.observer?.after(effects, upTo, output)
       for (const { to, message, waits } of effects.sends) {
         if (waits && upTo !== null) output.sendAfter.push({ to, message, stream: 'log', upTo })
         else output.send.push({ to, message })
