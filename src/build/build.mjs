@@ -85,6 +85,7 @@ const programs = {
   tasks: 'src/modes/jobs/task-runner/task-thread.ts',
   'task-process': 'src/modes/jobs/task-runner/task-process.ts',
   'import-hooks': 'src/modes/jobs/task-runner/import-hooks.ts',
+  stage: 'src/course/marking/programs/stage-main.ts',
   marking: 'src/course/marking/runs/runner-main.ts',
   bench: 'src/bench/relay/relay-worker.ts',
   bare: 'src/bench/baseline/baseline-main.ts',

@@ -53,7 +53,11 @@ export const lazyModules: Partial<CliModules> = {
   findRun: async (run) => (await import('../report/run-lookup.ts')).findRun(process.cwd(), run),
   writePage: async (folder, file) => (await import('../report/page/page-writer.ts')).writePage(folder, file),
   indexPage: async (run, pages) => (await import('../report/page/index-page.ts')).indexPage(run, pages),
-  markLabs: async (...all) => (await import('../course/marking/mark-labs.ts')).markLabs(...all),
+  markLabs: async (request, ...rest) => {
+    const exercise = (await import('../course/exercise-folder.ts')).findExercise(request.key)
+    if (exercise === null) return (await import('../course/marking/mark-labs.ts')).markLabs(request, ...rest)
+    return (await import('../course/marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)
+  },
   blankLab: async (key) => {
     const [{ readAnswerKey: readKey }, { makeHandout: blankOf }] = await Promise.all([
       import('../course/marking/answer-key.ts'),

@@ -117,9 +117,11 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .action(async () => done(await (await import('./commands/labs.ts')).labsCommand(context)))
   program
     .command('new')
-    .description('write a lab that runs')
-    .argument('<file>')
-    .action(async (file: string) => done((await import('./commands/new.ts')).newCommand(context, file)))
+    .description('write a lab, a protocol or an exercise to start from')
+    .argument('<file>', 'the file to write; for --exercise, the folder')
+    .option('--protocol', 'a small protocol in TypeScript or JavaScript, with a bug to switch on')
+    .option('--exercise <name>', 'a programming exercise, without its solution')
+    .action(async (file: string, flags) => done((await import('./commands/new.ts')).newCommand(context, file, flags)))
   program
     .command('report')
     .description('the page of a run again, to send or to print')

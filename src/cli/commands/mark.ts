@@ -48,7 +48,10 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
         context,
         formatStudentResult({
           ...marked,
-          reproduceCommands: marked.reproduceCommands.map((line) => `${line}${folderFlagFor(request.baseDir ?? null)}`),
+          // `sim` makes no run folder, so it has no --folder.
+          reproduceCommands: marked.reproduceCommands.map((line) =>
+            line.startsWith('splitbrain sim ') ? line : `${line}${folderFlagFor(request.baseDir ?? null)}`,
+          ),
         }),
       ),
     )

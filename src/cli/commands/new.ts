@@ -1,9 +1,15 @@
-/** `splitbrain new FILE`: writes a runnable lab template. */
-import { writeFileSync } from 'node:fs'
+/** `splitbrain new`: writes a lab that runs, a protocol that works, or a copy of a programming exercise. */
+import { newExercise } from '../../course/scaffolding/new-exercise.ts'
+import { writeNewFile } from '../../course/scaffolding/new-file.ts'
+import { newProtocol } from '../../course/scaffolding/new-protocol.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
-import { EnvironmentFailure } from '../../util/io/errors.ts'
-import { type CliContext, printLine } from '../context.ts'
+import { type CliContext, printLines } from '../context.ts'
+
+export interface NewFlags {
+  readonly protocol?: true
+  readonly exercise?: string
+}
 
 const TEMPLATE = `---
 title: My first lab
@@ -22,19 +28,15 @@ Oslo
 \`\`\`
 `
 
-export function newCommand(context: CliContext, file: string): number {
-  if (!file.endsWith('.md')) throw new UsageError(`a lab is a Markdown file; name it ${file}.md`)
-  try {
-    writeFileSync(file, TEMPLATE, { flag: 'wx' })
-  } catch (cause) {
-    const exists = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
-    if (exists) throw new UsageError(`${file} is already there`)
-    throw new EnvironmentFailure(`${file} cannot be written: ${errorCodeOf(cause)}`, cause)
-  }
-  printLine(context.stdout, `wrote ${file}; run it with: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`)
+export function newCommand(context: CliContext, file: string, { protocol, exercise }: NewFlags): number {
+  if (protocol && exercise !== undefined) throw new UsageError('choose one of --protocol and --exercise')
+  printLines(context.stdout, exercise !== undefined ? newExercise(exercise, file) : protocol ? newProtocol(file) : newLab(file))
   return 0
 }
 
-function errorCodeOf(cause: unknown): string {
-  return cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause)
+function newLab(file: string): string[] {
+  if (/\.m?[jt]s$/.test(file)) throw new UsageError(`for a protocol, type ${commandHint(`splitbrain new --protocol ${shellQuote(file)}`)}`)
+  if (!file.endsWith('.md')) throw new UsageError(`a lab is a Markdown file; name it ${file}.md`)
+  writeNewFile(file, TEMPLATE)
+  return [`wrote ${file}; run it with: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`]
 }

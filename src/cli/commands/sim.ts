@@ -6,10 +6,16 @@ import { MUTANT_SEEDS, type SimFlags } from '../flags/sim-flags.ts'
 import { checkWritable, writeOutput } from '../output/output-files.ts'
 
 export async function simCommand(context: CliContext, sim: Command): Promise<number> {
-  const { mode, bug, jobs, transcript, ...flags } = sim.opts<SimFlags>()
+  const { bug, jobs, transcript, ...flags } = sim.opts<SimFlags>()
   const print = (text: string): void => printLine(context.stdout, text)
   if (transcript !== undefined) return requireModule(context, 'playTranscript')(transcript, print)
-  const seeds = flags.seeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
+  if (flags.key !== undefined && flags.stage === undefined) sim.error('error: --key needs --stage')
+  const { mode, seeds: stageSeeds } =
+    flags.stage === undefined
+      ? flags
+      : await (await import('../../course/marking/programs/stage-for-sim.ts')).prepareStage(flags.mode, flags.stage, flags.key)
+  const seeds =
+    flags.seeds ?? stageSeeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
   const { trace = false, minimise = false, mutants = false, coverage = false } = flags
   if (flags.json !== undefined && (trace || minimise || mutants)) sim.error('error: --json tells of a range of seeds, and of nothing else')
   if (coverage && (trace || minimise || mutants))

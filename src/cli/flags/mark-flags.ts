@@ -20,7 +20,7 @@ export interface MarkFlags extends FolderFlag {
 export function addMarkFlags(command: Command): void {
   command
     .argument('[solutions...]', "students' files, and folders of them")
-    .option('--key <lab>', "the teacher's lab: all but the lab todo blocks is taken from it")
+    .option('--key <lab>', "the teacher's lab, or a programming exercise: its name or its folder")
     .option('--csv <file>', 'where the marks go; a file that is there is continued; - is standard output')
     .option('--excel', 'write the marks so that Excel opens them as they are')
     .addOption(
@@ -30,7 +30,7 @@ export function addMarkFlags(command: Command): void {
     .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', parseSeedCount)
     .option('--shard <part/of>', 'only this part of the students, such as 2/5, for one of several machines', parseCiSliceFlag)
     .option('--jobs <count>', 'students at once; by default as many as the machine has room for', parseJobCount)
-    .option('--patience <factor>', 'multiplies within and operation timeouts', parsePatienceFlag, 1)
+    .option('--patience <factor>', 'multiplies within, operation timeouts and the time limits of a stage', parsePatienceFlag, 1)
     .option('--blank <lab>', 'print the handout of a key: todos empty, predictions open')
   addFolderFlag(command)
 }

@@ -16,6 +16,8 @@ export interface SimFlags {
   readonly transcript?: string
   readonly shard?: CiSlice
   readonly json?: string
+  readonly stage?: string
+  readonly key?: string
 }
 
 /** The seed budget within which every known-bad variant must be caught. */
@@ -30,6 +32,8 @@ export function addSimFlags(command: Command): void {
     .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', parseCiSliceFlag)
     .option('--json <file>', 'what the seeds came to, for splitbrain join')
     .option('--coverage', "count the mode's rare situations, and exit 1 if one never occurred")
+    .option('--stage <number>', 'run the file of --mode under the rules and seeds of this stage of an exercise')
+    .option('--key <exercise>', 'the exercise of --stage; by default the rules.ts beside the file')
     .option('--trace', 'every row of a single seed')
     .option('--minimise', 'leave out of a failing seed what it does not need, and print the rest')
     .option('--transcript <file>', 'play a text file of commands, and say where it tells something else than what happens')

@@ -79,7 +79,7 @@ export function submissionsInSlice(submissions: readonly ParsedSubmission[], sha
 }
 
 /** Prevents a mistyped `--csv` from overwriting a submission or the key. */
-function rejectOverwrite(csv: string, inputs: readonly string[]): void {
+export function rejectOverwrite(csv: string, inputs: readonly string[]): void {
   const target = realPathOrNull(csv)
   if (target !== null && inputs.some((input) => realPathOrNull(input) === target)) throw new UsageError(`--csv would overwrite ${csv}`)
 }

@@ -16,6 +16,7 @@ export type BundleName =
   | 'task-process.js'
   | 'import-hooks.js'
   | 'marking.js'
+  | 'stage.js'
   | 'bench.js'
   | 'bare.js'
   | 'puts.js'

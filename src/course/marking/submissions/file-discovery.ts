@@ -29,23 +29,45 @@ const TODO = /^\s*(?:>\s*)?(?:`{3,}|~{3,})\s*lab\s(?:\S+\s+)?todo\b/m
 /** A lab is a page or two: the largest bundled one has 8 kB. */
 const MAX_FILE_BYTES = 262_144
 
+/** What students hand in: labs or programs. */
+export interface SubmissionKind {
+  readonly extension: string
+  /** The submissions in a folder and its subfolders, sorted. */
+  below(folder: string): string[]
+  repair(text: string): string
+}
+
+const LABS: SubmissionKind = { extension: '.md', below: submissionsBelow, repair: undoAutocorrect }
+
+/** Source files, except those named in `provided`, which come from the teacher. A document counts unless a source file has its name. */
+export function programSubmissions(provided: readonly string[]): SubmissionKind {
+  const isProgram = (path: string): boolean => /(?<!\.d)\.m?[jt]s(?:\.txt)?$/i.test(path) && !provided.includes(basename(path))
+  const below = (folder: string): string[] => {
+    const programs = findMarkdownFiles(folder, isProgram)
+    const taken = new Set(programs.flatMap((path) => [stemOf(path), dirname(path) === folder ? '' : dirname(path)]))
+    const isAlone = (path: string): boolean => DOCUMENT.test(path) && !taken.has(stemOf(path)) && !taken.has(dirname(path))
+    return [...new Set([...programs, ...findMarkdownFiles(folder, isAlone)])].sort()
+  }
+  return { extension: '.ts', below, repair: (text) => text }
+}
+
 /**
  * Returns submissions in argument order. Within a folder they are sorted by name, with empty student folders last. The key is excluded.
  * Throws UsageError for a missing path.
  */
-export function findSubmissions(paths: readonly string[], key: string): readonly SubmissionFile[] {
-  const files = [...new Set(paths.flatMap((path) => filesAt(path)))].filter((file) => file !== resolve(key))
-  if (files.length === 0) throw new UsageError(`no solution in ${paths.join(' ')}: a solution is a .md file`)
+export function findSubmissions(paths: readonly string[], key: string, kind = LABS): readonly SubmissionFile[] {
+  const files = [...new Set(paths.flatMap((path) => filesAt(path, kind)))].filter((file) => file !== resolve(key))
+  if (files.length === 0) throw new UsageError(`no solution in ${paths.join(' ')}: a solution is a ${kind.extension} file`)
   const names = uniqueStudentNames(files)
-  return files.map((path, i) => ({ student: names[i] ?? path, file: displayPath(path), path, content: readContent(path) }))
+  return files.map((path, i) => ({ student: names[i] ?? path, file: displayPath(path), path, content: readContent(path, kind) }))
 }
 
 /** Expands a path. Course platforms export one folder per student, and an unreadable entry must fail only that student. */
-function filesAt(path: string): string[] {
+function filesAt(path: string, kind: SubmissionKind): string[] {
   const stats = statOf(path)
   if (stats === null) throw new UsageError(`there is no ${path}`)
   if (typeof stats === 'string' || !stats.isDirectory()) return [resolve(path)]
-  const found = submissionsBelow(resolve(path))
+  const found = kind.below(resolve(path))
   // An empty folder counts as a student who submitted nothing, whether it is named directly or lies next to other students' folders.
   return found.length === 0 ? [resolve(path)] : [...found, ...emptyFolders(resolve(path), found)]
 }
@@ -91,20 +113,20 @@ function containsTodo(path: string): boolean {
   }
 }
 
-function readContent(path: string): SubmissionFile['content'] {
+function readContent(path: string, { extension, repair }: SubmissionKind): SubmissionFile['content'] {
   const stats = statOf(path)
   if (stats === null) return { ok: false, why: 'it leads nowhere' }
   if (typeof stats === 'string') return { ok: false, why: `it cannot be read: ${stats}` }
-  if (stats.isDirectory()) return { ok: false, why: 'it is a folder without a .md file' }
+  if (stats.isDirectory()) return { ok: false, why: `it is a folder without a ${extension} file` }
   // Reading a pipe or a device could block forever.
   if (!stats.isFile()) return { ok: false, why: 'it is no file' }
-  const noText = { ok: false, why: `it is no plain text: save the text as ${sanitiseLine(basename(stemOf(path)))}.md` } as const
+  const noText = { ok: false, why: `it is no plain text: save the text as ${sanitiseLine(basename(stemOf(path)))}${extension}` } as const
   if (DOCUMENT.test(path) || PICTURE.test(path)) return noText
   if (stats.size > MAX_FILE_BYTES) return { ok: false, why: `it has ${stats.size} bytes; ${MAX_FILE_BYTES} are the most` }
   try {
     const { text: saved, foreign } = readTextFile(path)
     if (saved.includes('\0')) return noText
-    const text = undoAutocorrect(saved)
+    const text = repair(saved)
     const badLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (badLine === null) return { ok: true, text }
     return { ok: false, why: `line ${badLine} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}` }
@@ -135,7 +157,7 @@ function uniqueStudentNames(files: readonly string[]): string[] {
   // If both ada.md and ada.markdown exist, the second keeps its extension.
   const parts = files.map((file, i) => {
     const twins = files.filter((_, j) => j !== i && stemsOf[j] === stemsOf[i])
-    return twins.some((twin) => twin.toLowerCase() !== file.toLowerCase()) && !/\.md$/i.test(file)
+    return twins.some((twin) => twin.toLowerCase() !== file.toLowerCase()) && !/\.(?:md|ts)$/i.test(file)
       ? file.split(sep).map(sanitiseLine)
       : (stems[i] ?? [])
   })

@@ -12,8 +12,21 @@ import { ModeLoadError } from './load-error.ts'
 import { loadPackage } from './packages.ts'
 
 /** Rejects with ModeLoadError. */
-export async function evaluateMode(source: ModeSource): Promise<Mode> {
-  const { name, reservedNames, modules }: CompiledProtocol = JSON.parse(source.compiled)
+export function evaluateMode(source: ModeSource): Promise<Mode> {
+  const { name, reservedNames }: CompiledProtocol = JSON.parse(source.compiled)
+  return evaluateExports(source, (found) => {
+    const exported = found as (Protocol & { readonly default?: Protocol }) | null
+    const definition = exported?.default ?? exported
+    if (definition?.kind !== 'protocol') throw new Error('the file exports no protocol. End it with: export default p.define({ roles: … })')
+    const program = toProgram(definition, name)
+    // Tables by mode name would take the protocol for the built-in one.
+    return { ...toMode(reservedNames.includes(program.name) ? { ...program, name: basename(source.path) } : program), source }
+  })
+}
+
+/** Runs the files, and passes the exports of the first one to `use`. Rejects with ModeLoadError. */
+export async function evaluateExports<T>(source: ModeSource, use: (exported: unknown) => T): Promise<T> {
+  const { modules }: CompiledProtocol = JSON.parse(source.compiled)
   const packages = new Map<string, unknown>()
   for (const [path, { imports }] of Object.entries(modules))
     for (const one of imports) if (one.path === undefined) packages.set(`${path}\0${one.specifier}`, await loadPackage(path, one))
@@ -33,12 +46,7 @@ export async function evaluateMode(source: ModeSource): Promise<Mode> {
     return module.exports
   }
   try {
-    const exported = run(source.path) as (Protocol & { readonly default?: Protocol }) | null
-    const definition = exported?.default ?? exported
-    if (definition?.kind !== 'protocol') throw new Error('the file exports no protocol. End it with: export default p.define({ roles: … })')
-    const program = toProgram(definition, name)
-    // Tables by mode name would take the protocol for the built-in one.
-    return { ...toMode(reservedNames.includes(program.name) ? { ...program, name: basename(source.path) } : program), source }
+    return use(run(source.path))
   } catch (error) {
     throw new ModeLoadError(`${displayPath(source.path)}: ${messageOf(error)}`, { cause: error })
   }

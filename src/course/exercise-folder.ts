@@ -1,0 +1,32 @@
+/** Finds a programming exercise: a folder with `rules.ts`, or the name of one that ships with the package. */
+import { existsSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { listSubfolders, pathKindOf } from '../lab/suites/markdown-files.ts'
+import { packagePath } from '../package.ts'
+
+export const RULES = 'rules.ts'
+export const SKELETON = 'skeleton.ts'
+export const SOLUTION = 'solution.ts'
+
+export function shippedExercises(): string[] {
+  return listSubfolders(packagePath('exercises'))
+    .filter(hasRules)
+    .map((folder) => basename(folder))
+}
+
+/** Returns the folder's absolute path. The user's own folder comes before a shipped exercise of that name. */
+export function findExercise(given: string): string | null {
+  if (given === '') return null
+  if (basename(given) === RULES && pathKindOf(given) === 'file') return resolve(dirname(given))
+  if (hasRules(given)) return resolve(given)
+  const name = given.replace(/^exercises\//, '').replace(/\/$/, '')
+  return shippedExercises().includes(name) ? packagePath(`exercises/${name}`) : null
+}
+
+export function noExerciseMessage(given: string): string {
+  return `there is no exercise ${given}. Name a folder with ${RULES}, or one of: ${shippedExercises().join(', ')}`
+}
+
+function hasRules(folder: string): boolean {
+  return existsSync(join(folder, RULES))
+}

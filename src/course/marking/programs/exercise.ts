@@ -1,0 +1,47 @@
+/** Reads a programming exercise: its stages, and the teacher's files that a submission may import. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
+import { UsageError } from '../../../lab/usage-error.ts'
+import { evaluateExports } from '../../../modes/custom/loader/evaluate-mode.ts'
+import { compileProtocol } from '../../../modes/custom/loader/module-graph.ts'
+import type { Stage } from '../../../protocol/public/types.ts'
+import { RULES, SKELETON, SOLUTION } from '../../exercise-folder.ts'
+
+export interface Exercise {
+  readonly folder: string
+  readonly stages: readonly Stage[]
+  /** The text of `rules.ts` and of the source files beside it, by name. The skeleton and the solution are not among them. */
+  readonly provided: ReadonlyMap<string, string>
+}
+
+const MAX_SEEDS = 100_000
+const MAX_POINTS = 1000
+
+/** Rejects with a usage error if `rules.ts` does not load or its stages are invalid. */
+export async function readExercise(folder: string): Promise<Exercise> {
+  const file = join(folder, RULES)
+  const stages = await evaluateExports(compileProtocol(file, '.', []), (exported) => (exported as { stages?: unknown }).stages)
+  const mistake = mistakeInStages(stages)
+  if (mistake !== null) throw new UsageError(`${file}: ${mistake}`)
+  const names = readdirSync(folder)
+    .filter((name) => /\.(?:m?[jt]s|json)$/.test(name) && name !== SKELETON && name !== SOLUTION)
+    .filter((name) => pathKindOf(join(folder, name)) === 'file')
+    .sort()
+  return { folder, stages: stages as Stage[], provided: new Map(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')])) }
+}
+
+export function mistakeInStages(stages: unknown): string | null {
+  if (!Array.isArray(stages) || stages.length === 0) return 'it must export stages, a list of { name, points, seeds, rules }'
+  const isWhole = (value: unknown, max: number): boolean => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= max
+  const names = new Set<unknown>()
+  for (const [at, stage] of stages.entries()) {
+    const { name, points, seeds, rules } = stage ?? {}
+    if (typeof name !== 'string' || name.trim() === '' || names.has(name)) return `stage ${at + 1} needs a name of its own`
+    if (!isWhole(points, MAX_POINTS)) return `stage ${name} needs points, a whole number from 1 to ${MAX_POINTS}`
+    if (!isWhole(seeds, MAX_SEEDS)) return `stage ${name} needs seeds, a whole number from 1 to ${MAX_SEEDS}`
+    if (typeof rules !== 'object' || rules === null || Array.isArray(rules)) return `stage ${name} needs rules, an object as in define()`
+    names.add(name)
+  }
+  return null
+}

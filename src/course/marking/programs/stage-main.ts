@@ -1,0 +1,60 @@
+/** Entry point of the process that runs one stage of one submission. Its only argument is a `StageJob` as JSON. */
+import { writeSync } from 'node:fs'
+import { Worker } from 'node:worker_threads'
+import { loadMode } from '../../../modes/load-mode.ts'
+import { simExitCode } from '../../../sim/cli/sim-command.ts'
+import { withSimulation } from '../../../sim/load-simulation.ts'
+import { simulate } from '../../../sim/simulate.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import { exitWithParent } from '../../../util/io/exit-with-parent.ts'
+import { REPORT_FD, type StageJob, type StageReport } from './stage-job.ts'
+
+/** Runs in a thread of its own, since a submission's loop blocks the main one. `current` holds the seed that is running. */
+const WATCHDOG = `
+const { limits, current } = require('node:worker_threads').workerData
+const cpuMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000
+let seed = -1, cpuAtSeed = 0, wallAtSeed = 0
+setInterval(() => {
+  if (current[0] !== seed) [seed, cpuAtSeed, wallAtSeed] = [current[0], cpuMs(), performance.now()]
+  const used = {
+    memoryMb: process.memoryUsage.rss() / 2 ** 20,
+    seedCpuMs: cpuMs() - cpuAtSeed,
+    stageCpuMs: cpuMs(),
+    seedWallMs: performance.now() - wallAtSeed,
+  }
+  const limit = Object.keys(used).find((name) => used[name] > limits[name])
+  if (limit === undefined) return
+  require('node:fs').writeSync(${REPORT_FD}, JSON.stringify({ kind: 'limit', limit }) + '\\n')
+  process.kill(process.pid, 'SIGKILL')
+}, 50)`
+
+const job: StageJob = JSON.parse(process.argv[2] ?? '')
+const current = new Int32Array(new SharedArrayBuffer(4))
+const exit = process.exit.bind(process)
+exitWithParent(job.parentPid)
+new Worker(WATCHDOG, { eval: true, execArgv: [], workerData: { limits: job.limits, current } }).unref()
+report({ kind: 'ready' })
+report(await runSeeds().catch((error): StageReport => ({ kind: 'failed', why: messageOf(error), seed: current[0] || null })))
+// A timer that the submission left behind must not keep this process alive.
+exit(0)
+
+/** Passes exactly if `sim` would exit with 0. */
+async function runSeeds(): Promise<StageReport> {
+  const mode = await withSimulation(await loadMode(job.file))
+  const thin: number[] = []
+  for (let seed = 1; seed <= job.seeds; seed++) {
+    Atomics.store(current, 0, seed)
+    report({ kind: 'seed', seed })
+    const { verdict, violation } = simulate({ mode, seed })
+    if (violation !== undefined) return { kind: 'failed', seed, why: `broke "${violation.invariant}": ${violation.why}` }
+    if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a check of the history could not decide' }
+    if (verdict === 'thin') thin.push(seed)
+    if (simExitCode({ done: job.seeds, invalid: [], unknown: [], thin }) !== 0)
+      return { kind: 'failed', seed, why: `too few operations succeeded, in ${thin.length} of the first ${seed} seeds` }
+  }
+  return { kind: 'passed' }
+}
+
+function report(message: StageReport): void {
+  writeSync(REPORT_FD, `${JSON.stringify(message)}\n`)
+}

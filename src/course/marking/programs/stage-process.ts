@@ -1,0 +1,74 @@
+/** Runs one stage of one submission in a child process, and says how it ended. */
+import { dirname } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { processStarter } from '../../../cluster/process/process-starter.ts'
+import { bundlePath } from '../../../util/io/bundle-paths.ts'
+import { REPORT_FD, type StageJob, type StageLimits, type StageReport } from './stage-job.ts'
+
+/** `not marked`: the cause may be the machine, so it costs no points. `seed` is null if no seed had begun. */
+export type StageOutcome =
+  | { readonly result: 'passed' }
+  | { readonly result: 'failed' | 'not marked'; readonly why: string; readonly seed: number | null }
+
+export const INTERRUPTED: StageOutcome = { result: 'not marked', why: 'marking was interrupted', seed: null }
+
+const STDERR_TAIL_CHARS = 8192
+
+export async function runStage(file: string, seeds: number, limits: StageLimits, signal: AbortSignal): Promise<StageOutcome> {
+  const start = await processStarter()
+  if (signal.aborted) return INTERRUPTED
+  const job: StageJob = { file, seeds, limits, parentPid: process.pid }
+  // V8's default heap limit depends on the machine. This one lies above the watchdog's, which gives the clearer message.
+  const heap = `--max-old-space-size=${limits.memoryMb * 2}`
+  const child = start([process.execPath, heap, bundlePath('stage.js'), JSON.stringify(job)], {
+    cwd: dirname(file),
+    env: {},
+    stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+  })
+  const stop = (): void => void child.kill('SIGKILL')
+  signal.addEventListener('abort', stop)
+  let stderr = ''
+  child.stderr?.on('data', (chunk) => {
+    stderr = `${stderr}${chunk}`.slice(-STDERR_TAIL_CHARS)
+  })
+  let last = null as StageReport | null
+  let seed = null as number | null
+  const reports = (child.stdio as readonly unknown[])[REPORT_FD] as Readable | undefined
+  if (child.pid !== undefined && reports !== undefined)
+    createInterface(reports).on('line', (line) => {
+      if (last?.kind === 'limit') return
+      last = parseReport(line) ?? last
+      if (last?.kind === 'seed') seed = last.seed
+    })
+  const ended = await child
+  signal.removeEventListener('abort', stop)
+
+  if (last?.kind === 'passed') return { result: 'passed' }
+  if (last?.kind === 'failed') return { result: 'failed', why: last.why, seed: last.seed }
+  if (last?.kind === 'limit')
+    return { result: last.limit === 'seedWallMs' ? 'not marked' : 'failed', why: exceeded(last.limit, limits), seed }
+  if (signal.aborted) return INTERRUPTED
+  if (last === null) return { result: 'not marked', why: `its process did not start: ${ended.code ?? stderr}`, seed }
+  if (/out of memory|Fatal JavaScript invalid size/.test(stderr)) return { result: 'failed', why: exceeded('memoryMb', limits), seed }
+  if (ended.signal !== undefined) return { result: 'not marked', why: `its process was ended by ${ended.signal}`, seed }
+  const thrown = /^\w*Error\b.*/m.exec(stderr)?.[0]
+  return { result: 'failed', why: `its process ended with exit code ${ended.exitCode}: ${thrown ?? 'remove process.exit and await'}`, seed }
+}
+
+function parseReport(line: string): StageReport | null {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return null
+  }
+}
+
+function exceeded(limit: keyof StageLimits, limits: StageLimits): string {
+  return {
+    seedCpuMs: `it used more than ${limits.seedCpuMs / 1000} s of CPU time. Look for an endless loop`,
+    stageCpuMs: `the stage used more than ${limits.stageCpuMs / 1000} s of CPU time. Send fewer or smaller messages`,
+    memoryMb: `it used more than ${limits.memoryMb} MB of memory`,
+    seedWallMs: `it made no progress for ${limits.seedWallMs / 1000} s: it waits for something, or the machine is overloaded`,
+  }[limit]
+}

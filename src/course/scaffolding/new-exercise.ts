@@ -1,0 +1,38 @@
+/** `splitbrain new --exercise NAME DIR`: copies a programming exercise without its solution. */
+import { existsSync, readFileSync } from 'node:fs'
+import { basename, dirname, join, relative } from 'node:path'
+import { findMarkdownFiles, pathKindOf } from '../../lab/suites/markdown-files.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { commandHint } from '../../util/io/command-hint.ts'
+import { makeFolder } from '../../util/io/make-folder.ts'
+import { findExercise, noExerciseMessage, SKELETON, SOLUTION } from '../exercise-folder.ts'
+import { provideDeclarations, referenceLine } from './declarations.ts'
+import { writeNewFile } from './new-file.ts'
+import { modeFlag } from './new-protocol.ts'
+
+/** Returns the lines to print. Writes nothing if one of the files is already there. */
+export function newExercise(name: string, target: string): string[] {
+  const source = findExercise(name)
+  if (source === null) throw new UsageError(noExerciseMessage(name))
+  if (pathKindOf(target) === 'file') throw new UsageError(`${target} is a file. Name a folder for the exercise`)
+  const isHandedOut = (path: string): boolean => pathKindOf(path) === 'file' && basename(path) !== SOLUTION
+  const files = findMarkdownFiles(source, isHandedOut).map((path) => relative(source, path))
+  const taken = files.map((file) => join(target, file)).find((path) => existsSync(path))
+  if (taken !== undefined) throw new UsageError(`${taken} is already there`)
+  for (const file of files) {
+    makeFolder(dirname(join(target, file)))
+    writeNewFile(join(target, file), forStudent(file, readFileSync(join(source, file)), target))
+  }
+  return [
+    `wrote ${files.length} files to ${target}`,
+    ...provideDeclarations(target),
+    `read ${join(target, 'README.md')}, write your code in ${join(target, SKELETON)}, and test the first stage:`,
+    `  ${commandHint(`splitbrain sim ${modeFlag(join(target, SKELETON))} --stage 1`)}`,
+  ]
+}
+
+/** The exercise's labs run the solution, and the student's labs run the skeleton. */
+function forStudent(file: string, content: Buffer, target: string): string | Buffer {
+  if (file.endsWith('.md')) return String(content).replace(/^mode:.*$/m, (line) => line.replace(SOLUTION, SKELETON))
+  return /^[^/]+(?<!\.d)\.ts$/.test(file) ? referenceLine(target) + String(content) : content
+}
