@@ -1,8 +1,15 @@
-/** The simulations of the built-in modes. They are loaded on demand, since neither a node process nor a lab needs them. */
+/** The simulations of the modes. They are loaded on demand, since neither a node process nor a lab needs them. */
+import type { Mode } from '../protocol/mode.ts'
+
 export const simulations = {
   raft: () => import('./raft/sim/simulation.ts'),
   dynamo: () => import('./dynamo/sim/simulation.ts'),
   primary: () => import('./primary/sim/simulation.ts'),
   sharded: () => import('./sharded/sim/simulation.ts'),
   jobs: () => import('./jobs/sim/simulation.ts'),
+}
+
+/** Resolves to undefined for a built-in mode. A user's protocol may have the name of one. */
+export async function simulationOfProtocol(mode: Mode) {
+  return 'program' in mode ? (await import('./custom/sim/simulation.ts')).simulationOf(mode) : undefined
 }

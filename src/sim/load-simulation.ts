@@ -1,5 +1,5 @@
 /** Attaches its simulation to a mode. */
-import { simulations } from '../modes/simulations.ts'
+import { simulationOfProtocol, simulations } from '../modes/simulations.ts'
 import type { Mode } from '../protocol/mode.ts'
 import { createNoopChecker } from './invariants/invariant-checker.ts'
 import { drawKvSimTest } from './kv-workload/sim-test.ts'
@@ -11,5 +11,6 @@ const LOADERS: ReadonlyMap<string, () => Promise<Simulation>> = new Map(Object.e
 const DEFAULT_SIMULATION: Simulation = { drawTest: drawKvSimTest(createNoopChecker, { fullyReplicated: false, servesAsPredicted: false }) }
 
 export async function withSimulation(mode: Mode): Promise<SimulatedMode> {
-  return { ...mode, simulation: (await LOADERS.get(mode.name)?.()) ?? DEFAULT_SIMULATION }
+  const simulation: Simulation = (await simulationOfProtocol(mode)) ?? (await LOADERS.get(mode.name)?.()) ?? DEFAULT_SIMULATION
+  return { ...mode, simulation, ...(simulation.situations !== undefined && { situations: simulation.situations }) }
 }

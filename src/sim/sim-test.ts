@@ -36,6 +36,17 @@ export interface RecoveryPhase {
   faultView(): FaultView
 }
 
+/** What a test that observes the machines itself may know of its run. */
+export interface RunAccess {
+  readonly bug: string
+  readonly history: readonly HistoryEvent[]
+  now(): number
+  /** Adds a row to the trace. Null if nobody will read the rows. */
+  readonly addRow: ((text: string) => void) | null
+  /** The records that a node or helper would recover from its disk now. */
+  readLog(id: EndpointId): readonly Uint8Array[]
+}
+
 /** The simulator test for one seed. It is stateful, so it can run only once. */
 export interface SimTest {
   readonly scenario: Scenario
@@ -44,6 +55,12 @@ export interface SimTest {
   readonly workload: Workload
   /** Number of operations that must succeed under faults, or the run is vacuous. */
   readonly minOkOps: number
+  /** The fault phase is extended while fewer operations have succeeded. Default: `minOkOps`. */
+  readonly wantedOkOps?: number
+  /** Returns the mode whose machines run. Called once, before the run. */
+  instrument?(mode: Mode, run: RunAccess): Mode
+  /** Returns the error to report in place of the one that ended the run. */
+  explainError?(error: unknown): unknown
   /** Draws an administrative request from the cluster's current state (`SimEndpoint.inspect`). Returns null if none applies now. */
   drawAdminRequest?(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'helpers' | 'leader'>): ClientRequest | null
   /** The mode's own scripted faults that this seed enables. */

@@ -13,7 +13,7 @@ export interface SimOptions {
   readonly mode: SimulatedMode
   readonly seed: number
   readonly bug?: string
-  onRow?(row: string): void
+  onRow?(row: string, atUs: number): void
   /** Faults and operations to replay instead of drawing them. */
   readonly recorded?: SimRecording
   readonly changes?: ScenarioChanges
@@ -41,16 +41,38 @@ export interface SimResult {
 
 /** Reasons are truncated, since they can quote long values. */
 const MAX_REASON_CHARS = 1_000
+const STEP_TAIL_ROWS = 60
 
 /** Deterministic: the same mode, seed and bug give the same result, byte for byte. */
 export function simulate(options: SimOptions): SimResult {
+  const result = runSeed(options)
+  const { violation } = result
+  const lacksSteps = options.mode.simulation.showsSteps === true && options.onRow === undefined && options.recorded === undefined
+  if (violation === undefined || !lacksSteps) return result
+  return { ...result, violation: { ...violation, tail: rowsUpTo(options, violation.atUs, STEP_TAIL_ROWS).rows } }
+}
+
+/** Runs a seed, and returns its last rows up to a time, and how many came before them. */
+export function rowsUpTo(options: SimOptions, untilUs: number, maxRows: number): { rows: string[]; omitted: number } {
+  const rows: string[] = []
+  let count = 0
+  const onRow = (row: string, atUs: number): void => {
+    if (atUs > Math.ceil(untilUs)) return
+    count++
+    if (rows.push(row) > 2 * maxRows) rows.splice(0, maxRows)
+  }
+  runSeed({ ...options, onRow })
+  return { rows: rows.slice(-maxRows), omitted: Math.max(0, count - maxRows) }
+}
+
+function runSeed(options: SimOptions): SimResult {
   const test = drawSimTest(options.mode, options.seed, options.changes)
   const trace = new SimTrace(options.onRow ?? null)
   const run = new SimRun({ mode: options.mode, bug: options.bug ?? 'none', test, trace, recorded: options.recorded ?? null })
-  const violationOf = (invariant: string, why: string): SimViolation => ({
+  const violationOf = (invariant: string, why: string, atUs = run.nowUs): SimViolation => ({
     invariant,
     why: why.slice(0, MAX_REASON_CHARS),
-    atUs: run.nowUs,
+    atUs,
     tail: trace.tail(),
   })
   let violation: SimViolation | undefined
@@ -62,8 +84,8 @@ export function simulate(options: SimOptions): SimResult {
     else if (checkResult !== null) passVerdict = 'unknown'
     else if (run.okUnderFaults < test.minOkOps) passVerdict = 'thin'
   } catch (error) {
-    const { invariant, why } = classifyError(error)
-    violation = violationOf(invariant, why)
+    const { invariant, why } = classifyError(test.explainError?.(error) ?? error)
+    violation = violationOf(invariant, why, error instanceof Violation ? error.atUs : undefined)
   }
   const verdict = violation !== undefined ? 'invalid' : passVerdict
   options.onRecording?.(run.recording)

@@ -1,12 +1,17 @@
 /** Everything that a mode gives the simulator. */
 import { AssertionFailed } from '../protocol/assert.ts'
 import type { Mode } from '../protocol/mode.ts'
+import type { Situation } from '../protocol/situations.ts'
 import { Violation } from './invariants/invariant-checker.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
 import type { SimTest, SimTestFactory } from './sim-test.ts'
 
 export interface Simulation {
   readonly drawTest: SimTestFactory
+  /** Replaces `Mode.situations`. */
+  readonly situations?: readonly Situation[]
+  /** Whether the trace shows every step. Such rows are costly, so they are made only for a run that is shown. */
+  readonly showsSteps?: boolean
   /** Scenarios that expose the known-bad variants that random seeds rarely catch, by variant. Each throws Violation if it does. */
   readonly directedScenarios?: Readonly<Record<string, (bug: string, seed: number) => void>>
   /** Compares a transcript's expected and actual rows. Default: they must be equal. */

@@ -1,5 +1,5 @@
 /** What the simulator, `explore` and the screen share: the `World` of a user's rules, their evaluation, and the workload. */
-import type { Data, Definition, EmittedEvent, Id, Observed, Random, Request, Rule, Settings, World } from '../../protocol/public/types.ts'
+import type { Data, Definition, EmittedEvent, Id, Random, Request, Rule, Settings, World } from '../../protocol/public/types.ts'
 import { ProtocolMistake } from './mistake.ts'
 import { copyPlain } from './plain-data.ts'
 import { KV_OPERATIONS, type Program, roleOf } from './program.ts'
@@ -28,7 +28,7 @@ export function toWorld(program: Program, source: WorldSource): World {
     majority: Math.floor(nodes.length / 2) + 1,
     all: (role) => {
       if (role?.kind !== 'role') throw new ProtocolMistake('world.all needs a role, which is the result of p.role(): world.all(server)')
-      return source.processes().filter(({ id }) => roleOf(program, id) === role) as readonly Observed<never>[]
+      return source.processes().filter(({ id }) => roleOf(program, id) === role) as never[]
     },
     events: (type) => source.events(type),
   }

@@ -1,6 +1,6 @@
 /** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
 import { type ShrinkResult, shrinkSeed } from '../shrinking/shrinker.ts'
-import { simulate } from '../simulate.ts'
+import { rowsUpTo, simulate } from '../simulate.ts'
 import type { SimulatedMode } from '../simulation.ts'
 
 interface MinimiseArgs {
@@ -8,6 +8,8 @@ interface MinimiseArgs {
   readonly seed: number
   readonly bug?: string
 }
+
+const MAX_STEP_ROWS = 300
 
 const HOW_TO_READ = [
   '',
@@ -24,7 +26,12 @@ export function runMinimiseCommand({ mode, seed, bug }: MinimiseArgs, print: (li
     return 0
   }
   const { recorded, changes, result } = shrunk
-  simulate({ ...failing, recorded, changes, onRow: print })
+  const smallest = { ...failing, recorded, changes }
+  if (mode.simulation.showsSteps === true) {
+    const { rows, omitted } = rowsUpTo(smallest, result.violation?.atUs ?? 0, MAX_STEP_ROWS)
+    if (omitted > 0) print(`(${omitted} earlier rows are left out)`)
+    for (const row of rows) print(row)
+  } else simulate({ ...smallest, onRow: (row) => print(row) })
   for (const line of HOW_TO_READ) print(line)
   print(`${result.violation?.invariant}: ${result.violation?.why}`)
   print(`seed ${seed}: ${result.scenario}; ${formatShrinkSummary(shrunk)}`)

@@ -99,7 +99,7 @@ export function parseSeeds(text: string): readonly [number, number] | null {
 }
 
 function traceSeed(args: Pick<SimOptions, 'mode' | 'bug'>, seed: number, print: (line: string) => void): number {
-  const result = simulate({ mode: args.mode, seed, ...(args.bug !== undefined && { bug: args.bug }), onRow: print })
+  const result = simulate({ mode: args.mode, seed, ...(args.bug !== undefined && { bug: args.bug }), onRow: (row) => print(row) })
   const { violation, verdict, scenario, traceHash, stats } = result
   if (violation !== undefined) print(`${violation.invariant}: ${violation.why}`)
   print(

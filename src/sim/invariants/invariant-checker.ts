@@ -6,8 +6,11 @@ export class Violation extends Error {
   static override readonly name = 'Violation'
   readonly code = 'violation'
   readonly invariant: string
-  constructor(invariant: string, why: string) {
+  /** When the invariant broke, if that was before the violation was noticed. */
+  readonly atUs: number | undefined
+  constructor(invariant: string, why: string, atUs?: number) {
     super(why)
+    this.atUs = atUs
     this.invariant = invariant
   }
 }

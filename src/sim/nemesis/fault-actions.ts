@@ -9,6 +9,7 @@ import type { FaultInjector } from './fault-injector.ts'
 export type FaultAction =
   | { readonly does: 'kill' | 'power-cut' | 'wipe' | 'restart' | 'sleep' | 'wake'; readonly node: EndpointId }
   | { readonly does: 'cut' | 'mend' | 'hold'; readonly from: EndpointId; readonly to: EndpointId }
+  | { readonly does: 'slow-link'; readonly from: EndpointId; readonly to: EndpointId; readonly extraUs: number }
   | { readonly does: 'release' }
   | { readonly does: 'network'; readonly profile: NetworkProfile }
   | { readonly does: 'slow-disk'; readonly node: EndpointId; readonly extraUs: number }
@@ -26,6 +27,9 @@ export function applyFaultAction(injector: FaultInjector, action: FaultAction): 
       return
     case 'hold':
       injector.network.hold(action.from, action.to)
+      return
+    case 'slow-link':
+      injector.network.slow(action.from, action.to, action.extraUs)
       return
     case 'release':
       injector.releaseHeld()
@@ -82,7 +86,10 @@ export function describeFaultActions(actions: readonly FaultAction[]): readonly 
   const linkRows = (['cut', 'mend', 'hold'] as const)
     .filter((does) => links(does).length > 0)
     .map((does) => `${does} ${links(does).join(' ')}`)
-  return [...linkRows, ...actions.map(describeAction).filter((line) => line !== null)]
+  const extraUs = actions.find((action) => action.does === 'slow-link')?.extraUs
+  const delay = extraUs === 0 ? 'no more' : `${Math.round((extraUs ?? 0) / MS)} ms of`
+  const slowRows = extraUs === undefined ? [] : [`${delay} delay on ${links('slow-link').join(' ')}`]
+  return [...linkRows, ...slowRows, ...actions.map(describeAction).filter((line) => line !== null)]
 }
 
 function describeAction(action: FaultAction): string | null {
@@ -106,6 +113,7 @@ function describeAction(action: FaultAction): string | null {
     case 'cut':
     case 'mend':
     case 'hold':
+    case 'slow-link':
     case 'power-cut':
     case 'restart':
     case 'wake':

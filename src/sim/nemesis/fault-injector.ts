@@ -5,7 +5,7 @@ import type { MemberChange } from '../runner/scenario.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
 import type { SimNetwork } from '../world/network.ts'
 
-export type LinkControl = Pick<SimNetwork, 'cut' | 'join' | 'hold' | 'setProfile'>
+export type LinkControl = Pick<SimNetwork, 'cut' | 'join' | 'hold' | 'slow' | 'setProfile'>
 
 export interface FaultInjector {
   readonly nodes: readonly SimEndpoint[]

@@ -178,7 +178,7 @@ export class Nemesis {
 
   #runModeScript(script: ScriptedFault, trigger: EndpointId | null): void {
     const ask: SendRequest = (...request) => !this.#isStopped && this.#modeFaults.ask(...request)
-    this.#runScript('scripted', (options) => script.play({ ...options, trigger, ask }))
+    this.#runScript('scripted', (options) => script.play({ ...options, trigger, ask, undoAfter: (us, undo) => this.#undoAfter(us, undo) }))
   }
 
   #powerCutAll(): void {
@@ -186,10 +186,13 @@ export class Nemesis {
     this.#takeDown('power-cut-all', running, true)
   }
 
-  /** Schedules the undo after a random time, unless the fault phase has ended by then. */
   #undoLater(undo: () => void): void {
-    const hold = this.#random.between(5 * MS, this.#scenario.faultHoldUs)
-    this.#injector.at(this.#injector.now() + hold, () => {
+    this.#undoAfter(this.#random.between(5 * MS, this.#scenario.faultHoldUs), undo)
+  }
+
+  /** Schedules the undo, unless the fault phase has ended by then. */
+  #undoAfter(us: number, undo: () => void): void {
+    this.#injector.at(this.#injector.now() + us, () => {
       if (!this.#isStopped) undo()
     })
   }

@@ -20,6 +20,8 @@ export interface FaultScript extends FaultScriptContext {
   /** The process that reached the situation `on`; null if the fault was drawn at a random time, or no process was running. */
   readonly trigger: EndpointId | null
   readonly ask: SendRequest
+  /** Like `after`, but other scripted faults may begin meanwhile. */
+  undoAfter(us: number, undo: () => void): void
 }
 
 /** One scripted fault runs at a time. When the fault phase ends, its remaining steps are dropped and everything is healed and restarted. */

@@ -51,6 +51,8 @@ export interface Scenario {
   readonly settings: Settings
   readonly preset: string
   readonly network: NetworkProfile
+  /** Whether socket buffers are unlimited, for a protocol that assumes that no message is lost. */
+  readonly lossless?: boolean
   readonly syncUs: readonly [number, number]
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
   /** The fraction of the mode's situations that this seed targets with faults. Default: drawn from the seed. */

@@ -11,7 +11,7 @@ import { Nemesis } from '../nemesis/nemesis.ts'
 import { ADMIN_CLIENT } from '../nemesis/scripted-fault.ts'
 import { type RecordedRequest, RecordingInjector, type SimRecording } from '../shrinking/recording.ts'
 import { Replayer } from '../shrinking/replayer.ts'
-import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type SimTest } from '../sim-test.ts'
+import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type RunAccess, type SimTest } from '../sim-test.ts'
 import type { SimTrace } from '../world/trace.ts'
 import { World } from '../world/world.ts'
 import type { MemberChange } from './scenario.ts'
@@ -79,8 +79,16 @@ export class SimRun implements RecoveryPhase {
     this.#recoveryAtUs = recorded?.recoveryAtUs ?? scenario.faultPhaseUs
     this.#random = seededRandom(`${scenario.seed}/clients`)
     this.#adminRandom = seededRandom(`${scenario.seed}/members`)
+    const access: RunAccess = {
+      bug,
+      history: this.history,
+      now: () => this.nowUs,
+      addRow: trace.isRead ? (text) => trace.addRow(this.nowUs, text) : null,
+      readLog: (id) => [...this.#world.nodes, ...this.#world.helpers].find((process) => process.id === id)?.readLog() ?? [],
+    }
     this.#world = new World({
-      ...{ mode, bug, scenario, checker, trace },
+      mode: test.instrument?.(mode, access) ?? mode,
+      ...{ bug, scenario, checker, trace },
       onResult: (id, result) => this.#onResult(id, result),
       onAdminRequest: () => this.#sendAdminRequest(),
       onMembershipChange: (what, node, done) => this.#changeMembership(what, node, done),
@@ -193,7 +201,7 @@ export class SimRun implements RecoveryPhase {
 
   #runFaultPhase(): void {
     this.#world.boot()
-    const { scenario, minOkOps } = this.#test
+    const { scenario, minOkOps, wantedOkOps = minOkOps } = this.#test
     if (this.#recorded !== null) {
       this.#replayer = new Replayer(this.#world, this.#recorded, (recordedRequest) => this.#tryReplayRequest(recordedRequest))
       this.#world.runUntil(this.#recoveryAtUs)
@@ -203,7 +211,7 @@ export class SimRun implements RecoveryPhase {
     for (const id of scenario.clients) this.#scheduleRequest(this.#addClient(id))
     this.#nemesis.start()
     this.#world.runUntil(this.#recoveryAtUs)
-    while (this.#outcomes.ok < minOkOps && this.nowUs < scenario.maxFaultPhaseUs) {
+    while (this.#outcomes.ok < wantedOkOps && this.nowUs < scenario.maxFaultPhaseUs) {
       this.#recoveryAtUs = this.nowUs + SECOND
       this.#world.runUntil(this.#recoveryAtUs)
     }

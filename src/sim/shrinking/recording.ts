@@ -41,6 +41,8 @@ export class RecordingInjector implements FaultInjector {
       cut: (from, to) => this.#recordAndApply({ does: 'cut', from, to }, () => injector.network.cut(from, to)),
       join: (from, to) => this.#recordAndApply({ does: 'mend', from, to }, () => injector.network.join(from, to)),
       hold: (from, to) => this.#recordAndApply({ does: 'hold', from, to }, () => injector.network.hold(from, to)),
+      slow: (from, to, extraUs) =>
+        this.#recordAndApply({ does: 'slow-link', from, to, extraUs }, () => injector.network.slow(from, to, extraUs)),
       setProfile: (profile: NetworkProfile) =>
         this.#recordAndApply({ does: 'network', profile }, () => injector.network.setProfile(profile)),
     }

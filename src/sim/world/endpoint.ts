@@ -4,6 +4,7 @@ import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { Control, EndpointId, InspectQuery, Machine, OperationResult, Stream } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import { NodeCore } from '../../runtime/node/node-core.ts'
+import { recoverStream } from '../../runtime/node/wal/recovery.ts'
 import { socketBufferCost } from '../../runtime/node/wire/pacer.ts'
 import { crc32 } from '../../util/io/native-crc32.ts'
 import { receiveAndCheckClock } from '../invariants/lamport-clock.ts'
@@ -42,6 +43,8 @@ export interface SimEndpointOptions {
   readonly id: EndpointId
   readonly runId: number
   readonly durable: boolean
+  /** Whether the socket buffer is unlimited. */
+  readonly lossless?: boolean
   readonly clock: SimClock
   readonly random: Random
   readonly fileRandom: Random
@@ -121,7 +124,7 @@ export class SimEndpoint {
   /** Puts a datagram into the socket buffer. Returns false if the endpoint is down or the buffer is full. */
   deliver(from: EndpointId, bytes: Uint8Array): boolean {
     const size = socketBufferCost(bytes.length)
-    if (this.state === 'down' || this.#inboxBytes + size > INBOX_BYTES) return false
+    if (this.state === 'down' || (this.#inboxBytes + size > INBOX_BYTES && this.#options.lossless !== true)) return false
     this.#inbox.push({ from, bytes })
     this.#inboxBytes += size
     if (this.state === 'up') this.scheduleTurn()
@@ -136,6 +139,11 @@ export class SimEndpoint {
 
   inspect(query: InspectQuery): unknown {
     return this.#core === null ? null : this.#core.inspect(query)
+  }
+
+  /** The records that a restart would recover now. */
+  readLog(): readonly Uint8Array[] {
+    return recoverStream('log', this.disk.read().log, crc32).records
   }
 
   scheduleTurn(): void {

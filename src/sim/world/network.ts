@@ -47,6 +47,7 @@ export class SimNetwork {
   readonly #random: Random
   #profile: NetworkProfile
   readonly #cut = new Map<string, number>()
+  readonly #extraDelayUs = new Map<string, number>()
   readonly #heldLinks = new Set<string>()
   readonly #held: HeldDatagram[] = []
   readonly #heldCount = new Map<string, number>()
@@ -76,7 +77,8 @@ export class SimNetwork {
     const out: Delivery[] = []
     for (let i = 0; i < copies; i++)
       out.push({
-        atUs: nowUs + this.#delayUs(i === 0 ? profile.late : Math.max(profile.late, profile.lateCopies)),
+        atUs:
+          nowUs + (this.#extraDelayUs.get(link) ?? 0) + this.#delayUs(i === 0 ? profile.late : Math.max(profile.late, profile.lateCopies)),
         bytes: this.#maybeCorrupt(bytes),
       })
     return out
@@ -101,6 +103,11 @@ export class SimNetwork {
     this.#heldLinks.add(`${from}>${to}`)
   }
 
+  /** Adds a delay to every datagram on a link; 0 ends it. */
+  slow(from: EndpointId, to: EndpointId, extraUs: number): void {
+    this.#extraDelayUs.set(`${from}>${to}`, extraUs)
+  }
+
   /** Lifts all holds, and returns the held datagrams in order. */
   release(): readonly HeldDatagram[] {
     this.#heldLinks.clear()
@@ -115,6 +122,7 @@ export class SimNetwork {
   /** Removes all blocks, holds and impairments. Returns the held datagrams. */
   heal(): readonly HeldDatagram[] {
     this.#cut.clear()
+    this.#extraDelayUs.clear()
     this.#profile = FAULT_FREE_NETWORK
     return this.release()
   }

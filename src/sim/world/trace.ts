@@ -17,16 +17,22 @@ const KIND_NUMBERS: Readonly<Record<TraceKind, number>> = {
   result: 9,
 }
 
+export type RowListener = (row: string, atUs: number) => void
+
 export class SimTrace {
   readonly #rows: string[] = []
-  readonly #onRow: ((row: string) => void) | null
+  readonly #onRow: RowListener | null
   readonly #header = new Float64Array(4)
   readonly #headerBytes = new Uint8Array(this.#header.buffer)
   #low = 0
   #high = 0x9e3779b9
 
-  constructor(onRow: ((row: string) => void) | null) {
+  constructor(onRow: RowListener | null) {
     this.#onRow = onRow
+  }
+
+  get isRead(): boolean {
+    return this.#onRow !== null
   }
 
   /** Folds one event into the hash: its time, kind, an actor's number, and any bytes. */
@@ -43,7 +49,7 @@ export class SimTrace {
   /** Adds a human-readable row. Only the most recent rows are retained. */
   addRow(atUs: number, text: string): void {
     const line = `${(atUs / 1000).toFixed(3).padStart(11)} ${text}`
-    this.#onRow?.(line)
+    this.#onRow?.(line, atUs)
     this.#rows.push(line)
     if (this.#rows.length > TAIL_ROWS * 2) this.#rows.splice(0, TAIL_ROWS)
   }

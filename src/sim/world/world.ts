@@ -23,7 +23,7 @@ const MAX_PENDING_EVENTS = 200_000
 export interface WorldOptions {
   readonly mode: Mode
   readonly bug: string
-  readonly scenario: Pick<Scenario, 'seed' | 'nodes' | 'spares' | 'settings' | 'network' | 'syncUs' | 'timerLateUs'>
+  readonly scenario: Pick<Scenario, 'seed' | 'nodes' | 'spares' | 'settings' | 'network' | 'lossless' | 'syncUs' | 'timerLateUs'>
   readonly checker: InvariantChecker
   readonly trace: SimTrace
   onResult(client: EndpointId, result: OperationResult): void
@@ -309,7 +309,18 @@ export class World implements SimEnvironment, FaultInjector {
     const files = seededRandom(`${seed}/${id}/files`)
     const clock = new SimClock(random.between(0, 1000) * MS, 1)
     const durable = role === 'node' || (role === 'helper' && helperKindOf(mode, id)?.hasDisk === true)
-    const endpoint = new SimEndpoint({ id, runId: this.#runId, durable, clock, random, fileRandom: files, world: this, bug, createMachine })
+    const endpoint = new SimEndpoint({
+      id,
+      runId: this.#runId,
+      durable,
+      lossless: scenario.lossless === true,
+      clock,
+      random,
+      fileRandom: files,
+      world: this,
+      bug,
+      createMachine,
+    })
     this.#traceWriter.addEndpoint(id)
     this.#endpoints.set(id, endpoint)
     return endpoint

@@ -1,0 +1,60 @@
+/** Checks the history of a simulated run, and finds the operation at which it first went wrong. */
+import { storeOfOperation } from '../../../checkers/history-filter.ts'
+import type { HistoryEvent } from '../../../history/event-types.ts'
+import type { HistoryEntry, Rule } from '../../../protocol/public/types.ts'
+import { checkSimHistory, type HistoryCheckResult } from '../../../sim/invariants/history-checks.ts'
+import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import { KV_OPERATIONS, type Program } from '../program.ts'
+import { evaluateRule } from '../world.ts'
+
+/** Throws Violation with the time of the first result that breaks a rule. Returns the result of a check that could not decide. */
+export function checkHistory(
+  { checks, definition }: Program,
+  history: readonly HistoryEvent[],
+  entries: readonly HistoryEntry[],
+): HistoryCheckResult | null {
+  // The built-in checks know nothing of a protocol's own operations.
+  const known = history.filter(({ f }) => KV_OPERATIONS.includes(f) || storeOfOperation(f) !== 'keys')
+  const result = checkSimHistory(known, checks)
+  if (result?.verdict.verdict === 'invalid') {
+    const { check } = result
+    const whyAt = (length: number): string | null => {
+      const verdict = checkSimHistory(known.slice(0, length), [check])?.verdict
+      return verdict?.verdict === 'invalid' ? verdict.why : null
+    }
+    const length = shortestFailingPrefix(known.length, whyAt)
+    throw new Violation(check, whyAt(length) ?? result.verdict.why, (known[length - 1]?.time ?? 0) / 1000)
+  }
+  for (const [name, rule] of Object.entries(definition.history ?? {})) {
+    const why = evaluateRule(name, rule, entries)
+    if (why === null) continue
+    // A rule may be about the whole run, and fail on every prefix. Only the same complaint shows that a prefix holds the cause.
+    const ends = entries.flatMap(({ end }) => (Number.isFinite(end) ? [end] : [])).sort((a, b) => a - b)
+    const whyAt = (length: number): string | null => (complaintAt(name, rule, entries, ends[length - 1] ?? 0) === why ? why : null)
+    const endMs = whyAt(0) === null ? ends[shortestFailingPrefix(ends.length, whyAt) - 1] : undefined
+    throw new Violation(name, why, endMs === undefined ? undefined : endMs * 1000)
+  }
+  return result
+}
+
+function complaintAt(name: string, rule: Rule<readonly HistoryEntry[]>, entries: readonly HistoryEntry[], ms: number): string | null {
+  const pending = { outcome: 'unknown', result: null, end: Number.POSITIVE_INFINITY } as const
+  const prefix = entries.filter(({ start }) => start < ms).map((entry) => (entry.end > ms ? { ...entry, ...pending } : entry))
+  try {
+    return evaluateRule(name, rule, prefix)
+  } catch {
+    // The rule was written for a whole history, so it may not cope with a part.
+    return null
+  }
+}
+
+/** Bisects, given that the whole fails. */
+function shortestFailingPrefix(length: number, whyAt: (length: number) => string | null): number {
+  let [passes, fails] = [0, length]
+  while (fails - passes > 1) {
+    const middle = (passes + fails) >> 1
+    if (whyAt(middle) === null) passes = middle
+    else fails = middle
+  }
+  return fails
+}

@@ -1,0 +1,185 @@
+/** Watches every handler of a simulated run: keeps the `World` of the user's rules, and checks `always` and `sometimes` after each. */
+import { assert } from '../../../protocol/assert.ts'
+import type { Machine } from '../../../protocol/machine.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import type { EmittedEvent, Id, Result, World } from '../../../protocol/public/types.ts'
+import { reached, type Situation } from '../../../protocol/situations.ts'
+import { createNoopChecker, type InvariantChecker, Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { RunAccess } from '../../../sim/sim-test.ts'
+import { DurableState } from '../durable-state.ts'
+import { type Effects, initialState, type ProcessEvent } from '../interpreter.ts'
+import { RoleMachine } from '../machine.ts'
+import { isClientId, type Program, roleOf } from '../program.ts'
+import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../world.ts'
+import { MOMENTS } from './scripted-faults.ts'
+import { StepRows } from './step-rows.ts'
+
+/** A correct protocol needs a small fraction of this many handler calls. The limit ends a run whose messages multiply. */
+const MAX_STEPS = 300_000
+/** A handler counts as rare while it has had at most this share of a run's steps, or has hardly run at all. */
+const RARE_SHARE = 0.04
+const RARE_COUNT = 4
+
+export function situationsOf({ definition }: Program): Situation[] {
+  return Object.keys(definition.sometimes ?? {}).map((name) => ({ name, about: 'a rule of sometimes' }))
+}
+
+/** A step that a crash can still undo, because the log is not durable up to `position`. */
+interface UnsyncedStep {
+  readonly position: number
+  readonly record: Uint8Array | undefined
+  readonly events: readonly EmittedEvent[]
+  /** Whether a message left without waiting, so that others may have seen the step. */
+  readonly escaped: boolean
+}
+
+export class ObservedCluster {
+  readonly world: World
+  readonly checker: InvariantChecker
+  readonly #program: Program
+  readonly #processes = new Map<Id, ObservedProcess>()
+  readonly #unsynced = new Map<Id, UnsyncedStep[]>()
+  readonly #handlerCounts = new Map<string, number>()
+  readonly #unseen: Set<Situation>
+  readonly #onEnded: (client: Id, result: Result) => void
+  readonly #counters = { steps: 0 }
+  #emitted: EmittedEvent[] = []
+  #events = new EmittedEvents()
+  #run: RunAccess | null = null
+  #rows: StepRows | null = null
+
+  constructor(mode: Mode, program: Program, nodes: readonly Id[], onEnded: (client: Id, result: Result) => void) {
+    this.#program = program
+    this.#onEnded = onEnded
+    this.#unseen = new Set(mode.situations)
+    for (const id of [...nodes, ...program.helpers]) this.#showCrashed(id, [])
+    this.world = toWorld(program, {
+      nodes,
+      settings: Object.fromEntries(Object.entries(program.settings).map(([name, spec]) => [name, spec.default])),
+      processes: () => [...this.#processes.values()],
+      events: (type) => this.#events.of(type),
+    })
+    this.checker = {
+      ...createNoopChecker(),
+      needsStatus: false,
+      counters: this.#counters,
+      onCrash: (id) => this.#onCrash(id),
+      onWipe: (id) => this.#showCrashed(id, []),
+      unsettledReason: () => null,
+    }
+  }
+
+  /** Returns the mode with every machine under observation. */
+  instrument(mode: Mode, run: RunAccess): Mode {
+    this.#run = run
+    this.#rows = run.addRow === null ? null : new StepRows(run.addRow)
+    const { createHelper } = mode
+    return {
+      ...mode,
+      createNode: (options) => this.#observe(options.id, mode.createNode(options)),
+      createClient: (options) => this.#observe(options.id, mode.createClient(options)),
+      ...(createHelper !== undefined && { createHelper: (options) => this.#observe(options.id, createHelper(options)) }),
+      describeEvent: () => null,
+    }
+  }
+
+  /** Call when the run ends with an error. */
+  abort(): void {
+    this.#rows?.abort()
+  }
+
+  #observe(id: Id, machine: Machine): Machine {
+    assert(machine instanceof RoleMachine, "a user's protocol runs in a RoleMachine")
+    const { client = {} } = this.#program.definition
+    const hidesState = isClientId(id) && !('kind' in client)
+    let handler = ''
+    machine.observer = {
+      before: (event) => {
+        handler = handlerName(event)
+        this.#rows?.begin(id, event, machine.state)
+      },
+      after: (effects, upTo, output) => {
+        const { state } = machine
+        this.#rows?.end(hidesState ? null : state, effects)
+        this.#processes.set(id, { id, up: true, disk: state.durable.disk, memory: state.memory })
+        if (effects.ended !== null) this.#onEnded(id, effects.ended.result)
+        const hasWritten = this.#noteEvents(id, effects, upTo, output.store.at(-1)?.bytes)
+        this.#checkRules()
+        if (this.#countStep(handler) && !isClientId(id) && handler !== 'start') reached(MOMENTS.rare)
+        if (hasWritten && !isClientId(id)) reached(MOMENTS.unsynced)
+      },
+    }
+    return machine
+  }
+
+  /** Returns whether the step wrote to the log. */
+  #noteEvents(id: Id, { events, sends }: Effects, upTo: number | null, record: Uint8Array | undefined): boolean {
+    for (const event of events) {
+      this.#emitted.push(event)
+      this.#events.add(event)
+    }
+    if (upTo === null) {
+      this.#unsynced.delete(id)
+      return false
+    }
+    const steps = this.#unsynced.get(id) ?? []
+    this.#unsynced.set(id, steps)
+    const hasWritten = steps.at(-1)?.position !== upTo
+    steps.push({ position: upTo, record: hasWritten ? record : undefined, events, escaped: sends.some(({ waits }) => !waits) })
+    return hasWritten
+  }
+
+  /** Returns whether the handler is a rare one. */
+  #countStep(handler: string): boolean {
+    const count = (this.#handlerCounts.get(handler) ?? 0) + 1
+    this.#handlerCounts.set(handler, count)
+    if (++this.#counters.steps <= MAX_STEPS) return count <= Math.max(RARE_COUNT, this.#counters.steps * RARE_SHARE)
+    const [busiest] = [...this.#handlerCounts].reduce((most, entry) => (entry[1] > most[1] ? entry : most))
+    throw new Violation('too many steps', `handlers ran ${MAX_STEPS} times, most often ${busiest}. Look for messages that cause each other`)
+  }
+
+  #checkRules(): void {
+    const { always, sometimes } = this.#program.definition
+    const broken = firstBrokenRule(always, this.world)
+    if (broken !== null) throw new Violation(broken.name, broken.why)
+    for (const situation of this.#unseen) {
+      if (!sometimes?.[situation.name]?.(this.world)) continue
+      this.#unseen.delete(situation)
+      reached(situation)
+    }
+  }
+
+  #onCrash(id: Id): void {
+    const log = this.#run?.readLog(id) ?? []
+    this.#showCrashed(id, log)
+    this.#forgetUndoneEvents(id, log.at(-1))
+    this.#checkRules()
+  }
+
+  /** A step whose writes the crash has lost, and of which no message told, never happened. Its events would accuse a correct protocol. */
+  #forgetUndoneEvents(id: Id, lastRecord: Uint8Array | undefined): void {
+    const steps = this.#unsynced.get(id) ?? []
+    this.#unsynced.delete(id)
+    const isLast = ({ record }: UnsyncedStep): boolean =>
+      record !== undefined && record.length === lastRecord?.length && record.every((byte, at) => byte === lastRecord[at])
+    const survived = steps.findLast(isLast)?.position ?? 0
+    const kept = steps.findLastIndex(({ position, escaped }) => position <= survived || escaped)
+    const undone = new Set(steps.slice(kept + 1).flatMap(({ events }) => events))
+    if (undone.size === 0) return
+    this.#emitted = this.#emitted.filter((event) => !undone.has(event))
+    this.#events = new EmittedEvents()
+    for (const event of this.#emitted) this.#events.add(event)
+  }
+
+  #showCrashed(id: Id, log: readonly Uint8Array[]): void {
+    const role = roleOf(this.#program, id)
+    if (role === undefined) return
+    const { durable, memory } = initialState(role)
+    new DurableState(durable).recover(log)
+    this.#processes.set(id, { id, up: false, disk: durable.disk, memory })
+  }
+}
+
+function handlerName(event: ProcessEvent): string {
+  return event.kind === 'message' ? event.message.type : event.kind === 'timer' ? `the timer ${event.name}` : event.kind
+}

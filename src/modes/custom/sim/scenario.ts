@@ -1,0 +1,123 @@
+/** Draws the scenario for a user's protocol: a cluster, a network and a swarm of the faults that the protocol allows. */
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import type { Faults } from '../../../protocol/public/types.ts'
+import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { MS } from '../../../protocol/time.ts'
+import { defaultSettings, type FaultName, type Scenario } from '../../../sim/runner/scenario.ts'
+import type { NetworkProfile } from '../../../sim/world/network.ts'
+import type { Program } from '../program.ts'
+
+export type AllowedFaults = Required<Faults>
+
+export interface CustomScenario extends Scenario {
+  readonly keys: readonly string[]
+  /** The probability that an operation is pinned to one node, which tests stale leaders and followers. */
+  readonly pinned: number
+}
+
+export function allowedFaults({ definition: { faults = {} } }: Program): AllowedFaults {
+  const { crash = true, pause = true, partition = true, loss = true, duplicate = true, clock = true, wipe = false } = faults
+  return { crash, pause, partition, loss, duplicate, clock, wipe }
+}
+
+/** The shared faults, with the switches that each needs. A blocked or held link loses messages. */
+const NEEDS: Readonly<Partial<Record<FaultName, readonly (keyof Faults)[]>>> = {
+  kill: ['crash'],
+  'kill-leader': ['crash'],
+  'power-cut': ['crash'],
+  'power-cut-all': ['crash'],
+  wipe: ['wipe'],
+  sleep: ['pause'],
+  'slow-disk': ['pause'],
+  partition: ['partition', 'loss'],
+  isolate: ['partition', 'loss'],
+  'one-way': ['partition', 'loss'],
+  'cut-pair': ['partition', 'loss'],
+  hold: ['loss'],
+  clock: ['clock'],
+  'helper-down': ['crash'],
+  'helper-sleep': ['pause'],
+  'helper-apart': ['partition', 'loss'],
+  'change-sides': ['crash', 'partition', 'loss'],
+  'late-answers': ['pause', 'loss'],
+}
+
+/**
+ * Ranges in milliseconds. A `burst` has overlapping operations from the first moment, for races in quorum protocols. `churn` changes
+ * leaders faster than they can finish their work. `outages` last long enough for timeouts of a second or two to fire.
+ */
+const PACES = [
+  { name: 'burst', phase: [150, 500], every: [10, 60], hold: [20, 200], timeouts: [100, 300, 1000], waitMs: 3000 },
+  { name: 'churn', phase: [2000, 4000], every: [100, 300], hold: [200, 900], timeouts: [150, 400, 1000], waitMs: 6000 },
+  { name: 'outages', phase: [4000, 7000], every: [400, 900], hold: [1500, 4000], timeouts: [300, 1000, 2500], waitMs: 10_000 },
+] as const
+
+/** About as many operations fit into a fault phase. It bounds the cost of a seed and of checking its history. */
+const OPERATIONS_PER_SEED = 90
+
+export function drawScenario(mode: Mode, program: Program, seed: number, fixedSize?: number): CustomScenario {
+  const random = seededRandom(`${seed}/scenario`)
+  const { definition } = program
+  const allowed = allowedFaults(program)
+  const drawnSize = Math.max(program.nodeCount, random.pick([3, 3, 3, 3, 4, 5, 5]))
+  const size = fixedSize ?? ('n' in definition.roles && definition.nodes === undefined ? drawnSize : program.nodeCount)
+  const pace = random.pick(PACES)
+  const drawUs = ([low, high]: readonly [number, number]): number => random.between(low, high) * MS
+  const faultPhaseUs = drawUs(pace.phase)
+  const clientCount = Object.keys(program.operations).length === 0 ? 0 : random.between(2, 5)
+  // A protocol that routes its requests may rely on where they arrive.
+  const { client = {} } = definition
+  const mayPin = !('kind' in client) && client.route === undefined
+  return {
+    seed,
+    nodes: nodeIds(size),
+    spares: [],
+    clients: Array.from({ length: clientCount }, (_, i) => `c${i + 1}`),
+    settings: defaultSettings(mode),
+    preset: pace.name,
+    network: drawNetwork(random, allowed),
+    lossless: !allowed.loss,
+    syncUs: random.pick([
+      [50, 200],
+      [200, 2 * MS],
+      [1 * MS, 10 * MS],
+    ] as const),
+    faults: drawSwarm(random, allowed, program.helpers.length > 0, pace.name === 'burst'),
+    minMembers: size,
+    stopLeaverChance: 0,
+    wipes: allowed.wipe ? Math.max(1, Math.floor((size - 1) / 2)) : 0,
+    faultEveryUs: drawUs(pace.every),
+    faultHoldUs: drawUs(pace.hold),
+    keepMajority: random.chance(0.6),
+    liveSettingValues: {},
+    faultPhaseUs,
+    maxFaultPhaseUs: clientCount === 0 ? faultPhaseUs : pace.waitMs * MS,
+    timerLateUs: random.pick([0, 200, 2 * MS]),
+    thinkUs: Math.ceil((faultPhaseUs * Math.max(1, clientCount)) / OPERATIONS_PER_SEED),
+    timeoutUs: random.pick(pace.timeouts) * MS,
+    keys: ['x', 'y', 'z'].slice(0, random.pick([1, 1, 2, 3])),
+    pinned: mayPin ? random.pick([0, 0.2, 0.6]) : 0,
+  }
+}
+
+function drawNetwork(random: Random, { loss, duplicate }: AllowedFaults): NetworkProfile {
+  return {
+    loss: loss ? random.pick([0, 0, 0.02, 0.1, 0.25]) : 0,
+    duplicate: duplicate ? random.pick([0, 0.02, 0.3]) : 0,
+    corrupt: 0,
+    minDelayUs: random.pick([50, 200, 1 * MS]),
+    jitterUs: random.pick([200, 2 * MS, 8 * MS, 25 * MS]),
+    late: random.pick([0, 0.03, 0.2]),
+    lateCopies: random.pick([0, 0.5]),
+    lateUs: random.pick([30 * MS, 100 * MS, 600 * MS]),
+  }
+}
+
+function drawSwarm(random: Random, allowed: AllowedFaults, hasHelpers: boolean, isBrief: boolean): Scenario['faults'] {
+  const applies = (name: string): boolean =>
+    (hasHelpers || !name.startsWith('helper-')) && !(isBrief && (name === 'change-sides' || name === 'late-answers'))
+  const share = random.pick([0.15, 0.35, 0.6])
+  const names = Object.entries(NEEDS).flatMap(([name, needs]) => (applies(name) && needs.every((need) => allowed[need]) ? [name] : []))
+  return Object.fromEntries(names.map((name) => [name, random.chance(share) ? random.between(1, 4) : 0]))
+}

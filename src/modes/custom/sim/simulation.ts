@@ -1,0 +1,174 @@
+/** The simulation of a user's protocol. After the faults it must serve again, unless it says otherwise, and its `atEnd` rules must come true. */
+
+import type { HistoryEvent } from '../../../history/event-types.ts'
+import { assert } from '../../../protocol/assert.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import type { HistoryCheckResult } from '../../../sim/invariants/history-checks.ts'
+import { type InvariantChecker, Violation } from '../../../sim/invariants/invariant-checker.ts'
+import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
+import type { ScenarioChanges } from '../../../sim/runner/scenario.ts'
+import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type RunAccess, type SimTest } from '../../../sim/sim-test.ts'
+import { simulate } from '../../../sim/simulate.ts'
+import type { Simulation } from '../../../sim/simulation.ts'
+import { FAULT_FREE_NETWORK } from '../../../sim/world/network.ts'
+import { programOf } from '../mode.ts'
+import { KV_OPERATIONS, type Program } from '../program.ts'
+import { firstBrokenRule } from '../world.ts'
+import { checkHistory } from './history-rules.ts'
+import { ObservedCluster, situationsOf } from './observed-cluster.ts'
+import { allowedFaults, type CustomScenario, drawScenario } from './scenario.ts'
+import { drawScriptedFaults } from './scripted-faults.ts'
+import { CustomWorkload } from './workload.ts'
+
+/** The time that a protocol gets to serve again, and to make its `atEnd` rules true. */
+const RECOVERY_US = 30 * SECOND
+const FIRST_TIMEOUT_US = SECOND
+const POLL_US = 50 * MS
+const MAX_FINAL_READS = 8
+/** The fault phase is extended until so many operations have succeeded, so that a protocol with long timeouts meets faults too. */
+const WANTED_OK_OPS = 3
+const ANSWERS_AT_ALL = 'answers'
+
+export function simulationOf(mode: Mode): Simulation {
+  const program = programOf(mode)
+  assert(program !== undefined, "the mode is a user's protocol")
+  return {
+    situations: situationsOf(program),
+    showsSteps: true,
+    drawTest: (simulated, seed, changes) => new CustomSimTest(simulated, program, seed, changes, false),
+  }
+}
+
+class CustomSimTest implements SimTest {
+  readonly scenario: CustomScenario
+  readonly checker: InvariantChecker
+  readonly workload: CustomWorkload
+  readonly scriptedFaults: readonly ScriptedFault[]
+  /** Being unavailable under faults is no mistake. `#requireAnswersWithoutFaults` keeps a run from passing vacuously. */
+  readonly minOkOps = 0
+  readonly wantedOkOps = WANTED_OK_OPS
+  readonly #mode: Mode
+  readonly #program: Program
+  readonly #cluster: ObservedCluster
+  readonly #random: Random
+  /** Whether this run has no faults, and only tests that the protocol answers at all. */
+  readonly #isControl: boolean
+  #run: RunAccess | null = null
+
+  constructor(mode: Mode, program: Program, seed: number, changes: ScenarioChanges, isControl: boolean) {
+    this.#mode = mode
+    this.#program = program
+    this.#isControl = isControl
+    this.#random = seededRandom(`${seed}/recovery`)
+    this.scenario = { ...drawScenario(mode, program, seed, changes.nodes?.length), ...changes }
+    this.scriptedFaults = drawScriptedFaults(this.scenario, allowedFaults(program))
+    this.workload = new CustomWorkload(program, this.scenario, () => this.#run?.now() ?? 0)
+    this.#cluster = new ObservedCluster(mode, program, this.scenario.nodes, (client, result) => this.workload.onEnded(client, result))
+    this.checker = this.#cluster.checker
+  }
+
+  get description(): string {
+    const { nodes, clients, preset } = this.scenario
+    return `${nodes.length} nodes, ${clients.length} clients, ${preset}`
+  }
+
+  instrument(mode: Mode, run: RunAccess): Mode {
+    this.#run = run
+    return this.#cluster.instrument(mode, run)
+  }
+
+  explainError(error: unknown): unknown {
+    this.#cluster.abort()
+    return error
+  }
+
+  checkRecovery(phase: RecoveryPhase): void {
+    if (this.#isControl) {
+      this.#retry(phase, () => this.workload.draw(FRESH_CLIENT, this.#random), false)
+      return
+    }
+    phase.settle(RECOVERY_US, 'after the last fault')
+    const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations(phase)
+    if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
+    // A wrong answer is the graver finding, and often the cause of a stall.
+    if (stalled !== null) this.checkHistory(this.#run?.history ?? [])
+    if (stalled !== null) throw new Violation('recovers', stalled)
+    this.#awaitEndRules(phase)
+  }
+
+  checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
+    if (!this.#isControl) return checkHistory(this.#program, history, this.workload.entries)
+    if (this.#hasSucceeded) return null
+    const why = `no operation succeeded in ${RECOVERY_US / SECOND} s, even without faults. End each with me.ok(op, value)`
+    throw new Violation(ANSWERS_AT_ALL, why)
+  }
+
+  get #hasSucceeded(): boolean {
+    return this.workload.entries.some(({ outcome }) => outcome === 'ok')
+  }
+
+  /** Reads the keys before anything overwrites them, writes, and reads again. Returns why the protocol has not recovered, or null. */
+  #finalOperations(phase: RecoveryPhase): string | null {
+    const { operations, definition } = this.#program
+    const usedKeys = new Set(this.workload.entries.flatMap(({ f, key = '' }) => (KV_OPERATIONS.includes(f) ? [key] : [])))
+    const keys = 'get' in operations ? [...usedKeys].slice(-MAX_FINAL_READS) : []
+    const reads = keys.map((key) => (): ClientRequest => ({ f: 'get', key, value: null }))
+    const drawWrite = (): ClientRequest => {
+      const drawn = Array.from({ length: 8 }, () => this.workload.draw(FRESH_CLIENT, this.#random))
+      return drawn.find(({ f }) => operations[f]?.readOnly !== true) ?? this.workload.draw(FRESH_CLIENT, this.#random)
+    }
+    for (const next of [...reads, drawWrite, ...reads.slice(0, 1)]) {
+      if (definition.recovers === false) {
+        if (phase.tryRequest(next(), FIRST_TIMEOUT_US).outcome === 'info') return null
+        continue
+      }
+      const stalled = this.#retry(phase, next, true)
+      if (stalled !== null) return stalled
+    }
+    return null
+  }
+
+  /** Returns null as soon as a request succeeds. With `acceptsRefusal`, so does a definite failure that may be the right answer. */
+  #retry(phase: RecoveryPhase, next: () => ClientRequest, acceptsRefusal: boolean): string | null {
+    const deadlineUs = phase.nowUs + RECOVERY_US
+    for (let timeoutUs = FIRST_TIMEOUT_US; ; ) {
+      const request = next()
+      const { outcome, code } = phase.tryRequest(request, timeoutUs)
+      // A lock that is taken, or a cas that finds another value, fails in a system that works.
+      const mayFail = !KV_OPERATIONS.includes(request.f) || code === 'differs' || request.f === 'cas' || code === 'not-a-number'
+      if (outcome === 'ok' || (outcome === 'fail' && acceptsRefusal && mayFail)) return null
+      if (phase.nowUs >= deadlineUs) {
+        const end = outcome === 'info' ? 'got no answer' : `failed with ${code}`
+        const advice = 'If the protocol need not recover from these faults, set recovers: false, or limit faults'
+        return `${RECOVERY_US / SECOND} s after the last fault, ${`${request.f} ${request.key}`.trim()} still ${end}. ${advice}`
+      }
+      if (outcome === 'info') timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US)
+      else phase.advance(4 * POLL_US)
+    }
+  }
+
+  #requireAnswersWithoutFaults(): void {
+    const { seed, nodes } = this.scenario
+    const drawTest: Simulation['drawTest'] = (mode, _, changes) => new CustomSimTest(mode, this.#program, seed, changes, true)
+    const { violation } = simulate({
+      mode: { ...this.#mode, situations: [], simulation: { drawTest } },
+      seed,
+      bug: this.#run?.bug ?? 'none',
+      recorded: { actions: [], requests: [], recoveryAtUs: 0 },
+      changes: { nodes, network: FAULT_FREE_NETWORK },
+    })
+    if (violation !== undefined) throw new Violation(violation.invariant, violation.why)
+  }
+
+  #awaitEndRules(phase: RecoveryPhase): void {
+    const deadlineUs = phase.nowUs + RECOVERY_US
+    for (;;) {
+      const broken = firstBrokenRule(this.#program.definition.atEnd, this.#cluster.world)
+      if (broken === null) return
+      if (phase.nowUs >= deadlineUs) throw new Violation(broken.name, `${RECOVERY_US / SECOND} s after the last fault: ${broken.why}`)
+      phase.advance(POLL_US)
+    }
+  }
+}

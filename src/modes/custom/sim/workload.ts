@@ -1,0 +1,67 @@
+/** The clients' requests in a simulated run of a user's protocol, and their history as the protocol's own rules see it. */
+import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import type { HistoryEntry, Request, Result } from '../../../protocol/public/types.ts'
+import type { Random } from '../../../protocol/random.ts'
+import type { ClientRequest, Workload } from '../../../sim/sim-test.ts'
+import { toOp } from '../operations.ts'
+import { KV_OPERATIONS, type Program } from '../program.ts'
+import { drawRequest } from '../world.ts'
+import type { CustomScenario } from './scenario.ts'
+
+export class CustomWorkload implements Workload {
+  /** In order of invocation. Times are in milliseconds. */
+  readonly entries: HistoryEntry[] = []
+  readonly #program: Program
+  readonly #scenario: CustomScenario
+  readonly #nowUs: () => number
+  /** Each client's newest entry, as an index. */
+  readonly #newest = new Map<EndpointId, number>()
+  readonly #serials = new Map<EndpointId, number>()
+  readonly #results = new Map<EndpointId, Result>()
+  readonly #lastSeen = new Map<string, string | null>()
+
+  constructor(program: Program, scenario: CustomScenario, nowUs: () => number) {
+    this.#program = program
+    this.#scenario = scenario
+    this.#nowUs = nowUs
+  }
+
+  next(client: EndpointId, random: Random): ClientRequest {
+    const { pinned, nodes } = this.#scenario
+    return { ...this.draw(client, random), ...(random.chance(pinned) && { via: random.pick(nodes) }) }
+  }
+
+  /** A request that is pinned to no node. */
+  draw(client: EndpointId, random: Random): ClientRequest {
+    const { keys, nodes } = this.#scenario
+    const serial = (this.#serials.get(client) ?? 0) + 1
+    this.#serials.set(client, serial)
+    const context = { client, unique: `${client}-${serial}`, random, nodes }
+    return toClientRequest(drawRequest(this.#program, context, { keys, lastSeen: (key) => this.#lastSeen.get(key) ?? null }))
+  }
+
+  onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void {
+    const { f, key, value, expected, args } = toOp({ ...request, id: 0, timeoutUs: 0 }, client, 0)
+    const asked = { client, f, key, value, args, ...(expected !== undefined && { expected }) }
+    this.#newest.set(client, this.entries.length)
+    this.entries.push({ ...asked, outcome: 'unknown', result: null, start: nowUs / 1000, end: Number.POSITIVE_INFINITY })
+  }
+
+  /** Notes the result as the protocol gave it, since an `OperationResult` holds only text. */
+  onEnded(client: EndpointId, result: Result): void {
+    this.#results.set(client, result)
+  }
+
+  onResult(client: EndpointId, { outcome, value, was }: OperationResult): void {
+    const at = this.#newest.get(client) ?? -1
+    const [entry, result] = [this.entries[at], this.#results.get(client)]
+    if (entry === undefined || result === undefined || outcome === 'info') return
+    this.entries[at] = { ...entry, outcome, result: result.ok ? result.value : null, end: this.#nowUs() / 1000 }
+    if (outcome === 'ok' || was !== undefined) this.#lastSeen.set(entry.key ?? '', was ?? value ?? entry.value ?? null)
+  }
+}
+
+function toClientRequest({ f, key, value = null, expected = null, args = {} }: Request): ClientRequest {
+  if (!KV_OPERATIONS.includes(f)) return { f, key: key ?? (typeof args.key === 'string' ? args.key : ''), value: JSON.stringify(args) }
+  return { f, key: key ?? '', value: f === 'cas' ? [expected, value] : value }
+}
