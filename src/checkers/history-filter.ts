@@ -15,8 +15,9 @@ export function keyValueOnly(checker: Checker): Checker {
     ...checker,
     of: 'keys',
     check(history, ...rest) {
-      if (history.every(({ f }) => storeOfOperation(f) === 'keys')) return checker.check(history, ...rest)
-      const positions = [...history.keys()].filter((at) => storeOfOperation(history[at]?.f ?? '') === 'keys')
+      const isKeyValue = (event?: HistoryEvent): boolean => event?.about !== 'own' && storeOfOperation(event?.f ?? '') === 'keys'
+      if (history.every(isKeyValue)) return checker.check(history, ...rest)
+      const positions = [...history.keys()].filter((at) => isKeyValue(history[at]))
       return checkSubhistory(checker, history, positions, ...rest)
     },
   }

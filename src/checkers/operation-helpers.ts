@@ -18,10 +18,9 @@ export function dataOperations(history: readonly HistoryEvent[]): {
   return { operations, counts: countsOf(operations) }
 }
 
-/** Like `dataOperations`, but without the lab's final reads, which say nothing about how clients were served. */
+/** Like `dataOperations`, but with a protocol's own operations, and without the lab's final reads, which serve no client. */
 export function clientOperations(history: readonly HistoryEvent[]): ReturnType<typeof dataOperations> {
-  const { operations: all } = dataOperations(history)
-  const operations = all.filter(({ invoke }) => !isFinalRead(invoke))
+  const operations = pairOperations(history).filter(({ invoke }) => invoke.about !== 'cluster' && !isFinalRead(invoke))
   return { operations, counts: countsOf(operations) }
 }
 

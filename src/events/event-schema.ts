@@ -54,7 +54,13 @@ const SCHEMAS: Readonly<Record<SampleType | NoticeType, TypePredicate>> = {
     bug: text,
     tolerates: optional(nullable(number)),
     banner: optional(
-      fields({ claim: text, tries: list(text), partsApart: optional(boolean), keeps: optional(fields({ word: text, means: text })) }),
+      fields({
+        claim: text,
+        alone: optional(text),
+        tries: list(text),
+        partsApart: optional(boolean),
+        keeps: optional(fields({ word: text, means: text })),
+      }),
     ),
     led: optional(fields({ lead: text, term: text })),
     observed: optional(fields({ state: health, why: text, since: number })),
@@ -94,6 +100,7 @@ const SCHEMAS: Readonly<Record<SampleType | NoticeType, TypePredicate>> = {
       fields({ groups: list(fields({ name: text, nodes: list(text) })), owners: list(number), moving: list(tuple(number, number)) }),
     ),
   }),
+  drawn: fields({ lines: list(text) }),
   tasks: fields({
     tasks: nullable(
       fields({

@@ -126,6 +126,8 @@ export type SampleEvent =
   | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
   | { readonly type: 'ring'; readonly ring: RingLayout | null; readonly keys: readonly KeyPlacement[] }
   | { readonly type: 'parts'; readonly parts: ShardLayout | null }
+  /** The lines of a view that the mode draws itself. */
+  | { readonly type: 'drawn'; readonly lines: readonly string[] }
   | { readonly type: 'tasks'; readonly tasks: JobProgress | null }
   /** The replicas' values of the most recently used key. */
   | { readonly type: 'copies'; readonly copies: ReplicaValues }
@@ -177,6 +179,7 @@ const SAMPLES: Readonly<Record<SampleType, true>> = {
   ring: true,
   parts: true,
   tasks: true,
+  drawn: true,
   copies: true,
   block: true,
 }

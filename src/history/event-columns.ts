@@ -12,6 +12,7 @@ const HAS_WAS = 4
 const HAS_LINEAGE = 8
 const HAS_FACTS = 16
 const ABOUT_CLUSTER = 32
+const ABOUT_OWN = 64
 const BLOCK_BITS = 12
 const BLOCK_ROWS = 1 << BLOCK_BITS
 const ROW_BITS = BLOCK_ROWS - 1
@@ -47,7 +48,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
         (was === undefined ? 0 : HAS_WAS) |
         (lineage === undefined ? 0 : HAS_LINEAGE) |
         (facts === undefined ? 0 : HAS_FACTS) |
-        (about === undefined ? 0 : ABOUT_CLUSTER),
+        (about === undefined ? 0 : about === 'own' ? ABOUT_OWN : ABOUT_CLUSTER),
       f: strings.intern(event.f),
       key: strings.intern(event.key),
       client: strings.intern(event.client),
@@ -79,9 +80,9 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#strings.lookup(cell(this.#block(at).keys, at)) ?? null
   }
 
-  /** Returns the event's key, or null if it has none or is a cluster administration event. */
+  /** Returns the event's key, or null if it has none or is not for the data checkers. */
   dataKeyAt(at: number): string | null {
-    return this.#isAboutCluster(at) ? null : this.keyAt(at)
+    return this.#has(at, ABOUT_CLUSTER | ABOUT_OWN) ? null : this.keyAt(at)
   }
 
   clientAt(at: number): string | undefined {
@@ -103,7 +104,8 @@ export class EventColumns implements Iterable<HistoryEvent> {
       ...(client === undefined ? {} : { client }),
       ...(node === undefined ? {} : { node }),
       ...(error === undefined ? {} : { error }),
-      ...(this.#isAboutCluster(at) ? { about: 'cluster' } : {}),
+      ...(this.#has(at, ABOUT_CLUSTER) ? { about: 'cluster' } : {}),
+      ...(this.#has(at, ABOUT_OWN) ? { about: 'own' } : {}),
       ...decodePayload(block.text(at & ROW_BITS), kind),
     }
   }
@@ -112,8 +114,8 @@ export class EventColumns implements Iterable<HistoryEvent> {
     for (let at = 0; at < this.#length; at++) yield this.eventAt(at)
   }
 
-  #isAboutCluster(at: number): boolean {
-    return (cell(this.#block(at).kinds, at) & ABOUT_CLUSTER) !== 0
+  #has(at: number, flags: number): boolean {
+    return (cell(this.#block(at).kinds, at) & flags) !== 0
   }
 
   #writableBlock(): EventBlock {

@@ -37,7 +37,7 @@ export function parseEventFields(
   if (typeof client === 'string') event.client = client
   if (typeof node === 'string') event.node = node
   if (typeof error === 'string') event.error = error
-  if (about === 'cluster') event.about = about
+  if (about === 'cluster' || about === 'own') event.about = about
   if (typeof was === 'string' || was === null) event.was = was
   if (lineage !== undefined) event.lineage = parseLineage(lineage, makeError)
   if (areFacts(facts)) event.facts = facts

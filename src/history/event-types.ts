@@ -10,8 +10,8 @@ export interface OperationRequest {
   readonly via?: EndpointId
   /** Mode-specific options as the user typed them: `r w quorum blind context`. */
   readonly options?: Readonly<Record<string, string>>
-  /** Marks a cluster administration request. `key` is then a node, a shard, or a key internal to the mode. */
-  readonly about?: 'cluster'
+  /** Marks a cluster administration request. `key` is then a node, a shard, or a key internal to the mode. `own`: see HistoryEvent. */
+  readonly about?: 'cluster' | 'own'
 }
 
 /** One line of history.jsonl. Lines are ordered by `time`, with invocations first at a tie. */
@@ -29,8 +29,8 @@ export interface HistoryEvent {
   readonly client?: string
   readonly node?: string
   readonly error?: string
-  /** Marks a cluster administration event such as `promote n2`, which data checkers ignore. */
-  readonly about?: 'cluster'
+  /** Marks a cluster administration event such as `promote n2`, or a protocol's own operation. Data checkers ignore both. */
+  readonly about?: 'cluster' | 'own'
   /** The value that a failed cas found. */
   readonly was?: string | null
   /** The versions read or written, on completions in modes that keep versions. */

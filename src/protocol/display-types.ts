@@ -1,5 +1,5 @@
 /** Plain data that a mode provides for display, such as status rows, logs and shards. The views that render it know no protocol. */
-import type { NodeView } from './cluster-view.ts'
+import type { ClusterInspector, NodeView } from './cluster-view.ts'
 import type { EndpointId, MachineEvent } from './machine.ts'
 
 /** A mode-independent class of roles: `lead` a leader, `seek` a candidate, `plain` any other member, `none` unknown. */
@@ -76,5 +76,7 @@ export interface InvariantRow {
 export interface InvariantWatch {
   checkStatuses(nodes: readonly NodeView[]): void
   onEvent(node: EndpointId, event: MachineEvent): void
+  /** Checks what the statuses do not show, by querying the nodes. */
+  poll?(cluster: ClusterInspector): Promise<void>
   rows(): readonly InvariantRow[]
 }

@@ -75,6 +75,8 @@ export interface DataCommandSpec {
     | { readonly kind: 'text'; readonly label?: string }
     /** Any number of words after the key, including `name=value`. The mode receives them as one text, with quotes preserved. */
     | { readonly kind: 'words' }
+    /** Typed arguments in the place of key and value. The mode receives them as a JSON object; one named `key` is the key too. */
+    | { readonly kind: 'arguments'; readonly args: Readonly<Record<string, 'text' | 'number' | 'json'>> }
     | { readonly kind: 'for'; readonly defaultValue: string; readonly help: string }
 }
 

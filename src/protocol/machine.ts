@@ -173,7 +173,7 @@ export interface Output {
   readonly hostTasks: HostTask[]
 }
 
-/** A read-only query from a view, the health check or an invariant checker. The response is plain data of at most 64 KB. */
+/** A read-only query from a view, the health check or an invariant checker. The response is plain data of at most 64 KB, or 1 MB for `mode`. */
 export type InspectQuery =
   | { readonly what: 'status' }
   /** Entries of the replicated log from this index on, oldest first, as many as fit. */

@@ -14,7 +14,7 @@ import type {
   SubjectSpec,
   ViewCommandSpec,
 } from './language-extensions.ts'
-import type { EndpointId, Machine } from './machine.ts'
+import type { EndpointId, Machine, Operation } from './machine.ts'
 import type { ModeStore } from './mode-store.ts'
 import type { Random } from './random.ts'
 import type { Situation } from './situations.ts'
@@ -44,6 +44,8 @@ export interface SettingSpec {
     | 'duration-range'
     | 'size'
     | 'count'
+    /** Any finite number, also a fraction or a negative one. */
+    | 'number'
     | 'choice'
     | 'nodes'
     | 'groups'
@@ -55,9 +57,9 @@ export interface SettingSpec {
   /** A word that is accepted instead of a number or duration: `off`. */
   readonly keyword?: string
   readonly defaultValue: string
-  /** The minimum of a count. Default 1. */
+  /** The minimum of a count (default 1) or a number. */
   readonly min?: number
-  /** The maximum of a count, or of a size in bytes. */
+  /** The maximum of a count or a number, or of a size in bytes. */
   readonly max?: number
   /** Whether `set NAME=VALUE` may change the setting on a running cluster. */
   readonly live: boolean
@@ -154,6 +156,8 @@ export interface LeaderLabels {
 export interface ModeBanner {
   /** Completes the phrase "5 servers …": `agree on one store`. */
   readonly claim: string
+  /** Completes the phrase "One server …". Default: `keeps one store`. */
+  readonly alone?: string
   /** Three commands to try: a write, a fault, and a read of the written key. */
   readonly tries: readonly string[]
   /** Whether both sides of a network partition keep accepting writes, which become visible after it heals. */
@@ -170,6 +174,31 @@ export type HealthConcern =
   | { readonly kind: 'degraded' | 'unclear'; readonly why: string; readonly nodes?: readonly EndpointId[] }
 
 export type ReadSource = 'lead' | 'one' | 'several'
+
+/** What a client is asked to do. */
+export type ModeRequest = Pick<Operation, 'f' | 'key' | 'value'>
+
+/** An operation of a live run. `begin` and `end` are positions in the history; `end` is Infinity if the outcome is unknown. */
+export interface ModeOperation {
+  readonly request: ModeRequest
+  readonly client: EndpointId
+  readonly outcome: 'ok' | 'fail' | 'info'
+  /** The recorded value of an `ok`. */
+  readonly result: unknown
+  readonly begin: number
+  readonly end: number
+}
+
+/** The operation and key that the load's options chose for a client's next request. `unique` is a text that no other request has. */
+export interface LoadContext extends Pick<Operation, 'f' | 'key'> {
+  readonly client: EndpointId
+  readonly unique: string
+  readonly random: Random
+  readonly nodes: readonly EndpointId[]
+}
+
+/** The name of the check that runs `Mode.checkHistory`. */
+export const HISTORY_CHECK = 'history'
 
 export interface Mode {
   readonly name: string
@@ -218,6 +247,13 @@ export interface Mode {
   isInternalKey?(key: string, settings: Settings): boolean
   /** Returns the key for the health probe's next read, which must be a key that is never written. Default: PROBE_KEY. */
   probeKey?(turn: number, settings: Settings): string
+  /**
+   * Makes the health probe send this request as an ordinary client does, and accept a reply from any process; `none` sends nothing. By
+   * default the probe reads through each node.
+   */
+  readonly serviceProbe?: ModeRequest | 'none'
+  /** Returns why the cluster need not serve again once all faults have ended, or null if it must. */
+  excuseOutage?(hasLostDisk: boolean): string | null
   predictHealth(view: FaultView): PredictedHealth
   /**
    * Returns what lost disks leave broken after `recover` has undone all faults, or null if the cluster heals by itself. In `view`, only the
@@ -240,6 +276,10 @@ export interface Mode {
   readonly clusterCommands?: readonly ClusterCommandSpec[]
   /** The mode-specific operations that a load can issue, with their default weights. Default: key operations only. */
   readonly loadMix?: Readonly<Record<string, number>>
+  /** Returns a load client's next request, or null to leave it to the lab's generator. */
+  loadRequest?(context: LoadContext): ModeRequest | null
+  /** Whether `loadRequest` chooses operations and keys itself, so that the load's options for them do not apply. */
+  readonly hasOwnWorkload?: true
   /** Mode-specific options of the data commands. */
   readonly dataOptions?: readonly DataOptionSpec[]
   /** Returns a leaving node's progress from its status, or null if it is not leaving. Omitted if nodes cannot leave. */
@@ -264,6 +304,10 @@ export interface Mode {
   shardLayout?(processes: readonly NodeView[], settings: Settings): ShardLayout | null
   /** Returns the state of the current job's tasks. `processes` includes the helpers. */
   jobProgress?(processes: readonly NodeView[]): JobProgress | null
+  /** Creates the function that draws the mode's main view as lines of text. It may query the nodes, and never rejects. */
+  createView?(): (cluster: ClusterInspector) => Promise<readonly string[]>
+  /** Judges the whole history by the mode's own rules. `finalChecks` must then list HISTORY_CHECK. */
+  checkHistory?(operations: readonly ModeOperation[]): { readonly holds: boolean; readonly why: string }
   /** Creates a live checker of the mode's invariants. */
   createInvariantWatch?(settings: Settings): InvariantWatch
   /** Formats an event of `node` as one line for the user, or returns null for an event that only views use. */

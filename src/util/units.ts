@@ -102,3 +102,9 @@ function round(value: number, places: number): number {
   const scale = 10 ** places
   return Math.round(value * scale) / scale
 }
+
+/** Parses a finite decimal number such as `-2.5` or `1e-7`. */
+export function parseNumber(text: string): number | null {
+  const number = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) ? Number(text) : Number.NaN
+  return Number.isFinite(number) ? number : null
+}

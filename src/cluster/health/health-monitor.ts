@@ -3,11 +3,13 @@ import type { RunClock } from '../../history/run-clock.ts'
 import { isHelper } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
-import { HealthProbe, type ProbeOptions, SMALL_CLUSTER_NODES } from './health-probe.ts'
+import { HealthProbe, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
 import {
   answerWindowMs,
   classifyHealth,
+  classifyService,
   faultView,
+  hasCutLink,
   type NetworkFaults,
   type ObservedHealth,
   proxyHelpers,
@@ -50,6 +52,7 @@ export class HealthMonitor {
   readonly #options: HealthOptions
   readonly #outageDetector: UnexpectedOutageDetector
   readonly #probe: HealthProbe
+  readonly #openedMs = performance.now()
   #hasFirstRound = false
   #hasReported = false
   #evaluatedMs = performance.now()
@@ -95,12 +98,23 @@ export class HealthMonitor {
     return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0
   }
 
-  /** The endpoints that currently serve clients: the proxies if there are any, and the nodes otherwise. */
-  get answering(): readonly EndpointId[] {
-    const { mode, cluster } = this.#options
+  /** The endpoints that currently serve clients: the proxies if there are any, and the nodes otherwise. Null if the probe cannot tell. */
+  get answering(): readonly EndpointId[] | null {
+    const { mode, cluster, network } = this.#options
+    if (mode.serviceProbe === 'none') return null
+    if (mode.serviceProbe !== undefined) {
+      if (!this.#probe.isResponsive(SERVICE, answerWindowMs(1))) return []
+      // The probe reaches all sides of a partition, and does not know which one served it.
+      return hasCutLink(cluster, network) ? null : cluster.ids
+    }
     const proxies = proxyHelpers(mode, cluster).map(({ id }) => id)
     const windowMs = answerWindowMs(cluster.ids.length)
     return (proxies.length > 0 ? proxies : cluster.ids).filter((id) => this.#probe.isResponsive(id, windowMs))
+  }
+
+  /** Passes a changed setting on to a client that probes the cluster as a whole. */
+  set(name: string, value: string): void {
+    this.#probe.set(name, value)
   }
 
   /** Call after a fault or repair, to probe all nodes again at once. */
@@ -116,24 +130,12 @@ export class HealthMonitor {
   }
 
   evaluate(): void {
-    const { clock, cluster, mode, onEvent } = this.#options
+    const { clock, mode, onEvent } = this.#options
     const nowMs = performance.now()
     this.#discountOwnStall(nowMs)
     this.#probe.syncTargets()
-    const { watched, answeredMs } = this.#probe
-    // Wait with the first evaluation until every node has replied or failed once. A node that joins later is ignored until it has done so.
-    const probed = this.#probe.probedOnce()
-    this.#hasFirstRound ||= probed.length === watched.length
-    if (!this.#hasFirstRound) return
-    const { concern } = mode.summarize(cluster.views(), this.#options.settings)
-    const previous = this.#observed.state
-    const members = probed.filter((id) => !isHelper(id))
-    const helpers = proxyHelpers(mode, cluster).flatMap(({ id, state }) => {
-      if (state !== 'live') return [{ id, up: false }]
-      return probed.includes(id) ? [{ id, up: true }] : []
-    })
-    const unproven = this.#probe.unproven().filter((id) => members.includes(id))
-    const observed = classifyHealth({ nowMs, members, helpers, answeredMs, unproven, concern, previous })
+    const observed = mode.serviceProbe === undefined ? this.#observeNodes(nowMs) : this.#observeService(nowMs)
+    if (observed === null) return
     const predicted = this.#predict()
     const before = { observed: this.#observed, predicted: this.#predicted }
     const time = clock.nowNs()
@@ -153,6 +155,37 @@ export class HealthMonitor {
     }
     const text = this.#outageDetector.check(nowMs, observed, predicted)
     if (text !== null) onEvent({ type: 'finding', time, text })
+  }
+
+  #observeNodes(nowMs: number): ObservedHealth | null {
+    const { cluster, mode } = this.#options
+    const { watched, answeredMs } = this.#probe
+    // Wait with the first evaluation until every node has replied or failed once. A node that joins later is ignored until it has done so.
+    const probed = this.#probe.probedOnce()
+    this.#hasFirstRound ||= probed.length === watched.length
+    if (!this.#hasFirstRound) return null
+    const { concern } = mode.summarize(cluster.views(), this.#options.settings)
+    const previous = this.#observed.state
+    const members = probed.filter((id) => !isHelper(id))
+    const helpers = proxyHelpers(mode, cluster).flatMap(({ id, state }) => {
+      if (state !== 'live') return [{ id, up: false }]
+      return probed.includes(id) ? [{ id, up: true }] : []
+    })
+    const unproven = this.#probe.unproven().filter((id) => members.includes(id))
+    return classifyHealth({ nowMs, members, helpers, answeredMs, unproven, concern, previous })
+  }
+
+  #observeService(nowMs: number): ObservedHealth | null {
+    const { cluster, network } = this.#options
+    const windowMs = answerWindowMs(1)
+    const answeredMs = this.#probe.answeredMs.get(SERVICE) ?? Number.NEGATIVE_INFINITY
+    const isServed = this.#probe.watched.length === 0 ? null : nowMs - answeredMs <= windowMs
+    const down = [...cluster.views(), ...cluster.helperViews()].flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
+    // The start, with its first election, is not an outage.
+    this.#hasFirstRound ||= (isServed !== false && down.length === 0) || nowMs - this.#openedMs > FINDING_AFTER_MS
+    if (!this.#hasFirstRound) return null
+    const probe = { isServed, isProven: this.#probe.unproven().length === 0, refusal: this.#probe.refusal }
+    return classifyService({ nodes: cluster.ids, down, isCut: hasCutLink(cluster, network), previous: this.#observed.state, ...probe })
   }
 
   /** Backdates an outage to the last reply. Returns nanoseconds on the run's clock. */

@@ -1,8 +1,9 @@
-/** The health probe reads an unused key through each node in turn. Probes bypass partitions and do not appear in the history. */
+/** The health probe reads an unused key through each node in turn, or sends `Mode.serviceProbe`. Probes bypass partitions and do not appear in the history. */
 import { PROBE_GRACE_MS } from '../../events/scene/probe-settling.ts'
 import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { EndpointId, Machine, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import { seededRandom } from '../../protocol/random.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { ClientEndpoint, type ClientEndpointOptions } from '../../workload/client-endpoint.ts'
 import { MIN_PROBE_INTERVAL_MS, type MonitoredCluster, proxyHelpers } from './health-rules.ts'
@@ -37,6 +38,9 @@ const MAX_FAILING_PROBES = 8
 const URGENT_INTERVAL_MS = 30
 const PROBE_TIMEOUT_MS = 1_500
 
+/** The only target of a `Mode.serviceProbe`: the cluster as a whole. */
+export const SERVICE = 'service'
+
 export class HealthProbe {
   readonly #options: ProbeOptions
   readonly #listener: ProbeListener
@@ -47,7 +51,8 @@ export class HealthProbe {
   readonly #lastSentMs = new Map<EndpointId, number>()
   /** Nodes whose last probe failed. They get extra probes, so that recovery is detected quickly. */
   readonly #failing = new Set<EndpointId>()
-  readonly #machine: ProbeMachine
+  readonly #machine: Machine
+  #refusal: string | null = null
   #endpoint: ClientEndpoint | null = null
   #timer: NodeJS.Timeout | null = null
   #nextId = 1
@@ -60,7 +65,10 @@ export class HealthProbe {
     this.#listener = listener
     const { mode, settings, seed, cluster } = options
     this.#watched = probeTargetsOf(mode, cluster)
-    this.#machine = new ProbeMachine({ mode, endpoints: this.#watched, settings, seed })
+    // A user's protocol may rely on a client having one operation in flight, so it gets a single client.
+    this.#machine = this.#watched.includes(SERVICE)
+      ? mode.createClient({ id: PROBE, nodes: cluster.ids, settings, random: seededRandom(`${seed}/${PROBE}`) })
+      : new ProbeMachine({ mode, endpoints: this.#watched, settings, seed })
   }
 
   async open(): Promise<void> {
@@ -91,6 +99,15 @@ export class HealthProbe {
   /** The time of each endpoint's last reply (`performance.now()`). */
   get answeredMs(): ReadonlyMap<EndpointId, number> {
     return this.#answeredMs
+  }
+
+  /** The error code of the last probe, if it failed definitely. */
+  get refusal(): string | null {
+    return this.#refusal
+  }
+
+  set(name: string, value: string): void {
+    this.#endpoint?.set(name, value)
   }
 
   probedOnce(): readonly EndpointId[] {
@@ -135,7 +152,7 @@ export class HealthProbe {
     const removed = this.#watched.filter((id) => !ids.includes(id))
     const added = ids.filter((id) => !this.#watched.includes(id))
     this.#watched = ids
-    this.#machine.watch(ids)
+    if (this.#machine instanceof ProbeMachine) this.#machine.watch(ids)
     for (const [operation, { node }] of this.#pending) if (removed.includes(node)) this.#pending.delete(operation)
     for (const id of removed) {
       this.#answeredMs.delete(id)
@@ -173,7 +190,8 @@ export class HealthProbe {
     this.#lastSentMs.set(node, atMs)
     const { mode, settings } = this.#options
     const key = mode.probeKey?.(id, settings) ?? PROBE_KEY
-    this.#endpoint.invoke({ id, f: 'get', key, value: null, timeoutUs: PROBE_TIMEOUT_MS * 1000, via: node })
+    const request = typeof mode.serviceProbe === 'object' ? mode.serviceProbe : { f: 'get', key, value: null, via: node }
+    this.#endpoint.invoke({ id, ...request, timeoutUs: PROBE_TIMEOUT_MS * 1000 })
   }
 
   #onResult({ id, outcome, code }: OperationResult): void {
@@ -181,6 +199,7 @@ export class HealthProbe {
     if (probe === undefined) return
     const { node, atMs } = probe
     this.#pending.delete(id)
+    this.#refusal = outcome === 'fail' ? (code ?? null) : null
     // A proxy is healthy even if it reports `no-quorum`, because the nodes behind it are probed separately.
     if (outcome === 'ok' || (isHelper(node) && code === 'no-quorum')) {
       this.#answeredMs.set(node, performance.now())
@@ -194,5 +213,6 @@ export class HealthProbe {
 }
 
 function probeTargetsOf(mode: Mode, cluster: MonitoredCluster): readonly EndpointId[] {
+  if (mode.serviceProbe !== undefined) return mode.serviceProbe === 'none' ? [] : [SERVICE]
   return [...cluster.ids, ...proxyHelpers(mode, cluster).map(({ id }) => id)]
 }

@@ -61,6 +61,38 @@ export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven =
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer` }
 }
 
+export interface ServiceView {
+  readonly nodes: readonly EndpointId[]
+  /** The nodes and helpers that are not live. */
+  readonly down: readonly EndpointId[]
+  readonly isCut: boolean
+  /** Whether the probe was answered recently; null if the mode has no probe. */
+  readonly isServed: boolean | null
+  /** Whether the last reply was to a probe sent after the latest fault or repair. */
+  readonly isProven: boolean
+  readonly refusal: string | null
+  readonly previous: HealthState
+}
+
+/** Classifies a cluster that is probed as a whole (`Mode.serviceProbe`). */
+export function classifyService({ nodes, down, isCut, isServed, isProven, refusal, previous }: ServiceView): ObservedHealth {
+  if (isServed === false) {
+    const why = refusal === null ? `no answer to the probe in ${ANSWER_WINDOW_MS / 1000} s` : `the probe fails with ${refusal}`
+    return { state: 'unhealthy', why }
+  }
+  if (isServed === null && nodes.every((id) => down.includes(id))) return { state: 'unhealthy', why: 'no node is up' }
+  const service = isServed === null ? 'no probe' : isProven ? 'clients are served' : 'no answer yet'
+  if (down.length > 0) return { state: 'degraded', why: `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down; ${service}` }
+  if (isCut) return { state: 'degraded', why: `links are cut; ${service}` }
+  return { state: previous === 'degraded' && !isProven ? previous : 'healthy', why: `all are up; ${service}` }
+}
+
+/** Whether a link between two processes is blocked. */
+export function hasCutLink(cluster: MonitoredCluster, network: NetworkFaults): boolean {
+  const ids = [...cluster.ids, ...cluster.helperViews().map(({ id }) => id)]
+  return ids.some((a, at) => ids.slice(at + 1).some((b) => !network.isLinked(a, b)))
+}
+
 /** Prefers the mode's own explanation if the silence is not the silent nodes' fault, as during an election. */
 function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, prefix = 'no answer'): string {
   const message = `${prefix} through ${abbreviateIds(silent)}`

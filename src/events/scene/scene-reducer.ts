@@ -62,6 +62,8 @@ function applySample(scene: Scene, sample: LabEvent & SampleEvent): Partial<Scen
       return { ring: sample.ring, keys: sample.keys }
     case 'parts':
       return { parts: sample.parts }
+    case 'drawn':
+      return { drawn: sample.lines }
     case 'tasks':
       return { tasks: sample.tasks }
     case 'copies':

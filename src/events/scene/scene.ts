@@ -74,6 +74,8 @@ export interface Scene {
   readonly ring: RingLayout | null
   readonly parts: ShardLayout | null
   readonly tasks: JobProgress | null
+  /** The lines of a view that the mode draws itself. */
+  readonly drawn?: readonly string[]
   readonly keys: readonly KeyPlacement[]
   /** The replicas' values of the most recently used key; null before the first use. */
   readonly copies: ReplicaValues | null

@@ -16,7 +16,13 @@ const DEFAULT_TIMEOUT_MS = 3_000
 export async function executeData(scope: CommandScope, command: DataCommand): Promise<CommandOutcome> {
   const operation = { f: typedNameOf(command), key: command.key, value: operand(command) }
   const { result, timeoutMs } = await invokeOperation(scope, command.options, operation)
-  return outcomeOf(command, result, timeoutMs)
+  // A protocol's own write that returns nothing reads `ok`, not `none`.
+  const isVoid =
+    result.value === null &&
+    scope.run.mode.dataCommands?.some(
+      ({ name, value: source, readOnly }) => name === operation.f && source?.kind === 'arguments' && readOnly !== true,
+    )
+  return isVoid === true && result.outcome === 'ok' ? ok() : outcomeOf(command, result, timeoutMs)
 }
 
 export async function invokeOperation(

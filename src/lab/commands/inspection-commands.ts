@@ -12,7 +12,7 @@ import { type TextTableRow, tableLines } from '../../util/text-table.ts'
 import { orderOfEvents } from '../expect/causality-facts.ts'
 import { checksInUse, runCheck } from '../expect/checks/check-runner.ts'
 import { formatClockOffset, measureClockOffset } from '../expect/clock-offset.ts'
-import { allCounters, peekLocalCopy } from '../expect/fact-reader.ts'
+import { allCounters, peekLocalCopy, whyNoAnswer } from '../expect/fact-reader.ts'
 import { newestOperations } from '../expect/history-queries.ts'
 import { linkCounters } from '../expect/metric-counters.ts'
 import { oneLine } from '../language/answers/answer-format.ts'
@@ -124,7 +124,7 @@ async function logs(scope: CommandScope, command: Extract<InspectionCommand, { n
     lines.push(...(ids.length > 1 ? [`${id}:`] : []))
     const first = firstLogIndexOf(answer)
     if (first > 1) lines.push(`begins with entry ${first}: what came before is in a snapshot`)
-    if (entries === null) lines.push(`${id} does not answer`)
+    if (entries === null) lines.push(`${id} ${whyNoAnswer(answer)}`)
     else if (entries.length === 0) lines.push('empty')
     else
       lines.push(

@@ -75,7 +75,7 @@ const singleObservation = (of: string, value: string | number | null): readonly 
 
 async function modeFact(scope: CommandScope, fact: Extract<Fact, { kind: 'mode' }>): Promise<FactReader> {
   const { run } = scope
-  const subject = run.mode.subjects.find((each) => each.name === fact.name)
+  const subject = run.mode.subjects.find((each) => each.name === fact.name && (each.args === 'none') === (fact.nodes === null))
   if (subject === undefined) throw new Refusal(`${run.mode.name} has no ${fact.name}`)
   if (fact.nodes === null) {
     return async () => {
@@ -113,12 +113,17 @@ export type LocalCopy =
   | { readonly state: 'told'; readonly value: string | null; readonly hinted: string | null }
   | { readonly state: 'silent'; readonly why: string }
 
+/** A machine that has nothing to show for a query may say why. */
+export function whyNoAnswer(answer: unknown): string {
+  return typeof answer === 'object' && answer !== null && 'why' in answer ? String(answer.why) : 'does not answer'
+}
+
 /** Reads a node's local copy of a key, bypassing the protocol. `value` is null if absent; `hinted` is a value held for hinted handoff. */
 export async function peekLocalCopy({ run }: CommandScope, id: EndpointId, key: string): Promise<LocalCopy> {
   const state = run.processViews().find((each) => each.id === id)?.state ?? 'dead'
   if (state !== 'live') return { state: 'silent', why: `is ${state}` }
   const answer = await run.inspect(id, { what: 'peek', key })
-  if (typeof answer !== 'object' || answer === null || !('value' in answer)) return { state: 'silent', why: 'does not answer' }
+  if (typeof answer !== 'object' || answer === null || !('value' in answer)) return { state: 'silent', why: whyNoAnswer(answer) }
   const hinted = 'hinted' in answer && typeof answer.hinted === 'string' ? answer.hinted : null
   return { state: 'told', value: answer.value === null ? null : String(answer.value), hinted }
 }

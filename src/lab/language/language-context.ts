@@ -45,6 +45,7 @@ export interface ModeSyntax {
   readonly clusterCommands?: readonly ClusterCommandSpec[]
   readonly dataOptions?: readonly DataOptionSpec[]
   readonly loadMix?: Mode['loadMix'] | undefined
+  readonly hasOwnWorkload?: true
   readonly keySubjects?: readonly Omit<KeySubjectSpec, 'read'>[]
   readonly liveChecks?: readonly Omit<LiveCheckSpec, 'withinMs' | 'evaluate'>[]
   /** Present if keys have preference lists, which enables sets such as `replica(K,1)`. */

@@ -9,6 +9,7 @@ import {
   parseCount,
   parseDuration,
   parseDurationRange,
+  parseNumber,
   parseSize,
 } from '../../util/units.ts'
 import type { SettingChange } from './command-ast.ts'
@@ -159,6 +160,10 @@ function normalise(setting: Setting, value: string, column: number): string {
     }
     case 'count':
       return String(checkRange(setting, parseCount(value), value, column, 'a whole number', String))
+    case 'number': {
+      const bounds = { min: -Number.MAX_VALUE, max: Number.MAX_VALUE, ...setting }
+      return String(checkRange(bounds, parseNumber(value), value, column, 'a number', String))
+    }
     case 'duration':
       return `${checkRange(setting, parseDuration(value), value, column, 'a duration like 250ms or 3s', formatDuration)}ms`
     case 'counts':

@@ -13,6 +13,7 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId, OperationResult, ProcessQuery } from '../../protocol/machine.ts'
 import type { ClusterSummary, Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import { isOwnOperation } from '../../protocol/own-operations.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { CleanupStack } from '../../util/cleanup-stack.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/errors.ts'
@@ -191,7 +192,8 @@ export class Run implements RunPort {
   /** Invokes and records one operation, after the client's earlier ones. Aborting `until` abandons it. */
   async operate(id: EndpointId, request: OperationRequest, until?: AbortSignal): Promise<OperationResult> {
     const isInternal = this.mode.isInternalKey?.(request.key, this.settings) === true
-    return (await this.client(id)).invoke(isInternal ? { ...request, about: 'cluster' } : request, until === undefined ? {} : { until })
+    const about = isInternal ? 'cluster' : isOwnOperation(this.mode, request.f) ? 'own' : undefined
+    return (await this.client(id)).invoke(about === undefined ? request : { ...request, about }, until === undefined ? {} : { until })
   }
 
   /** Applies the fault plan to the shim atomically, records the fault, and updates the nodes that each client may contact. */
@@ -206,6 +208,7 @@ export class Run implements RunPort {
 
   async set(name: string, value: string): Promise<void> {
     this.cluster.set(name, value)
+    this.health.set(name, value)
     this.changed.push({ name, value })
     this.events.emit('setting', undefined, { name, value })
     await this.#openComponents.clients.set(name, value)

@@ -3,7 +3,7 @@ import type { SampleEvent } from '../../events/event-types.ts'
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
-import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import type { ClusterInspector, Mode, NodeView, Settings } from '../../protocol/mode.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { ChangeDetector } from './change-detector.ts'
 import { type HistoryPrefix, IncrementalChecker } from './incremental-checker.ts'
@@ -47,6 +47,10 @@ export class InvariantSampler {
     const damage = this.#run.damage(String(node))
     if (event.reason === 'halted' && damage !== undefined) this.#noCrashRule.markHeld(`${String(node)} halted, as it must: ${damage}`)
     else this.#noCrashRule.markViolated(text)
+  }
+
+  async poll(cluster: ClusterInspector): Promise<void> {
+    await this.#watch?.poll?.(cluster)
   }
 
   /** Returns a sample if an invariant's status changed, or if its detail text is due for a refresh; otherwise null. */

@@ -1,4 +1,4 @@
-/** Emits a run's changes as events a few times a second. It reads only cached statuses, so it does not disturb the cluster. */
+/** Emits a run's changes as events a few times a second. Only a user's view and rules query the nodes; the rest reads cached statuses. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'
@@ -10,6 +10,7 @@ import { InvariantSampler } from './invariant-sampler.ts'
 import { KeyCopySampler } from './key-copy-sampler.ts'
 import { LinkFaultSampler } from './link-fault-sampler.ts'
 import { MessageSampler } from './message-sampler.ts'
+import { PacedTask } from './paced-task.ts'
 import { RingSampler } from './ring-sampler.ts'
 import { SentMessageCounter } from './sent-message-counter.ts'
 import { StatusRowSampler } from './status-row-sampler.ts'
@@ -45,6 +46,9 @@ export class RunSampler {
   readonly #messages: MessageSampler
   readonly #unlisten: readonly (() => void)[]
   readonly #changes = new ChangeDetector()
+  readonly #queries: PacedTask
+  readonly #drawn = new ChangeDetector()
+  #isClosed = false
   #throughputMs = performance.now()
   #trafficMs = performance.now()
 
@@ -59,6 +63,12 @@ export class RunSampler {
       run.events.listen((event) => this.#invariants.onEvent(event)),
       run.history.recorder.listen((event) => this.#throughput.record(event)),
     ]
+    const draw = run.mode.createView?.()
+    this.#queries = new PacedTask(async () => {
+      const lines = await draw?.(clusterPortOf(run))
+      if (lines !== undefined && !this.#isClosed) this.#emit(this.#drawn.ifChanged({ type: 'drawn', lines }))
+      if (!this.#isClosed) await this.#invariants.poll(clusterPortOf(run))
+    })
     this.#timer = setInterval(() => this.sampleNow(), Math.max(SAMPLE_MS, SAMPLE_MS_PER_NODE * run.options.nodes))
     this.sampleNow()
   }
@@ -72,6 +82,7 @@ export class RunSampler {
     this.#emit(this.#ring.sample(run.mode, clusterPortOf(run)))
     this.#emit(this.#shardMap.ifChanged({ type: 'parts', parts: run.mode.shardLayout?.(run.processViews(), run.settings) ?? null }))
     this.#emit(this.#tasks.ifChanged({ type: 'tasks', tasks: run.mode.jobProgress?.(run.processViews()) ?? null }))
+    void this.#queries.runIfDue()
     this.#emit(this.#copies.sample(run))
     const { path, bytes } = run.history
     this.#emit(this.#invariants.sample(run.views(), { path, bytes, events: run.history.writtenEvents().length }, nowMs))
@@ -108,6 +119,7 @@ export class RunSampler {
   }
 
   close(): void {
+    this.#isClosed = true
     clearInterval(this.#timer)
     this.#messages.close()
     for (const unlisten of this.#unlisten) unlisten()
@@ -116,6 +128,7 @@ export class RunSampler {
   #sampleCluster(): Extract<SampleEvent, { type: 'cluster' }> | null {
     const { leader, term, facts = null, tolerates } = this.#run.summary()
     const { state, uncertain, spare, why } = this.#run.health.lastPredicted
+    const { answering } = this.#run.health
     const sample = {
       type: 'cluster',
       leader,
@@ -125,7 +138,7 @@ export class RunSampler {
       predicted: { state, uncertain, spare, why },
       why: this.#run.health.observed.why,
       faults: this.#run.faults(),
-      answering: this.#run.health.answering,
+      ...(answering !== null && { answering }),
     } as const
     return this.#changes.ifChanged(sample)
   }

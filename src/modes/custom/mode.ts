@@ -1,42 +1,109 @@
 /** Turns a user's protocol into a `Mode`, the interface through which the lab runs the built-in modes too. */
-import type { Mode, NodeMachineOptions } from '../../protocol/mode.ts'
-import { RoleMachine } from './machine.ts'
+import { nodeIds, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
+import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
+import { HISTORY_CHECK, type LoadContext, type Mode, type ModeRequest, type NodeMachineOptions } from '../../protocol/mode.ts'
+import type { Request } from '../../protocol/public/types.ts'
 import { ProtocolMistake } from './mistake.ts'
-import { type Program, roleOf } from './program.ts'
+import { KV_OPERATIONS, type Program, roleOf } from './program.ts'
+import { checkNames } from './reserved-names.ts'
+import { settingSpecsOf } from './settings.ts'
+import { columnsOf, predictHealth, statusRow, subjectsOf, summarize } from './view/cluster-view.ts'
+import { bannerOf, dataCommandsOf, describeEvent, stateCommand } from './view/commands.ts'
+import { checkHistory } from './view/history-rules.ts'
+import { InspectedMachine } from './view/inspected-machine.ts'
+import { createInvariantWatch, createView } from './view/live-world.ts'
+import { drawRequest } from './world.ts'
 
 interface CustomMode extends Mode {
   readonly program?: Program
 }
+
+/** The weight in `load` of an operation that its default mix lacks. `put` has 40. */
+const LOAD_WEIGHT = 20
 
 /** Returns undefined for a built-in mode. */
 export function programOf(mode: CustomMode): Program | undefined {
   return mode.program
 }
 
+/** Throws ProtocolMistake. */
 export function toMode(program: Program): CustomMode {
-  const settings = Object.fromEntries(Object.entries(program.settings).map(([name, spec]) => [name, spec.default]))
-  const create = ({ id, members, bug, random }: NodeMachineOptions): RoleMachine => {
+  checkNames(program)
+  const { definition } = program
+  const create = ({ id, members, settings, bug, random }: NodeMachineOptions): InspectedMachine => {
     const role = roleOf(program, id)
     if (role === undefined) throw new ProtocolMistake(`${id} has no role. Add it to roles, or write n for every node`)
-    return new RoleMachine({ program, role, id, nodes: members, settings, bug, random })
+    return new InspectedMachine({ program, role, id, nodes: members, bug, random }, settings)
   }
+  const operations = Object.keys(program.operations)
+  const columns = columnsOf(program)
+  const hasHistoryRules = Object.keys(definition.history ?? {}).length > 0
   return {
     program,
     name: program.name,
-    settings: [],
+    settings: settingSpecsOf(program),
+    validateSettings: (_, nodes) => findNodeCountConflict(program, nodes),
     presets: {},
     defaultNodeCount: program.nodeCount,
+    banner: bannerOf(program),
+    ...(columns.includes('role') && { leaderLabels: DEFAULT_LEADER_LABELS }),
     bugs: Object.entries(program.bugs).map(([name, breaks]) => ({ name, breaks, caughtBy: 'sim or explore' })),
-    operations: Object.keys(program.operations),
+    operations,
+    dataCommands: dataCommandsOf(program),
+    viewCommands: [stateCommand],
+    loadMix: Object.fromEntries(operations.filter((f) => !['put', 'get', 'cas'].includes(f)).map((f) => [f, LOAD_WEIGHT])),
+    loadRequest: (context) => loadRequest(program, context),
+    ...(definition.workload !== undefined && { hasOwnWorkload: true }),
     createNode: create,
     createClient: (options) => create({ bug: 'none', ...options, members: options.nodes }),
-    helperKinds: [...new Set(program.helpers.map((id) => id.charAt(0)))].map((letter) => ({ letter, name: 'helper', hasDisk: true })),
+    helperKinds: [...new Set(program.helpers.map((id) => id.charAt(0)))].map((letter, _, all) => ({
+      letter,
+      name: all.length === 1 ? 'helper' : `${letter}-helper`,
+      hasDisk: true,
+    })),
     helpers: () => program.helpers,
     createHelper: (options) => create({ ...options, members: options.nodes }),
-    predictHealth: () => ({ state: 'healthy', uncertain: true, spare: 0, why: 'the protocol makes no prediction' }),
-    subjects: [],
-    summarize: () => ({ leader: null, term: null, concern: { kind: 'none' } }),
-    describeEvent: (node, { type }) => `${node} ${type}`,
-    finalChecks: program.checks,
+    // The protocol itself decides what a process without its disk may do (`me.lostDisk`).
+    refillsAfterDiskLoss: true,
+    serviceProbe: probeOf(program),
+    predictHealth,
+    excuseOutage(hasLostDisk) {
+      if (definition.recovers === false) return 'the protocol does not promise to recover'
+      return hasLostDisk && definition.faults?.wipe !== true ? 'the protocol does not promise to survive a lost disk' : null
+    },
+    subjects: subjectsOf(columns),
+    summarize,
+    statusRow: (view, nodes) => statusRow(columns, view, nodes),
+    describeEvent,
+    createView: () => createView(program),
+    createInvariantWatch: () => createInvariantWatch(program),
+    ...(hasHistoryRules && { checkHistory: (history) => checkHistory(program, history) }),
+    finalChecks: hasHistoryRules ? [...program.checks, HISTORY_CHECK] : program.checks,
   }
+}
+
+function findNodeCountConflict(program: Program, nodes: number): string | null {
+  const ids = nodeIds(nodes)
+  const roleless = ids.find((id) => roleOf(program, id) === undefined)
+  if (roleless !== undefined) return `${program.name} has no role for ${roleless}; use fewer nodes, or add n to its roles`
+  const missing = Object.keys(program.definition.roles).findLast((id) => /^n\d/.test(id) && !ids.includes(id))
+  return missing === undefined ? null : `${program.name} has a role for ${missing}, so it needs at least ${missing.slice(1)} nodes`
+}
+
+function probeOf({ definition, operations }: Program): ModeRequest | 'none' {
+  const { probe = 'get' in operations && { f: 'get' } } = definition
+  if (probe === false) return 'none'
+  return toModeRequest(KV_OPERATIONS.includes(probe.f) ? { key: PROBE_KEY, ...probe } : probe)
+}
+
+/** Without a `workload`, the lab's generator makes the key-value requests, and the load's mix chooses among all operations. */
+function loadRequest(program: Program, { f, key, ...context }: LoadContext): ModeRequest | null {
+  if (program.definition.workload !== undefined) return toModeRequest(drawRequest(program, context))
+  if (KV_OPERATIONS.includes(f)) return null
+  return toModeRequest(drawRequest({ ...program, operations: { [f]: program.operations[f] ?? {} } }, context, { keys: [key] }))
+}
+
+function toModeRequest({ f, args = {}, key = String(args.key ?? ''), value = null, expected = null }: Request): ModeRequest {
+  if (!KV_OPERATIONS.includes(f)) return { f, key, value: Object.keys(args).length === 0 ? null : JSON.stringify(args) }
+  return { f, key, value: f === 'cas' ? [expected, value] : value }
 }

@@ -12,7 +12,8 @@ const NUMBER_NAMES = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven
 export function bannerLines({ banner, nodes, faultCount }: Scene, columns: number): readonly string[] {
   if (banner === null || faultCount > 0) return []
   const count = nodes.filter(({ id }) => isNode(id)).length
-  const servers = count === 1 ? 'One server keeps one store.' : `${NUMBER_NAMES[count] ?? count} servers ${banner.claim}.`
+  const servers =
+    count === 1 ? `One server ${banner.alone ?? 'keeps one store'}.` : `${NUMBER_NAMES[count] ?? count} servers ${banner.claim}.`
   return wrapWords(`${servers} Try: ${banner.tries.join(' · ')}. New to this? learn`, Math.max(10, columns - 2))
 }
 

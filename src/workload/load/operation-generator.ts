@@ -1,6 +1,7 @@
 /** Generates a load client's operations from a seed. Written values are unique in the run, so a checker can map each to its write. */
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
+import type { LoadContext } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import type { KeyDistribution } from '../types.ts'
 
@@ -13,12 +14,15 @@ export interface OperationGeneratorOptions {
   readonly seed: string
   /** The number of this load within the run, from 1. A second `load start` must not repeat the values of the first. */
   readonly epoch: number
+  /** The mode's own requests. Null leaves a request to this generator. */
+  readonly draw?: ((context: Omit<LoadContext, 'nodes'>) => GeneratedOperation | null) | undefined
 }
 
 export interface GeneratedOperation {
   readonly f: string
   readonly key: string
   readonly value: string | readonly [string | null, string | null] | null
+  readonly about?: 'own'
 }
 
 const UNIFORM: KeyDistribution = { hot: 0, zipf: false }
@@ -53,8 +57,10 @@ export class OperationGenerator {
 
   next(): GeneratedOperation {
     const f = this.#pick(this.#operations)
-    const family = KEY_FAMILY[f] ?? this.#pick(this.#readWeights)
+    const family = (Object.hasOwn(KEY_FAMILY, f) ? KEY_FAMILY[f] : undefined) ?? this.#pick(this.#readWeights)
     const key = this.#pickKey(family)
+    const own = this.#options.draw?.({ f, key, client: this.#options.client, unique: this.#uniqueValue(), random: this.#random })
+    if (own != null) return own
     switch (f) {
       case 'put':
         return { f, key, value: this.#uniqueValue() }

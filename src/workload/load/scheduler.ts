@@ -5,7 +5,7 @@ import type { RunClock } from '../../history/run-clock.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { LatencyHistogram } from '../latency-histogram.ts'
 import type { LoadPlan, LoadReport } from '../types.ts'
-import { type GeneratedOperation, OperationGenerator } from './operation-generator.ts'
+import { type GeneratedOperation, OperationGenerator, type OperationGeneratorOptions } from './operation-generator.ts'
 
 /** Receives a load client's operations. Results come back through `LoadScheduler.finish`. */
 export interface OperationSink {
@@ -16,6 +16,7 @@ export interface LoadSchedulerOptions {
   readonly plan: LoadPlan
   readonly epoch: number
   readonly clock: RunClock
+  readonly draw?: OperationGeneratorOptions['draw']
 }
 
 interface LoadClient {
@@ -47,8 +48,16 @@ export class LoadScheduler {
   }
 
   add(id: EndpointId, sink: OperationSink): void {
-    const { plan, epoch } = this.#options
-    const generator = new OperationGenerator({ client: id, keys: plan.keys, mix: plan.mix, spread: plan.spread, seed: plan.seed, epoch })
+    const { plan, epoch, draw } = this.#options
+    const generator = new OperationGenerator({
+      client: id,
+      keys: plan.keys,
+      mix: plan.mix,
+      spread: plan.spread,
+      seed: plan.seed,
+      epoch,
+      draw,
+    })
     this.#clients.push({ id, sink, generator, backoffUntilNs: 0, current: null })
   }
 

@@ -4,6 +4,7 @@ import { RunClock } from '../../history/run-clock.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { isOwnOperation } from '../../protocol/own-operations.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import type { Addresses } from '../../runtime/process/udp-endpoint.ts'
 import { ClientEndpoint } from '../client-endpoint.ts'
@@ -23,7 +24,17 @@ const port = parentPort
 const post = (message: FromLoadWorker): void => port.postMessage(message)
 const clock = new RunClock(startNs)
 const mode = await loadMode(handle)
-const scheduler = new LoadScheduler({ plan, epoch, clock })
+const scheduler = new LoadScheduler({
+  plan,
+  epoch,
+  clock,
+  draw:
+    mode.loadRequest &&
+    ((context) => {
+      const request = mode.loadRequest?.({ ...context, nodes }) ?? null
+      return request !== null && isOwnOperation(mode, request.f) ? { ...request, about: 'own' } : request
+    }),
+})
 const endpoints = new Map<EndpointId, ClientEndpoint>()
 type AddressListener = (addresses: Addresses) => void
 const connecting = new Map<EndpointId, { resolve: AddressListener; reject(error: Error): void; onAddresses: AddressListener }>()

@@ -10,6 +10,8 @@ import { abortableDelay, type CommandScope } from '../command-scope.ts'
 import { faultRecord } from './fault-classification.ts'
 
 const RECOVER_TIMEOUT_MS = 20_000
+/** The wait for a protocol that does not promise to recover. */
+const EXCUSED_TIMEOUT_MS = 5_000
 /** A halting node exits within this time, even on a busy host. */
 const HALT_TIMEOUT_MS = 3_000
 
@@ -33,7 +35,8 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   const summary = (end: string): string => (actions.length === 0 ? end : `${actions.join(', ')}; ${end}`)
   // A process that has just restarted may not have reported yet whether it can vote.
   await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) ? run.cluster.refresh(id) : null)))
-  const endNs = run.clock.nowNs() + RECOVER_TIMEOUT_MS * session.patience * 1e6
+  const timeoutMs = (outageExcuseOf(run) === null ? RECOVER_TIMEOUT_MS : EXCUSED_TIMEOUT_MS) * session.patience
+  const endNs = run.clock.nowNs() + timeoutMs * 1e6
   // If the mode can re-admit a node that lost its disk, wait for that to happen.
   const staysLost = run.mode.hasRecoveredFromDiskLoss === undefined && nodesWithLostDisk(run).length > 0
   const hasSettled = (): boolean => run.health.healthy || ((staysLost || refusals.length > 0) && isAsPredicted(run))
@@ -47,7 +50,13 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   if (refusals.length > 0) return fail('halted', summary(refusals.join('; ')))
   if (state === 'healthy') return ok(actions.length === 0 ? 'nothing is broken' : summary('healthy'))
   if (staysLost && state === 'degraded') return ok(summary(cannotVoteText(nodesWithLostDisk(run))))
-  return fail(state, summary(`still ${state} after ${(RECOVER_TIMEOUT_MS * session.patience) / 1000} s: ${why}`))
+  return fail(state, summary(`still ${state} after ${timeoutMs / 1000} s: ${why}`))
+}
+
+/** Returns why the mode need not serve again, or null. A process that stays down has no excuse. */
+export function outageExcuseOf(run: Run): string | null {
+  if (run.mode.excuseOutage === undefined || run.processViews().some(({ state }) => state !== 'live')) return null
+  return run.mode.excuseOutage(processesOf(run).some((id) => run.cluster.lostDisk(id)))
 }
 
 function nodesWithLostDisk(run: Run): readonly EndpointId[] {

@@ -5,9 +5,12 @@ import { checkers } from '../../../checkers/registry.ts'
 import { countEarlierWrites, EARLIER_RUN_CLIENT } from '../../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import { countFinalReads, finalReadClients } from '../../../history/final-reads.ts'
+import { pairOperations } from '../../../history/operation-pairing.ts'
 import { modeStores } from '../../../modes/registry.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
+import { HISTORY_CHECK, type ModeOperation, type ModeRequest } from '../../../protocol/mode.ts'
 import type { ModeStore } from '../../../protocol/mode-store.ts'
+import { isOwnOperation } from '../../../protocol/own-operations.ts'
 import type { Run } from '../../run/run.ts'
 import { UsageError } from '../../usage-error.ts'
 import { CHECK_LIMITS, checkInThread } from './checker-thread.ts'
@@ -21,8 +24,13 @@ export function checksInUse(run: Run): readonly string[] {
   const usedStores = new Set<string>()
   for (let at = 0; at < history.length; at++)
     if (history.clientAt(at) !== EARLIER_RUN_CLIENT && history.dataKeyAt(at) !== null) usedStores.add(storeOfOperation(history.fAt(at)))
-  if (usedStores.size === 0) usedStores.add('keys')
-  return run.mode.finalChecks.filter((name) => usedStores.has(checkers.get(name)?.of ?? 'keys'))
+  // A history of nothing but a protocol's own operations gives the key-value checkers nothing to judge.
+  const hasOwn = history.length > 0 && isOwnOperation(run.mode, history.fAt(0))
+  if (usedStores.size === 0 && !hasOwn) usedStores.add('keys')
+  return run.mode.finalChecks.filter((name) => {
+    const store = checkers.get(name)?.of
+    return name === HISTORY_CHECK || (store === undefined && hasOwn) || usedStores.has(store ?? 'keys')
+  })
 }
 
 /** Rejects with UsageError for a checker that does not exist. */
@@ -30,12 +38,31 @@ export async function runCheck(run: Run, name: string): Promise<Verdict> {
   const live = findLiveCheck(run, name)
   const checked =
     live === undefined
-      ? await judgeHistory(run, findChecker(run, name))
+      ? await (name === HISTORY_CHECK && run.mode.checkHistory !== undefined
+          ? judgeByOwnRules(run)
+          : judgeHistory(run, findChecker(run, name)))
       : { atNs: run.clock.nowNs(), verdict: await runLiveCheck(run, live) }
   const { verdict } = checked
   run.checked.set(name, checked)
   run.events.emit('check', undefined, { name, verdict })
   return verdict
+}
+
+async function judgeByOwnRules(run: Run): Promise<TimedVerdict> {
+  await finalReads(run, unreadKeys(run.history.settle()))
+  const atNs = run.clock.nowNs()
+  const history = run.history.settle()
+  if (history.count('ok') <= countFinalReads(history, 'ok')) return { atNs, verdict: emptyHistoryVerdict(HISTORY_CHECK) }
+  const operations = pairOperations(Array.from({ length: history.length }, (_, at) => history.eventAt(at))).map(
+    ({ f, key, invoke, completion, outcome, begin, end }): ModeOperation => {
+      const request = { f, key: key ?? '', value: invoke.value as ModeRequest['value'] }
+      return { request, client: invoke.client ?? '', outcome, result: completion?.value, begin, end }
+    },
+  )
+  const { holds = true, why = '' } = run.mode.checkHistory?.(operations) ?? {}
+  const counts = { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
+  const verdict: Verdict = { verdict: holds ? 'valid' : 'invalid', why, witness: [], ...counts }
+  return { atNs, verdict: run.history.recorder.full ? forTruncatedHistory(verdict) : verdict }
 }
 
 async function judgeHistory(run: Run, checker: Checker): Promise<TimedVerdict> {
@@ -111,9 +138,12 @@ async function checkerSceneOf({ shim, settings }: Run, atNs: number): Promise<Ch
   return { atNs, settings, delays: { sinceMs, samplesMs: newest.flatMap(({ delaysMs }) => delaysMs) } }
 }
 
+/** The operations whose outcome reveals a key's value. */
+const KEY_READS = ['get', 'cas', 'add', 'append']
+
 function findChecker({ mode }: Run, name: string): Checker {
   const checker = checkers.get(name)
-  if (checker?.of === 'keys' && !mode.operations.includes('get'))
+  if (checker?.of === 'keys' && !mode.operations.some((f) => KEY_READS.includes(f)))
     throw new UsageError(`${mode.name} mode stores no values, so ${name} has nothing to judge`)
   if (checker !== undefined) return checker
   const names = [...(mode.liveChecks ?? []).map((spec) => spec.name), ...checkers.keys()]
@@ -141,6 +171,7 @@ const FINAL_READ_TIMEOUT_MS = 5_000
  * at its first failure, so an unavailable store costs one timeout, not one per key. Returns false if any key was not read.
  */
 async function finalReads(run: Run, keys: readonly string[], f = 'get'): Promise<boolean> {
+  if (!run.mode.operations.includes(f)) return keys.length === 0
   const waiting = [...keys]
   const timeoutMs = FINAL_READ_TIMEOUT_MS * run.options.patience
   const reader = async (client: string): Promise<boolean> => {

@@ -35,7 +35,8 @@ export function unreadKeys(history: EventColumns): readonly string[] {
 
 export function usedQueues(history: EventColumns): readonly string[] {
   const names = new Set<string>()
-  for (let at = 0; at < history.length; at++) if (storeOfOperation(history.fAt(at)) === 'queues') names.add(history.keyAt(at) ?? '')
+  for (let at = 0; at < history.length; at++)
+    if (storeOfOperation(history.fAt(at)) === 'queues' && history.dataKeyAt(at) !== null) names.add(history.keyAt(at) ?? '')
   return [...names]
 }
 

@@ -1,6 +1,7 @@
 /** The liveness check at the end of every checked lab: once all faults are undone, the store must serve again. */
 import type { HealthState } from '../../../protocol/mode.ts'
 import type { CheckResult } from '../../../report/result.ts'
+import { outageExcuseOf } from '../../commands/faults/recover-command.ts'
 import type { Lab } from '../../lab.ts'
 import type { Run } from '../../run/run.ts'
 
@@ -25,6 +26,8 @@ export async function checkTermination(lab: Lab): Promise<CheckResult> {
 function explainFailedRecovery(run: Run): string | null {
   const { damaged, health, options } = run
   if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, may do so`
+  const excuse = outageExcuseOf(run)
+  if (excuse !== null) return excuse
   const views = run.processViews()
   const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || run.lostForGood(id) ? [id] : []))
   const dead = views.filter(({ state }) => state !== 'live')

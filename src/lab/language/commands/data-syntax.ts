@@ -1,10 +1,11 @@
 /** Syntax and help of the data commands (`put`, `get`, `cas` and others), and of the options that modes add to them. */
 import type { DataCommandSpec, DataOptionSpec } from '../../../protocol/mode.ts'
 import { MAX_SETTING_VALUE } from '../../../protocol/setting-parsers.ts'
-import { formatDuration } from '../../../util/units.ts'
+import { formatDuration, parseNumber } from '../../../util/units.ts'
 import type { DataOptions } from '../command-ast.ts'
 import type { ModeSyntax } from '../language-context.ts'
-import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { type ArgumentCursor, abbreviate } from '../parser/argument-cursor.ts'
+import { reject } from '../parser/parse-errors.ts'
 import { quote, type Token } from '../parser/tokenizer.ts'
 import type { ArgSpec, OptionSpec } from './command-spec.ts'
 import type { CoreCommand } from './core-command.ts'
@@ -77,6 +78,7 @@ function asOption({ name, kind, choices, help }: DataOptionSpec): readonly Optio
 export function modeDataCommands(mode: ModeSyntax): CoreCommand[] {
   return (mode.dataCommands ?? []).map((spec) => {
     const { value, ...words } = spec
+    if (value?.kind === 'arguments') return typedArgumentsCommand(words, value.args)
     const isWords = value?.kind === 'words'
     return {
       ...words,
@@ -100,8 +102,40 @@ export function modeDataCommands(mode: ModeSyntax): CoreCommand[] {
   })
 }
 
+type ArgumentKinds = Extract<DataCommandSpec['value'], { kind: 'arguments' }>['args']
+
+function typedArgumentsCommand(spec: Omit<DataCommandSpec, 'value'>, kinds: ArgumentKinds): CoreCommand {
+  const args = Object.entries(kinds)
+  return {
+    ...spec,
+    group: 'data',
+    args: args.map(([name, kind]) => ({ name: name.toUpperCase(), kind: kind === 'number' ? kind : name === 'key' ? 'key' : 'value' })),
+    options: CLIENT_OPTIONS,
+    parse(cursor) {
+      const values = Object.fromEntries(args.map(([name, kind]) => [name, parseTypedArgument(cursor, name, kind)]))
+      const key = typeof values.key === 'string' ? values.key : (JSON.stringify(values.key) ?? '')
+      const value = args.length === 0 ? null : JSON.stringify(values)
+      return { name: 'mode-data', word: spec.name, key, value, options: parseDataOptions(cursor) }
+    },
+  }
+}
+
+function parseTypedArgument(cursor: ArgumentCursor, name: string, kind: ArgumentKinds[string]): unknown {
+  if (kind === 'text' && name === 'key') return cursor.key()
+  const { column } = cursor
+  const shown = name.toUpperCase()
+  const text = cursor.valueOrNone(shown) ?? 'none'
+  if (kind === 'text') return text
+  if (kind === 'number') return parseNumber(text) ?? reject(`${shown} is a number, not "${abbreviate(text)}"`, column)
+  try {
+    return JSON.parse(text, (_, item) => (item === Infinity || item === -Infinity ? reject('the number is too large', column) : item))
+  } catch {
+    reject(`${shown} is JSON, not ${abbreviate(text)}; write 7, [1,2] or ${quote('{"a":1}')}`, column)
+  }
+}
+
 function parseModeValue({ value }: DataCommandSpec, cursor: ArgumentCursor): string | null {
-  if (value === undefined) return null
+  if (value === undefined || value.kind === 'arguments') return null
   if (value.kind === 'text') return labelledValue(cursor, value.label)
   if (value.kind === 'words') return restOfLine(cursor)
   const ms = cursor.number('for')

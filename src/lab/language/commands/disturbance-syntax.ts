@@ -21,7 +21,7 @@ function defaultMix(mode: ModeSyntax): readonly (readonly [string, number])[] {
 }
 
 export function withModeLoadMix(command: CoreCommand, mode: ModeSyntax): CoreCommand {
-  const names = [...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.loadMix ?? {})]
+  const names = [...new Set([...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.loadMix ?? {})])]
   const shown = defaultMix(mode)
     .map(([name, weight]) => `${name}:${weight}`)
     .join(',')
@@ -168,6 +168,9 @@ function parseChaos(cursor: ArgumentCursor): CommandBody {
 
 function parseLoad(cursor: ArgumentCursor): CommandBody {
   if (startOrStop(cursor) === 'stop') return { name: 'load', change: { kind: 'stop' } }
+  const { mode } = cursor.context
+  const unused = ['mix', 'keys', 'hot', 'spread'].find((name) => mode.hasOwnWorkload === true && name in cursor.options())
+  if (unused !== undefined) reject(`${unused}= does not apply: the workload of ${mode.name} chooses the requests`, 1)
   return {
     name: 'load',
     change: {

@@ -132,7 +132,9 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
   if (token.kind !== 'word') reject(`"${name}" is no subject`, token.column)
   const health = HEALTH_STATES.find((state) => state === name)
   if (health !== undefined) return { statement: { kind: 'health', state: health } }
-  const subjectSyntax = context.mode.subjects.find((item) => item.name === name)
+  // A name may stand for a fact of the cluster and for one of a node: `term`, `term(n1)`.
+  const named = context.mode.subjects.filter((item) => item.name === name)
+  const subjectSyntax = named.find(({ args }) => (args === 'node') === (expression.peek().text === '(')) ?? named[0]
   if (subjectSyntax !== undefined) {
     const nodes = subjectSyntax.args === 'node' ? bracketNodes(source, name, expression, context) : null
     return { fact: { kind: 'mode', name, nodes } }

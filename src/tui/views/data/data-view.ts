@@ -1,4 +1,5 @@
-/** The view of the nodes' stored state: the hash ring, the shards or the tasks if the mode has them, or else the replicated logs. */
+/** The view of the nodes' stored state: the hash ring, the shards, the tasks or its own lines if the mode has them, or else the replicated logs. */
+import { printable } from '../../../util/text-width.ts'
 import type { BodyView } from '../../screen/types.ts'
 import { span } from '../../style/styled-text.ts'
 import { sheetTitle, sheetView } from '../sheet.ts'
@@ -16,6 +17,8 @@ const view = sheetView({
   begins: 'top',
   sheet(request) {
     const { scene } = request
+    if (scene.drawn !== undefined)
+      return { head: [sheetTitle('view', [scene.mode], request.style)], body: scene.drawn.map((line) => [span(printable(line))]), foot: [] }
     if (scene.ring !== null) return ringSheet(request)
     if (scene.parts !== null) return shardsSheet(request, scene.parts)
     if (scene.tasks !== null) return tasksSheet(request, scene.tasks)

@@ -1,0 +1,97 @@
+/** Derives the node table, the `expect` subjects, the summary and the predicted health from the rows that the processes report. */
+import type { NodeStatusRow, RoleClass } from '../../../protocol/display-types.ts'
+import { abbreviateIds, nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { ClusterSummary, FaultView, NodeView, PredictedHealth, SubjectSpec } from '../../../protocol/mode.ts'
+import type { Process } from '../../../protocol/public/types.ts'
+import { initialState } from '../interpreter.ts'
+import { type Program, roleOf } from '../program.ts'
+import type { Status } from './inspected-machine.ts'
+import { type Cell, type Row, rowOf, toCell } from './row.ts'
+
+const MAX_SHOWN_CHARS = 24
+const ROLE_CLASSES: Readonly<Record<string, RoleClass>> = { leader: 'lead', candidate: 'seek', follower: 'plain' }
+/** The table of the `nodes` command has these columns already. */
+const TABLE_COLUMNS = ['node', 'state', 'memory']
+
+/** The columns of every role's initial row. A lab file is parsed before any process runs, so only these can be subjects. */
+export function columnsOf(program: Program): readonly string[] {
+  const columns = [...nodeIds(program.nodeCount), ...program.helpers].flatMap((id) => {
+    const role = roleOf(program, id)
+    if (role === undefined) return []
+    const { durable, memory } = initialState(role)
+    return Object.keys(rowOf(role, { id, disk: durable.disk, memory } as Process))
+  })
+  return [...new Set(columns)]
+}
+
+function liveRow(view: NodeView | undefined): Row {
+  return (view?.state === 'live' ? (view.status as Status | null)?.row : undefined) ?? {}
+}
+
+function cellOf(row: Row, column: string): Cell {
+  return Object.hasOwn(row, column) ? (row[column] ?? null) : null
+}
+
+function termOf(view: NodeView): number | null {
+  const { term } = liveRow(view)
+  return typeof term === 'number' ? term : null
+}
+
+function highestTerm(nodes: readonly NodeView[]): number | null {
+  const terms = nodes.flatMap((view) => termOf(view) ?? [])
+  return terms.length === 0 ? null : Math.max(...terms)
+}
+
+/** The nodes that claim to lead, the highest term first. */
+function leadersOf(nodes: readonly NodeView[]): readonly NodeView[] {
+  return nodes.filter((view) => liveRow(view).role === 'leader').sort((a, b) => (termOf(b) ?? 0) - (termOf(a) ?? 0))
+}
+
+export function subjectsOf(columns: readonly string[]): SubjectSpec[] {
+  const ofColumns = columns.map(
+    (name): SubjectSpec => ({
+      name,
+      args: 'node',
+      help: `the column ${name} of a process's row`,
+      ...(TABLE_COLUMNS.includes(name) && { hiddenInTable: true }),
+      read: (nodes, id) => cellOf(liveRow(nodes.find((view) => view.id === id)), name),
+    }),
+  )
+  const ofLeader: SubjectSpec[] = [
+    { name: 'leader', args: 'none', help: 'the leader of the highest term', read: (nodes) => leadersOf(nodes)[0]?.id ?? null },
+    { name: 'leaders', args: 'none', help: 'how many nodes believe they lead', read: (nodes) => leadersOf(nodes).length },
+  ]
+  const term: SubjectSpec = { name: 'term', args: 'none', help: 'the highest term', read: highestTerm }
+  return [...(columns.includes('role') ? ofLeader : []), ...(columns.includes('term') ? [term] : []), ...ofColumns]
+}
+
+export function summarize(nodes: readonly NodeView[]): ClusterSummary {
+  const [leader] = leadersOf(nodes)
+  const concern = { kind: 'none' } as const
+  // Roles such as `head` and `tail` do not mean that a leader is missing.
+  const elects = nodes.some((view) => Object.hasOwn(ROLE_CLASSES, String(liveRow(view).role)))
+  if (elects) return { leader: leader?.id ?? null, term: leader === undefined ? highestTerm(nodes) : termOf(leader), concern }
+  const live = nodes.filter(({ state }) => state === 'live').length
+  return { leader: null, term: null, concern, facts: [{ name: 'up', value: `${live} of ${nodes.length}` }] }
+}
+
+/** Every row gets all columns, since the table aligns them by position. */
+export function statusRow(columns: readonly string[], view: NodeView, nodes: readonly NodeView[]): NodeStatusRow {
+  const row = liveRow(view)
+  const names = new Set([...columns, ...nodes.flatMap((node) => Object.keys(liveRow(node)))])
+  names.delete('role')
+  const facts = [...names].map((name) => ({ name, value: String(toCell(cellOf(row, name), MAX_SHOWN_CHARS) ?? '') }))
+  const role = toCell(row.role, MAX_SHOWN_CHARS)?.toString() ?? null
+  const weight = role !== null && Object.hasOwn(ROLE_CLASSES, role) ? ROLE_CLASSES[role] : undefined
+  return { role, weight: weight ?? (view.status === null ? 'none' : 'plain'), facts, strip: null }
+}
+
+/** A protocol does not say which faults it tolerates, so every prediction is uncertain, and no outage is a finding. */
+export function predictHealth({ members, helpersDown, isUp, isLinked }: FaultView): PredictedHealth {
+  const guess = (state: PredictedHealth['state'], why: string): PredictedHealth => ({ state, uncertain: true, spare: 0, why })
+  if (!members.some(isUp)) return guess('unhealthy', 'no node is up')
+  const down = [...members.filter((id) => !isUp(id)), ...helpersDown]
+  if (down.length > 0) return guess('degraded', `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down`)
+  const isCut = members.some((a, at) => members.slice(at + 1).some((b) => !isLinked(a, b)))
+  return isCut ? guess('degraded', 'links are cut') : guess('healthy', 'all processes are up')
+}

@@ -1,0 +1,34 @@
+/** Judges a live run's history by a protocol's `history` rules. */
+import type { ModeOperation } from '../../../protocol/mode.ts'
+import type { Data, HistoryEntry } from '../../../protocol/public/types.ts'
+import { toOp } from '../operations.ts'
+import { KV_OPERATIONS, type Program } from '../program.ts'
+import { evaluateRule } from '../world.ts'
+import { judge } from './live-world.ts'
+
+export function checkHistory(program: Program, operations: readonly ModeOperation[]): { readonly holds: boolean; readonly why: string } {
+  const history = operations.map(toEntry)
+  const rules = Object.entries(program.definition.history ?? {})
+  for (const [name, rule] of rules) {
+    const why = judge(() => evaluateRule(name, rule, history))
+    if (why !== null) return { holds: false, why: `${name}: ${why}` }
+  }
+  return { holds: true, why: rules.map(([name]) => name).join('; ') }
+}
+
+function toEntry({ request, client, outcome, result, begin, end }: ModeOperation): HistoryEntry {
+  const { id: _, seq: __, ...op } = toOp({ ...request, id: 0, timeoutUs: 0 }, client, 0)
+  return {
+    ...op,
+    outcome: outcome === 'info' ? 'unknown' : outcome,
+    result: outcome === 'ok' ? resultOf(op.f, result) : null,
+    start: begin,
+    end,
+  }
+}
+
+/** A recorded `put`, `del` or `cas` repeats its argument, and a protocol's own operation has its result as JSON text. */
+function resultOf(f: string, recorded: unknown): Data {
+  if (typeof recorded !== 'string' || ['put', 'del', 'cas'].includes(f)) return null
+  return KV_OPERATIONS.includes(f) ? recorded : JSON.parse(recorded)
+}

@@ -1,0 +1,125 @@
+/** Adds to a role's machine what the live lab needs: the answers to its queries, and settings that change while it runs. */
+import type { InspectQuery, Output, StepInput } from '../../../protocol/machine.ts'
+import type { Settings as TextSettings } from '../../../protocol/mode.ts'
+import type { EmittedEvent, Process } from '../../../protocol/public/types.ts'
+import { RoleMachine, type RoleMachineOptions } from '../machine.ts'
+import { typedSettings } from '../settings.ts'
+import { type Row, rowOf, toCell } from './row.ts'
+
+export interface Status {
+  readonly row: Row
+}
+
+/** The answer to the queries `state` and `version`. */
+export interface StateReport {
+  /** Changes with every step, and never repeats. */
+  readonly version: string
+  /** A `SampledState` as JSON. Omitted for the query `version`; null if it is too large. */
+  readonly json?: string | null
+}
+
+export interface SampledState {
+  readonly disk: object
+  readonly memory: object
+  readonly events: readonly EmittedEvent[]
+  /** Whether `events` has all that the process ever emitted. A restart loses them. */
+  readonly hasAllEvents: boolean
+}
+
+export const MAX_STATE_CHARS = 1_000_000
+const MAX_KEPT_EVENTS = 1_000
+const MAX_STATE_LINES = 60
+const MAX_LINE_CHARS = 400
+
+export class InspectedMachine extends RoleMachine {
+  readonly #options: RoleMachineOptions
+  readonly #events = new Map<string, EmittedEvent>()
+  #textSettings: TextSettings
+  #hasAllEvents = true
+  #incarnation = 0
+  #steps = 0
+
+  constructor(options: Omit<RoleMachineOptions, 'settings'>, textSettings: TextSettings) {
+    const complete = { ...options, settings: typedSettings(options.program, textSettings) }
+    super(complete)
+    this.#options = complete
+    this.#textSettings = textSettings
+  }
+
+  override step(step: StepInput): Output {
+    this.#steps++
+    for (const input of step.inputs) {
+      if (input.kind === 'start') this.#incarnation = input.incarnation
+      if (input.kind !== 'control' || input.control.type !== 'set') continue
+      this.#textSettings = { ...this.#textSettings, [input.control.name]: input.control.value }
+      Object.assign(this.#options, { settings: typedSettings(this.#options.program, this.#textSettings) })
+    }
+    const output = super.step(step)
+    for (const event of output.events) if (isEmitted(this.#options.id, event)) this.#keep(event)
+    return output
+  }
+
+  override inspect(query: InspectQuery): unknown {
+    const process = { id: this.#options.id, disk: this.state.durable.disk, memory: this.state.memory } as Process
+    switch (query.what) {
+      case 'status':
+        return { row: rowOf(this.#options.role, process) } satisfies Status
+      case 'peek':
+        return peek(process, query.key)
+      case 'log':
+        return logTail(process, query.limit ?? MAX_STATE_LINES)
+      case 'mode':
+        return query.about === 'lines' ? stateLines(process) : this.#report(process, query.about === 'version')
+    }
+  }
+
+  #keep(event: EmittedEvent): void {
+    if (this.#events.size < MAX_KEPT_EVENTS) this.#events.set(JSON.stringify(event), event)
+    else this.#hasAllEvents = false
+  }
+
+  #report({ disk, memory }: Process, isVersionOnly: boolean): StateReport {
+    const version = `${this.#incarnation}.${this.#steps}`
+    if (isVersionOnly) return { version }
+    const hasAllEvents = this.#hasAllEvents && this.#incarnation === 1
+    const json = JSON.stringify({ disk, memory, events: [...this.#events.values()], hasAllEvents } satisfies SampledState)
+    return { version, json: json.length > MAX_STATE_CHARS ? null : json }
+  }
+}
+
+/** Tells an event of `me.emit` from one of the runtime, which has no `from`. */
+export function isEmitted(id: string, event: { readonly type: string; readonly from?: unknown }): event is EmittedEvent {
+  return event.from === id
+}
+
+function isTable(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/** Looks for the key in the objects at the top of `disk` and `memory`. An entry such as `{ value, version }` counts as its value. */
+function peek({ id, disk, memory }: Process, key: string): object {
+  const tables: readonly Readonly<Record<string, unknown>>[] = [...Object.values(disk), ...Object.values(memory)].filter(isTable)
+  if (tables.length === 0) return { why: `has no table of keys; state ${id} shows what it keeps` }
+  const entry = tables.find((table) => Object.hasOwn(table, key))?.[key]
+  const value = isTable(entry) && 'value' in entry ? entry.value : entry
+  return { value: typeof value === 'string' ? value : toCell(value) }
+}
+
+function logTail({ id, disk, memory }: Process, limit: number): object {
+  const log: unknown = disk.log ?? memory.log
+  if (!Array.isArray(log)) return { why: `has no array named log; state ${id} shows what it keeps` }
+  const from = Math.max(0, log.length - limit)
+  return { entries: log.slice(from).map((entry, at) => ({ index: from + at, entry: toCell(entry) })) }
+}
+
+function stateLines({ disk, memory }: Process): readonly string[] {
+  const fields = Object.entries({ disk, memory }).flatMap(([part, values]) =>
+    Object.entries(values).map(([name, value]) => [`${part}.${name}`, value] as const),
+  )
+  const lines = fields.slice(0, MAX_STATE_LINES).map(([path, value]) => {
+    const line = `${path} = ${JSON.stringify(value)}`
+    return line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}… (${line.length} characters)` : line
+  })
+  if (fields.length > lines.length) return [...lines, `and ${fields.length - lines.length} more fields`]
+  return lines.length === 0 ? ['no state'] : lines
+}
