@@ -100,6 +100,7 @@ export function drawUnusualValue(spec: SettingSpec, random: Random): string {
     case 'groups':
     case 'counts':
     case 'durations':
+    case 'number':
     case 'text':
       return spec.defaultValue
     default:
