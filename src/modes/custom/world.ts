@@ -1,8 +1,8 @@
 /** What the simulator, `explore` and the screen share: the `World` of a user's rules, their evaluation, and the workload. */
-import type { Data, Definition, EmittedEvent, Id, Random, Request, Rule, Settings, World } from '../../protocol/public/types.ts'
+import type { Data, Definition, EmittedEvent, Id, Random, Request, Role, Rule, Settings, World } from '../../protocol/public/types.ts'
 import { ProtocolMistake } from './mistake.ts'
 import { copyPlain } from './plain-data.ts'
-import { KV_OPERATIONS, type Program, roleOf } from './program.ts'
+import { isClientId, KV_OPERATIONS, type Program, roleOf } from './program.ts'
 
 /** A process's state. A crashed process has its disk and its role's initial memory. */
 export interface ObservedProcess {
@@ -26,7 +26,8 @@ export function toWorld(program: Program, source: WorldSource): World {
     nodes,
     settings,
     majority: Math.floor(nodes.length / 2) + 1,
-    all: (role) => {
+    all: (role?: Role) => {
+      if (role === undefined) return source.processes().filter(({ id }) => !isClientId(id)) as never[]
       if (role?.kind !== 'role') throw new ProtocolMistake('world.all needs a role, which is the result of p.role(): world.all(server)')
       return source.processes().filter(({ id }) => roleOf(program, id) === role) as never[]
     },

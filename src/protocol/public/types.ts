@@ -162,6 +162,8 @@ export interface World {
   readonly settings: Settings
   /** The processes that have this role. */
   all<S extends State>(role: Role<S>): readonly Observed<S>[]
+  /** All nodes and helpers, whatever their roles. For rules that do not know the roles, such as an exercise's. */
+  all(): readonly Observed<{ disk: object; memory: object }>[]
   /** The distinct events of this type that were emitted so far, also before a crash, in no particular order. */
   events(type: string): readonly EmittedEvent[]
 }

@@ -101,7 +101,9 @@ class CustomSimTest implements SimTest {
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
     if (!this.#isControl) return checkHistory(this.#program, history, this.workload.entries)
     if (this.#hasSucceeded) return null
-    const why = `no operation succeeded in ${RECOVERY_US / SECOND} s, even without faults. End each with me.ok(op, value)`
+    const hasOwnClient = this.#program.client === this.#program.definition.client
+    const advice = hasOwnClient ? 'Send the client the message that it waits for' : 'End each with me.ok(op, value)'
+    const why = `no operation succeeded in ${RECOVERY_US / SECOND} s, even without faults. ${advice}`
     throw new Violation(ANSWERS_AT_ALL, why)
   }
 

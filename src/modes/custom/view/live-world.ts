@@ -2,7 +2,7 @@
 import type { InvariantWatch } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { ClusterInspector } from '../../../protocol/mode.ts'
-import type { Id, World } from '../../../protocol/public/types.ts'
+import type { Id, Role, World } from '../../../protocol/public/types.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { initialState } from '../interpreter.ts'
 import { type Program, roleOf } from '../program.ts'
@@ -120,9 +120,9 @@ export function createInvariantWatch(program: Program): InvariantWatch {
         let isComplete = true
         const watched: World = {
           ...world,
-          all: (role) => {
+          all: (role?: Role) => {
             if (role === program.client) isComplete = false
-            return world.all(role)
+            return (role === undefined ? world.all() : world.all(role)) as never[]
           },
           events: (type) => {
             if (!hasAllEvents) isComplete = false

@@ -1,0 +1,21 @@
+/** Runs an exercise's file under the rules of a stage, as `mark` does, but in this process. */
+import { toMode } from '../../src/modes/custom/mode.ts'
+import { toProgram } from '../../src/modes/custom/program.ts'
+import type { Definition, Stage } from '../../src/protocol/public/types.ts'
+import { withSimulation } from '../../src/sim/load-simulation.ts'
+import { type SimViolation, simulate } from '../../src/sim/simulate.ts'
+
+/** Returns the violation of the first seed that has one, or null. */
+export async function firstViolation(
+  { roles, bugs = [] }: Pick<Definition, 'roles' | 'bugs'>,
+  { rules, seeds }: Pick<Stage, 'rules' | 'seeds'>,
+  bug = 'none',
+): Promise<(Pick<SimViolation, 'invariant' | 'why'> & { seed: number }) | null> {
+  const mode = await withSimulation(toMode(toProgram({ roles, bugs, ...rules }, 'submission')))
+  for (let seed = 1; seed <= seeds; seed++) {
+    const { verdict, violation } = simulate({ mode, seed, bug })
+    if (violation !== undefined) return { seed, invariant: violation.invariant, why: violation.why }
+    if (verdict === 'unknown') throw new Error(`seed ${seed} is undecided`)
+  }
+  return null
+}
