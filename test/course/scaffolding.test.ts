@@ -1,0 +1,46 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { newExercise } from '../../src/course/scaffolding/new-exercise.ts'
+import { newProtocol } from '../../src/course/scaffolding/new-protocol.ts'
+import { loadMode } from '../../src/modes/load-mode.ts'
+import { freshFolder } from '../lab/real-lab.ts'
+import { papers } from './marking/submission-fixtures.ts'
+
+test.each(['mine.ts', 'mine.mjs'])('the template %s loads, and has its bug', async (name) => {
+  const file = join(freshFolder(), name)
+  expect(newProtocol(file).join('\n')).toContain(`splitbrain explore --mode ${file}`)
+  expect((await loadMode(file)).bugs.map((bug) => bug.name)).toEqual(['answer-early'])
+})
+
+test('the declarations are written only where the package is not installed, and nothing is overwritten', () => {
+  const folder = freshFolder()
+  const declarations = join(folder, 'splitbrain-protocol.d.ts')
+  expect(newProtocol(join(folder, 'a.ts'))[1]).toContain(`wrote ${declarations}`)
+  expect(readFileSync(join(folder, 'a.ts'), 'utf8')).toMatch(/^\/\/\/ <reference path="\.\/splitbrain-protocol\.d\.ts" \/>\n/)
+  expect(readFileSync(declarations, 'utf8')).toMatch(/^declare module 'splitbrain\/protocol' \{[\s\S]*export function protocol/)
+  writeFileSync(declarations, 'mine')
+  newProtocol(join(folder, 'b.ts'))
+  expect(readFileSync(declarations, 'utf8')).toBe('mine')
+  expect(() => newProtocol(join(folder, 'b.ts'))).toThrow('is already there')
+  expect(() => newProtocol(join(folder, 'c.py'))).toThrow('a TypeScript or JavaScript file')
+
+  const project = freshFolder()
+  mkdirSync(join(project, 'node_modules'))
+  symlinkSync(process.cwd(), join(project, 'node_modules/splitbrain'))
+  newProtocol(join(project, 'a.ts'))
+  expect(readdirSync(project).sort()).toEqual(['a.ts', 'node_modules'])
+  expect(readFileSync(join(project, 'a.ts'), 'utf8')).not.toContain('<reference')
+})
+
+test('a handout has no solution, its labs run the skeleton, and a clash writes nothing', () => {
+  const source = papers({ 'rules.ts': '', 'skeleton.ts': '', 'solution.ts': '', 'labs/one.md': '---\nmode: ../solution.ts\n---\n' })
+  const target = join(freshFolder(), 'work')
+  newExercise(source, target)
+  expect(readdirSync(target).sort()).toEqual(['labs', 'rules.ts', 'skeleton.ts', 'splitbrain-protocol.d.ts'])
+  expect(readFileSync(join(target, 'labs/one.md'), 'utf8')).toContain('mode: ../skeleton.ts')
+  const used = papers({ 'skeleton.ts': 'my work' })
+  expect(() => newExercise(source, used)).toThrow('skeleton.ts is already there')
+  expect(existsSync(join(used, 'rules.ts'))).toBe(false)
+  expect(() => newExercise('nothing', target)).toThrow('there is no exercise nothing')
+})
