@@ -1,46 +1,83 @@
 /** The client of a protocol that brings none. It is an ordinary role, so `explore` searches its behaviour too. */
 import { protocol } from '../../protocol/public/index.ts'
 import type { ClientOptions, Id, Me, Op, Result, Role } from '../../protocol/public/types.ts'
+import { ProtocolMistake } from './mistake.ts'
 
-/** The runtime's own messages. `attempt` increases only when the client may ask a node afresh. */
+/** The runtime's own messages. `attempt` increases only when the client may ask a node afresh; null stands for any attempt. */
 export type RuntimeMessage =
   | { readonly type: '$request'; readonly op: Op; readonly attempt: number }
   | { readonly type: '$reply'; readonly id: string; readonly result: Result }
-  | { readonly type: '$redirect'; readonly id: string; readonly attempt: number; readonly to: Id | null }
+  | { readonly type: '$redirect'; readonly id: string; readonly attempt: number | null; readonly to: Id | null }
 
-/** `target` is the node that is asked, for the operation `id`. */
-const state = { memory: { id: '', target: '', attempt: 0 } }
+/** `target` is the node that is asked, for the operation `id`. `inDoubt`: a node that was asked before may still carry out the write. */
+const state = { memory: { id: '', target: '', attempt: 0, inDoubt: false } }
 type Client = Me<RuntimeMessage, typeof state>
 
 /** After so many redirects of one operation, the client waits for its resend timer, so that it does not spin during an election. */
 const MAX_PROMPT_REDIRECTS = 3
 
-export function defaultClient({ route, delivery = 'at-most-once' }: ClientOptions): Role {
-  const nextNode = ({ nodes, memory }: Client): Id => nodes[(nodes.indexOf(memory.target) + 1) % nodes.length] ?? ''
+export interface ProtocolFacts {
+  isRead(f: string): boolean
+  /** Whether the process has a `request` handler. */
+  serves(id: Id): boolean
+}
+
+export function defaultClient({ route, delivery = 'at-most-once' }: ClientOptions, { isRead, serves }: ProtocolFacts): Role {
+  const reachable = (me: Client): readonly Id[] => (me as Client & { readonly reachable: readonly Id[] }).reachable
+  const isUsable = (me: Client, id: Id): boolean => serves(id) && (reachable(me).includes(id) || !me.nodes.includes(id))
+  const candidates = (me: Client): readonly Id[] => {
+    const near = reachable(me).filter(serves)
+    return near.length > 0 ? near : me.nodes.filter(serves)
+  }
+  const nextNode = (me: Client): Id => {
+    const nodes = candidates(me)
+    return nodes[(nodes.indexOf(me.memory.target) + 1) % nodes.length] ?? ''
+  }
+  const firstNode = (me: Client, op: Op): Id => {
+    if (route !== undefined) {
+      const routed = route(op, me.nodes)
+      if (serves(routed)) return routed
+      throw new ProtocolMistake(`route returned ${JSON.stringify(routed)}. Return a process that has a request handler`)
+    }
+    // An operation that is still noted here has timed out, so its node may be down.
+    if (me.memory.id !== '') return nextNode(me)
+    const nodes = candidates(me)
+    return isUsable(me, me.memory.target) ? me.memory.target : (nodes[Number(me.id.slice(1)) % nodes.length] ?? '')
+  }
   const ask = (me: Client, op: Op): void => me.send(op.via ?? me.memory.target, { type: '$request', op, attempt: me.memory.attempt })
+  const finish = (me: Client, op: Op, result: Result): void => {
+    Object.assign(me.memory, { id: '', attempt: 0, inDoubt: false })
+    me.reply(op, result)
+  }
   return protocol<RuntimeMessage>().role(state, {
     request(me, op) {
-      const { memory, nodes } = me
-      if (memory.id !== op.id) {
-        // An operation that is still noted here has timed out, so its node may be down.
-        const last = memory.id === '' ? memory.target : nextNode(me)
-        memory.target = route?.(op, nodes) ?? (last || (nodes[Number(me.id.slice(1)) % nodes.length] ?? ''))
-        memory.id = op.id
-        memory.attempt = 0
-      } else if (delivery === 'at-least-once' || (op.f === 'get' && route === undefined)) memory.target = nextNode(me)
+      const { memory } = me
+      if (op.via !== undefined && !serves(op.via)) return me.fail(op, 'unsupported', `${op.via} has no request handler`)
+      if (memory.id !== op.id) Object.assign(memory, { target: firstNode(me, op), id: op.id, attempt: 0, inDoubt: false })
+      else if (delivery === 'at-least-once' || (isRead(op.f) && route === undefined)) {
+        const silent = memory.target
+        memory.target = nextNode(me)
+        memory.inDoubt ||= !isRead(op.f) && op.via === undefined && memory.target !== silent
+      }
       ask(me, op)
     },
     $redirect(me, { id, attempt, to }, from) {
       const { op, memory } = me
-      if (op?.id !== id || attempt !== memory.attempt || from !== (op.via ?? memory.target)) return
-      if (op.via !== undefined && delivery === 'at-most-once')
-        return me.fail(op, 'redirected', `${from} sends clients to ${to ?? 'another node'}`)
-      memory.target = to ?? nextNode(me)
+      if (op?.id !== id || from !== (op.via ?? memory.target)) return
+      const mustMatch = delivery === 'at-most-once' && !isRead(op.f)
+      if (attempt !== memory.attempt && (attempt !== null || mustMatch)) return
+      if (op.via !== undefined && (delivery === 'at-most-once' || isRead(op.f)))
+        return finish(me, op, { ok: false, code: 'redirected', why: `${from} sends clients to ${to ?? 'another node'}` })
+      memory.target = to !== null && isUsable(me, to) ? to : nextNode(me)
       memory.attempt++
       if (memory.attempt <= MAX_PROMPT_REDIRECTS && op.via === undefined) ask(me, op)
     },
-    $reply(me, { id }) {
-      if (me.memory.id === id) Object.assign(me.memory, { id: '', attempt: 0 })
+    $reply(me, { id, result }) {
+      const { op } = me
+      if (op?.id !== id) return
+      // One node's refusal says nothing about what a silent node did. A result of `applyOp` is the operation's own outcome.
+      const isRefusal = !result.ok && result.was === undefined && result.code !== 'not-a-number'
+      if (!isRefusal || !me.memory.inDoubt) finish(me, op, result)
     },
   })
 }

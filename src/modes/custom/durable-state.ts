@@ -1,38 +1,82 @@
-/** Keeps the durable part of a process's state in the write-ahead log. Each record holds the whole state. */
+/** Keeps the durable part of a process's state in the write-ahead log: a snapshot, then one record with the changes of each handler. */
 import { decode, encode } from '../../protocol/codec.ts'
 import type { Output } from '../../protocol/machine.ts'
+import { applyChange, type Change } from './change-tracker.ts'
 
+/** A snapshot is due when the changes since the last one are as large as it was, and at least this large. So its cost is amortised. */
+const MIN_CHARACTERS_BETWEEN_SNAPSHOTS = 64 * 1024
+
+/** A record is JSON text, since the codec would rename the key `__proto__`: an object for a snapshot, an array for changes. */
 export class DurableState {
   readonly #root: object
-  #stored: string
+  /** The records from the newest durable snapshot on, which is what a recovery needs. */
+  #records: string[] = []
   #position = 0
   #synced = 0
+  /** The positions of snapshots that are not durable yet. */
+  #pendingSnapshots: number[] = []
+  #charactersUntilSnapshot = 0
+  readonly #initial: string
 
   constructor(root: object) {
     this.#root = root
-    this.#stored = JSON.stringify(root)
+    this.#initial = JSON.stringify(root)
   }
 
+  /** Compaction is lazy, so the log may begin with changes whose snapshot is gone. */
   recover(log: readonly Uint8Array[]): void {
-    const last = log.at(-1)
-    if (last !== undefined) this.#stored = decode(last) as string
-    Object.assign(this.#root, JSON.parse(this.#stored))
+    const records = log.map((bytes) => decode(bytes) as string)
+    this.#records = records.slice(Math.max(records.findLastIndex(isSnapshot), 0))
     this.#position = log.length
     this.#synced = log.length
+    const [snapshot, ...changes] = this.#records
+    if (snapshot === undefined) return
+    Object.assign(this.#root, this.recoverable())
+    this.#charactersUntilSnapshot = changes.reduce((left, text) => left - text.length, intervalAfter(snapshot))
   }
 
-  synced(upTo: number): void {
-    this.#synced = upTo
-  }
-
-  /** Stores what has changed. Returns the position that a message must wait for, or null if everything is on disk. */
-  flush(output: Output): number | null {
-    const text = JSON.stringify(this.#root)
-    if (text !== this.#stored) {
-      this.#stored = text
-      output.store.push({ stream: 'log', bytes: encode(text) })
-      this.#position++
-    }
+  /** The position that a message must wait for, or null if everything is on disk. */
+  get unsynced(): number | null {
     return this.#position > this.#synced ? this.#position : null
   }
+
+  /** Stores the changes of one handler as one record, so that a crash keeps all of them or none. */
+  store(changes: readonly Change[], output: Output): void {
+    if (changes.length === 0) return
+    let text = JSON.stringify(changes)
+    this.#position++
+    this.#charactersUntilSnapshot -= text.length
+    if (this.#charactersUntilSnapshot < 0) {
+      text = JSON.stringify(this.#root)
+      this.#charactersUntilSnapshot = intervalAfter(text)
+      this.#pendingSnapshots.push(this.#position)
+    }
+    this.#records.push(text)
+    output.store.push({ stream: 'log', bytes: encode(text) })
+  }
+
+  synced(upTo: number, output: Output): void {
+    this.#synced = upTo
+    const snapshot = this.#pendingSnapshots.findLast((position) => position <= upTo)
+    if (snapshot === undefined) return
+    this.#pendingSnapshots = this.#pendingSnapshots.filter((position) => position > upTo)
+    this.#records = this.#records.slice(snapshot - this.#position - 1)
+    if (snapshot > 1) output.compact.push({ stream: 'log', upTo: snapshot - 1 })
+  }
+
+  /** A new copy of the state that survives any crash now. A crash may also keep later records. */
+  recoverable(): object {
+    const [snapshot = this.#initial, ...rest] = this.#records.slice(0, this.#records.length - (this.#position - this.#synced))
+    const root = JSON.parse(snapshot)
+    for (const text of rest) for (const change of JSON.parse(text)) applyChange(root, change)
+    return root
+  }
+}
+
+function isSnapshot(record: string): boolean {
+  return record.startsWith('{')
+}
+
+function intervalAfter(snapshot: string): number {
+  return Math.max(snapshot.length, MIN_CHARACTERS_BETWEEN_SNAPSHOTS)
 }

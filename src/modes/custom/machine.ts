@@ -1,27 +1,43 @@
 /** Runs a role of a user's protocol as a `Machine`: timers become the deadline, and changes of `disk` records of the write-ahead log. */
+import { isNode } from '../../protocol/endpoint-ids.ts'
 import {
+  type Control,
   emptyOutput,
   type Input,
   type InspectQuery,
   type Machine,
-  type Operation,
   type Output,
   type StepInput,
 } from '../../protocol/machine.ts'
-import type { Id, Message, Random, Role, Settings } from '../../protocol/public/types.ts'
+import type { Id, Message, Random, Result, Role, Settings } from '../../protocol/public/types.ts'
+import { Fifo } from '../../util/fifo-queue.ts'
+import { ChangeTracker } from './change-tracker.ts'
+import { ClientQueue } from './client-queue.ts'
 import { DurableState } from './durable-state.ts'
 import { abandonOperation, type Effects, handle, initialState, type ProcessEvent, type ProcessState } from './interpreter.ts'
-import { toOp, toOperationResult } from './operations.ts'
-import type { Program } from './program.ts'
+import { ProtocolMistake } from './mistake.ts'
+import { copyPlain } from './plain-data.ts'
+import { isClientId, type Program } from './program.ts'
+import { fromWire, toWire } from './wire-messages.ts'
+
+/** Bounds the handlers that a process triggers without any time passing: by timers of 0 ms, and by messages to itself. */
+export const MAX_IMMEDIATE_HANDLERS = 10_000
 
 export interface RoleMachineOptions {
   readonly program: Program
   readonly role: Role
   readonly id: Id
   readonly nodes: readonly Id[]
+  /** Read anew for each handler, so the owner of the options may replace it. */
   readonly settings: Settings
   readonly bug: string
   readonly random: Random
+}
+
+interface Turn {
+  readonly nowUs: number
+  readonly wallMs: number
+  readonly output: Output
 }
 
 /** Lets the simulator see each call of a handler. */
@@ -35,75 +51,147 @@ export class RoleMachine implements Machine {
   observer: HandlerObserver | null = null
   readonly #options: RoleMachineOptions
   readonly #state: ProcessState
+  readonly #disk: ChangeTracker<ProcessState['durable']>
+  readonly #memory: ChangeTracker<{ readonly memory: object }>
   readonly #durable: DurableState
-  /** A client's operations; the first is in flight. */
-  readonly #queue: { readonly operation: Operation; readonly deadlineUs: number }[] = []
+  readonly #queue: ClientQueue
+  /** The host carries no message from a process to itself. `held` ones wait for the log's position `upTo`. */
+  readonly #loopback = { ready: new Fifo<Message>(), held: new Fifo<{ readonly message: Message; readonly upTo: number }>() }
   #start = { incarnation: 1, lostDisk: false }
-  #seq = 0
+  #reachable: readonly Id[] | null = null
 
   constructor(options: RoleMachineOptions) {
     this.#options = options
     this.#state = initialState(options.role)
+    this.#disk = new ChangeTracker(this.#state.durable)
+    this.#memory = new ChangeTracker({ memory: this.#state.memory })
     this.#durable = new DurableState(this.#state.durable)
+    this.#queue = new ClientQueue(options.program, options.id)
   }
 
   step({ nowUs, wallMs, inputs }: StepInput): Output {
-    const output = emptyOutput()
-    const { program, id, nodes, settings, bug, random } = this.#options
-    const state = this.#state
-    const run = (event: ProcessEvent): void => {
-      this.observer?.before(event)
-      const effects = handle(program, state, event, { id, nodes, settings, bug, random, ...this.#start, nowMs: nowUs / 1000, wallMs })
-      const upTo = this.#durable.flush(output)
-      this.observer?.after(effects, upTo, output)
-      for (const { to, message, waits } of effects.sends) {
-        if (waits && upTo !== null) output.sendAfter.push({ to, message, stream: 'log', upTo })
-        else output.send.push({ to, message })
-      }
-      output.events.push(...effects.events)
-      const ended = effects.ended === null ? undefined : this.#queue.shift()
-      if (effects.ended !== null && ended !== undefined) output.results.push(toOperationResult(ended.operation, effects.ended.result))
-    }
-    for (const input of inputs) this.#receive(input, nowUs, run)
-    for (const [name, timer] of Object.entries(state.timers))
-      if (toUs(timer.atMs) <= nowUs && state.timers[name] === timer) run({ kind: 'timer', name })
-    for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
-      if (head.deadlineUs <= nowUs) {
-        this.#queue.shift()
-        abandonOperation(state)
-        output.results.push({ id: head.operation.id, outcome: 'info', code: 'timeout', attempts: 1 })
-      } else if (state.op === null) run({ kind: 'invoke', op: toOp(head.operation, id, ++this.#seq) })
-      else break
-    }
-    output.deadlineUs = Math.min(
-      this.#queue[0]?.deadlineUs ?? Number.POSITIVE_INFINITY,
-      ...Object.values(state.timers).map(({ atMs }) => toUs(atMs)),
-    )
-    return output
+    const turn = { nowUs, wallMs, output: emptyOutput() }
+    for (const input of inputs) this.#receive(input, turn)
+    if (this.#queue.deadlineUs <= nowUs) this.#endOperation(turn, null)
+    const limit = MAX_IMMEDIATE_HANDLERS + this.#loopback.ready.length
+    for (let count = 0, event = this.#nextEvent(nowUs); event !== null; event = this.#nextEvent(nowUs))
+      this.#run(event, turn, ++count > limit)
+    turn.output.deadlineUs = Math.min(this.#queue.deadlineUs, this.#firstTimer()?.atUs ?? Number.POSITIVE_INFINITY)
+    return turn.output
   }
 
-  /** The live state, for invariants in the same process. */
+  /** The live state as plain data, for invariants in the same process. Read it; do not change it. */
   get state(): ProcessState {
     return this.#state
+  }
+
+  /** A copy of the `disk` that is durable now. A restart recovers this, or a later one whose write was in flight. Costs the whole state. */
+  recoverableDisk(): object {
+    return (this.#durable.recoverable() as ProcessState['durable']).disk
   }
 
   inspect(query: InspectQuery): unknown {
     return query.what === 'status' ? {} : null
   }
 
-  #receive(input: Input, nowUs: number, run: (event: ProcessEvent) => void): void {
+  #receive(input: Input, turn: Turn): void {
     if (input.kind === 'start') {
       this.#start = { incarnation: input.incarnation, lostDisk: input.lostDisk }
       this.#durable.recover(input.log)
-      run({ kind: 'start' })
-    }
-    if (input.kind === 'message') run({ kind: 'message', from: input.from, message: input.message as Message })
-    if (input.kind === 'stored') this.#durable.synced(input.upTo)
-    if (input.kind === 'control' && input.control.type === 'invoke')
-      this.#queue.push({ operation: input.control.operation, deadlineUs: nowUs + input.control.operation.timeoutUs })
+      this.#queue.start(input.incarnation)
+      this.#run({ kind: 'start' }, turn)
+    } else if (input.kind === 'message') {
+      const message = fromWire(input.message)
+      if (message !== null) this.#run({ kind: 'message', from: input.from, message }, turn)
+    } else if (input.kind === 'stored' && input.stream === 'log') {
+      this.#durable.synced(input.upTo, turn.output)
+      const { ready, held } = this.#loopback
+      for (let first = held.peek(); first !== undefined && first.upTo <= input.upTo; first = held.peek()) {
+        ready.push(first.message)
+        held.shift()
+      }
+    } else if (input.kind === 'control') this.#control(input.control, turn)
   }
-}
 
-function toUs(ms: number): number {
-  return Math.ceil(ms * 1000)
+  #control(control: Control, turn: Turn): void {
+    if (control.type === 'reach') this.#reachable = control.nodes
+    if (control.type === 'give-up') {
+      // The operation may have been invoked in this same batch.
+      const op = this.#queue.beginNext(turn.nowUs)
+      if (op !== null) this.#run({ kind: 'invoke', op }, turn)
+      this.#endOperation(turn, null)
+    }
+    const refusal = control.type === 'invoke' ? this.#queue.add(control.operation, turn.wallMs) : null
+    if (refusal !== null) turn.output.results.push(refusal)
+  }
+
+  /** What the process can do now without further input. */
+  #nextEvent(nowUs: number): ProcessEvent | null {
+    const message = this.#loopback.ready.shift()
+    if (message !== undefined) return { kind: 'message', from: this.#options.id, message }
+    const timer = this.#firstTimer()
+    if (timer !== null && timer.atUs <= nowUs) return { kind: 'timer', name: timer.name }
+    const op = this.#queue.beginNext(nowUs)
+    return op === null ? null : { kind: 'invoke', op }
+  }
+
+  #firstTimer(): { readonly name: string; readonly atUs: number } | null {
+    let first = null
+    for (const [name, { atMs }] of Object.entries(this.#state.timers)) {
+      const atUs = Math.round(atMs * 1000)
+      if (first === null || atUs < first.atUs) first = { name, atUs }
+    }
+    return first
+  }
+
+  #run(event: ProcessEvent, turn: Turn, isFlood = false): void {
+    const { program, id, nodes, settings, bug, random } = this.#options
+    const { nowUs, wallMs, output } = turn
+    const environment = { id, nodes, settings, bug, random, ...this.#start, nowMs: nowUs / 1000, wallMs, reachable: this.#reachable }
+    const { timers, op } = this.#state
+    const tracked = { durable: this.#disk.view, memory: this.#memory.view.memory, timers, op }
+    this.observer?.before(event)
+    this.#disk.open()
+    this.#memory.open()
+    const effects = handle(program, tracked, event, environment, () => {
+      const changes = this.#disk.settle()
+      this.#memory.settle()
+      if (changes.length > 0 && isClientId(id)) throw new ProtocolMistake('a client has no disk. Use me.memory')
+      if (isFlood)
+        throw new ProtocolMistake(
+          `${MAX_IMMEDIATE_HANDLERS} handlers ran with no time passing. Give the timer at least 1 ms, or end the chain of messages to ${id} itself`,
+        )
+      this.#durable.store(changes, output)
+    })
+    this.#state.op = tracked.op
+    this.observer?.after(effects, this.#durable.unsynced, output)
+    this.#send(effects, output)
+    output.events.push(...effects.events)
+    if (effects.ended !== null) this.#endOperation(turn, effects.ended.result, event.kind === 'message' ? event.from : undefined)
+  }
+
+  #send({ sends }: Effects, output: Output): void {
+    const upTo = this.#durable.unsynced
+    const sentBefore = output.send.length
+    let last: { readonly given: Message; readonly wire: Message } | undefined
+    for (const { to, message: given, waits } of sends) {
+      const mustWait = waits && upTo !== null
+      if (to === this.#options.id) {
+        const message = copyPlain(given, 'the message')
+        if (mustWait) this.#loopback.held.push({ message, upTo })
+        else this.#loopback.ready.push(message)
+      } else if (this.#reachable === null || !isNode(to) || this.#reachable.includes(to)) {
+        // The host encodes a broadcast once if its sends share one object.
+        if (last?.given !== given) last = { given, wire: toWire(given) }
+        if (mustWait) output.sendAfter.push({ to, message: last.wire, stream: 'log', upTo })
+        else output.send.push({ to, message: last.wire })
+      }
+    }
+    if (output.send.length > sentBefore) this.#queue.countAttempt()
+  }
+
+  #endOperation({ output }: Turn, result: Result | null, node?: Id): void {
+    abandonOperation(this.#state)
+    output.results.push(...this.#queue.end(result, node))
+  }
 }

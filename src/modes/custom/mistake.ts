@@ -1,4 +1,57 @@
-/** A wrong use of `splitbrain/protocol`. The message says what to write instead; the stack has the user's line if a handler made the call. */
+/** Errors in a user's protocol, worded the same for real processes, `sim` and `explore`. */
+import { AssertionFailed } from '../../protocol/assert.ts'
+import { nearestWord } from '../../util/nearest-word.ts'
+
+/** A wrong use of `splitbrain/protocol`. The message says what to write instead. */
 export class ProtocolMistake extends Error {
   override readonly name = 'ProtocolMistake'
+}
+
+/** Finds where a function, or the last of a path of keys such as `['roles', 'n1']`, is written: `mine.ts:12`. */
+export type Locate = (what: object | readonly string[]) => string | undefined
+
+/** The file and line of a V8 stack frame. */
+const FRAME = /^\s+at (?:async )?(?:.*? \()?(?:file:\/\/)?(.+?):(\d+):\d+\)?$/
+/** The folder of Splitbrain's own code: `src/`, or that of the bundles. */
+const OWN_FOLDER = framesOf(new Error())[0]?.file.replace(/(?:modes[/\\]custom[/\\]|chunks[/\\])?[^/\\]*$/, '') ?? ''
+
+function framesOf(error: unknown): { readonly file: string; readonly line: string }[] {
+  const lines = error instanceof Error ? String(error.stack).split('\n') : []
+  return lines.flatMap((text) => {
+    const [, file, line] = FRAME.exec(text) ?? []
+    return file === undefined || line === undefined ? [] : [{ file, line }]
+  })
+}
+
+/** The innermost line of the user's code above the interpreter. Frames below it belong to the host. */
+function userLineOf(error: unknown): string | undefined {
+  const frame = framesOf(error).find(({ file }) => !file.startsWith(OWN_FOLDER) && !/^node:|[/\\]node_modules[/\\]/.test(file))
+  return frame && `${frame.file.replace(/^.*[/\\]/, '')}:${frame.line}`
+}
+
+/**
+ * Words whatever a user's function threw as one line: `mine.ts:12: in n1, handler copy: …`. `fallback` gives the place if the stack has
+ * none. An AssertionFailed stays one; everything else becomes a ProtocolMistake.
+ */
+export function explainError(error: unknown, context: string, fallback: () => string): Error {
+  const message = `${userLineOf(error) ?? fallback()}: ${context}: ${describeError(error).replace(/\s*\n\s*/g, ' ')}`
+  const explained = error instanceof AssertionFailed ? new AssertionFailed(message) : new ProtocolMistake(message)
+  const frames = error instanceof Error ? String(error.stack).split('\n') : []
+  explained.stack = [`${explained.name}: ${message}`, ...frames.filter((text) => FRAME.test(text))].join('\n')
+  return explained
+}
+
+function describeError(error: unknown): string {
+  if (error instanceof ProtocolMistake || error instanceof AssertionFailed) return error.message
+  if (typeof error !== 'object' || error === null) return `it threw ${String(error)}`
+  const { name, message } = error as Partial<Error>
+  if (name === 'DataCloneError') return 'structuredClone cannot copy disk or memory. Write JSON.parse(JSON.stringify(value))'
+  return message === undefined ? 'it threw an object. Throw new Error(text)' : `${name ?? 'Error'}: ${message}`
+}
+
+/** A question that names the nearest of `known`, or else `advice`. */
+export function suggest(word: string, known: readonly string[], advice: string): string {
+  const lowered = known.map((name) => name.toLowerCase())
+  const nearest = known[lowered.indexOf(nearestWord(word, lowered) ?? '')]
+  return nearest === undefined ? advice : `Did you mean ${nearest}?`
 }

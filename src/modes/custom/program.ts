@@ -2,13 +2,15 @@
 import { isClient, isHelper, isNode, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { Definition, Id, OperationSpec, Role, SettingSpec } from '../../protocol/public/types.ts'
 import { defaultClient } from './default-client.ts'
-import { ProtocolMistake } from './mistake.ts'
+import { checkDefinition } from './definition-check.ts'
+import type { Locate } from './mistake.ts'
 
 export const KV_OPERATIONS: readonly string[] = ['get', 'put', 'del', 'cas', 'add', 'append']
 
 export interface Program {
   readonly name: string
   readonly definition: Definition
+  readonly locate: Locate
   readonly nodeCount: number
   readonly helpers: readonly Id[]
   readonly client: Role
@@ -23,24 +25,25 @@ export interface Program {
 }
 
 /** Throws ProtocolMistake. */
-export function toProgram(definition: Definition, fileName: string): Program {
+export function toProgram(definition: Definition, fileName: string, locate: Locate = () => undefined): Program {
+  checkDefinition(definition, locate)
   const { roles, client = {}, operations = ['put', 'get'], settings = {}, bugs = [] } = definition
   const ids = Object.keys(roles)
-  const wrong = ids.find((id) => id !== 'n' && !isNode(id) && !isHelper(id))
-  if (wrong !== undefined)
-    throw new ProtocolMistake(`roles has "${wrong}". Write n for every node, n1 for one node, or a helper such as v0`)
   const specs = byName<OperationSpec>(operations, {})
   const isKv = Object.keys(specs).some((name) => KV_OPERATIONS.includes(name))
   const isRole = 'kind' in client
+  const isRead = (f: string): boolean => specs[f]?.readOnly ?? f === 'get'
+  const serves = (id: Id): boolean => Object.hasOwn((roles[id] ?? (isNode(id) ? roles.n : undefined))?.handlers ?? {}, 'request')
   return {
     name: definition.name ?? fileName,
     definition,
+    locate,
     nodeCount: definition.nodes ?? Math.max(ids.includes('n') ? 3 : 1, ...ids.filter(isNode).map((id) => Number(id.slice(1)))),
     helpers: ids.filter(isHelper),
-    client: isRole ? client : defaultClient(client),
+    client: isRole ? client : defaultClient(client, { isRead, serves }),
     filtersRepeats: !isRole && client.delivery !== 'at-least-once',
     resendMs: definition.resendMs ?? 200,
-    operations: Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, { readOnly: name === 'get', ...spec }])),
+    operations: Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, { ...spec, readOnly: isRead(name) }])),
     settings: Object.fromEntries(
       Object.entries(settings).map(([name, spec]) => [name, typeof spec === 'object' ? spec : { default: spec }]),
     ),
@@ -59,5 +62,6 @@ export function isClientId(id: Id): boolean {
 
 /** Returns undefined for a process that the protocol does not have. */
 export function roleOf({ definition: { roles }, client }: Program, id: Id): Role | undefined {
-  return isClientId(id) ? client : (roles[id] ?? (isNode(id) ? roles.n : undefined))
+  if (isClientId(id)) return client
+  return Object.hasOwn(roles, id) ? roles[id] : isNode(id) ? roles.n : undefined
 }

@@ -55,7 +55,7 @@ export interface Random {
   shuffle<T>(items: readonly T[]): T[]
 }
 
-/** A role's initial state. Each process gets its own copy. */
+/** A role's initial state. Each process gets its own copy. An object that a handler puts in two places becomes two when it returns. */
 export interface State {
   /** Survives a crash. */
   readonly disk?: object
@@ -98,7 +98,7 @@ export interface Me<M extends Message = Message, S extends State = State> extend
 
   /** Sends once this handler's and all earlier changes of `disk` are durable. A message may be lost, duplicated or reordered. */
   send(to: Id | readonly Id[], message: M): void
-  /** Sends without waiting for the disk. */
+  /** Sends without waiting for the disk. A process may send to itself. */
   sendNow(to: Id | readonly Id[], message: M): void
 
   /** Calls `timers[name]` once after `ms`. Setting a timer again restarts it. A crash cancels all timers. */
@@ -202,7 +202,8 @@ export interface ClientOptions {
   route?(op: Op, nodes: readonly Id[]): Id
   /**
    * `at-most-once` (the default): a write goes to another node only after a `redirect`, and a node's `request` sees it once, whatever the
-   * network does. `at-least-once`: the client tries the nodes in turn, and the protocol must recognise repeats by `op.id` or `op.seq`.
+   * network does, as long as the node keeps its disk. `at-least-once`: the client tries the nodes in turn, and the protocol must recognise
+   * repeats by `op.id` or `op.seq`. Once it has left a silent node, it believes no `fail` of a write except a result of `applyOp`.
    */
   readonly delivery?: 'at-most-once' | 'at-least-once'
 }

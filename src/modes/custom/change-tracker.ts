@@ -1,0 +1,252 @@
+/**
+ * Records what a handler changes in a tree of plain data, at a cost that grows with the change.
+ *
+ * The handler sees the tree through proxies. An assignment only marks its slot, since the handler may still change the assigned object.
+ * `settle` then replaces each marked slot with a copy. So between handlers the data is a tree again, which shares nothing with other state
+ * or with messages, exactly as after a recovery.
+ */
+import { ProtocolMistake } from './mistake.ts'
+import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
+
+type Key = string | number
+type Container = Record<Key, unknown>
+
+/** Each begins with the path of the object or array that it changes. A splice inserts empty slots, which later changes set. */
+export type Change =
+  | readonly ['set', Path, key: Key, value: unknown]
+  | readonly ['delete', Path, key: Key]
+  | readonly ['splice', Path, start: number, removed: number, inserted: number]
+
+/** Bounds the empty slots that one assignment adds to an array. */
+const MAX_NEW_SLOTS = 1_000_000
+
+export function applyChange(root: object, change: Change): void {
+  const target = change[1].reduce((container, key) => container[key] as Container, root as Container)
+  if (change[0] === 'set') setOwn(target, change[2], change[3])
+  else if (change[0] === 'delete') delete target[change[2]]
+  else resize(target as unknown as unknown[], change[2], change[3], change[4])
+}
+
+/** Like `splice` with empty slots as the items, which may be too many for an argument list. */
+function resize(array: unknown[], start: number, removed: number, inserted: number): void {
+  if (inserted === 0) {
+    array.splice(start, removed)
+    return
+  }
+  const tail = array.slice(start + removed)
+  array.length = start
+  for (let i = 0; i < inserted; i++) array.push(undefined)
+  for (const item of tail) array.push(item)
+}
+
+/** What the branches of one tree share. */
+interface Journal {
+  readonly branches: WeakMap<object, Branch>
+  readonly touched: Set<Branch>
+  /** Deletions and splices, in order. They precede the assignments, whose paths are those at the end of the handler. */
+  changes: Change[]
+  isOpen: boolean
+}
+
+export class ChangeTracker<T extends object> {
+  /** The tree as a handler sees it. */
+  readonly view: T
+  readonly #journal: Journal = { branches: new WeakMap(), touched: new Set(), changes: [], isOpen: false }
+
+  constructor(root: T) {
+    this.view = new Branch(this.#journal, root as Container, null, '').proxy as T
+  }
+
+  /** Allows changes until `settle`. */
+  open(): void {
+    this.#journal.isOpen = true
+  }
+
+  /** Returns the changes since `open`, which share data with the tree. Throws ProtocolMistake for data that is not plain. */
+  settle(): readonly Change[] {
+    const journal = this.#journal
+    const { changes, touched } = journal
+    journal.isOpen = false
+    if (touched.size === 0) return changes
+    for (const branch of touched) branch.copyAssigned(changes)
+    for (const branch of touched) branch.assigned.clear()
+    touched.clear()
+    journal.changes = []
+    return changes
+  }
+}
+
+/** The proxy handler of one object or array that was in the tree when the handler began. */
+class Branch implements ProxyHandler<Container> {
+  readonly proxy: Container
+  /** The slots that this handler assigned. They hold what it gave: a new object, or the proxy of an old one. */
+  assigned = new Set<Key>()
+  readonly #journal: Journal
+  readonly #raw: Container
+  readonly #array: unknown[] | null
+  readonly #parent: Branch | null
+  #key: Key
+
+  constructor(journal: Journal, raw: Container, parent: Branch | null, key: Key) {
+    this.#journal = journal
+    this.#raw = raw
+    this.#array = Array.isArray(raw) ? raw : null
+    this.#parent = parent
+    this.#key = key
+    this.proxy = new Proxy(raw, this)
+    journal.branches.set(raw, this)
+  }
+
+  get(raw: Container, name: Key | symbol): unknown {
+    const value = raw[name as Key]
+    // `toString` is hidden below, so a template string needs this.
+    if (name === Symbol.toPrimitive && this.#array === null) return () => String(raw)
+    if (isScalar(value) || value === undefined) return value
+    if (!Object.hasOwn(raw, name)) return this.#inherited(name, value)
+    const key = this.#array === null ? (name as Key) : Number(name)
+    if (this.assigned.has(key)) return value
+    return (this.#journal.branches.get(value as object) ?? new Branch(this.#journal, value as Container, this, key)).proxy
+  }
+
+  set(raw: Container, name: Key | symbol, value: unknown): boolean {
+    const array = this.#array
+    if (array !== null && name === 'length') {
+      this.#setLength(array, value)
+      return true
+    }
+    const key = this.#keyOf(name)
+    if (Object.hasOwn(raw, key) && this.get(raw, key) === value) return true
+    this.#touch()
+    this.#check(key, value)
+    if (array !== null && (key as number) >= array.length) this.#setLength(array, (key as number) + 1)
+    setOwn(raw, key, value)
+    this.assigned.add(key)
+    return true
+  }
+
+  defineProperty(raw: Container, name: Key | symbol, descriptor: PropertyDescriptor): boolean {
+    if (!('value' in descriptor)) throw new ProtocolMistake(`${this.#nameOf(String(name))} is not plain data. Assign a value with =`)
+    return this.set(raw, name, descriptor.value)
+  }
+
+  deleteProperty(raw: Container, name: Key | symbol): boolean {
+    if (!Object.hasOwn(raw, name)) return true
+    if (this.#array !== null) return this.set(raw, name, undefined)
+    const key = this.#keyOf(name)
+    this.#touch()
+    delete raw[key]
+    this.assigned.delete(key)
+    const path = this.#path()
+    if (path !== null) this.#journal.changes.push(['delete', path, key])
+    return true
+  }
+
+  preventExtensions(): boolean {
+    throw new ProtocolMistake('disk and memory cannot be frozen. Freeze a copy')
+  }
+
+  setPrototypeOf(): boolean {
+    throw new ProtocolMistake('disk and memory hold plain data, which has no prototype of its own')
+  }
+
+  copyAssigned(changes: Change[]): void {
+    const path = this.assigned.size === 0 ? null : this.#path()
+    if (path === null) return
+    for (const key of this.assigned) {
+      const given = this.#raw[key]
+      if (given === undefined && this.#array === null) {
+        delete this.#raw[key]
+        changes.push(['delete', path, key])
+      } else {
+        setOwn(this.#raw, key, copyPlain(given, [...path, key]))
+        changes.push(['set', path, key, this.#raw[key]])
+      }
+    }
+  }
+
+  /** Returns null if this branch has left its place. If it was assigned elsewhere, the copy of that slot covers it. */
+  #path(): Key[] | null {
+    const parent = this.#parent
+    if (parent === null) return []
+    if (parent.#raw[this.#key] !== this.#raw) {
+      const index = parent.#array?.indexOf(this.#raw) ?? -1
+      if (index < 0) return null
+      this.#key = index
+    }
+    const path = parent.#path()
+    path?.push(this.#key)
+    return path
+  }
+
+  #nameOf(key: Key): string {
+    return [...(this.#path() ?? []), key].join('.')
+  }
+
+  #keyOf(name: Key | symbol): Key {
+    if (typeof name === 'string' && this.#array === null) return name
+    if (typeof name !== 'symbol' && (this.#array === null || /^(?:0|[1-9]\d*)$/.test(String(name)))) return Number(name)
+    const advice = this.#array === null ? 'Use a text as the key' : 'An array takes the indexes 0, 1, 2 …; for other keys use an object: {}'
+    throw new ProtocolMistake(`${this.#nameOf(String(name))} cannot be stored. ${advice}`)
+  }
+
+  #touch(): void {
+    if (!this.#journal.isOpen) throw new ProtocolMistake('disk and memory may change only while a handler of their process runs')
+    this.#journal.touched.add(this)
+  }
+
+  /** Checks an assigned value at once, while the stack still has the user's line. */
+  #check(key: Key, value: unknown): void {
+    if (!isScalar(value) && value !== undefined) copyPlain(value, this.#nameOf(key))
+  }
+
+  #inherited(name: Key | symbol, value: unknown): unknown {
+    const array = this.#array
+    if (array === null) {
+      // A table whose keys come from users must not find `constructor` or `__proto__` in it.
+      return name === 'hasOwnProperty' ? value : undefined
+    }
+    // The built-in versions would assign every item that they move.
+    if (name === 'shift') return () => this.#splice(array, 0, Math.min(1, array.length), [])[0]
+    if (name === 'unshift')
+      return (...items: unknown[]) => {
+        this.#splice(array, 0, 0, items)
+        return array.length
+      }
+    if (name !== 'splice') return value
+    return (...args: unknown[]) => {
+      const from = Math.trunc(Number(args[0])) || 0
+      const start = from < 0 ? Math.max(array.length + from, 0) : Math.min(from, array.length)
+      const wanted = args.length === 1 ? array.length : Math.trunc(Number(args[1])) || 0
+      return this.#splice(array, start, Math.min(Math.max(wanted, 0), array.length - start), args.slice(2))
+    }
+  }
+
+  #splice(array: unknown[], start: number, count: number, items: readonly unknown[]): unknown[] {
+    const removed = Array.from({ length: count }, (_, i) => this.get(this.#raw, start + i))
+    this.#resize(array, start, count, items.length)
+    for (const [i, item] of items.entries()) this.set(this.#raw, start + i, item)
+    return removed
+  }
+
+  #setLength(array: unknown[], given: unknown): void {
+    const length = Number(given)
+    if (!Number.isInteger(length) || length < 0 || length > array.length + MAX_NEW_SLOTS)
+      throw new ProtocolMistake(`${this.#nameOf('length')} cannot become ${length}. For a table with gaps use an object: {}`)
+    this.#resize(array, Math.min(length, array.length), Math.max(array.length - length, 0), Math.max(length - array.length, 0))
+  }
+
+  #resize(array: unknown[], start: number, removed: number, inserted: number): void {
+    if (removed === 0 && inserted === 0) return
+    this.#touch()
+    const isAtEnd = start + removed === array.length
+    if (isAtEnd && removed <= this.assigned.size) for (let i = 0; i < removed; i++) this.assigned.delete(start + i)
+    else {
+      const kept = ([...this.assigned] as number[]).filter((index) => index < start || index >= start + removed)
+      this.assigned = new Set(kept.map((index) => (index < start ? index : index - removed + inserted)))
+    }
+    resize(array, start, removed, inserted)
+    for (let i = 0; i < inserted; i++) this.assigned.add(start + i)
+    const path = this.#path()
+    if (path !== null) this.#journal.changes.push(['splice', path, start, removed, inserted])
+  }
+}

@@ -1,0 +1,71 @@
+/** The operations that wait for a client, and the one in flight. */
+import { PROBE } from '../../protocol/endpoint-ids.ts'
+import type { Operation, OperationResult } from '../../protocol/machine.ts'
+import type { Id, Op, Result } from '../../protocol/public/types.ts'
+import { isTooLarge } from '../../protocol/size-limits.ts'
+import { Fifo } from '../../util/fifo-queue.ts'
+import { MAX_QUEUED } from '../shared/client/client-profile.ts'
+import { SEQS_PER_INCARNATION, toOp, toOperationResult } from './operations.ts'
+import type { Program } from './program.ts'
+
+export class ClientQueue {
+  readonly #program: Program
+  readonly #id: Id
+  readonly #waiting = new Fifo<{ readonly operation: Operation; readonly op: Op }>()
+  #current: { readonly operation: Operation; readonly deadlineUs: number; attempts: number } | null = null
+  #seq = 0
+
+  constructor(program: Program, id: Id) {
+    this.#program = program
+    this.#id = id
+  }
+
+  /** Nodes remember a client's newest `seq`, so each incarnation numbers its operations above all earlier ones. */
+  start(incarnation: number): void {
+    this.#seq = (incarnation - 1) * SEQS_PER_INCARNATION
+  }
+
+  get deadlineUs(): number {
+    return this.#current?.deadlineUs ?? Number.POSITIVE_INFINITY
+  }
+
+  /** Returns the result if the operation is refused. */
+  add(operation: Operation, wallMs: number): OperationResult | null {
+    const { id, f, key, value } = operation
+    const refuse = (code: string, why: string): OperationResult => ({ id, outcome: 'fail', code, why, attempts: 0 })
+    const isProbe = this.#id === PROBE
+    if (!isProbe && !Object.hasOwn(this.#program.operations, f))
+      return refuse('unsupported', `${this.#program.name} has no operation ${f}. Add it to operations in define()`)
+    if (isTooLarge(key, value)) return refuse('too-large', 'keys take 256 bytes and values 64 kB')
+    if (this.#waiting.length >= MAX_QUEUED) return refuse('overloaded', 'too many operations wait for this client')
+    // Several probes share one id and the operation ids, and their incarnation starts afresh when a run is resumed.
+    const seq = isProbe ? Math.floor(wallMs) * 1000 + (id % 1000) : ++this.#seq
+    try {
+      this.#waiting.push({ operation, op: toOp(operation, this.#id, seq) })
+    } catch {
+      return refuse('malformed', `the arguments of ${f} must be a JSON object`)
+    }
+    return null
+  }
+
+  /** Returns null while an operation is in flight, or if none waits. */
+  beginNext(nowUs: number): Op | null {
+    const next = this.#current === null ? this.#waiting.shift() : undefined
+    if (next === undefined) return null
+    this.#current = { operation: next.operation, deadlineUs: nowUs + next.operation.timeoutUs, attempts: 0 }
+    return next.op
+  }
+
+  countAttempt(): void {
+    if (this.#current !== null) this.#current.attempts++
+  }
+
+  /** Ends the operation in flight, if there is one. A null result is an unknown outcome. */
+  end(result: Result | null, node?: Id): OperationResult[] {
+    if (this.#current === null) return []
+    const { operation, attempts } = this.#current
+    this.#current = null
+    if (result === null) return [{ id: operation.id, outcome: 'info', code: 'timeout', attempts }]
+    return [{ ...toOperationResult(operation, result), attempts, ...(node !== undefined && { node }) }]
+  }
+}

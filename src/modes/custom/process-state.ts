@@ -1,0 +1,71 @@
+/** What one step of a user's protocol reads, changes and produces. */
+import type { Data, EmittedEvent, Id, Message, Op, Random, Result, Role, Settings } from '../../protocol/public/types.ts'
+import type { RuntimeMessage } from './default-client.ts'
+import { copyPlain } from './plain-data.ts'
+
+/** The timer that calls a client's `request` again. */
+export const RESEND_TIMER = '$resend'
+
+export interface Timer {
+  /** The deadline on the process's monotonic clock. */
+  readonly atMs: number
+  readonly ms: number
+  readonly repeats: boolean
+  readonly data: Data
+}
+
+/** A client's newest write at this node, and the answer if this node gave one. */
+export interface Session {
+  readonly id: string
+  readonly seq: number
+  readonly attempt: number
+  answer: RuntimeMessage | null
+}
+
+/** All state of a process, as plain data. `durable` survives a crash. */
+export interface ProcessState {
+  readonly durable: { readonly disk: object; readonly sessions: Record<Id, Session> }
+  readonly memory: object
+  readonly timers: Record<string, Timer>
+  /** A client's operation in flight. */
+  op: Op | null
+}
+
+export type ProcessEvent =
+  | { readonly kind: 'start' }
+  | { readonly kind: 'message'; readonly from: Id; readonly message: Message }
+  | { readonly kind: 'timer'; readonly name: string }
+  | { readonly kind: 'invoke'; readonly op: Op }
+
+export interface Environment {
+  readonly id: Id
+  readonly nodes: readonly Id[]
+  readonly incarnation: number
+  readonly lostDisk: boolean
+  readonly nowMs: number
+  readonly wallMs: number
+  readonly random: Random
+  readonly settings: Settings
+  readonly bug: string
+  /** The nodes that a client may use. Default: all. */
+  readonly reachable?: readonly Id[] | null
+}
+
+export interface Effects {
+  /** `waits`: the message may leave only when the changes of `durable` so far are on disk. */
+  readonly sends: { readonly to: Id; readonly message: Message; readonly waits: boolean }[]
+  readonly events: EmittedEvent[]
+  /** Set if a client's operation ended in this step. */
+  ended: { readonly op: Op; readonly result: Result } | null
+}
+
+export function initialState({ state }: Role): ProcessState {
+  const durable = { disk: copyPlain(state.disk ?? {}, 'disk'), sessions: {} }
+  return { durable, memory: copyPlain(state.memory ?? {}, 'memory'), timers: {}, op: null }
+}
+
+/** Ends a client's operation without a result. */
+export function abandonOperation(state: ProcessState): void {
+  state.op = null
+  delete state.timers[RESEND_TIMER]
+}
