@@ -73,10 +73,13 @@ export const lazyModules: Partial<CliModules> = {
     ])
     return checkInChild(typeof history === 'string' ? findHistory(process.cwd(), history) : history, model)
   },
-  simulate: async ({ mode: name, bug, jobs, ...request }, print, onReport) => {
+  simulate: async ({ mode: name, bug, jobs, out, ...request }, print, onReport) => {
+    const { checkOutFolder, saveRun } = await import('../report/recording/run-writer.ts')
+    if (out !== undefined) checkOutFolder(out)
     const [mode, { runSimCommand }] = await Promise.all([modeFromFlag(name), import('../sim/cli/sim-command.ts')])
     return runSimCommand({
       ...request,
+      ...(out !== undefined && { out: { folder: out, save: (run) => saveRun(out, run) } }),
       mode,
       print,
       ...(bug === 'none' ? {} : { bug }),

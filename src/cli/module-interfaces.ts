@@ -46,6 +46,9 @@ export interface SimRequest {
   readonly minimise: boolean
   readonly mutants: boolean
   readonly coverage: boolean
+  readonly nodes?: number
+  /** The folder in which a seed is saved. */
+  readonly out?: string
   readonly shard?: CiSlice
 }
 

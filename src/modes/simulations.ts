@@ -10,6 +10,6 @@ export const simulations = {
 }
 
 /** Resolves to undefined for a built-in mode. A user's protocol may have the name of one. */
-export async function simulationOfProtocol(mode: Mode) {
-  return 'program' in mode ? (await import('./custom/sim/simulation.ts')).simulationOf(mode) : undefined
+export async function simulationOfProtocol(mode: Mode, nodes: number | undefined) {
+  return 'program' in mode ? (await import('./custom/sim/simulation.ts')).simulationOf(mode, nodes) : undefined
 }

@@ -10,7 +10,8 @@ const LOADERS: ReadonlyMap<string, () => Promise<Simulation>> = new Map(Object.e
 /** A mode without a simulation is tested as a linearizable key-value store, by the client oracle and its own assertions. */
 const DEFAULT_SIMULATION: Simulation = { drawTest: drawKvSimTest(createNoopChecker, { fullyReplicated: false, servesAsPredicted: false }) }
 
-export async function withSimulation(mode: Mode): Promise<SimulatedMode> {
-  const simulation: Simulation = (await simulationOfProtocol(mode)) ?? (await LOADERS.get(mode.name)?.()) ?? DEFAULT_SIMULATION
+/** `nodes` fixes the size of a user's protocol. The built-in modes draw theirs from the seed. */
+export async function withSimulation(mode: Mode, nodes?: number): Promise<SimulatedMode> {
+  const simulation: Simulation = (await simulationOfProtocol(mode, nodes)) ?? (await LOADERS.get(mode.name)?.()) ?? DEFAULT_SIMULATION
   return { ...mode, simulation, ...(simulation.situations !== undefined && { situations: simulation.situations }) }
 }

@@ -1,4 +1,5 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
+import type { HistoryEvent } from '../history/event-types.ts'
 import { AssertionFailed } from '../protocol/assert.ts'
 import { ImpureCall, withPureGlobals } from './invariants/determinism-guard.ts'
 import { Violation } from './invariants/invariant-checker.ts'
@@ -8,6 +9,7 @@ import type { SimRecording } from './shrinking/recording.ts'
 import type { SimulatedMode } from './simulation.ts'
 import { drawSimTest } from './simulation.ts'
 import { SimTrace } from './world/trace.ts'
+import type { WorldObserver } from './world/world.ts'
 
 export interface SimOptions {
   readonly mode: SimulatedMode
@@ -18,6 +20,9 @@ export interface SimOptions {
   readonly recorded?: SimRecording
   readonly changes?: ScenarioChanges
   onRecording?(recording: SimRecording): void
+  /** `witness` is empty unless a check of the history failed. */
+  onHistory?(history: readonly HistoryEvent[], witness: readonly HistoryEvent[]): void
+  readonly observer?: WorldObserver
 }
 
 export interface SimViolation {
@@ -68,7 +73,14 @@ export function rowsUpTo(options: SimOptions, untilUs: number, maxRows: number):
 function runSeed(options: SimOptions): SimResult {
   const test = drawSimTest(options.mode, options.seed, options.changes)
   const trace = new SimTrace(options.onRow ?? null)
-  const run = new SimRun({ mode: options.mode, bug: options.bug ?? 'none', test, trace, recorded: options.recorded ?? null })
+  const run = new SimRun({
+    mode: options.mode,
+    bug: options.bug ?? 'none',
+    test,
+    trace,
+    recorded: options.recorded ?? null,
+    observer: options.observer,
+  })
   const violationOf = (invariant: string, why: string, atUs = run.nowUs): SimViolation => ({
     invariant,
     why: why.slice(0, MAX_REASON_CHARS),
@@ -76,19 +88,23 @@ function runSeed(options: SimOptions): SimResult {
     tail: trace.tail(),
   })
   let violation: SimViolation | undefined
+  let witness: readonly HistoryEvent[] = []
   let passVerdict: 'valid' | 'thin' | 'unknown' = 'valid'
   try {
     withPureGlobals(() => run.execute())
     const checkResult = test.checkHistory(run.history)
+    witness = checkResult?.verdict.witness ?? []
     if (checkResult?.verdict.verdict === 'invalid') violation = violationOf(checkResult.check, checkResult.verdict.why)
     else if (checkResult !== null) passVerdict = 'unknown'
     else if (run.okUnderFaults < test.minOkOps) passVerdict = 'thin'
   } catch (error) {
     const { invariant, why } = classifyError(test.explainError?.(error) ?? error)
     violation = violationOf(invariant, why, error instanceof Violation ? error.atUs : undefined)
+    if (error instanceof Violation) witness = error.witness
   }
   const verdict = violation !== undefined ? 'invalid' : passVerdict
   options.onRecording?.(run.recording)
+  options.onHistory?.(run.history, witness)
   return {
     seed: options.seed,
     verdict,

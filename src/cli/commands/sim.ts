@@ -20,8 +20,22 @@ export async function simCommand(context: CliContext, sim: Command): Promise<num
   if (flags.json !== undefined && (trace || minimise || mutants)) sim.error('error: --json tells of a range of seeds, and of nothing else')
   if (coverage && (trace || minimise || mutants))
     sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --mutants')
+  const { nodes, out } = flags
+  if (out !== undefined && mutants) sim.error('error: --out saves one seed; use --bug NAME in place of --mutants')
   const slice = flags.shard === undefined ? {} : { shard: flags.shard }
-  const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, coverage, ...slice }
+  const request = {
+    mode,
+    seeds,
+    bug,
+    jobs: jobs ?? null,
+    trace,
+    minimise,
+    mutants,
+    coverage,
+    ...slice,
+    ...(nodes !== undefined && { nodes }),
+    ...(out !== undefined && { out }),
+  }
   const { json } = flags
   if (json !== undefined) checkWritable([json])
   const writeJson = json === undefined ? undefined : (report: SimReport) => writeOutput(json, `${JSON.stringify(report, null, 2)}\n`)

@@ -2,12 +2,14 @@
 import type { Command } from 'commander'
 import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { parseCiSliceFlag, parseJobCount, parseSeedRangeFlag } from './number-parsers.ts'
+import { parseCiSliceFlag, parseJobCount, parseNodeCount, parseSeedRangeFlag } from './number-parsers.ts'
 
 export interface SimFlags {
   readonly mode: string
   readonly seeds?: string
   readonly bug: string
+  readonly nodes?: number
+  readonly out?: string
   readonly jobs?: number
   readonly trace?: true
   readonly minimise?: true
@@ -28,6 +30,8 @@ export function addSimFlags(command: Command): void {
     .option('--mode <name>', 'the protocol', DEFAULT_MODE)
     .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
     .option('--bug <name>', 'a known-bad variant', 'none')
+    .option('--nodes <count>', 'the number of nodes of a protocol file', parseNodeCount)
+    .option('--out <folder>', 'save the first failing seed, or the only seed, for replay and report')
     .option('--jobs <count>', 'worker threads; all cores by default', parseJobCount)
     .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', parseCiSliceFlag)
     .option('--json <file>', 'what the seeds came to, for splitbrain join')

@@ -1,12 +1,14 @@
 /** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
 import { type ShrinkResult, shrinkSeed } from '../shrinking/shrinker.ts'
-import { rowsUpTo, simulate } from '../simulate.ts'
+import { rowsUpTo, type SimOptions, simulate } from '../simulate.ts'
 import type { SimulatedMode } from '../simulation.ts'
 
 interface MinimiseArgs {
   readonly mode: SimulatedMode
   readonly seed: number
   readonly bug?: string
+  /** Gets the smallest failing run, or the seed itself if it passes. */
+  onRun?(run: SimOptions): void
 }
 
 const MAX_STEP_ROWS = 300
@@ -18,11 +20,12 @@ const HOW_TO_READ = [
 ]
 
 /** Returns the exit code: 0 if the seed passes, 1 if it fails and was shrunk. */
-export function runMinimiseCommand({ mode, seed, bug }: MinimiseArgs, print: (line: string) => void): number {
+export function runMinimiseCommand({ mode, seed, bug, onRun }: MinimiseArgs, print: (line: string) => void): number {
   const failing = { mode, seed, ...(bug !== undefined && { bug }) }
   const shrunk = shrinkSeed(failing)
   if (shrunk === null) {
     print(`seed ${seed} breaks no rule: there is nothing to make smaller`)
+    onRun?.(failing)
     return 0
   }
   const { recorded, changes, result } = shrunk
@@ -35,6 +38,7 @@ export function runMinimiseCommand({ mode, seed, bug }: MinimiseArgs, print: (li
   for (const line of HOW_TO_READ) print(line)
   print(`${result.violation?.invariant}: ${result.violation?.why}`)
   print(`seed ${seed}: ${result.scenario}; ${formatShrinkSummary(shrunk)}`)
+  onRun?.(smallest)
   return 1
 }
 

@@ -7,19 +7,24 @@ interface MutantsArgs {
   readonly mode: SimulatedMode
   readonly from: number
   readonly to: number
+  readonly nodes?: number
   readonly jobs?: number
   readonly workerFile?: string
   readonly shard?: CiSlice
 }
 
-/** Resolves to the exit code: 0 if all variants were caught, otherwise 1. */
+/** Resolves to the exit code: 0 if all variants were caught, 2 if there are none, otherwise 1. */
 export async function runMutantsCommand(
-  { mode, from, to, jobs, workerFile, shard }: MutantsArgs,
+  { mode, from, to, nodes, jobs, workerFile, shard }: MutantsArgs,
   print: (line: string) => void,
 ): Promise<number> {
+  if (mode.bugs.length === 0) {
+    print(`sim: ${mode.name} has no known-bad variant. Name one in bugs, and switch it on with me.bug(name)`)
+    return 2
+  }
   const width = Math.max(...mode.bugs.map(({ name }) => name.length))
   const results = await runKnownBadVariants({
-    ...{ mode, from, to },
+    ...{ mode, from, to, nodes },
     ...(jobs !== undefined && { jobs }),
     ...(workerFile !== undefined && { workerFile }),
     ...(shard !== undefined && { shard }),

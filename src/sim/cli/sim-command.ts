@@ -1,14 +1,18 @@
 /** The `splitbrain sim` command: runs seeds, and prints the violations with commands that reproduce them. */
+import type { RunDescription } from '../../events/run-description.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
-import { commandHint } from '../../util/io/command-hint.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { parseSeedRange } from '../../util/seed-range.ts'
 import { withSimulation } from '../load-simulation.ts'
+import { defaultSettings } from '../runner/scenario.ts'
+import { describeSeed } from '../runner/seed-description.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-pool.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
 import { emptySimReport, type SimReport, simReportOf } from './json-report.ts'
 import { runMinimiseCommand } from './minimise-command.ts'
 import { runMutantsCommand } from './mutants-command.ts'
+import { replayCommandLine } from './replay-command-line.ts'
 import { countSituations, coverageTable, isCovered } from './situation-coverage.ts'
 
 export interface SimCommandArgs {
@@ -16,6 +20,10 @@ export interface SimCommandArgs {
   /** An inclusive range `A..B`, or one seed. */
   readonly seeds: string
   readonly bug?: string
+  /** The size of a user's protocol. */
+  readonly nodes?: number
+  /** Saves the first failing seed, or the only seed. */
+  readonly out?: { readonly folder: string; save(run: RunDescription): void }
   readonly jobs?: number
   readonly trace?: boolean
   readonly minimise?: boolean
@@ -45,10 +53,18 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     return USAGE
   }
   if (args.bug !== undefined && !args.mode.bugs.some((bug) => bug.name === args.bug)) {
-    print(`sim: ${args.mode.name} has no bug ${args.bug}; it has ${args.mode.bugs.map((bug) => bug.name).join(' ')}`)
+    print(`sim: ${args.mode.name} has no bug ${args.bug}; it has ${args.mode.bugs.map((bug) => bug.name).join(' ') || 'none'}`)
     return USAGE
   }
-  if (args.mutants) return runMutantsCommand({ ...args, mode: await withSimulation(args.mode), from: allSeeds[0], to: allSeeds[1] }, print)
+  const wrongSize = args.nodes === undefined ? null : sizeProblem(args.mode, args.nodes)
+  if (wrongSize !== null) {
+    print(`sim: ${wrongSize}`)
+    return USAGE
+  }
+  const mode = await withSimulation(args.mode, args.nodes)
+  const seedOptions = (seed: number): SimOptions => ({ mode, seed, ...(args.bug !== undefined && { bug: args.bug }) })
+  const save = (run: SimOptions): void => saveSeed(args, run, print)
+  if (args.mutants) return runMutantsCommand({ ...args, mode, from: allSeeds[0], to: allSeeds[1] }, print)
   const range = args.shard === undefined ? allSeeds : ciSliceOfRange(allSeeds, args.shard)
   const about = {
     mode: args.mode.name,
@@ -56,7 +72,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     ...(args.shard !== undefined && { shard: formatCiSlice(args.shard), allSeeds: allSeeds.join('..') }),
   }
   const counted = (seeds: Readonly<Record<string, number>>): Pick<SimReport, 'coverage'> =>
-    args.coverage ? { coverage: countSituations(args.mode.situations ?? [], seeds) } : {}
+    args.coverage ? { coverage: countSituations(mode.situations ?? [], seeds) } : {}
   if (range === null) {
     args.onReport?.(emptySimReport({ ...about, ...counted({}) }))
     // Having fewer seeds than CI slices is not an error.
@@ -69,13 +85,16 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
       print(`sim: ${args.minimise ? '--minimise takes' : '--trace shows'} one seed`)
       return USAGE
     }
-    const loaded = { ...args, mode: await withSimulation(args.mode) }
-    return args.minimise ? runMinimiseCommand({ ...loaded, seed: from }, print) : traceSeed(loaded, from, print)
+    if (args.minimise) return runMinimiseCommand({ ...seedOptions(from), onRun: save }, print)
+    const code = traceSeed(seedOptions(from), print)
+    save(seedOptions(from))
+    return code
   }
   const summary = await runSeeds({
     mode: args.mode,
     from,
     to,
+    nodes: args.nodes,
     ...(args.bug !== undefined && { bug: args.bug, maxInvalid: 1 }),
     ...(args.jobs !== undefined && { jobs: args.jobs }),
     ...(args.workerFile !== undefined && { workerFile: args.workerFile }),
@@ -83,7 +102,11 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   })
   const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
   args.onReport?.(simReport)
-  for (const result of summary.invalid) printViolation(args, result, print)
+  // Steps take many rows, and the first failure is the one to read.
+  for (const [at, result] of summary.invalid.entries()) printViolation(args, result, at === 0 || mode.simulation.showsSteps !== true, print)
+  const savedSeed = from === to ? from : summary.invalid[0]?.seed
+  if (savedSeed !== undefined) save(seedOptions(savedSeed))
+  else if (args.out !== undefined) print('sim: no seed failed, so nothing was saved. With one seed, --out saves it anyway')
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(args.mode.name, coverage, summary.done)) print(line)
   for (const line of formatSummary(summary)) print(line)
@@ -98,8 +121,21 @@ export function parseSeeds(text: string): readonly [number, number] | null {
   return range !== null && range[1] - range[0] < MAX_SEEDS ? range : null
 }
 
-function traceSeed(args: Pick<SimOptions, 'mode' | 'bug'>, seed: number, print: (line: string) => void): number {
-  const result = simulate({ mode: args.mode, seed, ...(args.bug !== undefined && { bug: args.bug }), onRow: (row) => print(row) })
+function sizeProblem(mode: Mode, nodes: number): string | null {
+  if (mode.source === undefined) return `--nodes is for a protocol file; each seed of ${mode.name} chooses its own size`
+  return mode.validateSettings?.(defaultSettings(mode), nodes) ?? null
+}
+
+function saveSeed(args: SimCommandArgs, run: SimOptions, print: (line: string) => void): void {
+  if (args.out === undefined) return
+  args.out.save(describeSeed(run, `${replayCommandLine(args, run.seed)} ${run.recorded === undefined ? '--trace' : '--minimise'}`))
+  const folder = shellQuote(args.out.folder)
+  print(`saved seed ${run.seed}: ${commandHint(`splitbrain replay ${folder}`)}, or ${commandHint(`splitbrain report ${folder}`)}`)
+}
+
+function traceSeed(options: SimOptions, print: (line: string) => void): number {
+  const { seed } = options
+  const result = simulate({ ...options, onRow: (row) => print(row) })
   const { violation, verdict, scenario, traceHash, stats } = result
   if (violation !== undefined) print(`${violation.invariant}: ${violation.why}`)
   print(
@@ -119,13 +155,13 @@ function createProgressPrinter(print: (line: string) => void, total: number): (d
   }
 }
 
-function printViolation(args: SimCommandArgs, result: SimResult, print: (line: string) => void): void {
+function printViolation(args: SimCommandArgs, result: SimResult, inFull: boolean, print: (line: string) => void): void {
   const { violation, seed, scenario } = result
   if (violation === undefined) return
-  for (const row of violation.tail) print(row)
+  if (inFull) for (const row of violation.tail) print(row)
   print(`seed ${seed} (${scenario}) at ${(violation.atUs / 1000).toFixed(3)} ms broke "${violation.invariant}": ${violation.why}`)
-  const bug = args.bug === undefined ? '' : ` --bug ${args.bug}`
-  const replayCommand = `splitbrain sim --mode ${args.mode.name} --seeds ${seed}${bug}`
+  if (!inFull) return
+  const replayCommand = replayCommandLine(args, seed)
   print(`again: ${commandHint(`${replayCommand} --trace`)}`)
   print(`smaller: ${commandHint(`${replayCommand} --minimise`)}`)
 }

@@ -43,6 +43,7 @@ export function coverageTable(mode: string, counts: readonly SituationCount[], s
     .map((count) => [count.seeds === 0 ? 'never' : String(count.seeds), count.name, count.about])
   const missed = counts.filter((count) => count.seeds === 0).map(({ name }) => name)
   const summary = `coverage: ${counts.length - missed.length} of ${counts.length} situations of ${mode} occurred in ${seeds} seeds`
-  const advice = missed.length === 0 ? [] : [`coverage: never occurred: ${missed.join(' ')}. Run more seeds: 300 reach them all`]
+  const advice =
+    missed.length === 0 ? [] : [`coverage: never occurred: ${missed.join(' ')}. Run more seeds: 300 reach all those of a built-in mode`]
   return [...alignColumns([['seeds', 'situation', 'what happens'], ...rows]), summary, ...advice]
 }

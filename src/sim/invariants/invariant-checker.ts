@@ -1,4 +1,5 @@
 /** The interface of a mode's invariant checker, which observes every step, sent message, fsync and crash of a simulated run. */
+import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId, InspectQuery, Output, StepInput, Stream } from '../../protocol/machine.ts'
 
 /** A violated invariant. Ends the run, which its seed reproduces. */
@@ -8,8 +9,11 @@ export class Violation extends Error {
   readonly invariant: string
   /** When the invariant broke, if that was before the violation was noticed. */
   readonly atUs: number | undefined
-  constructor(invariant: string, why: string, atUs?: number) {
+  /** The operations that show a violation in the history. */
+  readonly witness: readonly HistoryEvent[]
+  constructor(invariant: string, why: string, atUs?: number, witness: readonly HistoryEvent[] = []) {
     super(why)
+    this.witness = witness
     this.atUs = atUs
     this.invariant = invariant
   }

@@ -2,7 +2,7 @@
  * Checks client results online against the simulator's global order. Written values are unique, so no rule raises a false alarm; the full
  * linearizability check runs afterwards.
  *
- * A key's first letter gives its type: `r` register (put, cas, del, get), `s` list of tokens (append, get), `n` counter (add 1, get).
+ * The writes that a key has seen give its type, whatever its name. A key with writes of several types is left to the full check.
  */
 import type { OperationResult } from '../../protocol/machine.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
@@ -31,8 +31,11 @@ interface Observation {
 
 const TOKEN_END = ';'
 
+type KeyType = 'register' | 'list' | 'counter' | 'other'
+
 export class KvOracle {
   readonly #writes = new Map<string, Write[]>()
+  readonly #types = new Map<string, KeyType>()
   readonly #observations = new Map<string, Observation[]>()
   /** The results that adds have returned, as `key=number`. */
   readonly #addResults = new Set<string>()
@@ -50,6 +53,8 @@ export class KvOracle {
 
   invoked(invocation: KvInvocation): void {
     if (invocation.f === 'get') return
+    const type = keyTypeOf(invocation)
+    this.#types.set(invocation.key, (this.#types.get(invocation.key) ?? type) === type ? type : 'other')
     const write: Write = { value: writtenValue(invocation), invoked: invocation.order, acked: Number.POSITIVE_INFINITY, failed: false }
     this.#writesOf(invocation.key).push(write)
     this.#inFlight.set(invocation, write)
@@ -65,9 +70,10 @@ export class KvOracle {
     }
     const observed = observedValue(invocation, result)
     if (observed === undefined) return
-    if (invocation.key.startsWith('r')) this.#checkRegister(invocation, observed)
-    else if (invocation.key.startsWith('s')) this.#checkList(invocation, observed ?? '', now)
-    else this.#checkCounter(invocation, Number(observed ?? '0'), now)
+    const type = this.#types.get(invocation.key) ?? 'register'
+    if (type === 'register') this.#checkRegister(invocation, observed)
+    if (type === 'list') this.#checkList(invocation, observed ?? '', now)
+    if (type === 'counter') this.#checkCounter(invocation, Number(observed ?? '0'), now)
   }
 
   /** Checks a node's local copy of a key after the cluster has settled: it must contain every acknowledged write exactly once. */
@@ -159,6 +165,13 @@ export class KvOracle {
       )
     observations.push({ observed, returned: now })
   }
+}
+
+/** The rules for lists need one token in each append, and those for counters adds of 1. */
+function keyTypeOf({ f, value }: KvInvocation): KeyType {
+  if (f === 'put' || f === 'cas' || f === 'del') return 'register'
+  if (f === 'append' && typeof value === 'string' && value.length > 1 && value.indexOf(TOKEN_END) === value.length - 1) return 'list'
+  return f === 'add' && value === '1' ? 'counter' : 'other'
 }
 
 function writtenValue(invocation: KvInvocation): string | null {

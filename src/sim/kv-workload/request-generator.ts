@@ -20,6 +20,7 @@ const REGISTER_MIX = ['put', 'put', 'put', 'get', 'get', 'get', 'get', 'cas', 'c
 const APPENDS_PER_LIST = 25
 
 export interface KvWorkloadConfig {
+  /** The generator appends to keys that begin with `s`, and adds to those with `n`, if the mode can. No check depends on the names. */
   readonly keys: readonly string[]
   readonly operations: readonly string[]
   readonly nodes: readonly EndpointId[]
@@ -65,7 +66,6 @@ function uniqueValue(client: KvClientState): string {
 }
 
 export function recordKvResult(client: KvClientState, invocation: KvInvocation, result: OperationResult): void {
-  if (!invocation.key.startsWith('r')) return
   if (result.outcome === 'ok') {
     if (invocation.f === 'get') client.lastSeen.set(invocation.key, result.value ?? null)
     else if (invocation.f === 'del') client.lastSeen.set(invocation.key, null)

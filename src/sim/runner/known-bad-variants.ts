@@ -4,7 +4,7 @@ import type { SimulatedMode } from '../simulation.ts'
 import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'
 import { runSeeds, type SeedRange } from './seed-pool.ts'
 
-export interface VariantRunOptions extends Pick<SeedRange, 'from' | 'to' | 'jobs' | 'workerFile'> {
+export interface VariantRunOptions extends Pick<SeedRange, 'from' | 'to' | 'nodes' | 'jobs' | 'workerFile'> {
   readonly mode: SimulatedMode
   readonly shard?: CiSlice
   onVariant?(result: VariantResult): void
@@ -33,10 +33,10 @@ export async function runKnownBadVariants(options: VariantRunOptions): Promise<r
   return results
 }
 
-async function runVariant({ mode, from, to, jobs, workerFile }: VariantRunOptions, name: string): Promise<VariantResult> {
+async function runVariant({ mode, from, to, nodes, jobs, workerFile }: VariantRunOptions, name: string): Promise<VariantResult> {
   const directed = hasDirectedScenario(mode, name) ? tryDirectedScenario(mode, name) : null
   if (directed !== null) return directed
-  const range = { mode, from, to, bug: name, maxInvalid: 1 }
+  const range = { mode, from, to, nodes, bug: name, maxInvalid: 1 }
   const { invalid, done } = await runSeeds({
     ...range,
     ...(jobs !== undefined && { jobs }),

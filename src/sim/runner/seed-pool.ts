@@ -13,6 +13,8 @@ export interface SeedRange {
   readonly from: number
   readonly to: number
   readonly bug?: string
+  /** The size of a user's protocol. */
+  readonly nodes?: number | undefined
   /** Number of worker threads. Default: one per core. */
   readonly jobs?: number
   /** Stop after this many invalid seeds; a known-bad variant needs only one. */
@@ -54,6 +56,7 @@ export interface SeedRangeSummary {
 export interface SeedJob {
   readonly mode: ModeHandle
   readonly bug: string
+  readonly nodes?: number | undefined
   readonly seeds: readonly number[]
 }
 
@@ -73,7 +76,7 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
     if (next > to || invalid.length >= maxInvalid) return null
     const seeds: number[] = []
     while (seeds.length < SEEDS_PER_JOB && next <= to) seeds.push(next++)
-    return { mode: handleOf(mode), bug, seeds }
+    return { mode: handleOf(mode), bug, nodes: range.nodes, seeds }
   }
   const onResults = (batch: readonly SimResult[]): void => {
     for (const result of batch) {

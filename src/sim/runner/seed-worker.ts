@@ -10,8 +10,8 @@ const port = parentPort
 assert(port !== null, 'the simulator worker runs in a worker thread')
 /** All jobs of a worker have the same mode. */
 let loaded: ReturnType<typeof withSimulation> | undefined
-port.on('message', async ({ mode: handle, bug, seeds }: SeedJob) => {
-  loaded ??= loadMode(handle).then(withSimulation)
+port.on('message', async ({ mode: handle, bug, nodes, seeds }: SeedJob) => {
+  loaded ??= loadMode(handle).then((found) => withSimulation(found, nodes))
   const mode = await loaded
   port.postMessage(seeds.map((seed) => simulate({ mode, seed, bug })))
 })

@@ -13,7 +13,7 @@ import { type RecordedRequest, RecordingInjector, type SimRecording } from '../s
 import { Replayer } from '../shrinking/replayer.ts'
 import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type RunAccess, type SimTest } from '../sim-test.ts'
 import type { SimTrace } from '../world/trace.ts'
-import { World } from '../world/world.ts'
+import { World, type WorldObserver } from '../world/world.ts'
 import type { MemberChange } from './scenario.ts'
 
 const POLL_US = 20 * MS
@@ -47,6 +47,7 @@ export interface SimRunOptions {
   readonly test: SimTest
   readonly trace: SimTrace
   readonly recorded: SimRecording | null
+  readonly observer?: WorldObserver | undefined
 }
 
 export class SimRun implements RecoveryPhase {
@@ -71,7 +72,7 @@ export class SimRun implements RecoveryPhase {
   #lastResult: OperationResult | null = null
   okUnderFaults = 0
 
-  constructor({ mode, bug, test, trace, recorded }: SimRunOptions) {
+  constructor({ mode, bug, test, trace, recorded, observer }: SimRunOptions) {
     this.#mode = mode
     this.#recorded = recorded
     const { scenario, checker } = test
@@ -84,11 +85,11 @@ export class SimRun implements RecoveryPhase {
       history: this.history,
       now: () => this.nowUs,
       addRow: trace.isRead ? (text) => trace.addRow(this.nowUs, text) : null,
-      readLog: (id) => [...this.#world.nodes, ...this.#world.helpers].find((process) => process.id === id)?.readLog() ?? [],
+      readLog: (id) => this.#world.servers.find((process) => process.id === id)?.readLog() ?? [],
     }
     this.#world = new World({
       mode: test.instrument?.(mode, access) ?? mode,
-      ...{ bug, scenario, checker, trace },
+      ...{ bug, scenario, checker, trace, observer },
       onResult: (id, result) => this.#onResult(id, result),
       onAdminRequest: () => this.#sendAdminRequest(),
       onMembershipChange: (what, node, done) => this.#changeMembership(what, node, done),

@@ -88,6 +88,14 @@ export class SimNetwork {
     return (this.#cut.get(`${from}>${to}`) ?? 0) > 0
   }
 
+  cutLinks(): (readonly [from: EndpointId, to: EndpointId])[] {
+    return [...this.#cut].flatMap(([link, count]) => (count > 0 ? [link.split('>') as [EndpointId, EndpointId]] : []))
+  }
+
+  isHeld(from: EndpointId, to: EndpointId): boolean {
+    return this.#heldLinks.has(`${from}>${to}`)
+  }
+
   /** Blocks a link. Blocks are counted, so the link reopens only when every fault that blocked it has ended. */
   cut(from: EndpointId, to: EndpointId): void {
     const link = `${from}>${to}`

@@ -20,7 +20,15 @@ import { TraceWriter } from './trace-writer.ts'
 /** No correct run has this many pending events, so exceeding it indicates a leak. */
 const MAX_PENDING_EVENTS = 200_000
 
+/** Watches a run without changing it. */
+export interface WorldObserver {
+  /** `arrival` is the time of arrival, or the reason for the drop. `bytes` are as sent. */
+  onDatagram(datagram: HeldDatagram, sentUs: number, arrival: number | 'cut' | 'loss' | 'down'): void
+  afterEvent(world: World): void
+}
+
 export interface WorldOptions {
+  readonly observer?: WorldObserver | undefined
   readonly mode: Mode
   readonly bug: string
   readonly scenario: Pick<Scenario, 'seed' | 'nodes' | 'spares' | 'settings' | 'network' | 'lossless' | 'syncUs' | 'timerLateUs'>
@@ -99,9 +107,15 @@ export class World implements SimEnvironment, FaultInjector {
       assert(++this.#events < MAX_EVENTS, `a run has fewer than ${MAX_EVENTS} events`)
       this.#nowUs = event.at
       event.item()
+      this.#options.observer?.afterEvent(this)
     }
     this.#nowUs = untilUs
     return done()
+  }
+
+  /** All nodes and helpers. */
+  get servers(): readonly SimEndpoint[] {
+    return [...this.nodes, ...this.#helpers]
   }
 
   /** The helpers that faults may hit. A single diskless helper is exempt, since it is the only path from clients to nodes. */
@@ -342,23 +356,32 @@ export class World implements SimEnvironment, FaultInjector {
 
   /** Delivers held datagrams back to back in their original order, as the real relay does. */
   #deliverHeld(held: readonly HeldDatagram[]): void {
-    for (const [index, { from, to, bytes }] of held.entries()) {
-      const [first, ...more] = this.network.send(this.#nowUs, from, to, bytes)
-      if (first !== undefined) this.at(this.#nowUs + index, () => this.#arrive(from, to, first.bytes))
-      for (const { atUs, bytes: copy } of more) this.at(atUs, () => this.#arrive(from, to, copy))
+    for (const [index, datagram] of held.entries()) {
+      const [first, ...more] = this.network.send(this.#nowUs, datagram.from, datagram.to, datagram.bytes)
+      if (first !== undefined) this.#deliverAt(this.#nowUs + index, datagram, first.bytes)
+      for (const { atUs, bytes } of more) this.#deliverAt(atUs, datagram, bytes)
     }
   }
 
   #sendOverNetwork(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
-    for (const { atUs, bytes: copy } of this.network.send(this.#nowUs, from, to, bytes)) {
-      this.at(atUs, () => this.#arrive(from, to, copy))
-    }
+    const datagram = { from, to, bytes }
+    const copies = this.network.send(this.#nowUs, from, to, bytes)
+    for (const { atUs, bytes: copy } of copies) this.#deliverAt(atUs, datagram, copy)
+    if (copies.length === 0 && !this.network.isHeld(from, to))
+      this.#options.observer?.onDatagram(datagram, this.#nowUs, this.network.isCut(from, to) ? 'cut' : 'loss')
   }
 
-  #arrive(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
-    // Like the real relay, drop a datagram whose link was blocked while it was in flight.
-    const delivered = !this.network.isCut(from, to) && (this.#endpoints.get(to)?.deliver(from, bytes) ?? false)
-    this.#traceWriter.hashEvent(delivered ? 'deliver' : 'drop', to, null)
+  /** `bytes` may be a corrupted copy of the datagram. */
+  #deliverAt(atUs: number, datagram: HeldDatagram, bytes: Uint8Array): void {
+    const { from, to } = datagram
+    const sentUs = this.#nowUs
+    this.at(atUs, () => {
+      // Like the real relay, drop a datagram whose link was blocked while it was in flight.
+      const isCut = this.network.isCut(from, to)
+      const delivered = !isCut && (this.#endpoints.get(to)?.deliver(from, bytes) ?? false)
+      this.#traceWriter.hashEvent(delivered ? 'deliver' : 'drop', to, null)
+      this.#options.observer?.onDatagram(datagram, sentUs, delivered ? this.#nowUs : isCut ? 'cut' : 'down')
+    })
   }
 
   #endpoint(id: EndpointId): SimEndpoint {

@@ -18,20 +18,18 @@ export function checkHistory(
   const result = checkSimHistory(known, checks)
   if (result?.verdict.verdict === 'invalid') {
     const { check } = result
-    const whyAt = (length: number): string | null => {
-      const verdict = checkSimHistory(known.slice(0, length), [check])?.verdict
-      return verdict?.verdict === 'invalid' ? verdict.why : null
-    }
-    const length = shortestFailingPrefix(known.length, whyAt)
-    throw new Violation(check, whyAt(length) ?? result.verdict.why, (known[length - 1]?.time ?? 0) / 1000)
+    const verdictAt = (length: number) => checkSimHistory(known.slice(0, length), [check])?.verdict
+    const length = shortestFailingPrefix(known.length, (shorter) => verdictAt(shorter)?.verdict === 'invalid')
+    const { why, witness } = verdictAt(length) ?? result.verdict
+    throw new Violation(check, why, (known[length - 1]?.time ?? 0) / 1000, witness)
   }
   for (const [name, rule] of Object.entries(definition.history ?? {})) {
     const why = evaluateRule(name, rule, entries)
     if (why === null) continue
     // A rule may be about the whole run, and fail on every prefix. Only the same complaint shows that a prefix holds the cause.
     const ends = entries.flatMap(({ end }) => (Number.isFinite(end) ? [end] : [])).sort((a, b) => a - b)
-    const whyAt = (length: number): string | null => (complaintAt(name, rule, entries, ends[length - 1] ?? 0) === why ? why : null)
-    const endMs = whyAt(0) === null ? ends[shortestFailingPrefix(ends.length, whyAt) - 1] : undefined
+    const failsAt = (length: number): boolean => complaintAt(name, rule, entries, ends[length - 1] ?? 0) === why
+    const endMs = !failsAt(0) && failsAt(ends.length) ? ends[shortestFailingPrefix(ends.length, failsAt) - 1] : undefined
     throw new Violation(name, why, endMs === undefined ? undefined : endMs * 1000)
   }
   return result
@@ -49,12 +47,12 @@ function complaintAt(name: string, rule: Rule<readonly HistoryEntry[]>, entries:
 }
 
 /** Bisects, given that the whole fails. */
-function shortestFailingPrefix(length: number, whyAt: (length: number) => string | null): number {
+function shortestFailingPrefix(length: number, failsAt: (length: number) => boolean): number {
   let [passes, fails] = [0, length]
   while (fails - passes > 1) {
     const middle = (passes + fails) >> 1
-    if (whyAt(middle) === null) passes = middle
-    else fails = middle
+    if (failsAt(middle)) fails = middle
+    else passes = middle
   }
   return fails
 }

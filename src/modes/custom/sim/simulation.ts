@@ -2,6 +2,7 @@
 
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { assert } from '../../../protocol/assert.ts'
+import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
@@ -31,13 +32,14 @@ const MAX_FINAL_READS = 8
 const WANTED_OK_OPS = 3
 const ANSWERS_AT_ALL = 'answers'
 
-export function simulationOf(mode: Mode): Simulation {
+export function simulationOf(mode: Mode, nodes?: number): Simulation {
   const program = programOf(mode)
   assert(program !== undefined, "the mode is a user's protocol")
+  const size = nodes === undefined ? {} : { nodes: nodeIds(nodes) }
   return {
     situations: situationsOf(program),
     showsSteps: true,
-    drawTest: (simulated, seed, changes) => new CustomSimTest(simulated, program, seed, changes, false),
+    drawTest: (simulated, seed, changes) => new CustomSimTest(simulated, program, seed, { ...size, ...changes }, false),
   }
 }
 

@@ -1,5 +1,6 @@
 /** Describes one call of a handler as rows of a trace: its cause, the changes of state, and what it emitted and sent. */
 import type { Id, Message } from '../../../protocol/public/types.ts'
+import { groupBy } from '../../../util/group-by.ts'
 import type { RuntimeMessage } from '../default-client.ts'
 import { type Effects, type ProcessEvent, type ProcessState, RESEND_TIMER } from '../interpreter.ts'
 
@@ -28,12 +29,8 @@ export class StepRows {
     const { cause, kind, before } = this.#open
     this.#open = null
     const changes = state === null ? [] : listChanges(before, visibleState(state), '')
-    const receivers = new Map<string, string>()
-    for (const { to, message } of sends) {
-      const text = describeMessage(message)
-      receivers.set(text, `${receivers.get(text) ?? 'to'} ${to}`)
-    }
-    const sent = [...receivers].map((parts) => parts.join(' '))
+    const byText = groupBy(sends, ({ message }) => describeMessage(message))
+    const sent = [...byText].map(([text, group]) => `${text} to ${group.map(({ to }) => to).join(' ')}`)
     const emitted = events.map(({ type, from: _, ...fields }) => withFields(type, fields))
     const details = [detail('sets', changes), detail('emits', emitted), detail('sends', sent)].flat()
     const text = [cause, ...details].join('\n')

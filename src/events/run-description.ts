@@ -1,0 +1,41 @@
+/** A run without real processes, such as a seed of `sim` or a trace of `explore`, as plain data. `saveRun` writes it as a run folder. */
+import type { HistoryEvent } from '../history/event-types.ts'
+import type { NodeStatusRow } from '../protocol/display-types.ts'
+import type { EndpointId } from '../protocol/machine.ts'
+import type { MessageRecord } from './event-types.ts'
+
+/** `atUs` is in microseconds since the run began. */
+export type RunMoment = { readonly atUs: number } & (
+  | { readonly kind: 'note' | 'fault' | 'undone'; readonly text: string }
+  /** A server's state from now on. Servers are live at first. */
+  | { readonly kind: 'server'; readonly id: EndpointId; readonly state: 'live' | 'asleep' | 'dead'; readonly row?: NodeStatusRow }
+  /** All directed links that are cut from now on. */
+  | { readonly kind: 'links'; readonly cut: readonly (readonly [from: EndpointId, to: EndpointId])[] }
+  | { readonly kind: 'leader'; readonly leader: EndpointId | null; readonly term: number | null }
+)
+
+export interface RunVerdict {
+  /** The rule or check. */
+  readonly name: string
+  readonly verdict: 'valid' | 'invalid' | 'unknown'
+  readonly why: string
+  readonly witness?: readonly HistoryEvent[]
+}
+
+export interface RunDescription {
+  readonly title: string
+  readonly mode: string
+  readonly seed: number
+  /** `none` or a known-bad variant. */
+  readonly bug: string
+  /** The command that makes this run again. */
+  readonly reproduce: string
+  /** The nodes, then the helpers. */
+  readonly servers: readonly EndpointId[]
+  readonly moments: readonly RunMoment[]
+  readonly messages: readonly MessageRecord[]
+  readonly history: readonly HistoryEvent[]
+  /** The end of the run, which is also the time of the verdict. */
+  readonly endUs: number
+  readonly verdict: RunVerdict
+}
