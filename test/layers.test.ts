@@ -19,7 +19,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['bench', 'dashboard'],
   ['tui'],
   ['course'],
-  ['lab'],
+  ['lab', 'explore'],
   ['modes/*/sim', 'modes/*/process-main'],
   ['sim', 'cluster', 'report'],
   ['workload', 'checkers', 'events'],
@@ -104,6 +104,7 @@ function importsIntoModes(all: Sources): string[] {
       const [importer, imported] = [modeFolderOf(from), modeFolderOf(to)]
       if (imported === undefined || importer === imported || [REGISTRY, LOOKUP, SIMULATIONS].includes(from) || moduleOf(from) === 'bench')
         return false
+      if (moduleOf(from) === 'explore') return imported !== 'custom'
       if (importer === undefined) return true
       return imported !== 'shared' && !(imported === 'raft' && BUILT_ON_RAFT.includes(importer))
     })

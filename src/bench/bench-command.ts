@@ -1,6 +1,7 @@
 /** The `splitbrain bench` command prints measurements and enforces no thresholds. */
 import { UsageError } from '../lab/usage-error.ts'
 import { benchDynamo } from './dynamo-throughput.ts'
+import { benchExplore } from './explore/search-speed.ts'
 import { benchFailover } from './failover-time.ts'
 import { benchNodes } from './large-cluster.ts'
 import { benchJobs } from './load-balancing/policy-comparison.ts'
@@ -36,6 +37,7 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   jobs: benchJobs,
   nodes: benchNodes,
   screen: (print) => benchScreen(print),
+  explore: (print) => benchExplore(print),
 }
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)

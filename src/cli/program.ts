@@ -5,6 +5,7 @@ import { invocationNote } from '../util/io/command-hint.ts'
 import type { JoinFlags } from './commands/join.ts'
 import { addLabFlags, openLabCommand } from './commands/lab.ts'
 import { type CliContext, printLine, requireModule, untilInterrupt } from './context.ts'
+import { addExploreFlags } from './flags/explore-flags.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
 import { addPlayFlags } from './flags/play-flags.ts'
 import { addReplayFlags } from './flags/replay-flags.ts'
@@ -38,6 +39,8 @@ const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can
                                     what several machines did with --shard, as one page
   splitbrain check HISTORY.jsonl --model kv
   splitbrain sim --seeds 1..100     the simulator: faults in virtual time, the same for each seed
+  splitbrain explore --mode ./mine.ts
+                                    your own protocol in every order of events, within bounds
   splitbrain bench                  measure how fast it is on this machine
   printf 'put city Oslo\\nget city\\n' | splitbrain
 
@@ -68,6 +71,7 @@ export const subcommands: readonly string[] = [
   'top',
   'check',
   'sim',
+  'explore',
   'bench',
   'help',
 ]
@@ -171,9 +175,12 @@ function addVerificationCommands(program: Command, { context, done }: ProgramOpt
   const sim = program.command('sim').description('many nodes in virtual time under one seed, with invariants')
   addSimFlags(sim)
   sim.action(async () => done(await (await import('./commands/sim.ts')).simCommand(context, sim)))
+  const explore = program.command('explore').description('search every interleaving of your own protocol, within bounds')
+  addExploreFlags(explore)
+  explore.action(async () => done(await (await import('./commands/explore.ts')).exploreCommand(context, explore.opts())))
   program
     .command('bench')
-    .description('measure: start, failover, shim, floor, raft, dynamo, sharded, jobs, nodes, screen')
+    .description('measure: start, failover, shim, floor, raft, dynamo, sharded, jobs, nodes, screen, explore')
     .argument('[names...]')
     .action(async (names: readonly string[]) => {
       const print = (text: string): void => printLine(context.stdout, text)

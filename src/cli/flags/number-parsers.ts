@@ -4,7 +4,7 @@ import { MAX_NODES } from '../../lab/language/setting-parser.ts'
 import { type CiSlice, parseCiSlice } from '../../util/ci-slice.ts'
 import { parseSeedRange } from '../../util/seed-range.ts'
 
-function integerParser(min: number, max: number): (text: string) => number {
+export function integerParser(min: number, max: number): (text: string) => number {
   return (text) => {
     const value = Number(text)
     if (!/^\d+$/.test(text) || value < min || value > max) {

@@ -1,0 +1,56 @@
+/** Flags of `splitbrain explore`. */
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from '../../explore/bound-flags.ts'
+import { parseDuration, parseSize } from '../../util/units.ts'
+import { integerParser, parseNodeCount } from './number-parsers.ts'
+
+export interface ExploreFlags extends BoundFlags {
+  readonly mode: string
+  readonly bug: string
+  /** In milliseconds. */
+  readonly time: number
+  /** In bytes. */
+  readonly memory: number
+  readonly out?: string
+}
+
+const EXPLORE_HELP = `
+  splitbrain explore --mode ./mine.ts
+  splitbrain explore --mode ./mine.ts --operations put/get,get --crashes 0 --depth 30
+
+Exit codes: 0 no violation within the bounds, 1 a violation or a mistake in the protocol, 2 usage, 4 out of time or memory.
+`
+
+function parseOperations(text: string): number | string[][] {
+  if (/^\d+$/.test(text)) return integerParser(0, MAX_OPERATIONS)(text)
+  const scripts = text.split('/').map((script) => script.split(',').map((name) => name.trim()))
+  if (scripts.flat().includes('')) throw new InvalidArgumentError("a number is wanted, or each client's list, such as put/get,get.")
+  return scripts
+}
+
+function parseTime(text: string): number {
+  const ms = parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text)
+  if (!ms) throw new InvalidArgumentError('a time such as 30s or 5m is wanted, up to a day.')
+  return ms
+}
+
+function parseMemory(text: string): number {
+  const bytes = /[mg]b$/i.test(text) ? parseSize(text.replace(/gb$/i, 'mb')) : null
+  if (!bytes) throw new InvalidArgumentError('a size such as 500mb or 2gb is wanted.')
+  return /gb$/i.test(text) ? bytes * 1024 : bytes
+}
+
+export function addExploreFlags(command: Command): void {
+  command
+    .requiredOption('--mode <file>', 'your protocol, such as ./mine.ts')
+    .option('--bug <name>', 'a known-bad variant', 'none')
+    .option('--nodes <count>', 'how many nodes', parseNodeCount)
+    .option('--clients <count>', 'how many clients', integerParser(0, MAX_CLIENTS))
+    .option('--operations <count|lists>', "how many each client makes, or each client's list: put/get,get", parseOperations)
+    .option('--crashes <count>', 'the most crashes in a trace; 1 by default', integerParser(0, MAX_BUDGET))
+    .option('--timers <count>', 'the most timers that fire in a trace; 2 by default', integerParser(0, MAX_BUDGET))
+    .option('--depth <steps>', 'the most steps in a trace; by default as many as take a few seconds', integerParser(1, 1_000_000))
+    .addOption(new Option('--time <limit>', 'stop after this time').argParser(parseTime).default(parseTime('10m'), '10m'))
+    .addOption(new Option('--memory <limit>', 'stop at this much memory').argParser(parseMemory).default(parseMemory('1gb'), '1gb'))
+    .addHelpText('after', EXPLORE_HELP)
+}

@@ -1,0 +1,71 @@
+/** The bounds of a search, from the flags, the protocol's `explore` and `faults`, and the defaults. */
+import { type Program, roleOf } from '../modes/custom/program.ts'
+import { nodeIds } from '../protocol/endpoint-ids.ts'
+import type { Request } from '../protocol/public/types.ts'
+import { plural } from '../util/plural.ts'
+import type { BoundFlags } from './bound-flags.ts'
+
+/** One operation of a client: a given request, any request with this name, or (null) any request of the workload. */
+export type PlannedOperation = Request | string | null
+
+export interface Bounds {
+  readonly nodes: number
+  /** Each client's operations. */
+  readonly scripts: readonly (readonly PlannedOperation[])[]
+  /** The most crashes, timeouts and steps in one trace. */
+  readonly crashes: number
+  readonly timers: number
+  readonly depth: number
+  /** The search goes no deeper once it holds this many states. Infinity if the user chose a depth. */
+  readonly states: number
+}
+
+const DEFAULT_DEPTH = 100
+const DEFAULT_STATES = 300_000
+
+/**
+ * Returns the searches to run, in order. Unless the clients are specified there are several small ones, because one search with
+ * concurrent clients and faults would use up its states within a few steps.
+ */
+export function planSearches(program: Program, flags: BoundFlags): Bounds[] {
+  const { explore = {}, faults = {}, workload } = program.definition
+  const depth = flags.depth ?? explore.depth
+  const crashes = flags.crashes ?? explore.crashes
+  const timers = flags.timers ?? explore.timers
+  const base = {
+    nodes: flags.nodes ?? explore.nodes ?? program.nodeCount,
+    crashes: crashes ?? (faults.crash === false && faults.wipe !== true ? 0 : 1),
+    timers: timers ?? 2,
+    depth: depth ?? DEFAULT_DEPTH,
+    states: depth === undefined ? DEFAULT_STATES : Number.POSITIVE_INFINITY,
+  }
+  const clients = flags.clients ?? explore.clients
+  const operations = flags.operations ?? explore.operations
+  const any = (count: number, each: number): Bounds['scripts'] => Array.from({ length: count }, () => Array(each).fill(null))
+  if (typeof operations === 'object') {
+    const count = flags.clients ?? (flags.operations === undefined ? clients : undefined) ?? operations.length
+    return [{ ...base, scripts: Array.from({ length: count }, (_, at) => operations[at % operations.length] ?? []) }]
+  }
+  if (!takesRequests(program, base.nodes)) return [{ ...base, scripts: any(clients ?? 0, 0) }]
+  if (clients !== undefined || operations !== undefined) return [{ ...base, scripts: any(clients ?? 2, operations ?? 2) }]
+  const isRegister = workload === undefined && 'put' in program.operations && 'get' in program.operations
+  const concurrent = { ...base, crashes: crashes ?? 0, timers: timers ?? 0, scripts: [['put'], ['get', 'get']] }
+  return [{ ...base, scripts: any(1, 2) }, ...(isRegister ? [concurrent] : []), { ...base, scripts: any(2, 2) }]
+}
+
+function takesRequests(program: Program, nodes: number): boolean {
+  const ids = 'kind' in (program.definition.client ?? {}) ? ['c1'] : nodeIds(nodes)
+  return Object.keys(program.operations).length > 0 && ids.some((id) => 'request' in (roleOf(program, id)?.handlers ?? {}))
+}
+
+export function describeBounds({ nodes, scripts, crashes, timers, depth, states }: Bounds): string {
+  const nameOf = (planned: PlannedOperation): string => (typeof planned === 'string' ? planned : (planned?.f ?? 'any'))
+  const operations = scripts.flat().length === 0 ? '' : ` (${scripts.map((script) => script.map(nameOf).join(',')).join('/')})`
+  return [
+    plural(nodes, 'node'),
+    `${plural(scripts.length, 'client')}${operations}`,
+    plural(crashes, 'crash', 'crashes'),
+    plural(timers, 'timer'),
+    `depth ${depth}${Number.isFinite(states) ? ` or ${states.toLocaleString('en-US')} states` : ''}`,
+  ].join(', ')
+}

@@ -1,0 +1,137 @@
+/** Runs the searches of `splitbrain explore`, and prints their bounds and the verdict. */
+import { type Program, roleOf } from '../modes/custom/program.ts'
+import { nodeIds } from '../protocol/endpoint-ids.ts'
+import { exit } from '../report/exit-codes.ts'
+import { plural } from '../util/plural.ts'
+import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from './bound-flags.ts'
+import { type Bounds, describeBounds, planSearches } from './bounds.ts'
+import { drawDiagram } from './output/diagram.ts'
+import { formatSteps, hang, toSteps } from './output/steps.ts'
+import { type Limits, runSearch, type SearchResult } from './run-search.ts'
+import type { Counterexample, Cut } from './search.ts'
+
+export { programOf as programToExplore } from '../modes/custom/mode.ts'
+
+export interface ExploreRequest {
+  readonly program: Program
+  /** `none`, or a known-bad variant. */
+  readonly bug: string
+  readonly flags: BoundFlags
+  readonly limits: Limits
+  print(line: string): void
+}
+
+export interface ExploreOutcome {
+  readonly code: number
+  readonly failure: (Counterexample & { readonly ids: readonly string[] }) | null
+}
+
+export const formatCount = (count: number): string => count.toLocaleString('en-US')
+
+/** Returns why the request cannot be searched, or null. */
+export function findUsageProblem({ program, bug, flags }: Pick<ExploreRequest, 'program' | 'bug' | 'flags'>): string | null {
+  const bugs = Object.keys(program.bugs)
+  if (bug !== 'none' && !bugs.includes(bug)) return `${program.name} has no bug ${bug}; it has ${bugs.join(', ') || 'none'}`
+  for (const { nodes, scripts, crashes, timers } of planSearches(program, flags)) {
+    const roleless = nodeIds(nodes).find((id) => roleOf(program, id) === undefined)
+    if (roleless !== undefined) return `${roleless} has no role in ${program.name}. Use fewer nodes, or write n in roles for every node`
+    if (scripts.length > MAX_CLIENTS || scripts.some(({ length }) => length > MAX_OPERATIONS) || Math.max(crashes, timers) > MAX_BUDGET)
+      return `explore takes at most ${MAX_CLIENTS} clients with ${MAX_OPERATIONS} operations each, and ${MAX_BUDGET} crashes and timers`
+    const names = scripts.flat().flatMap((planned) => (typeof planned === 'string' ? planned : (planned?.f ?? [])))
+    const unknown = names.find((name) => !Object.hasOwn(program.operations, name))
+    if (unknown !== undefined) return `${program.name} has no operation ${unknown}; it has ${Object.keys(program.operations).join(', ')}`
+  }
+  return null
+}
+
+export async function explore(request: ExploreRequest): Promise<ExploreOutcome> {
+  const { program, bug, flags, limits } = request
+  const say = (label: string, text: string): void => hang(label.padEnd(9), text, 9).forEach((line) => void request.print(line))
+  say('explore', `${program.name}${bug === 'none' ? '' : ` with the bug ${bug}`}`)
+  say('network', describeNetwork(program))
+  const results: SearchResult[] = []
+  let failed: SearchResult | undefined
+  for (const planned of planSearches(program, flags)) {
+    // After a violation, the remaining searches only look for a shorter trace.
+    const depth = failed === undefined ? planned.depth : lengthOf(failed) - 1
+    if (failed !== undefined && (depth < 1 || failed.search.counterexample?.violation.kind === 'mistake')) break
+    const bounds: Bounds = { ...planned, depth }
+    say('bounds', `${describeBounds(bounds)}${failed === undefined ? '' : ', for a shorter trace'}`)
+    const startMs = performance.now()
+    const result = await runSearch({ program, bug, bounds }, limits)
+    const seconds = ((performance.now() - startMs) / 1000).toFixed(1)
+    say('', `${formatCount(result.search.table.size)} states in ${seconds} s; ${describeEnd(result, bounds)}`)
+    results.push(result)
+    if (result.search.counterexample !== null) failed = result
+    if (result.stoppedBy !== null) break
+  }
+  for (const note of notesOf(program, results)) say('note', note)
+  const counterexample = failed?.search.counterexample
+  if (failed !== undefined && counterexample) {
+    const { ids } = failed.search.space.processes
+    const { violation, trace } = counterexample
+    const steps = toSteps(trace, ids)
+    const legend = 'A message to a receiver in (brackets) does not arrive in this trace.'
+    const told = formatSteps(steps, 'kind' in (program.definition.client ?? {}))
+    const lines = [
+      '',
+      `The shortest trace has ${plural(lengthOf(failed), 'step')}.`,
+      legend,
+      '',
+      ...told,
+      '',
+      ...drawDiagram(steps, ids),
+      '',
+    ]
+    for (const line of lines) request.print(line)
+    say(violation.kind === 'rule' ? 'broken' : 'mistake', `${violation.kind === 'rule' ? '' : 'in '}${violation.name}: ${violation.why}`)
+    return { code: exit.failed, failure: { ...counterexample, ids } }
+  }
+  for (const name of Object.keys(program.definition.sometimes ?? {}))
+    say(results.every(({ search }) => search.unreached.has(name)) ? 'never' : 'reached', name)
+  const stoppedBy = results.at(-1)?.stoppedBy ?? null
+  if (stoppedBy === null) say('passed', `no violation within these bounds. Checked: ${checkedRules(program).join(', ')}`)
+  else say('unknown', `no violation so far. Lower a bound${stoppedBy === 'signal' ? '' : `, or raise --${stoppedBy}`}`)
+  return { code: stoppedBy === null ? exit.passed : stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null }
+}
+
+function lengthOf({ search }: SearchResult): number {
+  return search.counterexample?.trace.filter(({ action }) => action.kind !== 'start').length ?? 0
+}
+
+function checkedRules({ definition: { always, history }, checks }: Program): string[] {
+  return [...Object.keys({ ...always, ...history }), ...checks.filter((name) => name === 'linearizable'), 'assertions']
+}
+
+function describeNetwork({ definition: { faults = {} } }: Program): string {
+  const isReliable = faults.loss === false && faults.partition === false && faults.pause === false
+  const fate = isReliable ? 'arrive before any timer fires' : 'may be late or lost'
+  return `messages ${fate}, in any order, ${faults.duplicate === false ? 'never twice' : 'and may be duplicated'}`
+}
+
+function describeEnd({ search, stoppedBy }: SearchResult, bounds: Bounds): string {
+  if (search.counterexample !== null) return 'found a failing trace'
+  const complete = `complete to depth ${search.depth}`
+  if (stoppedBy !== null) return `${stoppedBy === 'signal' ? 'interrupted' : `stopped at the ${stoppedBy} limit`}, ${complete}`
+  const texts: Record<Cut, string> = {
+    timers: `--timers ${bounds.timers}`,
+    prune: 'prune',
+    depth: `--depth ${bounds.depth}`,
+    states: 'the number of states (--depth lifts it)',
+  }
+  const { cuts } = search
+  return cuts.length === 0 ? `exhausted at depth ${search.depth}` : `${complete}, cut by ${cuts.map((cut) => texts[cut]).join(' and ')}`
+}
+
+function notesOf({ definition, checks }: Program, results: readonly SearchResult[]): string[] {
+  const skipped = [...checks.filter((name) => name !== 'linearizable'), ...Object.keys(definition.atEnd ?? {})]
+  const clock =
+    definition.faults?.clock === false
+      ? 'the protocol reads the time. All processes share one clock'
+      : 'the protocol reads the time, and clocks drift without bound. For one shared clock, define faults: { clock: false }'
+  return [
+    ...(results.some(({ features }) => features.has('clock')) ? [clock] : []),
+    ...(results.some(({ search }) => search.space.processes.hasSampled) ? ['of a wide random range, only the ends were tried'] : []),
+    ...(skipped.length > 0 ? [`only sim checks ${skipped.join(', ')}`] : []),
+  ]
+}

@@ -1,0 +1,169 @@
+/** The breadth-first search. The table of states is also its queue, since rows are added in the order of their depth. */
+import type { Program } from '../modes/custom/program.ts'
+import { evaluateRule } from '../modes/custom/world.ts'
+import type { Bounds } from './bounds.ts'
+import type { Features } from './space/features.ts'
+import { MemoisedRule, Worlds } from './space/rules.ts'
+import { isWithinBudget, StateSpace } from './space/state-space.ts'
+import { type Transition, type Violation, violationOf } from './space/transition.ts'
+import { TupleTable } from './space/tuple-table.ts'
+
+export interface SearchOptions {
+  readonly program: Program
+  readonly bug: string
+  readonly bounds: Bounds
+  /** False keeps obsolete replies and states that only used more of a budget, so that counts compare with a naive search. */
+  readonly reduces?: boolean
+}
+
+export interface Counterexample {
+  readonly violation: Violation
+  /** Begins with the start of each process. */
+  readonly trace: readonly Transition[]
+}
+
+export type Cut = 'timers' | 'prune' | 'depth' | 'states'
+
+export class Search {
+  readonly space: StateSpace
+  readonly table: TupleTable
+  /** The `sometimes` rules that no state has met yet. */
+  readonly unreached = new Map<string, MemoisedRule>()
+  counterexample: Counterexample | null = null
+  /** The rule that is being evaluated. */
+  #rule: string | null = null
+  readonly #bounds: Bounds
+  readonly #features: Features
+  readonly #always: readonly (readonly [string, MemoisedRule])[]
+  readonly #prune: MemoisedRule | null
+  readonly #current: Int32Array
+  readonly #subsumes: (row: number) => boolean
+  readonly #cuts = new Set<Cut>()
+  #why: string | null = null
+  #row = 0
+  #levelEnd = 1
+  #level = 0
+
+  constructor({ program, bug, bounds, reduces = true }: SearchOptions, features: Features) {
+    const space = new StateSpace({ program, bug, bounds, features }, reduces)
+    const worlds = new Worlds(program, space, features)
+    const { always = {}, sometimes = {}, explore } = program.definition
+    this.space = space
+    this.#bounds = bounds
+    this.#features = features
+    this.#always = Object.entries(always).map(([name, rule]) => [
+      name,
+      new MemoisedRule(worlds, (world) => {
+        this.#why = evaluateRule(name, rule, world)
+        return this.#why === null
+      }),
+    ])
+    for (const [name, rule] of Object.entries(sometimes))
+      this.unreached.set(name, new MemoisedRule(worlds, (world) => Boolean(rule(world))))
+    this.#prune = explore?.prune === undefined ? null : new MemoisedRule(worlds, (world) => Boolean(explore.prune?.(world)))
+    this.table = new TupleTable(space.budgetAt, 2)
+    this.#current = space.initial()
+    this.table.add(this.#current)
+    // An earlier state that used no more crashes and timeouts has every future of this one, at no greater depth.
+    this.#subsumes = (row) => {
+      const [stored, used] = [this.table.word(row, space.budgetAt), space.next[space.budgetAt] ?? 0]
+      return reduces ? isWithinBudget(stored, used) : stored === used
+    }
+  }
+
+  /** Every trace of up to this many steps has been checked. The starts of the processes do not count. */
+  get depth(): number {
+    return Math.max(0, this.#level - this.space.count)
+  }
+
+  get cuts(): readonly Cut[] {
+    return [...(this.space.cut.timers ? (['timers'] as const) : []), ...this.#cuts]
+  }
+
+  /** Expands one state. Returns false when the search is over, or must begin again with another feature. */
+  step(): boolean {
+    if (this.#row === this.table.size) return false
+    if (this.#row === this.#levelEnd) {
+      this.#level++
+      this.#levelEnd = this.table.size
+    }
+    if (this.table.size >= this.#bounds.states) this.#cuts.add('states')
+    else if (this.#level - this.space.count >= this.#bounds.depth) this.#cuts.add('depth')
+    else {
+      this.table.read(this.#row, this.#current)
+      try {
+        this.space.expand(this.#current, this.#visit)
+      } catch (error) {
+        // Handlers and rules catch their own errors, so this one is from the workload.
+        this.counterexample ??= { violation: violationOf(error, 'the workload'), trace: this.#traceTo(this.#row) }
+      }
+      this.#row++
+      return this.counterexample === null && !this.#features.isStale
+    }
+    return false
+  }
+
+  /** Reports the code that a watchdog interrupted in `step`. */
+  reportEndlessLoop(seconds: number): void {
+    const { processes } = this.space
+    const { running } = processes
+    const rule = this.#rule === null ? 'the workload or a check of the history' : `the rule "${this.#rule}"`
+    const name = running === null ? rule : `a handler of ${processes.ids[running.from.process]}`
+    const violation: Violation = { kind: 'mistake', name, why: `it did not return within ${seconds} s. Look for an endless loop` }
+    const last = running && { ...running, to: running.from, sends: [], events: [], ended: null, elapsedMs: 0, isIdle: false, violation }
+    this.counterexample = { violation, trace: [...this.#traceTo(this.#row), ...(last === null ? [] : [last])] }
+  }
+
+  readonly #visit = (transition: Transition): void => {
+    if (this.counterexample !== null) return
+    const { next, historyAt, histories } = this.space
+    let violation = transition.violation ?? histories.get(next[historyAt]).violation
+    if (violation === null) {
+      if (this.table.find(next, this.#subsumes) >= 0) return
+      try {
+        violation = this.#admit(next)
+      } catch (error) {
+        violation = violationOf(error, `the rule "${this.#rule}"`)
+      }
+      this.#rule = null
+    }
+    if (violation !== null) this.counterexample = { violation, trace: [...this.#traceTo(this.#row), transition] }
+  }
+
+  #admit(tuple: Int32Array): Violation | null {
+    if (this.space.hasStarted(tuple)) {
+      this.#rule = 'prune'
+      if (this.#prune?.test(tuple)) {
+        this.#cuts.add('prune')
+        return null
+      }
+      for (const [name, rule] of this.#always) {
+        this.#rule = name
+        if (!rule.test(tuple)) return { kind: 'rule', name, why: this.#why ?? '' }
+      }
+      for (const [name, rule] of this.unreached) {
+        this.#rule = name
+        if (rule.test(tuple)) this.unreached.delete(name)
+      }
+    }
+    tuple[this.space.parentAt] = this.#row
+    this.table.add(tuple)
+    return null
+  }
+
+  /** Rows store no step, only their parent. The step is found again by expanding the parent. */
+  #traceTo(last: number): Transition[] {
+    const { space, table } = this
+    const trace: Transition[] = []
+    const parent = new Int32Array(space.next.length)
+    for (let row = last; row > 0; row = table.word(row, space.parentAt)) {
+      table.read(table.word(row, space.parentAt), parent)
+      let found: Transition | undefined
+      space.expand(parent, (transition) => {
+        if (space.next.every((word, at) => at === space.parentAt || word === table.word(row, at))) found ??= transition
+      })
+      if (found !== undefined) trace.push(found)
+    }
+    return trace.reverse()
+  }
+}

@@ -1,0 +1,51 @@
+/** Turns `me.random` into branches of the search: the code runs once for each combination of its draws. */
+import type { Random } from '../../protocol/public/types.ts'
+import { seededRandom } from '../../protocol/random.ts'
+
+/** Draws past this many combinations come from a fixed seed. That also ends a loop that draws until it likes the result. */
+const MAX_COMBINATIONS = 64
+/** Of a wider range of numbers, only both ends are tried. */
+const MAX_FULL_RANGE = 5
+const ALMOST_ONE = 1 - 2 ** -32
+
+/** Calls `onSample` if some outcome of a draw is left out. */
+export function forEachChoice<T>(run: (random: Random) => T, onSample: () => void): T[] {
+  const results: T[] = []
+  const path: { taken: number; readonly options: number }[] = []
+  do {
+    let draws = 0
+    let combinations = 1
+    let seeded: Random | undefined
+    const choose = (options: number): number => {
+      if (options <= 1) return 0
+      if (combinations >= MAX_COMBINATIONS) {
+        onSample()
+        seeded ??= seededRandom('explore')
+        return seeded.between(0, options - 1)
+      }
+      combinations *= options
+      if (draws === path.length) path.push({ taken: 0, options })
+      return path[draws++]?.taken ?? 0
+    }
+    const either = (low: number, high: number): number => {
+      onSample()
+      if (combinations < MAX_COMBINATIONS) return choose(2) === 0 ? low : high
+      seeded ??= seededRandom('explore')
+      return high === ALMOST_ONE ? seeded.next() : seeded.between(low, high)
+    }
+    results.push(
+      run({
+        next: () => either(0, ALMOST_ONE),
+        between: (low, high) => (high - low < MAX_FULL_RANGE ? low + choose(high - low + 1) : either(low, high)),
+        chance: (probability) => probability >= 1 || (probability > 0 && choose(2) === 1),
+        pick: <I>(items: readonly I[]) => (items.length === 0 ? seededRandom(0).pick(items) : (items[choose(items.length)] as I)),
+        shuffle: (items) => {
+          const rest = [...items]
+          return items.flatMap(() => rest.splice(choose(rest.length), 1))
+        },
+      }),
+    )
+    for (let last = path.at(-1); last !== undefined && ++last.taken === last.options; last = path.at(-1)) path.pop()
+  } while (path.length > 0)
+  return results
+}

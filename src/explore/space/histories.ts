@@ -1,0 +1,102 @@
+/** The history as an interned part of the state. It keeps the real-time order of operations, and is checked once. */
+import { checkLinearizable } from '../../checkers/linearizability/checker.ts'
+import { BUILT_IN_KV } from '../../checkers/linearizability/register-model.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
+import { toOperationResult } from '../../modes/custom/operations.ts'
+import { KV_OPERATIONS, type Program } from '../../modes/custom/program.ts'
+import { firstBrokenRule } from '../../modes/custom/world.ts'
+import type { HistoryEntry, Op, Result } from '../../protocol/public/types.ts'
+import { Interner } from './interner.ts'
+import { type Transition, type Violation, violationOf } from './transition.ts'
+
+/** An invocation, or with `result` a completion. An operation that was given up has no completion. */
+export interface Mark {
+  readonly op: Op
+  readonly result?: Result
+}
+
+export interface History {
+  readonly id: number
+  readonly marks: readonly Mark[]
+  readonly violation: Violation | null
+  readonly next: Map<string, History>
+}
+
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: Number.POSITIVE_INFINITY }
+const NS_PER_MS = 1e6
+
+export class Histories {
+  readonly #program: Program
+  readonly #histories = new Interner<History>()
+  readonly #keys = new WeakMap<Transition, string>()
+  readonly #isChecked: boolean
+
+  constructor(program: Program) {
+    this.#program = program
+    this.#isChecked = program.checks.includes('linearizable') || Object.keys(program.definition.history ?? {}).length > 0
+    this.#histories.intern('[]', (id) => ({ id, marks: [], violation: null, next: new Map() }))
+  }
+
+  get(id: number | undefined): History {
+    return this.#histories.get(id)
+  }
+
+  after(history: History, transition: Transition): History {
+    if (!this.#isChecked) return history
+    const key = this.#keys.get(transition) ?? JSON.stringify(marksOf(transition))
+    this.#keys.set(transition, key)
+    let next = history.next.get(key)
+    if (next === undefined) {
+      const marks = marksOf(transition).reduce(append, history.marks)
+      next = this.#histories.intern(JSON.stringify(marks), (id) => {
+        const violation = transition.ended === null ? null : checkHistory(this.#program, marks)
+        return { id, marks, violation, next: new Map() }
+      })
+      history.next.set(key, next)
+    }
+    return next
+  }
+}
+
+export function marksOf({ action, ended }: Transition): Mark[] {
+  return [...(action.kind === 'invoke' ? [{ op: action.op }] : []), ...(ended === null ? [] : [ended])]
+}
+
+/** The order among adjacent invocations, or adjacent completions, does not affect which operation precedes which, so they are sorted. */
+function append(marks: readonly Mark[], mark: Mark): readonly Mark[] {
+  const at = marks.findLastIndex(({ op, result }) => (result === undefined) !== (mark.result === undefined) || op.id < mark.op.id)
+  return marks.toSpliced(at + 1, 0, mark)
+}
+
+export function toHistoryEvent({ op, result }: Mark, process: number, timeNs: number): HistoryEvent {
+  const plain = KV_OPERATIONS.includes(op.f) ? op.value : JSON.stringify(op.args)
+  const request = { f: op.f, key: op.key, value: op.f === 'cas' ? ([op.expected ?? null, op.value] as const) : plain, timeoutMs: 0 }
+  if (result === undefined) return { ...invokeEvent(op.client, request, timeNs), process }
+  return { ...completionEvent(op.client, request, toOperationResult({ ...request, id: op.seq, timeoutUs: 0 }, result), timeNs), process }
+}
+
+export function checkHistory({ checks, definition }: Program, marks: readonly Mark[]): Violation | null {
+  const positionOf = (op: Op, isEnd: boolean): number => marks.findIndex((mark) => mark.op.id === op.id && 'result' in mark === isEnd)
+  try {
+    if (checks.includes('linearizable')) {
+      const events = marks.flatMap((mark, at) =>
+        KV_OPERATIONS.includes(mark.op.f) ? [toHistoryEvent(mark, positionOf(mark.op, false), (at + 1) * NS_PER_MS)] : [],
+      )
+      const { verdict, why } = checkLinearizable(events, LIMITS, BUILT_IN_KV)
+      if (verdict === 'invalid') return { kind: 'rule', name: 'linearizable', why }
+    }
+    const entries = marks.flatMap(({ op, result: completion }, start): HistoryEntry[] => {
+      if (completion !== undefined) return []
+      const end = positionOf(op, true)
+      const result = marks[end]?.result
+      const { id: _id, seq: _seq, ...request } = op
+      if (result === undefined) return [{ ...request, outcome: 'unknown', result: null, start, end: Number.POSITIVE_INFINITY }]
+      return [{ ...request, outcome: result.ok ? 'ok' : 'fail', result: result.ok ? result.value : null, start, end }]
+    })
+    const broken = firstBrokenRule(definition.history, entries)
+    return broken === null ? null : { kind: 'rule', ...broken }
+  } catch (error) {
+    return violationOf(error, 'a check of the history')
+  }
+}

@@ -1,0 +1,97 @@
+/** The messages in flight, as one interned inbox for each process. */
+import type { Id, Message } from '../../protocol/public/types.ts'
+import { Interner } from './interner.ts'
+
+export interface Envelope {
+  readonly id: number
+  readonly from: Id
+  readonly to: Id
+  /** The receiver's position among the processes. */
+  readonly receiver: number
+  readonly message: Message
+  /** The number of the operation that a reply or a redirect answers; Infinity for any other message. */
+  readonly answersSeq: number
+}
+
+export interface Inbox {
+  readonly id: number
+  /** A multiset, sorted by id: each entry is delivered at most once. */
+  readonly once: readonly Envelope[]
+  /** A set, sorted by id: each entry may be delivered any number of times, which covers loss and duplication. */
+  readonly repeatable: readonly Envelope[]
+  /** The replies and redirects. Only of these is it known when they become obsolete. */
+  readonly answers: readonly Envelope[]
+  readonly edits: Map<number, Inbox>
+}
+
+const ADD = 0
+const DELIVER = 1
+const DROP = 2
+const NONE: readonly Envelope[] = []
+
+export class Network {
+  readonly #envelopes = new Interner<Envelope>()
+  readonly #inboxes = new Interner<Inbox>()
+  readonly #duplicates: boolean
+  /** Whether the state must tell if a message has arrived yet. */
+  readonly #counts: boolean
+
+  constructor(duplicates: boolean, isReliable: boolean) {
+    this.#duplicates = duplicates
+    this.#counts = isReliable || !duplicates
+    this.#intern(NONE, NONE)
+  }
+
+  envelope(from: Id, to: Id, receiver: number, message: Message): Envelope {
+    const text = JSON.stringify(message)
+    return this.#envelopes.intern(`${from} ${to} ${text}`, (id) => {
+      const copy = JSON.parse(text)
+      const isAnswer = copy.type === '$reply' || copy.type === '$redirect'
+      return { id, from, to, receiver, message: copy, answersSeq: isAnswer ? Number(copy.id.split('.')[1]) : Number.POSITIVE_INFINITY }
+    })
+  }
+
+  /** Inbox 0 is empty. */
+  inbox(id: number | undefined): Inbox {
+    return this.#inboxes.get(id)
+  }
+
+  add(inbox: Inbox, envelope: Envelope): Inbox {
+    return this.#edit(inbox, envelope, ADD)
+  }
+
+  /** Takes one copy out of `once`. */
+  deliver(inbox: Inbox, envelope: Envelope): Inbox {
+    return this.#edit(inbox, envelope, DELIVER)
+  }
+
+  drop(inbox: Inbox, envelope: Envelope): Inbox {
+    return this.#edit(inbox, envelope, DROP)
+  }
+
+  #edit(inbox: Inbox, envelope: Envelope, edit: number): Inbox {
+    const key = envelope.id * 3 + edit
+    const known = inbox.edits.get(key)
+    if (known !== undefined) return known
+    const plus = (list: readonly Envelope[]): Envelope[] => [...list, envelope].sort((a, b) => a.id - b.id)
+    const minus = (list: readonly Envelope[]): Envelope[] => list.filter((other) => other !== envelope)
+    let { once, repeatable } = inbox
+    if (edit === DROP) [once, repeatable] = [minus(once), minus(repeatable)]
+    else if (edit === ADD && this.#counts) once = plus(once)
+    else {
+      if (edit === DELIVER) once = once.toSpliced(once.indexOf(envelope), 1)
+      if (this.#duplicates) repeatable = plus(minus(repeatable))
+    }
+    const edited = this.#intern(once, repeatable)
+    inbox.edits.set(key, edited)
+    return edited
+  }
+
+  #intern(once: readonly Envelope[], repeatable: readonly Envelope[]): Inbox {
+    const key = [once, repeatable].map((list) => list.map(({ id }) => id).join()).join('/')
+    return this.#inboxes.intern(key, (id) => {
+      const answers = [...once, ...repeatable].filter(({ answersSeq }) => Number.isFinite(answersSeq))
+      return { id, once, repeatable, answers: answers.length === 0 ? NONE : answers, edits: new Map() }
+    })
+  }
+}

@@ -1,0 +1,170 @@
+/** The global states, as tuples of interned parts, and the steps between them. */
+import { roleOf } from '../../modes/custom/program.ts'
+import type { EmittedEvent } from '../../protocol/public/types.ts'
+import { Histories } from './histories.ts'
+import { Interner } from './interner.ts'
+import { type Envelope, type Inbox, Network } from './network.ts'
+import { Processes, type Setup } from './processes.ts'
+import type { Local, Transition } from './transition.ts'
+
+interface EventSet {
+  readonly id: number
+  /** The events as sorted JSON texts. */
+  readonly texts: readonly string[]
+  readonly next: Map<Transition, EventSet>
+}
+
+/** The budget word counts crashes in its high half and timeouts in its low half. */
+const CRASH = 1 << 16
+const TIMERS_MASK = CRASH - 1
+
+export function isWithinBudget(used: number, other: number): boolean {
+  return used >>> 16 <= other >>> 16 && (used & TIMERS_MASK) <= (other & TIMERS_MASK)
+}
+
+/** A tuple holds each process's state, then each process's inbox, the history, the events, the budget used, and the parent's row. */
+export class StateSpace {
+  readonly processes: Processes
+  readonly histories: Histories
+  readonly count: number
+  readonly historyAt: number
+  readonly eventsAt: number
+  readonly budgetAt: number
+  readonly parentAt: number
+  /** The successor that `expand` shows to its visitor. */
+  readonly next: Int32Array
+  /** Whether a bound kept a step from being taken. */
+  readonly cut = { timers: false }
+  readonly #setup: Setup
+  readonly #network: Network
+  readonly #eventSets = new Interner<EventSet>()
+  readonly #dropsReplies: boolean
+
+  constructor(given: Pick<Setup, 'program' | 'bug' | 'bounds' | 'features'>, reduces: boolean) {
+    const { program } = given
+    const { loss, partition, pause, duplicate = true } = program.definition.faults ?? {}
+    const isReliable = loss === false && partition === false && pause === false
+    this.#network = new Network(duplicate, isReliable)
+    this.#setup = { ...given, isReliable, network: this.#network }
+    this.processes = new Processes(this.#setup)
+    this.histories = new Histories(program)
+    this.count = this.processes.ids.length
+    this.historyAt = 2 * this.count
+    this.eventsAt = this.historyAt + 1
+    this.budgetAt = this.historyAt + 2
+    this.parentAt = this.historyAt + 3
+    this.next = new Int32Array(this.parentAt + 1)
+    this.#eventSets.intern('', (id) => ({ id, texts: [], next: new Map() }))
+    const isOwnClient = 'kind' in (program.definition.client ?? {})
+    this.#dropsReplies = reduces && !(isOwnClient && '$reply' in (roleOf(program, 'c1')?.handlers ?? {}))
+  }
+
+  initial(): Int32Array {
+    const tuple = new Int32Array(this.next.length)
+    for (let process = 0; process < this.count; process++) tuple[process] = this.processes.initial(process).id
+    tuple[this.parentAt] = -1
+    return tuple
+  }
+
+  /** The processes start one after the other, before any other step. */
+  hasStarted(tuple: Int32Array): boolean {
+    return this.processes.local(tuple[this.count - 1]).status !== 'new'
+  }
+
+  events(tuple: Int32Array): EmittedEvent[] {
+    return this.#eventSets.get(tuple[this.eventsAt]).texts.map((text) => JSON.parse(text))
+  }
+
+  /** Calls `visit` for each step from `tuple`, with the resulting state in `next`. */
+  expand(tuple: Int32Array, visit: (transition: Transition) => void): void {
+    const { processes, count } = this
+    const take = (transitions: readonly Transition[], cost = 0, consumed?: Envelope): void => {
+      for (const transition of transitions) {
+        this.#apply(tuple, transition, cost, consumed)
+        visit(transition)
+      }
+    }
+    if (!this.hasStarted(tuple)) {
+      take(processes.spontaneous(processes.local(tuple.find((id) => processes.local(id).status === 'new'))))
+      return
+    }
+    let isQuiet = true
+    for (let process = 0; process < count; process++) {
+      const local = processes.local(tuple[process])
+      take(processes.spontaneous(local))
+      if (local.status !== 'up') continue
+      const { once, repeatable } = this.#network.inbox(tuple[count + process])
+      isQuiet &&= once.length === 0
+      for (const envelope of once) take(processes.deliveries(local, envelope), 0, envelope)
+      for (const envelope of repeatable) take(processes.deliveries(local, envelope))
+    }
+    if (isQuiet || !this.#setup.isReliable) this.#expandTimeouts(tuple, visit)
+    if ((tuple[this.budgetAt] ?? 0) >>> 16 >= this.#setup.bounds.crashes) return
+    for (let process = 0; process < processes.firstClient; process++) {
+      const local = processes.local(tuple[process])
+      if (local.status === 'up') take(processes.crashes(local), CRASH)
+    }
+  }
+
+  #expandTimeouts(tuple: Int32Array, visit: (transition: Transition) => void): void {
+    const { processes, count, next } = this
+    const { sharesClock } = processes
+    const isSpent = ((tuple[this.budgetAt] ?? 0) & TIMERS_MASK) >= this.#setup.bounds.timers
+    if (isSpent && this.cut.timers && !sharesClock) return
+    let dueMs = Number.POSITIVE_INFINITY
+    for (let process = 0; sharesClock && process < count; process++) dueMs = Math.min(dueMs, processes.local(tuple[process]).dueMs)
+    for (let process = 0; process < count; process++) {
+      for (const transition of processes.timeouts(processes.local(tuple[process]))) {
+        if (transition.elapsedMs > dueMs) continue
+        // With one clock, every heartbeat of every process lies before a timeout, so idle timers are free.
+        const cost = sharesClock && transition.isIdle ? 0 : 1
+        this.#apply(tuple, transition, cost)
+        for (let other = 0; sharesClock && other < count; other++)
+          if (other !== process) next[other] = processes.advance(processes.local(tuple[other]), transition.elapsedMs).id
+        if (!isSpent || cost === 0) visit(transition)
+        else this.cut.timers ||= transition.violation !== null || next.some((word, at) => at < this.budgetAt && word !== tuple[at])
+      }
+    }
+  }
+
+  #apply(tuple: Int32Array, transition: Transition, cost: number, consumed?: Envelope): void {
+    const { next, count } = this
+    const network = this.#network
+    const { to, sends } = transition
+    next.set(tuple)
+    next[to.process] = to.id
+    next[this.budgetAt] = (tuple[this.budgetAt] ?? 0) + cost
+    const own = network.inbox(next[count + to.process])
+    next[count + to.process] = this.#withoutObsolete(consumed === undefined ? own : network.deliver(own, consumed), to).id
+    for (const envelope of sends) {
+      const at = count + envelope.receiver
+      if (!this.#isObsolete(envelope, this.processes.local(next[envelope.receiver])))
+        next[at] = network.add(network.inbox(next[at]), envelope).id
+    }
+    if (transition.ended !== null || transition.action.kind === 'invoke')
+      next[this.historyAt] = this.histories.after(this.histories.get(tuple[this.historyAt]), transition).id
+    if (transition.events.length > 0) next[this.eventsAt] = this.#withEvents(this.#eventSets.get(tuple[this.eventsAt]), transition).id
+  }
+
+  #withoutObsolete(inbox: Inbox, receiver: Local): Inbox {
+    let rest = inbox
+    for (const envelope of inbox.answers) if (this.#isObsolete(envelope, receiver)) rest = this.#network.drop(rest, envelope)
+    return rest
+  }
+
+  /** A client ignores answers to its earlier operations for ever, because clients never crash and their numbers only rise. */
+  #isObsolete({ answersSeq }: Envelope, receiver: Local): boolean {
+    return this.#dropsReplies && answersSeq < receiver.firstOpenSeq
+  }
+
+  #withEvents(set: EventSet, transition: Transition): EventSet {
+    let next = set.next.get(transition)
+    if (next === undefined) {
+      const read = transition.events.filter(({ type }) => this.#setup.features.has(`event:${type}`))
+      const texts = [...new Set([...set.texts, ...read.map((event) => JSON.stringify(event))])].sort()
+      next = this.#eventSets.intern(texts.join(), (id) => ({ id, texts, next: new Map() }))
+      set.next.set(transition, next)
+    }
+    return next
+  }
+}
