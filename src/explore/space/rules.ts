@@ -1,5 +1,5 @@
 /** Evaluates a rule over the world, memoised by the parts of the state that it has ever read. */
-import { type Program, roleOf } from '../../modes/custom/program.ts'
+import type { Program } from '../../modes/custom/program.ts'
 import { type ObservedProcess, toWorld } from '../../modes/custom/world.ts'
 import type { World } from '../../protocol/public/types.ts'
 import type { Features } from './features.ts'
@@ -32,14 +32,24 @@ export class Worlds {
       reads.add(eventsAt)
       return this.#space.events(tuple).filter((event) => event.type === type)
     }
-    const all: World['all'] = (role) => {
-      const members = [...ids.keys()].filter((at) => roleOf(this.#program, ids[at] ?? '') === role)
-      for (const at of members) reads.add(at)
-      return toWorld(this.#program, { nodes, settings, events, processes: () => members.map((at) => this.#observe(tuple[at] ?? 0)) }).all(
-        role,
-      )
+    // A process counts as read only once a rule touches its state.
+    const observe = (at: number): ObservedProcess => {
+      reads.add(at)
+      return this.#observe(tuple[at] ?? 0)
     }
-    return { ...toWorld(this.#program, { nodes, settings, events, processes: () => [] }), all }
+    const lazy = ids.map((id, at) => ({
+      id,
+      get up(): boolean {
+        return observe(at).up
+      },
+      get disk(): object {
+        return observe(at).disk
+      },
+      get memory(): object {
+        return observe(at).memory
+      },
+    }))
+    return toWorld(this.#program, { nodes, settings, events, processes: () => lazy })
   }
 
   #observe(localId: number): ObservedProcess {

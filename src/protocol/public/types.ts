@@ -229,6 +229,8 @@ export interface ExploreOptions {
   /** How many operations each client makes, or each client's list of them. */
   readonly operations?: number | readonly (readonly Request[])[]
   readonly crashes?: number
+  /** How many timers may fire in one trace. */
+  readonly timers?: number
   readonly depth?: number
   /** Returns true for a state that is out of bounds, such as one with a term above 2. */
   prune?(world: World): boolean
