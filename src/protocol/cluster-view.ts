@@ -27,7 +27,7 @@ export type HealthState = 'healthy' | 'degraded' | 'unhealthy'
 export interface PredictedHealth {
   readonly state: HealthState
   readonly uncertain: boolean
-  /** Number of further node failures that the cluster survives in the worst case. */
+  /** Number of further node failures that the cluster survives in the worst case; negative if the mode cannot tell. */
   readonly spare: number
   /** The reason, in at most ten words. */
   readonly why: string

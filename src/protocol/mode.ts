@@ -199,6 +199,8 @@ export interface LoadContext extends Pick<Operation, 'f' | 'key'> {
 
 /** The name of the check that runs `Mode.checkHistory`. */
 export const HISTORY_CHECK = 'history'
+/** The name of the check that reports what `Mode.createInvariantWatch` has seen. */
+export const INVARIANTS_CHECK = 'invariants'
 
 export interface Mode {
   readonly name: string

@@ -76,15 +76,16 @@ export interface ServiceView {
 
 /** Classifies a cluster that is probed as a whole (`Mode.serviceProbe`). */
 export function classifyService({ nodes, down, isCut, isServed, isProven, refusal, previous }: ServiceView): ObservedHealth {
+  // A client's cache or a helper may serve without any node, but only a reply since the fault shows that.
+  if (nodes.every((id) => down.includes(id)) && !(isServed === true && isProven)) return { state: 'unhealthy', why: 'no node is up' }
   if (isServed === false) {
     const why = refusal === null ? `no answer to the probe in ${ANSWER_WINDOW_MS / 1000} s` : `the probe fails with ${refusal}`
     return { state: 'unhealthy', why }
   }
-  if (isServed === null && nodes.every((id) => down.includes(id))) return { state: 'unhealthy', why: 'no node is up' }
-  const service = isServed === null ? 'no probe' : isProven ? 'clients are served' : 'no answer yet'
-  if (down.length > 0) return { state: 'degraded', why: `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down; ${service}` }
-  if (isCut) return { state: 'degraded', why: `links are cut; ${service}` }
-  return { state: previous === 'degraded' && !isProven ? previous : 'healthy', why: `all are up; ${service}` }
+  const service = isServed === null ? '; there is no probe' : isProven ? '; clients are served' : ''
+  if (down.length > 0) return { state: 'degraded', why: `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down${service}` }
+  if (isCut) return { state: 'degraded', why: `links are cut${service}` }
+  return { state: previous === 'degraded' && !isProven ? previous : 'healthy', why: `all processes are up${service}` }
 }
 
 /** Whether a link between two processes is blocked. */

@@ -81,7 +81,7 @@ function faultSpans({ faults, moreFaults, faultCount, broken }: DashboardScene, 
 
 function predictionText({ predicted, observed }: DashboardScene, style: Style): string {
   if (predicted === null) return ''
-  const spare = predicted.state === 'unhealthy' ? '' : `, ${formatFaultTolerance(predicted.spare, 'broken')}`
+  const spare = predicted.state === 'unhealthy' || predicted.spare < 0 ? '' : `, ${formatFaultTolerance(predicted.spare, 'broken')}`
   const differs = observed !== null && observed.state !== predicted.state ? `${glyphFor('degraded', style)} ` : ''
   return `${differs}predicted ${predicted.state}${predicted.uncertain ? ' (uncertain)' : ''}${spare}`
 }

@@ -49,6 +49,11 @@ export class InvariantSampler {
     else this.#noCrashRule.markViolated(text)
   }
 
+  /** The mode's own invariants. */
+  get modeRows(): readonly InvariantRow[] {
+    return this.#watch?.rows() ?? []
+  }
+
   async poll(cluster: ClusterInspector): Promise<void> {
     await this.#watch?.poll?.(cluster)
   }
@@ -78,6 +83,6 @@ export class InvariantSampler {
   }
 
   #checkedRows(): readonly InvariantRow[] {
-    return [...(this.#watch?.rows() ?? []), ...this.#verdicts.map(({ row }) => row)]
+    return [...this.modeRows, ...this.#verdicts.map(({ row }) => row)]
   }
 }

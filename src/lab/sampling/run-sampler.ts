@@ -1,6 +1,7 @@
 /** Emits a run's changes as events a few times a second. Only a user's view and rules query the nodes; the rest reads cached statuses. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
+import type { InvariantRow } from '../../protocol/display-types.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'
 import { emitSample, emitViolation } from '../run/recording/event-emitters.ts'
 import type { EventStream } from '../run/recording/event-stream.ts'
@@ -104,6 +105,16 @@ export class RunSampler {
     if (gatheredMs < TRAFFIC_MS - SLACK_MS) return
     this.#trafficMs = nowMs
     this.#emit({ type: 'traffic', ms: Math.round(gatheredMs), ...this.#traffic.takeLinks() })
+  }
+
+  get modeInvariants(): readonly InvariantRow[] {
+    return this.#invariants.modeRows
+  }
+
+  /** Judges the mode's invariants on the nodes' present state. */
+  async pollInvariants(): Promise<void> {
+    await this.#invariants.poll(clusterPortOf(this.#run))
+    if (!this.#isClosed) this.sampleNow()
   }
 
   catchUp(): Promise<void> {

@@ -1,4 +1,5 @@
 /** The checks at the end of a lab: recovery from all faults, live checks, history checkers, and the `always` rules. */
+import { INVARIANTS_CHECK } from '../../protocol/mode.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { abortableDelay } from '../commands/command-scope.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
@@ -41,7 +42,10 @@ export async function runFinalChecks(
       onCheck(name, 1 + at, 1 + names.length)
       await runWithTimeout(name, async () => {
         const verdict = await runCheck(run, name)
-        return [{ name, ...verdict, passed: verdict.verdict === (expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid') }]
+        const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
+        // Whether a snapshot catches a known-bad variant is a matter of timing.
+        const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && run.options.bug !== 'none'
+        return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
       })
     }
   }

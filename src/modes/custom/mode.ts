@@ -1,7 +1,14 @@
 /** Turns a user's protocol into a `Mode`, the interface through which the lab runs the built-in modes too. */
 import { nodeIds, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
-import { HISTORY_CHECK, type LoadContext, type Mode, type ModeRequest, type NodeMachineOptions } from '../../protocol/mode.ts'
+import {
+  HISTORY_CHECK,
+  INVARIANTS_CHECK,
+  type LoadContext,
+  type Mode,
+  type ModeRequest,
+  type NodeMachineOptions,
+} from '../../protocol/mode.ts'
 import type { Request } from '../../protocol/public/types.ts'
 import { ProtocolMistake } from './mistake.ts'
 import { KV_OPERATIONS, type Program, roleOf } from './program.ts'
@@ -37,6 +44,7 @@ export function toMode(program: Program): CustomMode {
   }
   const operations = Object.keys(program.operations)
   const columns = columnsOf(program)
+  const hasInvariants = Object.keys(definition.always ?? {}).length > 0
   const hasHistoryRules = Object.keys(definition.history ?? {}).length > 0
   return {
     program,
@@ -78,7 +86,7 @@ export function toMode(program: Program): CustomMode {
     createView: () => createView(program),
     createInvariantWatch: () => createInvariantWatch(program),
     ...(hasHistoryRules && { checkHistory: (history) => checkHistory(program, history) }),
-    finalChecks: hasHistoryRules ? [...program.checks, HISTORY_CHECK] : program.checks,
+    finalChecks: [...program.checks, ...(hasHistoryRules ? [HISTORY_CHECK] : []), ...(hasInvariants ? [INVARIANTS_CHECK] : [])],
   }
 }
 

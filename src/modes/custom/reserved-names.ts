@@ -4,8 +4,8 @@ import type { Program } from './program.ts'
 import { kebabCase } from './settings.ts'
 
 export const RESERVED_COMMANDS: readonly string[] = `after always at await before chaos check clock cut disk events every expect heal help
-  hold isolate join kill learn leave let link links load log mark metrics mul nodes offset ops partition peek play powercut quit recover
-  release report reset resolve restart run save set sleep state status stderr wait wake wipe`.split(/\s+/)
+  hold isolate kill learn let link links load log mark metrics nodes offset ops partition peek play powercut quit recover
+  release report reset restart run save set sleep state status stderr wait wake wipe`.split(/\s+/)
 
 /** The settings of every mode, the other keys of front matter, and the lab's flags. */
 export const RESERVED_SETTINGS: readonly string[] = `bug bug-on checks folder help language limit mode nodes plain preset resume seed sync

@@ -114,6 +114,7 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   // Use the prediction, because observed health lags: it still counts recent responses.
   if (predicted?.state === 'unhealthy')
     return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few are left to go on'} · recover undoes everything`
+  if ((predicted?.spare ?? 0) < 0) return 'recover undoes everything'
   if (isPartitioned(scene)) return 'each frame shows what a client gets on that side · heal joins them'
   // Do not claim that the next failure stops the store: with per-key replicas only some keys become unavailable, and some may be already.
   const tolerance = `it ${formatFaultTolerance(predicted?.spare ?? 0, 'broken')}`

@@ -8,7 +8,7 @@ import { countFinalReads, finalReadClients } from '../../../history/final-reads.
 import { pairOperations } from '../../../history/operation-pairing.ts'
 import { modeStores } from '../../../modes/registry.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
-import { HISTORY_CHECK, type ModeOperation, type ModeRequest } from '../../../protocol/mode.ts'
+import { HISTORY_CHECK, INVARIANTS_CHECK, type ModeOperation, type ModeRequest } from '../../../protocol/mode.ts'
 import type { ModeStore } from '../../../protocol/mode-store.ts'
 import { isOwnOperation } from '../../../protocol/own-operations.ts'
 import type { Run } from '../../run/run.ts'
@@ -28,6 +28,8 @@ export function checksInUse(run: Run): readonly string[] {
   const hasOwn = history.length > 0 && isOwnOperation(run.mode, history.fAt(0))
   if (usedStores.size === 0 && !hasOwn) usedStores.add('keys')
   return run.mode.finalChecks.filter((name) => {
+    // Invariants that no snapshot could judge are left to the simulator, and fail no lab.
+    if (name === INVARIANTS_CHECK) return run.picture.modeInvariants.some(({ holds }) => holds !== null)
     const store = checkers.get(name)?.of
     return name === HISTORY_CHECK || (store === undefined && hasOwn) || usedStores.has(store ?? 'keys')
   })
@@ -35,17 +37,30 @@ export function checksInUse(run: Run): readonly string[] {
 
 /** Rejects with UsageError for a checker that does not exist. */
 export async function runCheck(run: Run, name: string): Promise<Verdict> {
-  const live = findLiveCheck(run, name)
-  const checked =
-    live === undefined
-      ? await (name === HISTORY_CHECK && run.mode.checkHistory !== undefined
-          ? judgeByOwnRules(run)
-          : judgeHistory(run, findChecker(run, name)))
-      : { atNs: run.clock.nowNs(), verdict: await runLiveCheck(run, live) }
+  const checked = await judge(run, name)
   const { verdict } = checked
   run.checked.set(name, checked)
   run.events.emit('check', undefined, { name, verdict })
   return verdict
+}
+
+async function judge(run: Run, name: string): Promise<TimedVerdict> {
+  const live = findLiveCheck(run, name)
+  if (live !== undefined) return { atNs: run.clock.nowNs(), verdict: await runLiveCheck(run, live) }
+  if (name === HISTORY_CHECK && run.mode.finalChecks.includes(name)) return judgeByOwnRules(run)
+  if (name === INVARIANTS_CHECK && run.mode.finalChecks.includes(name)) return judgeInvariants(run)
+  return judgeHistory(run, findChecker(run, name))
+}
+
+async function judgeInvariants({ picture, clock }: Run): Promise<TimedVerdict> {
+  await picture.pollInvariants()
+  const rows = picture.modeInvariants
+  const broken = rows.find(({ holds }) => holds === false)
+  const held = rows.filter(({ holds }) => holds === true).length
+  const why =
+    broken === undefined ? `${held} of ${rows.length} judged on snapshots; sim checks every step` : `${broken.name}: ${broken.why}`
+  const verdict = broken !== undefined ? 'invalid' : held > 0 ? 'valid' : 'unknown'
+  return { atNs: clock.nowNs(), verdict: { verdict, why, witness: [], operations: 0, open: 0 } }
 }
 
 async function judgeByOwnRules(run: Run): Promise<TimedVerdict> {

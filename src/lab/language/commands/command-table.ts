@@ -1,4 +1,5 @@
 /** The table of all commands, shared by the parser, help, completion, lab files, line mode and the typed API. */
+import { isOwnOperation } from '../../../protocol/own-operations.ts'
 import type { ModeSyntax } from '../language-context.ts'
 import { assertionCommands } from './assertion-syntax.ts'
 import type { CommandSpec } from './command-spec.ts'
@@ -28,10 +29,10 @@ const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
 /** Commands that a client sends. A mode has only those that it lists in `operations`. */
 const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
 
-/** The built-in commands adapted to the mode, plus its own. Its administrative commands replace built-ins of the same name. */
+/** The built-in commands adapted to the mode, plus its own. Its administrative and own operations replace built-ins of the same name. */
 export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
   const clusterCommands = modeClusterCommands(mode)
-  const has = (name: string): boolean => mode.operations.includes(name) && !clusterCommands.some((command) => command.name === name)
+  const has = (name: string): boolean => mode.operations.includes(name) && !isOwnOperation(mode, name) && !clusterCommands.some((command) => command.name === name)
   const common = COMMANDS.filter(({ name }) => !OPERATIONS.has(name) || has(name)).map((command) => {
     if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withDataOptions(command, mode), mode)
     return command.name === 'load' ? withModeLoadMix(command, mode) : withModeMembership(command, mode)

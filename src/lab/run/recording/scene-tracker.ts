@@ -2,6 +2,7 @@
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'
+import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
@@ -38,6 +39,14 @@ export class SceneTracker {
   /** Samples immediately, after a fault was injected or undone. */
   sampleNow(): void {
     this.#sampler?.sampleNow()
+  }
+
+  get modeInvariants(): readonly InvariantRow[] {
+    return this.#sampler?.modeInvariants ?? []
+  }
+
+  async pollInvariants(): Promise<void> {
+    await this.#sampler?.pollInvariants()
   }
 
   /** Resolves when all messages sent so far have been sampled. */

@@ -88,7 +88,7 @@ export function statusRow(columns: readonly string[], view: NodeView, nodes: rea
 
 /** A protocol does not say which faults it tolerates, so every prediction is uncertain, and no outage is a finding. */
 export function predictHealth({ members, helpersDown, isUp, isLinked }: FaultView): PredictedHealth {
-  const guess = (state: PredictedHealth['state'], why: string): PredictedHealth => ({ state, uncertain: true, spare: 0, why })
+  const guess = (state: PredictedHealth['state'], why: string): PredictedHealth => ({ state, uncertain: true, spare: -1, why })
   if (!members.some(isUp)) return guess('unhealthy', 'no node is up')
   const down = [...members.filter((id) => !isUp(id)), ...helpersDown]
   if (down.length > 0) return guess('degraded', `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down`)

@@ -68,6 +68,7 @@ export function bannerOf(program: Program): ModeBanner {
 
 export function describeEvent(node: EndpointId, event: MachineEvent): string | null {
   if (!isEmitted(node, event)) return null
-  const { type, from: _, ...fields } = event
+  // The runtime adds `stamp`, the event's logical clocks.
+  const { type, from: _, stamp: __, ...fields } = event
   return String(toCell([node, type, ...Object.entries(fields).map(([name, value]) => `${name}=${toCell(value) ?? 'none'}`)].join(' ')))
 }
