@@ -1,5 +1,7 @@
 /** Evaluates the claims of `expect` and `always` by polling: `within` a deadline, or continuously `for` a duration. */
+
 import type { Verdict } from '../../checkers/checker.ts'
+import { HISTORY_CHECK, INVARIANTS_CHECK } from '../../protocol/mode.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-scope.ts'
 import type { Claim, Expectation, Operand, Statement } from '../language/command-ast.ts'
@@ -201,7 +203,7 @@ function statementEvaluator(scope: CommandScope, wanted: Statement): ClaimEvalua
         const verdict = await runCheck(run, wanted.checker)
         return {
           holds: verdict.verdict === 'valid',
-          undecided: isUndecided(verdict),
+          undecided: isUndecided(wanted.checker, verdict),
           actual: `${wanted.checker} is ${verdict.verdict}: ${verdict.why}`,
           ...(verdict.verdict === 'invalid' ? { wanted: verdict.why } : {}),
         }
@@ -218,8 +220,9 @@ function liveCheckEvaluator({ run }: CommandScope, name: string): ClaimEvaluator
   }
 }
 
-/** An `invalid` verdict without a witness counts as undecided. */
-function isUndecided(verdict: Verdict): boolean {
+/** An `invalid` verdict without a witness counts as undecided, except that of a user's rule, which has none. */
+function isUndecided(check: string, verdict: Verdict): boolean {
+  if (check === HISTORY_CHECK || check === INVARIANTS_CHECK) return verdict.verdict === 'unknown'
   return verdict.verdict === 'unknown' || (verdict.verdict === 'invalid' && verdict.witness.length === 0)
 }
 

@@ -32,7 +32,8 @@ const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ 
 /** The built-in commands adapted to the mode, plus its own. Its administrative and own operations replace built-ins of the same name. */
 export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
   const clusterCommands = modeClusterCommands(mode)
-  const has = (name: string): boolean => mode.operations.includes(name) && !isOwnOperation(mode, name) && !clusterCommands.some((command) => command.name === name)
+  const has = (name: string): boolean =>
+    mode.operations.includes(name) && !isOwnOperation(mode, name) && !clusterCommands.some((command) => command.name === name)
   const common = COMMANDS.filter(({ name }) => !OPERATIONS.has(name) || has(name)).map((command) => {
     if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withDataOptions(command, mode), mode)
     return command.name === 'load' ? withModeLoadMix(command, mode) : withModeMembership(command, mode)
