@@ -5,7 +5,7 @@
  */
 
 export interface OpenLabOptions {
-  /** Default `raft`. */
+  /** A built-in mode, or the path of your own protocol from the working directory: `./mine.ts`. Default `raft`. */
   readonly mode?: string
   /** Default 5. */
   readonly nodes?: number

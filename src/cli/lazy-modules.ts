@@ -33,15 +33,17 @@ export const lazyModules: Partial<CliModules> = {
       ...(seed === null ? {} : { seed: Number(seed) }),
     })
   },
-  earlierCluster: async (run, baseDir) => {
-    const { mode, members } = await (await import('../lab/resume/recorded-run.ts')).loadRecordedRun(baseDir, run)
-    return { mode, servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds) }
+  earlierCluster: async (run, baseDir, mode) => {
+    const { loadRecordedRun, modeToResume } = await import('../lab/resume/recorded-run.ts')
+    const recorded = await loadRecordedRun(baseDir, run)
+    const { members } = recorded
+    return { mode: mode ?? modeToResume(recorded), servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds) }
   },
   runLabs: async (request, report, signal) =>
     (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse() }, report, signal),
   listLabs: async (request) => {
-    const { readLabs } = await import('../lab/suites/lab-loader.ts')
-    return readLabs(request).map(({ file, lab }) => ({
+    const { loadLabs } = await import('../lab/suites/lab-loader.ts')
+    return (await loadLabs(request)).map(({ file, lab }) => ({
       file,
       title: lab.title,
       modes: lab.runs.map((run) => run.mode),

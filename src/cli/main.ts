@@ -110,7 +110,7 @@ function flagValue(flag: string, argv: readonly string[]): string | null {
 async function resumedCluster(argv: readonly string[], context: CliContext): Promise<ResumedCluster | null> {
   const run = flagValue('--resume', argv)
   if (run === null || run === '' || context.modules.earlierCluster === undefined) return null
-  return context.modules.earlierCluster(run, resolve(flagValue('--folder', argv) ?? '.'))
+  return context.modules.earlierCluster(run, resolve(flagValue('--folder', argv) ?? '.'), flagValue('--mode', argv) ?? undefined)
 }
 
 /** Ignores errors from a closed pipe or a hung-up terminal, so that work continues. Rethrows all others. */

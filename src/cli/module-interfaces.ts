@@ -28,6 +28,7 @@ export interface OpenLabRequest {
 
 /** The mode and nodes of a recorded cluster, read before it is resumed. */
 export interface ResumedCluster {
+  /** A name, or the path of a user's protocol. */
   readonly mode: string
   readonly servers: readonly string[]
 }
@@ -66,8 +67,8 @@ export interface CliModules {
   /** Loads a built-in mode, or a user's protocol by its path. */
   loadMode(nameOrPath: string): Promise<Mode>
   openLab(request: OpenLabRequest): Promise<LabPort>
-  /** Describes the run named by `--resume`, looking below `baseDir`. Throws UsageError if it cannot be resumed. */
-  earlierCluster(run: string, baseDir: string): Promise<ResumedCluster>
+  /** Describes the run named by `--resume`, looking below `baseDir`. `mode` replaces its own. Throws UsageError if it cannot be resumed. */
+  earlierCluster(run: string, baseDir: string, mode?: string): Promise<ResumedCluster>
   /** All files are parsed before any lab starts. A parse error is a UsageError with file and line. */
   runLabs(request: RunCommandRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
   /** Parses the labs that `runLabs` would run, without running them. */

@@ -21,6 +21,7 @@ const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can
   splitbrain --mode sharded         keys and tables spread over several Raft groups
   splitbrain --mode dynamo          no leader: always writable, with siblings
   splitbrain --mode jobs            load balancing and MapReduce
+  splitbrain --mode ./mine.ts       your own protocol, from a TypeScript or JavaScript file
   splitbrain --nodes 3 --preset paper
   splitbrain --resume latest        the last cluster goes on, with the data it left
   splitbrain learn                  the lessons, how far you are, and which comes next

@@ -73,6 +73,8 @@ export type SampleEvent =
   | {
       readonly type: 'started'
       readonly mode: string
+      /** The absolute path of a user's protocol. Only `--resume` loads it. */
+      readonly source?: string
       readonly nodes: number
       readonly seed: number
       readonly bug: string

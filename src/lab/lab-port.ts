@@ -23,5 +23,5 @@ export interface LabPort {
   readonly setup: Pick<SessionToSave, 'mode' | 'nodes' | 'seed' | 'settings'>
   perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor, commandId?: number): Promise<CommandOutcome>
   typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }>
-  reset(options: () => RunOptions): Promise<void>
+  reset(options: () => RunOptions | Promise<RunOptions>): Promise<void>
 }

@@ -268,8 +268,8 @@ export class Lab implements LabPort {
    * Replaces the cluster and its history. `options` is evaluated when this reset starts, since an earlier reset may change its inputs.
    * `names` says whether numeric variables and `always` rules are kept. If the new cluster fails to open, the lab closes.
    */
-  reset(options: () => RunOptions, names: 'kept' | 'forgotten' = 'kept'): Promise<void> {
-    return this.#resets.run(() => this.#reset(options(), names))
+  reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept' | 'forgotten' = 'kept'): Promise<void> {
+    return this.#resets.run(async () => this.#reset(await options(), names))
   }
 
   async #reset(options: RunOptions, names: 'kept' | 'forgotten'): Promise<void> {

@@ -9,7 +9,7 @@ import { Lab } from './lab.ts'
 import type { Course } from './lab-services.ts'
 import type { SettingChange } from './language/command-ast.ts'
 import { nearestWord } from './language/spelling-suggestions.ts'
-import { loadRecordedRun, type RecordedRun } from './resume/recorded-run.ts'
+import { loadRecordedRun, modeToResume, type RecordedRun } from './resume/recorded-run.ts'
 import { settingsForResume } from './resume/resume-settings.ts'
 import { optionsFromSettings } from './run/options-from-settings.ts'
 import type { RunOptions } from './run/run-options.ts'
@@ -40,7 +40,7 @@ export async function openLabFor(request: LabRequest): Promise<Lab> {
   const { signal } = request
   const { resume, baseDir = process.cwd() } = request
   const recorded = resume === undefined ? undefined : await loadRecordedRun(baseDir, resume)
-  const mode = await requireMode(request.mode ?? recorded?.mode ?? DEFAULT_MODE)
+  const mode = await requireMode(request.mode ?? (recorded === undefined ? DEFAULT_MODE : modeToResume(recorded)))
   const lab = await Lab.open(runOptionsOf(request, recorded, mode))
   const close = (): void => void lab.close()
   // The signal may outlive many labs, so remove the listener when this one closes.
@@ -56,7 +56,8 @@ export function runOptionsOf(
   goesOnFrom?: RecordedRun,
   mode: Mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? DEFAULT_MODE),
 ): RunOptions {
-  if (goesOnFrom !== undefined && mode.name !== goesOnFrom.mode) {
+  // A user's file may have been moved or renamed.
+  if (goesOnFrom !== undefined && (goesOnFrom.source === undefined ? mode.name !== goesOnFrom.mode : mode.source === undefined)) {
     throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
   }
   const given = Object.entries(request.settings ?? {}).map(([name, value]): SettingChange => ({ name, value }))

@@ -26,7 +26,7 @@ import { flushAfterScreen } from '../output/standard-streams.ts'
 import { bundledLabLines } from './labs.ts'
 
 export async function playSession(context: CliContext, terminal: RealTerminal, file: string, flags: PlayFlags): Promise<number> {
-  const source = readLesson(file)
+  const source = await readLesson(file)
   const labRun = chooseRun(source, flags.mode ?? null)
   const lesson = createLesson(source, labRun)
   const until = flags.until === undefined ? null : findHeadingIndex(lesson, flags.until)

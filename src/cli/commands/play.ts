@@ -10,7 +10,7 @@ export async function playCommand(context: CliContext, file: string | undefined,
   if (terminal === null || flags.plain === true || usesScreenReader(context.env)) {
     const { lessonLoadError: whyNoLesson } = await import('../../course/lessons/catalogue.ts')
     throw new UsageError(
-      whyNoLesson(file) ??
+      (await whyNoLesson(file)) ??
         `play needs a terminal that shows pictures; here the same lab runs with: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`,
     )
   }

@@ -27,7 +27,7 @@ export const MUTANT_SEEDS = '1..1000'
 
 export function addSimFlags(command: Command): void {
   command
-    .option('--mode <name>', 'the protocol', DEFAULT_MODE)
+    .option('--mode <name>', 'the protocol: a built-in one, or a file of yours', DEFAULT_MODE)
     .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
     .option('--bug <name>', 'a known-bad variant', 'none')
     .option('--nodes <count>', 'the number of nodes of a protocol file', parseNodeCount)

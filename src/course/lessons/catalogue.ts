@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
 import { bundledLabName, labsFolder, resolveLabPath } from '../../lab/suites/bundled-labs.ts'
-import { type LabSource, readLabs } from '../../lab/suites/lab-loader.ts'
+import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
 import { type CourseWeek, movedLessons, readCourseWeeks, themeTitles } from '../../lab/suites/lesson-index.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
@@ -86,7 +86,7 @@ export function suggestLesson(name: string): string | undefined {
 }
 
 /** Throws UsageError, with a suggestion, unless `file` names exactly one readable lab. */
-export function readLesson(file: string): LabSource {
+export async function readLesson(file: string): Promise<LabSource> {
   if (!existsSync(resolveLabPath(file))) {
     const suggestion = suggestLesson(file)
     throw new UsageError(
@@ -95,7 +95,7 @@ export function readLesson(file: string): LabSource {
         : `there is no ${file}. Did you mean ${suggestion}?`,
     )
   }
-  const sources = readLabs({ paths: [file], stdin: null, tags: [] })
+  const sources = await loadLabs({ paths: [file], stdin: null, tags: [] })
   const [source] = sources
   if (source !== undefined && sources.length === 1) return source
   const examples = sources.slice(0, 3).map((one) => bundledLabName(resolve(one.file)) ?? one.file)
@@ -105,9 +105,9 @@ export function readLesson(file: string): LabSource {
 }
 
 /** Returns why the lesson cannot be played, or null. Lets a caller check before it closes the current lab. */
-export function lessonLoadError(file: string): string | null {
+export async function lessonLoadError(file: string): Promise<string | null> {
   try {
-    readLesson(file)
+    await readLesson(file)
     return null
   } catch (error) {
     if (error instanceof UsageError) return error.message

@@ -13,7 +13,7 @@ import type { LessonProgress } from './progress-store.ts'
 
 /** A null `mode` selects the file's first mode. Throws UsageError if the file does not support the mode. */
 export function chooseRun({ file, lab }: LabSource, mode: string | null): LabRun {
-  const found = mode === null ? lab.runs[0] : lab.runs.find((run) => run.mode === mode)
+  const found = mode === null ? lab.runs[0] : lab.runs.find((run) => run.mode === mode || run.protocolPath === resolve(mode))
   if (found !== undefined) return found
   throw new UsageError(`${file} is not for ${mode}; it is for ${lab.runs.map((run) => run.mode).join(', ')}`)
 }
@@ -32,7 +32,7 @@ export function createLesson({ file, lab }: LabSource, { mode, parts }: LabRun):
 
 /** Returns the shell command that plays the lesson. A null `mode` omits `--mode`. */
 export function playCommand(file: string, mode: string | null): string {
-  return `splitbrain play ${shellQuote(bundledLabName(resolve(file)) ?? file)}${mode === null ? '' : ` --mode ${mode}`}`
+  return `splitbrain play ${shellQuote(bundledLabName(resolve(file)) ?? file)}${mode === null ? '' : ` --mode ${shellQuote(mode)}`}`
 }
 
 /** Returns a `play --until` command for the nearest addressable heading at or above the part, or null if it would skip no block. */

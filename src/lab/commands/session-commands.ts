@@ -1,7 +1,8 @@
 /** Executes the commands that act on the lab session: `help`, `learn`, `reset`, `save` and `run`. */
+import { allSettings, checkSetting } from '../language/setting-parser.ts'
 import { existsSync, writeFileSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { findMode } from '../../modes/registry.ts'
+import { dirname, relative, resolve } from 'node:path'
+import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { exit, exitCodeLabel, exitOfRun, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import { failureSummary, incidentLine } from '../../report/formats/shared-text.ts'
 import type { SuiteResult } from '../../report/result.ts'
@@ -13,7 +14,7 @@ import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
 import { helpFor } from '../language/help-text.ts'
-import { type SessionToSave as SavedSession, saveLab } from '../language/lab-file/session-export.ts'
+import { type SaveResult, type SessionToSave as SavedSession, saveLab } from '../language/lab-file/session-export.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { labContext } from '../suites/lab-loader.ts'
@@ -47,13 +48,21 @@ export async function executeReset(lab: LabPort, command: ResetCommand): Promise
   return ok(`${lab.run.cluster.ids.length} fresh nodes, seed ${lab.run.options.seed}`)
 }
 
-function optionsAfterReset(lab: LabPort, command: ResetCommand): RunOptions {
+/** A user's protocol is read again, so that `reset` takes over an edit. If it does not load, the cluster stays as it is. */
+async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
   const { options, changed } = lab.run
   const { baseDir, patience, holdFolder, files } = options
-  const mode = command.mode === null ? options.mode : findMode(command.mode)
-  if (mode === null) throw new Refusal(`there is no mode ${command.mode}`)
-  const retained =
-    mode === options.mode ? [...options.given, ...changed] : options.given.filter(({ name }) => name === 'nodes' || name === 'sync')
+  const { source } = options.mode
+  const wanted = command.mode ?? source?.path
+  const mode =
+    wanted === undefined
+      ? options.mode
+      : await loadMode(wanted).catch((error) => Promise.reject(error instanceof ModeLoadError ? new Refusal(error.message) : error))
+  const isSame = source === undefined ? mode === options.mode : mode.source?.path === source.path
+  // An edit may have removed a setting or a known-bad variant.
+  const retained = isSame
+    ? [...options.given, ...changed].filter(({ name, value }) => source === undefined || checkSetting(allSettings(mode), name, value).ok)
+    : options.given.filter(({ name }) => name === 'sync' || (name === 'nodes' && mode.source === undefined))
   const given: SettingChange[] = [...retained, { name: 'seed', value: String(options.seed) }, ...command.settings]
   if (command.nodes !== null) given.push({ name: 'nodes', value: String(command.nodes) })
   return { ...refuseOnUsageError(() => optionsFromSettings(mode, given)), baseDir, patience, holdFolder, files }
@@ -71,7 +80,7 @@ function refuseOnUsageError<T>(make: () => T): T {
 export async function executeSave(lab: LabPort, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
   const file = resolve(command.file)
   if (existsSync(file) && !command.force) throw new Refusal(`${command.file} exists; save ${command.file} force overwrites it`)
-  const written = lab.handout === null ? saveLab(sessionToSave(lab), labContext) : { ok: true as const, text: lab.handout() }
+  const written = lab.handout === null ? labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
   if (!written.ok) throw new Refusal(written.why)
   try {
     writeFileSync(file, written.text)
@@ -81,6 +90,14 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   const { resumeFrom: goesOnFrom } = lab.run.options
   const start = goesOnFrom === undefined ? '' : `, on a new cluster: what ${goesOnFrom.name} left is not in it`
   return ok(`wrote ${command.file}; ${commandHint(`splitbrain run ${shellQuote(command.file)}`)} plays it again${start}`)
+}
+
+/** A lab file names a user's protocol by its path from that file. */
+function labTextOf(lab: LabPort, file: string): SaveResult {
+  const { mode } = lab.run.options
+  if (mode.source === undefined) return saveLab(sessionToSave(lab), labContext)
+  const path = relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './')
+  return saveLab({ ...sessionToSave(lab), mode: path }, { ...labContext, protocolAt: () => mode })
 }
 
 /** A command that is still pending is saved with an unknown outcome. */

@@ -61,8 +61,13 @@ export interface ModeSyntax {
   readonly glossary?: readonly GlossaryEntry[]
 }
 
+/** Returns the loaded protocol at a path as it is written, or why it cannot be used. */
+export type ProtocolLookup = (path: string) => ModeSyntax | string
+
 export interface LanguageContext {
   readonly mode: ModeSyntax
+  /** For `reset mode=FILE`. If omitted, the file and the settings are checked when the command runs. */
+  readonly protocolAt?: ProtocolLookup
   /** All modes, for `reset mode=`. Defaults to the current mode alone. */
   readonly modes?: readonly ModeSyntax[]
   /** The cluster's nodes, so that `kill n9` is rejected at parse time. If omitted, any node is accepted. */

@@ -1,4 +1,5 @@
 /** Validates and normalizes settings. Front matter, `--flags`, `reset` and `set` all use the same kebab-case names. */
+import { isModePath } from '../../modes/mode-path.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { SettingSpec } from '../../protocol/mode.ts'
 import { MAX_SETTING_VALUE } from '../../protocol/setting-parsers.ts'
@@ -13,7 +14,7 @@ import {
   parseSize,
 } from '../../util/units.ts'
 import type { SettingChange } from './command-ast.ts'
-import type { ModeSyntax } from './language-context.ts'
+import type { ModeSyntax, ProtocolLookup } from './language-context.ts'
 import { type ParseOutcome, reject, tryParse } from './parser/parse-errors.ts'
 import { nearestWord } from './spelling-suggestions.ts'
 
@@ -226,7 +227,11 @@ export function joinWithOr(words: readonly string[]): string {
   return words.length < 2 ? (words[0] ?? 'nothing') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`
 }
 
-export function requireMode(modes: readonly ModeSyntax[], name: string, column: number): ModeSyntax {
+export function requireMode(modes: readonly ModeSyntax[], name: string, column: number, protocolAt?: ProtocolLookup): ModeSyntax {
+  if (protocolAt !== undefined && isModePath(name)) {
+    const protocol = protocolAt(name)
+    return typeof protocol === 'string' ? reject(protocol, column) : protocol
+  }
   const found = modes.find((mode) => mode.name === name)
   if (found !== undefined) return found
   const meant = modes.find(({ synonyms }) => synonyms?.includes(name))?.name

@@ -18,6 +18,8 @@ export interface RecordedRun {
   readonly folder: string
   readonly name: string
   readonly mode: string
+  /** The absolute path of a user's protocol. */
+  readonly source?: string
   /** The initial number of nodes. */
   readonly nodes: number
   readonly seed: number
@@ -63,8 +65,15 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
   }
 }
 
+/** Returns the run's mode for `loadMode`. Throws UsageError if its file is gone. */
+export function modeToResume({ name, mode, source }: RecordedRun): string {
+  if (source === undefined || existsSync(source)) return source ?? mode
+  throw new UsageError(`${name} cannot go on: its protocol ${source} is gone. Put the file back, or say where it is now with --mode FILE`)
+}
+
 interface StartedEvent {
   readonly mode: string
+  readonly source?: string
   readonly nodes: number
   readonly seed: number
   readonly settings: Settings
@@ -121,9 +130,9 @@ function parseEvent(text: string): LabEvent | null {
   }
 }
 
-function parseStartedEvent({ mode, nodes, seed, settings }: LabEvent): StartedEvent | null {
+function parseStartedEvent({ mode, source, nodes, seed, settings }: LabEvent): StartedEvent | null {
   if (typeof mode !== 'string' || typeof nodes !== 'number' || typeof seed !== 'number') return null
-  return { mode, nodes, seed, settings: settings as Settings }
+  return { mode, nodes, seed, settings: settings as Settings, ...(typeof source === 'string' && { source }) }
 }
 
 /** Reconstructs the members of a run from a version that stored no incarnation records, using the upper bound as each incarnation. */

@@ -1,4 +1,5 @@
 /** Seeds a resumed history with the store's contents, so verdicts cover only this run, and reports lost acknowledged writes. */
+import { modeArgument } from '../../modes/load-mode.ts'
 import { existsSync, rmSync } from 'node:fs'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -39,7 +40,7 @@ export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Pr
 function summary({ cluster, mode }: RunPort, found: ReadonlyMap<string, OperationResult>, unread: number): string {
   const keyCount = [...found.values()].filter(({ value }) => value !== null && value !== undefined).length
   const servers = `${cluster.ids.length} ${cluster.ids.length === 1 ? 'server' : 'servers'}`
-  const parts = [`${servers}, ${mode.name}, ${keyCount} ${keyCount === 1 ? 'key' : 'keys'}`]
+  const parts = [`${servers}, ${modeArgument(mode)}, ${keyCount} ${keyCount === 1 ? 'key' : 'keys'}`]
   if (unread > 0) parts.push(`${unread} more did not answer, so that a check takes any of their earlier values`)
   for (const id of [...cluster.ids, ...cluster.helperIds]) {
     const exit = cluster.lastExit(id)

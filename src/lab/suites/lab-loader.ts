@@ -1,10 +1,12 @@
 /** Finds, reads and parses lab files, and reports all their problems before any cluster starts. */
+import type { Mode } from '../../protocol/mode.ts'
+import { LabProtocols } from './lab-protocols.ts'
 import { accessSync, constants, statSync } from 'node:fs'
 import { relative } from 'node:path'
 import { checkers } from '../../checkers/registry.ts'
 import { modes } from '../../modes/registry.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
-import { isLabText, type LabContext, parseLab } from '../language/lab-file/lab-file-parser.ts'
+import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { firstNonAsciiCommandLine, isLabFence, readMarkdown } from '../language/lab-file/markdown-pieces.ts'
 import { findSkippedBlocks } from '../language/lab-file/skipped-blocks.ts'
@@ -19,6 +21,8 @@ export interface LabSource {
   readonly file: string
   readonly text: string
   readonly lab: LabText
+  /** The users' protocols that the lab names, as they were when it was read. */
+  readonly protocols?: readonly Mode[]
 }
 
 export interface LabSelection {
@@ -33,18 +37,35 @@ export interface LabSelection {
 
 export const labContext: LabContext = { modes: [...modes.values()], checkers: [...checkers.values()] }
 
-/** Throws a UsageError with one `file:line:` message per problem. */
+/** Like `readLabs`, but also loads the protocol files that the labs name, which runs their code. */
+export async function loadLabs(selection: LabSelection): Promise<readonly LabSource[]> {
+  const protocols = new LabProtocols()
+  const files: ParsedFile[] = []
+  for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection)))
+    files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, labContext)) })
+  return selectLabs(files, selection)
+}
+
+/** Reads labs of built-in modes. Throws a UsageError with one `file:line:` message per problem. */
 export function readLabs(selection: LabSelection): readonly LabSource[] {
+  const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection))
+  return selectLabs(files.map((read) => ({ ...read, parsed: parseLab(read.text, read.file, labContext) })), selection)
+}
+
+interface ParsedFile extends LabFile, Pick<LabSource, 'protocols'> {
+  readonly parsed: LabParseResult
+}
+
+function selectLabs(files: readonly ParsedFile[], selection: LabSelection): readonly LabSource[] {
   const problems: string[] = []
   const sources: LabSource[] = []
-  for (const { file, text, foreign } of selection.paths.flatMap((path) => readLabFilesAt(path, selection))) {
-    const parsed = parseLab(text, file, labContext)
+  for (const { file, text, foreign, parsed, protocols = [] } of files) {
     const ambiguousLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (ambiguousLine !== null)
       problems.push(
         `${file}:${ambiguousLine}: this line has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`,
       )
-    else if (parsed.ok) sources.push({ file, text, lab: parsed.lab })
+    else if (parsed.ok) sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }) })
     else problems.push(...parsed.problems.map(describeLabProblem))
   }
   if (problems.length > 0) throw new UsageError(problems.join('\n'))

@@ -1,4 +1,6 @@
 /** Writes `result.json` and `lab.md` to the run folder, for reports and other tools. */
+import { modeArgument } from '../../modes/load-mode.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageVersion } from '../../package.ts'
@@ -58,7 +60,7 @@ function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): v
     incidents: [],
     hostLoss: [],
     cut: 'none',
-    reproduce: resumeCommandLine(run.options) || `splitbrain --mode ${mode.name} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
+    reproduce: resumeCommandLine(run.options) || `splitbrain --mode ${shellQuote(modeArgument(mode))} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
     folder: run.folder.path,
     ms: nowNs / 1e6,
   })

@@ -13,7 +13,7 @@ import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
-import { type LabSelection, type LabSource, readLabs } from './lab-loader.ts'
+import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import { writeSuiteResult } from './result-files.ts'
 import { runSuite } from './suite-runner.ts'
 import { editTextFile } from './text-file.ts'
@@ -51,7 +51,7 @@ interface SuiteTask {
 export async function runLabs(request: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
   const startedAt = new Date().toISOString()
   const startedMs = performance.now()
-  const sources = ciSliceOf(readLabs(request), request.shard)
+  const sources = ciSliceOf(await loadLabs(request), request.shard)
   const { within = [] } = request
   const recursive = sources.find(({ file }) => within.includes(resolve(file)))
   if (recursive !== undefined) throw new Refusal(`${recursive.file} runs itself`)
@@ -153,7 +153,7 @@ export function runOptionsForLab(
   { source, labRun }: Pick<SuiteTask, 'source' | 'labRun'>,
   { seed, patience, baseDir, holdFolders, course }: Pick<RunLabsRequest, 'seed' | 'patience' | 'baseDir' | 'holdFolders' | 'course'>,
 ): RunOptions {
-  const mode = findMode(labRun.mode)
+  const mode = source.protocols?.find(({ name }) => name === labRun.mode) ?? findMode(labRun.mode)
   if (mode === null) throw new UsageError(`${source.file}: there is no mode ${labRun.mode}`)
   const given = seed === null ? labRun.given : [...labRun.given, { name: 'seed', value: seed }]
   try {

@@ -1,5 +1,6 @@
 /** Renders a run as one self-contained HTML file that is readable without scripts. The output is deterministic for a given recording. */
 import { shellQuote } from '../../util/io/command-hint.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
 import { formatReportDuration } from '../formats/shared-text.ts'
 import type { ReportData } from '../recording/model.ts'
 import { PAGE_SCRIPT } from './browser-script.ts'
@@ -101,8 +102,8 @@ function commandBox(command: string): Html {
 /** Without a result, builds a command that opens a lab with the same mode, size and seed. */
 function reproductionCommand({ result, story }: ReportData): string {
   if (result !== null) return result.reproduce
-  const { mode, nodes, seed, bug } = story.started
-  return `splitbrain --mode ${mode} --nodes ${nodes}${seed === null ? '' : ` --seed ${seed}`}${bug === 'none' ? '' : ` --bug ${bug}`}`
+  const { mode, source, nodes, seed, bug } = story.started
+  return `splitbrain --mode ${source === undefined ? mode : shellQuote(source)} --nodes ${nodes}${seed === null ? '' : ` --seed ${seed}`}${bug === 'none' ? '' : ` --bug ${bug}`}`
 }
 
 /** Parses the start time from a folder name such as `20261120-152656.435-61-7356.1`. Rendering never reads the clock. */

@@ -5,7 +5,7 @@ import type { NodeConfig } from './ipc-messages.ts'
 import { NodeProgram, type OpenHostTasks } from './node-program.ts'
 
 export function runNode(mode: Mode, openHostTasks?: OpenHostTasks): void {
-  const config = readNodeConfig((given) => given.mode === mode.name)
+  const config = readNodeConfig((given) => mode.source !== undefined || given.mode === mode.name)
   void new NodeProgram(config, openHostTasks).start(mode.source === undefined ? withClockBugs(mode) : mode)
 }
 

@@ -1,5 +1,6 @@
 /** `splitbrain sim --transcript FILE`: prints the transcript with its actual output. */
 import { readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
 import { TranscriptError } from '../transcript/interpreter.ts'
 import { playTranscript } from '../transcript/player.ts'
@@ -15,7 +16,7 @@ export async function runTranscriptCommand(file: string, print: (line: string) =
     throw new EnvironmentFailure(`cannot read ${file}: ${systemReasonOf(cause)}`, cause)
   }
   try {
-    const played = await playTranscript(text)
+    const played = await playTranscript(text, dirname(file))
     print(played.text.trimEnd())
     const { difference } = played
     if (difference === null) return 0

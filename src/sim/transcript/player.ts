@@ -1,6 +1,6 @@
 /** Runs a transcript in the simulator, and compares the actual output with the expected. */
 import { DEFAULT_MODE } from '../../modes/default-mode.ts'
-import { findMode } from '../../modes/registry.ts'
+import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { AssertionFailed } from '../../protocol/assert.ts'
 import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
@@ -17,7 +17,7 @@ export interface TranscriptResult {
 }
 
 /** Throws TranscriptError for invalid text. A violated invariant becomes an output row, since a lesson may demonstrate one. */
-export async function playTranscript(text: string): Promise<TranscriptResult> {
+export async function playTranscript(text: string, baseDir?: string): Promise<TranscriptResult> {
   let cluster: TranscriptInterpreter | null = null
   let difference: TranscriptResult['difference'] = null
   let rowsMatch = areRowsEqual
@@ -29,7 +29,7 @@ export async function playTranscript(text: string): Promise<TranscriptResult> {
         const { text: line } = command
         // A later `cluster` command starts a new cluster, for example to compare settings.
         if (cluster === null || line.startsWith('cluster ')) {
-          const { mode, options } = await parseClusterCommand(line)
+          const { mode, options } = await parseClusterCommand(line, baseDir)
           rowsMatch = mode.simulation.transcriptRowsMatch ?? areRowsEqual
           cluster = withPureGlobals(() => new TranscriptInterpreter(mode, options))
         } else {
@@ -52,14 +52,13 @@ function areRowsEqual(expected: readonly string[], actual: readonly string[]): b
   return expected.length === actual.length && expected.every((row, at) => row === actual[at])
 }
 
-async function parseClusterCommand(line: string): Promise<{ mode: SimulatedMode; options: Readonly<Record<string, string>> }> {
+async function parseClusterCommand(line: string, baseDir?: string): Promise<{ mode: SimulatedMode; options: Readonly<Record<string, string>> }> {
   const [name, ...options] = line.split(/\s+/)
   if (name !== 'cluster') throw new TranscriptError(`a transcript begins with "cluster", not with "${name}"`)
   const { mode: modeName = DEFAULT_MODE, ...settings } = Object.fromEntries(options.map((option) => option.split('=', 2))) as Readonly<
     Record<string, string>
   >
-  const mode = findMode(modeName)
-  if (mode === null) throw new TranscriptError(`there is no mode ${modeName}`)
+  const mode = await loadMode(modeName, baseDir)
   return { mode: await withSimulation(mode), options: settings }
 }
 
@@ -67,6 +66,6 @@ function formatViolation(error: unknown, line: number): string {
   if (error instanceof Violation) return `broken: ${error.invariant}: ${error.message}`
   if (error instanceof AssertionFailed) return `broken: ${error.message}`
   // A RangeError comes from an invalid setting value.
-  if (error instanceof TranscriptError || error instanceof RangeError) throw new TranscriptError(`line ${line}: ${error.message}`)
+  if (error instanceof TranscriptError || error instanceof ModeLoadError || error instanceof RangeError) throw new TranscriptError(`line ${line}: ${error.message}`)
   throw error
 }

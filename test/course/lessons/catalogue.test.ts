@@ -55,12 +55,12 @@ test('every theme has a title in the guide, and every file of a lab a line in th
   )
 })
 
-test('a lesson that has moved opens by its old name, and whoever has finished it has finished the new one', () => {
+test('a lesson that has moved opens by its old name, and whoever has finished it has finished the new one', async () => {
   const moved = [...movedLessons()]
   expect(moved.length).toBeGreaterThan(0)
   for (const [old, name] of moved) {
     const file = join(labsFolder(), `${name}.md`)
-    for (const path of [old, `labs/${old}.md`, join(labsFolder(), `${old}.md`)]) expect(resolve(readLesson(path).file)).toBe(file)
+    for (const path of [old, `labs/${old}.md`, join(labsFolder(), `${old}.md`)]) expect(resolve((await readLesson(path)).file)).toBe(file)
     const known = lessonList(new Map([[old, done]])).filter(({ progress }) => progress !== null)
     expect(known).toMatchObject([{ name, progress: done }])
     // What was begun anew takes nothing away.
@@ -162,12 +162,12 @@ test('a heading is found by its text or its only begin; another proposes the nea
   expect(() => findHeadingIndex(lesson, 'The')).toThrow('it has "Title", "The first", "The second"')
 })
 
-test('a theme, and a file that does not parse, are no lesson: whoever would close a lab for it hears so before', () => {
+test('a theme, and a file that does not parse, are no lesson: whoever would close a lab for it hears so before', async () => {
   const folder = papers({ 'slip.md': '---\nmode: raft\n---\n# Slip\n```lab\n> kil n1\n```\n' })
-  expect(lessonLoadError('election/split-vote')).toBeNull()
-  expect(lessonLoadError('soak')).toBe('play takes one lab, and soak holds 2: soak/long soak/short')
-  expect(lessonLoadError(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
-  expect(lessonLoadError('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
+  expect(await lessonLoadError('election/split-vote')).toBeNull()
+  expect(await lessonLoadError('soak')).toBe('play takes one lab, and soak holds 2: soak/long soak/short')
+  expect(await lessonLoadError(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
+  expect(await lessonLoadError('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
 })
 
 test('a command line for people names a file so that a shell takes it for one word', () => {

@@ -1,4 +1,5 @@
 /** Syntax and help of `clock`, `disk`, `chaos`, `load`, `recover` and `reset`. */
+import { isModePath } from '../../../modes/mode-path.ts'
 import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
 import { type ModeSyntax, modesOf } from '../language-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
@@ -189,14 +190,18 @@ function parseLoad(cursor: ArgumentCursor): CommandBody {
 function parseReset(cursor: ArgumentCursor): CommandBody {
   const { context } = cursor
   const modeToken = cursor.settings.find(({ name }) => name === 'mode')
-  const mode = modeToken === undefined ? context.mode : requireMode(modesOf(context), modeToken.value, modeToken.valueStart + 1)
+  const path = modeToken !== undefined && isModePath(modeToken.value) ? modeToken.value : null
+  const isUnloaded = path !== null && context.protocolAt === undefined
+  const mode = modeToken === undefined || isUnloaded ? context.mode : requireMode(modesOf(context), modeToken.value, modeToken.valueStart + 1, context.protocolAt)
   const settings = allSettings(mode, modesOf(context))
-  const changes = cursor.settings.map((token) => readSetting(settings, token.name, token.value, token.start + 1, token.valueStart + 1))
+  const changes = cursor.settings.map(({ name, value, start, valueStart }) =>
+    name === 'mode' || (isUnloaded && name !== 'nodes') ? { name, value } : readSetting(settings, name, value, start + 1, valueStart + 1),
+  )
   const nodes = changes.find(({ name }) => name === 'nodes')
   return {
     name: 'reset',
     nodes: nodes === undefined ? null : Math.min(Number(nodes.value), MAX_NODES),
-    mode: modeToken === undefined ? null : mode.name,
+    mode: modeToken === undefined ? null : isUnloaded ? path : (mode.source?.path ?? mode.name),
     settings: changes.filter(({ name }) => name !== 'nodes' && name !== 'mode'),
   }
 }

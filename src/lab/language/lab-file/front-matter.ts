@@ -1,9 +1,10 @@
 /** Parses the YAML front matter of a lab file. Unknown keys are errors, reported with their line. */
+import { isModePath } from '../../../modes/mode-path.ts'
 import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
 import { DEFAULT_MODE } from '../../../modes/default-mode.ts'
 import { parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
-import type { ModeSyntax } from '../language-context.ts'
+import type { ModeSyntax, ProtocolLookup } from '../language-context.ts'
 import { tryParse } from '../parser/parse-errors.ts'
 import { allSettings, checkSetting, completeSettings, findSettingsConflict, requireMode } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
@@ -39,6 +40,7 @@ export function readFrontMatter(
   firstLine: number,
   modes: readonly ModeSyntax[],
   report: ProblemReporter,
+  protocolAt?: ProtocolLookup,
 ): FrontMatter | null {
   const counter = new LineCounter()
   const document = parseDocument(normalizeFrontMatter(text), { lineCounter: counter, prettyErrors: false, logLevel: 'silent' })
@@ -50,7 +52,7 @@ export function readFrontMatter(
     return null
   }
   const entries = entriesOf(document.contents, lineAt)
-  const chosen = chooseModes(entries, firstLine, modes, report)
+  const chosen = chooseModes(entries, firstLine, modes, report, protocolAt)
   if (chosen.length === 0) return null
   reportUnknown(entries, chosen, modes, report)
   return {
@@ -84,7 +86,7 @@ function scalarText(node: Node | null): string | null {
   return typeof node.value === 'string' ? node.value : (node.source ?? String(node.value))
 }
 
-function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeSyntax[], report: ProblemReporter): ModeSyntax[] {
+function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeSyntax[], report: ProblemReporter, protocolAt?: ProtocolLookup): ModeSyntax[] {
   const entry = entries.find(({ key }) => key === 'mode')
   if (entry === undefined) {
     report(firstLine, `front matter needs a mode, for example mode: ${modes[0]?.name ?? DEFAULT_MODE}`)
@@ -93,7 +95,7 @@ function chooseModes(entries: readonly Entry[], firstLine: number, modes: readon
   const names = isSeq(entry.node) ? entry.node.items.map((item) => scalarText(item as Node)) : [scalarText(entry.node)]
   const chosen: ModeSyntax[] = []
   for (const name of names) {
-    const found = tryParse(() => requireMode(modes, (name ?? '').toLowerCase(), 1))
+    const found = tryParse(() => requireMode(modes, name !== null && isModePath(name) ? name : (name ?? '').toLowerCase(), 1, protocolAt))
     if (!found.ok) report(entry.line, found.error.message, found.error.nearest)
     else if (chosen.includes(found.value)) report(entry.line, `mode ${found.value.name} is named twice`)
     else chosen.push(found.value)

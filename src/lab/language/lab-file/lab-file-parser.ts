@@ -1,9 +1,10 @@
 /** Parses a lab file: Markdown with front matter and `lab` and `predict` blocks. All problems are reported together, each with its line. */
+import { requireMode } from '../setting-parser.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
 import type { ParsedCommand } from '../command-ast.ts'
-import type { CheckDescription, LanguageContext, ModeSyntax } from '../language-context.ts'
+import type { CheckDescription, LanguageContext, ModeSyntax, ProtocolLookup } from '../language-context.ts'
 import { parseLine } from '../parser/command-parser.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
@@ -18,7 +19,11 @@ export interface LabContext {
   readonly modes: readonly ModeSyntax[]
   /** Checkers in addition to those of the modes. */
   readonly checkers?: readonly CheckDescription[]
+  /** If omitted, the lab may name no protocol file, so that parsing and running it executes nobody's code. */
+  readonly protocolAt?: ProtocolLookup
 }
+
+const NO_PROTOCOLS: ProtocolLookup = (path) => `the mode ${path} is a file, and only built-in modes work here`
 
 export type LabParseResult =
   | { readonly ok: true; readonly lab: ParsedLab }
@@ -67,7 +72,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     report(first.line - 1, 'the front matter is never closed with a line ---')
     return null
   }
-  const front = readFrontMatter(first.text, first.line, context.modes, report)
+  const front = readFrontMatter(first.text, first.line, context.modes, report, context.protocolAt ?? NO_PROTOCOLS)
   if (front === null) return null
   for (const { line, why, shown } of findSkippedBlocks(text)) if (!shown) report(line, why)
   const title = front.title ?? headingOf(pieces) ?? file
@@ -112,6 +117,7 @@ function readRun(
   const { seed } = run.settings
   return {
     mode: run.mode.name,
+    ...(run.mode.source !== undefined && { protocolPath: run.mode.source.path }),
     nodes: Number(run.settings.nodes ?? 5),
     seed: seed === undefined || seed === 'random' ? null : seed,
     settings: run.settings,
@@ -200,7 +206,7 @@ class BlockParser {
   block(fence: Fence, heading: string, modes: readonly string[]): LabBlock | null {
     const [, ...words] = fence.info.split(/\s+/)
     const all = this.#context.modes.flatMap(({ name, synonyms = [] }) => [name, ...synonyms])
-    const blockMode = words[0] !== undefined && all.includes(words[0]) ? words.shift() : undefined
+    const blockMode = words[0] !== undefined && [...all, ...modes].includes(words[0]) ? words.shift() : undefined
     if (blockMode !== undefined && !modes.includes(blockMode))
       this.#report(fence.line, `this block is for ${blockMode}, which is not among the lab's modes (${modes.join(', ')})`)
     const role = this.#role(words, fence.line)
@@ -265,15 +271,15 @@ class BlockParser {
   }
 
   #language(): LanguageContext {
-    const { checkers, modes } = this.#context
-    const base = { mode: this.#currentMode, modes, nodes: this.#nodes, variables: this.#variables }
+    const { checkers, modes, protocolAt = NO_PROTOCOLS } = this.#context
+    const base = { mode: this.#currentMode, modes, protocolAt, nodes: this.#nodes, variables: this.#variables }
     return checkers === undefined ? base : { ...base, checkers }
   }
 
   #trackEffects(command: ParsedCommand): void {
     if (command.name === 'let') this.#variables.push(command.variable)
     if (command.name === 'reset') {
-      this.#currentMode = this.#context.modes.find(({ name }) => name === command.mode) ?? this.#currentMode
+      if (command.mode !== null) this.#currentMode = requireMode(this.#context.modes, command.mode, 1, this.#context.protocolAt)
       this.#initialNodeCount = command.nodes ?? this.#initialNodeCount
       this.#nodes = nodeIds(this.#initialNodeCount)
       this.#settings = { ...this.#settings, ...Object.fromEntries(command.settings.map(({ name, value }) => [name, value])) }

@@ -16,6 +16,8 @@ export interface ParsedLab {
 
 export interface LabRun {
   readonly mode: string
+  /** The absolute path of the mode's file, if it is a user's protocol. */
+  readonly protocolPath?: string
   readonly nodes: number
   /** The seed; null means that a random one is drawn and reported. */
   readonly seed: string | null

@@ -45,8 +45,8 @@ const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit']
 const WITH_VALUE = ['get', 'add', 'mul', 'append']
 
 export function saveLab(session: SessionToSave, context: LabContext): SaveResult {
-  const mode = context.modes.find(({ name }) => name === session.mode)
-  if (mode === undefined) return { ok: false, why: `there is no mode ${session.mode}` }
+  const mode = context.modes.find(({ name }) => name === session.mode) ?? context.protocolAt?.(session.mode)
+  if (typeof mode !== 'object') return { ok: false, why: `there is no mode ${session.mode}` }
   const unparsable: string[] = []
   const steps = session.transcript.flatMap((entry) => {
     const parsed = parseLine(entry.text, { ...context, mode })

@@ -1,0 +1,32 @@
+/** Loads the protocol files that labs name. The parser is synchronous, so a lab is parsed again once the files that it asked for are loaded. */
+import { dirname, resolve } from 'node:path'
+import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
+
+export class LabProtocols {
+  /** The mode or its error, by absolute path, so that many labs of one protocol compile it once. */
+  readonly #loaded = new Map<string, Mode | string>()
+
+  async parseLab(text: string, file: string, context: LabContext): Promise<{ parsed: LabParseResult; protocols: readonly Mode[] }> {
+    const wanted = new Set<string>()
+    const named = new Map<string, Mode>()
+    const protocolAt = (written: string): Mode | string => {
+      const path = resolve(dirname(file), written)
+      const found = this.#loaded.get(path)
+      if (found === undefined) wanted.add(path)
+      if (typeof found !== 'object') return found ?? `${written} is not loaded yet`
+      const real = found.source?.path ?? path
+      // Results are listed by the mode's name, which two files may share.
+      const isTaken = [...named.values()].some(({ name }) => name === found.name)
+      const mode = named.get(real) ?? (isTaken ? { ...found, name: written } : found)
+      named.set(real, mode)
+      return mode
+    }
+    const parsed = parseLab(text, file, { ...context, protocolAt })
+    if (wanted.size === 0) return { parsed, protocols: [...named.values()] }
+    for (const path of wanted)
+      this.#loaded.set(path, await loadMode(path).catch((error) => (error instanceof ModeLoadError ? error.message : Promise.reject(error))))
+    return this.parseLab(text, file, context)
+  }
+}
