@@ -199,3 +199,6 @@ export interface Machine {
 export function emptyOutput(): Output {
   return { send: [], sendAfter: [], store: [], compact: [], deadlineUs: Number.POSITIVE_INFINITY, events: [], results: [], hostTasks: [] }
 }
+
+/** The type of the event for a line that a user's protocol prints. Its `text` is `mine.ts:12: …`. */
+export const PRINT_EVENT = '$print'

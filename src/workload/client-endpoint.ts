@@ -1,4 +1,5 @@
 /** Runs a client machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
+import { type MachineEvent, PRINT_EVENT } from '../protocol/machine.ts'
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, Operation, OperationResult } from '../protocol/machine.ts'
 import { EMPTY_STREAM } from '../runtime/node/host-interface.ts'
@@ -18,6 +19,7 @@ export interface ClientEndpointOptions {
   /** Resolves to all virtual ports once the nodes know this client. `onAddresses` is called whenever an endpoint joins or leaves. */
   connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
   onResult(result: OperationResult): void
+  onPrint?(event: MachineEvent): void
   /** Called if the machine throws or the socket fails. No further results follow. */
   onFailure(error: unknown): void
 }
@@ -37,7 +39,8 @@ export class ClientEndpoint {
     const opening = UdpEndpoint.open({
       core,
       clock: new SkewedClock(),
-      onTurn: ({ results }) => {
+      onTurn: ({ results, events }) => {
+        for (const event of events) if (event.type === PRINT_EVENT) options.onPrint?.(event)
         for (const result of results) options.onResult(result)
       },
       onFailure: (error) => options.onFailure(error),

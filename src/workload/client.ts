@@ -1,4 +1,5 @@
 /** The asynchronous client behind the prompt, labs and the API. Runs one operation at a time and timestamps each on the run clock. */
+import type { MachineEvent } from '../protocol/machine.ts'
 import type { OperationRequest } from '../history/event-types.ts'
 import type { RunClock } from '../history/run-clock.ts'
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'
@@ -21,6 +22,8 @@ export interface ClientOptions {
   readonly incarnation?: ClientEndpointOptions['incarnation']
   /** Records each operation when it starts, which for a queued operation is later than its submission. */
   readonly recorder?: OperationRecorder
+  /** Gets each line that a user's client role prints. */
+  onPrint?(id: EndpointId, event: MachineEvent): void
 }
 
 export interface OperationRecorder {
@@ -49,6 +52,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     connect,
     ...(incarnation === undefined ? {} : { incarnation }),
     machine: mode.createClient({ id, nodes, settings, random, bug }),
+    onPrint: (event) => options.onPrint?.(id, event),
     onResult: (result) => queue.finish(result),
     onFailure: (error) => queue.stop(`the client broke: ${messageOf(error)}`),
   })

@@ -1,5 +1,6 @@
 /** Opens the components of a run in order: shim, node processes, clients, health monitor and load generator. */
 
+import type { MachineEvent } from '../../protocol/machine.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { type HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { ClusterEvent } from '../../cluster/options-and-events.ts'
@@ -73,7 +74,8 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
   for (const id of [...cluster.ids, ...cluster.helperIds]) plan.addEndpoint(id)
   const endpointOptions = () => endpointOptionsOf(context, cluster)
   const incarnations = new ClientIncarnations(folder.path, options.resumeFrom?.clientLives)
-  const clientOptions = () => ({ ...endpointOptions(), mode, bug: options.bug, recorder: history.recorder })
+  const onPrint = (node: string, event: MachineEvent): void => void events.emit('node', `${node} ${event.text}`, { node, event })
+  const clientOptions = () => ({ ...endpointOptions(), mode, bug: options.bug, recorder: history.recorder, onPrint })
   const clients = new ClientPool(clientOptions, plan, shim, () => incarnations.next('clients'))
   closers.push(() => clients.close())
   await clients.get(FIRST_CLIENT)

@@ -4,4 +4,4 @@ import { evaluateMode } from './loader/evaluate-mode.ts'
 
 // The lab has compiled the protocol, so a restarted node runs the same version as its peers, and needs no compiler.
 const { sourceFile = '' } = readNodeConfig((config) => config.sourceFile !== undefined)
-void evaluateMode(JSON.parse(readFileSync(sourceFile, 'utf8'))).then(runNode)
+void evaluateMode(JSON.parse(readFileSync(sourceFile, 'utf8')), (line) => process.stderr.write(`${line}\n`)).then(runNode)

@@ -135,6 +135,7 @@ export class EventSummariser {
   #start(event: JsonObject): void {
     this.#started = {
       mode: asString(event.mode) ?? '',
+      ...(typeof event.source === 'string' && { source: event.source }),
       nodes: asFiniteNumber(event.nodes) ?? 0,
       seed: asFiniteNumber(event.seed),
       bug: asString(event.bug) ?? 'none',

@@ -147,6 +147,8 @@ export interface LabText {
 export interface EventSummary {
   readonly started: {
     readonly mode: string
+    /** The path of a user's protocol. */
+    readonly source?: string
     readonly nodes: number
     readonly seed: number | null
     readonly bug: string

@@ -1,32 +1,63 @@
 /** Compiles one of a user's files, TypeScript or JavaScript, to CommonJS. Every line keeps its number. */
-import { type AnyNode, type Program, parse } from 'acorn'
+import { type AnyNode, parse } from 'acorn'
 import { type Transform, transform } from 'sucrase'
 import { displayPath } from '../../../util/io/user-files.ts'
 import type { CompiledModule, ModuleImport } from './compiled-protocol.ts'
+import { instrument } from './instrument.ts'
 import { ModeLoadError } from './load-error.ts'
-import { lineOf, walk } from './syntax-tree.ts'
+import { isFunction, lineOf, walk } from './syntax-tree.ts'
 
+/** Throws ModeLoadError. */
 export function compileModule(path: string, text: string): CompiledModule {
   const convert = (code: string, step: Transform): string => transform(code, { transforms: [step], disableESTransforms: true }).code
+  const isTypeScript = /\.[cm]?ts$/.test(path)
   try {
     const source = text.replace(/\r\n?/g, '\n').replace(/^#!.*/, '')
-    const script = /\.[cm]?ts$/.test(path) ? convert(source, 'typescript') : source
+    const script = isTypeScript ? convert(source, 'typescript') : source
     const tree = parse(script, { ecmaVersion: 'latest', sourceType: 'module', locations: true })
-    return { code: convert(script, 'imports'), imports: importsOf(tree) }
+    const imports = importsOf(tree, path)
+    return { code: convert(instrument(script, tree), 'imports'), imports, keys: keysOf(tree) }
   } catch (error) {
+    if (error instanceof ModeLoadError) throw error
     const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
-    throw new ModeLoadError(`${displayPath(path)}${loc ? `:${loc.line}` : ''}: syntax error: ${message.replace(/ \(\d+:\d+\)$/, '')}`)
+    const reason = message.replace(/ \(\d+:\d+\)$/, '')
+    const advice = isTypeScript ? '' : '. If the file has types, its name must end in .ts'
+    const hint = reason.startsWith('Unexpected token') ? `. Look for a missing bracket or comma here or above${advice}` : ''
+    throw new ModeLoadError(`${displayPath(path)}${loc ? `:${loc.line}` : ''}: syntax error: ${reason}${hint}`)
   }
 }
 
-function importsOf(tree: Program): ModuleImport[] {
+/** Refuses what would make loading asynchronous. */
+function importsOf(tree: AnyNode, path: string): ModuleImport[] {
   const imports: ModuleImport[] = []
-  const add = (source: AnyNode | null | undefined, isRequire: boolean): void => {
-    if (source?.type === 'Literal') imports.push({ specifier: String(source.value), line: lineOf(source), isRequire })
-  }
-  walk(tree, (node) => {
-    if ('source' in node) add(node.source, false)
-    if (node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require') add(node.arguments[0], true)
+  walk(tree, (node, ancestors) => {
+    const line = lineOf(node)
+    const refuse = (why: string): never => {
+      throw new ModeLoadError(`${displayPath(path)}:${line}: ${why}`)
+    }
+    if (node.type === 'ImportExpression') refuse("a protocol cannot wait for import(). Write at the top: import { name } from './file.ts'")
+    if ((node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await)) && !ancestors.some(isFunction))
+      refuse('a protocol cannot use await. Remove it, and import what the file needs')
+    const isRequire = node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require'
+    const source = isRequire ? node.arguments[0] : 'source' in node ? node.source : null
+    if (source?.type !== 'Literal') return
+    const specifiers = node.type === 'ImportDeclaration' ? node.specifiers : []
+    const names = specifiers.flatMap((one) => (one.type === 'ImportSpecifier' ? [nameOf(one.imported)] : []))
+    imports.push({ specifier: String(source.value), line, isRequire, names })
   })
   return imports
+}
+
+function keysOf(tree: AnyNode): CompiledModule['keys'] {
+  const keys: { path: string[]; line: number }[] = []
+  walk(tree, (node, ancestors) => {
+    if (node.type !== 'Property' || ancestors.at(-1)?.type !== 'ObjectExpression') return
+    const path = [...ancestors, node].flatMap((one) => (one.type === 'Property' ? [nameOf(one.key)] : []))
+    keys.push({ path, line: lineOf(node) })
+  })
+  return keys
+}
+
+function nameOf(key: AnyNode): string {
+  return key.type === 'Identifier' ? key.name : key.type === 'Literal' ? String(key.value) : ''
 }

@@ -12,6 +12,8 @@ export interface CompiledModule {
   /** CommonJS, with every line at its number in the source. */
   readonly code: string
   readonly imports: readonly ModuleImport[]
+  /** The keys of object literals, each behind those that enclose it: `['roles', 'n1']`. */
+  readonly keys: readonly { readonly path: readonly string[]; readonly line: number }[]
 }
 
 export interface ModuleImport {
@@ -19,6 +21,8 @@ export interface ModuleImport {
   readonly line: number
   /** Whether it is a call of `require`. */
   readonly isRequire: boolean
+  /** The names in its braces. */
+  readonly names: readonly string[]
   /** The user's file that it means. Omitted for a package. */
   readonly path?: string
 }

@@ -1,53 +1,84 @@
 /** Runs a compiled protocol's files, and turns the default export into a `Mode`. */
-import { basename, dirname } from 'node:path'
-import { compileFunction } from 'node:vm'
+import { basename } from 'node:path'
 import type { Mode, ModeSource } from '../../../protocol/mode.ts'
 import type { Protocol } from '../../../protocol/public/types.ts'
-import { messageOf } from '../../../util/error-message.ts'
 import { displayPath } from '../../../util/io/user-files.ts'
+import { type Locate, ProtocolMistake } from '../mistake.ts'
 import { toMode } from '../mode.ts'
 import { toProgram } from '../program.ts'
 import type { CompiledProtocol } from './compiled-protocol.ts'
+import { Guard, MAX_ITERATIONS } from './guard.ts'
 import { ModeLoadError } from './load-error.ts'
-import { loadPackage } from './packages.ts'
+import { ModuleRunner } from './module-runner.ts'
+import { Printer } from './printing.ts'
+import { freezeShared, guardFunctions } from './seal.ts'
+import { SourceLines } from './source-lines.ts'
 
-/** Rejects with ModeLoadError. */
-export function evaluateMode(source: ModeSource): Promise<Mode> {
+interface Evaluation {
+  readonly exported: unknown
+  readonly guard: Guard
+  readonly runner: ModuleRunner
+  readonly lines: SourceLines
+}
+
+/** `write` gets the lines that the protocol prints. Rejects with ModeLoadError. */
+export function evaluateMode(source: ModeSource, write?: (line: string) => void): Promise<Mode> {
   const { name, reservedNames }: CompiledProtocol = JSON.parse(source.compiled)
-  return evaluateExports(source, (found) => {
-    const exported = found as (Protocol & { readonly default?: Protocol }) | null
-    const definition = exported?.default ?? exported
-    if (definition?.kind !== 'protocol') throw new Error('the file exports no protocol. End it with: export default p.define({ roles: … })')
-    const program = toProgram(definition, name)
+  const printer = new Printer(write)
+  return evaluate(source, printer, ({ exported, guard, runner, lines }) => {
+    const definition = protocolOf(exported)
+    guard.isLoading = false
+    const originals = guardFunctions(definition, guard)
+    const shared = [...runner.exports(), ...guard.shared.splice(0).map(readVariable)]
+    freezeShared(shared, runner.packageValues(), (value) => lines.ofFunction(value) !== undefined)
+    const locate: Locate = (what) => (Array.isArray(what) ? lines.ofKey(what) : lines.ofFunction(originals.get(what) ?? what))
+    const program = toProgram(definition, name, locate)
     // Tables by mode name would take the protocol for the built-in one.
-    return { ...toMode(reservedNames.includes(program.name) ? { ...program, name: basename(source.path) } : program), source }
+    const mode = toMode(reservedNames.includes(program.name) ? { ...program, name: basename(source.path) } : program)
+    return { ...printer.attachTo(mode), source }
   })
 }
 
 /** Runs the files, and passes the exports of the first one to `use`. Rejects with ModeLoadError. */
-export async function evaluateExports<T>(source: ModeSource, use: (exported: unknown) => T): Promise<T> {
+export function evaluateExports<T>(source: ModeSource, use: (exported: unknown) => T): Promise<T> {
+  return evaluate(source, new Printer(), ({ exported }) => use(exported))
+}
+
+async function evaluate<T>(source: ModeSource, printer: Printer, use: (evaluation: Evaluation) => T): Promise<T> {
   const { modules }: CompiledProtocol = JSON.parse(source.compiled)
-  const packages = new Map<string, unknown>()
-  for (const [path, { imports }] of Object.entries(modules))
-    for (const one of imports) if (one.path === undefined) packages.set(`${path}\0${one.specifier}`, await loadPackage(path, one))
-  const started = new Map<string, { exports: unknown }>()
-  const run = (path: string): unknown => {
-    const known = started.get(path)
-    if (known !== undefined) return known.exports
-    const module = { exports: {} }
-    started.set(path, module)
-    const { code = '', imports = [] } = modules[path] ?? {}
-    const require = (specifier: string): unknown => {
-      const file = imports.find((one) => one.specifier === specifier)?.path
-      return file === undefined ? packages.get(`${path}\0${specifier}`) : run(file)
-    }
-    const scope = { module, exports: module.exports, require, __filename: path, __dirname: dirname(path) }
-    compileFunction(`{${code}\n}`, Object.keys(scope), { filename: path })(...Object.values(scope))
-    return module.exports
-  }
+  const guard = new Guard()
+  const lines = new SourceLines(modules)
+  const runner = new ModuleRunner(modules, guard, printer)
+  await runner.loadPackages()
   try {
-    return use(run(source.path))
+    return use({ exported: guard.call(() => runner.run(source.path), null, [], MAX_ITERATIONS.rule), guard, runner, lines })
   } catch (error) {
-    throw new ModeLoadError(`${displayPath(source.path)}: ${messageOf(error)}`, { cause: error })
+    if (error instanceof ModeLoadError) throw error
+    const what = (error instanceof ProtocolMistake ? error.message : describeThrown(error)).replace(/\s*\n\s*/g, ' ')
+    const hasPlace = Object.keys(modules).some((path) => what.startsWith(`${basename(path)}:`))
+    throw new ModeLoadError(hasPlace ? what : `${lines.ofError(error) ?? displayPath(source.path)}: ${what}`, { cause: error })
   }
+}
+
+function protocolOf(exported: unknown): Protocol {
+  const isProtocol = (value: unknown): value is Protocol => (value as Protocol | null)?.kind === 'protocol'
+  const fallback = (exported as { readonly default?: unknown } | null)?.default
+  const found = [fallback, exported].find(isProtocol)
+  if (found !== undefined) return found
+  const wrong = fallback === undefined ? 'the file has no default export' : 'the default export is no protocol'
+  throw new ProtocolMistake(`${wrong}. End the file with: export default p.define({ roles: { n: server } })`)
+}
+
+/** A variable whose declaration was never reached has no value. */
+function readVariable(read: () => unknown): unknown {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}
+
+function describeThrown(error: unknown): string {
+  if (error instanceof Error) return `while the file loads: ${error.name}: ${error.message}`
+  return `while the file loads, it throws ${typeof error === 'object' && error !== null ? 'an object' : String(error)}`
 }

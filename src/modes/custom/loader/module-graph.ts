@@ -9,7 +9,7 @@ import type { CompiledModule, CompiledProtocol, ModuleImport } from './compiled-
 import { ModeLoadError } from './load-error.ts'
 
 const SCRIPT = /\.[cm]?[jt]s$/
-/** Compiling takes about a second for each megabyte. */
+/** Keeps a data file that is imported by mistake from stalling the start. */
 const MAX_FILE_BYTES = 2 * 1024 * 1024
 
 /** Throws ModeLoadError. */
@@ -27,8 +27,8 @@ export function compileProtocol(file: string, baseDir: string, reservedNames: re
   // A set's iterator also visits the files that are added on the way.
   const files = new Set([path])
   for (const each of files) {
-    const { code, imports } = readModule(each)
-    modules[each] = { code, imports: imports.map((one) => resolveImport(each, one)) }
+    const { imports, ...module } = readModule(each)
+    modules[each] = { ...module, imports: imports.map((one) => resolveImport(each, one)) }
     for (const imported of modules[each].imports) if (imported.path !== undefined) files.add(imported.path)
   }
   const compiled: CompiledProtocol = { name: basename(given, extname(given)), reservedNames, modules }
@@ -57,7 +57,7 @@ function readModule(path: string): CompiledModule {
   } catch (error) {
     throw new ModeLoadError(`${displayPath(path)} is not valid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`)
   }
-  return { code: `module.exports=JSON.parse(${JSON.stringify(text)})`, imports: [] }
+  return { code: `module.exports=JSON.parse(${JSON.stringify(text)})`, imports: [], keys: [] }
 }
 
 function resolveImport(parent: string, imported: ModuleImport): ModuleImport {

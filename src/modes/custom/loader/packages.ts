@@ -8,12 +8,12 @@ import { API_SPECIFIER, type ModuleImport } from './compiled-protocol.ts'
 import { ModeLoadError } from './load-error.ts'
 
 /** Returns the package as `require` would give it to compiled code. Rejects with ModeLoadError. */
-export async function loadPackage(parent: string, { specifier, line, isRequire }: ModuleImport): Promise<unknown> {
+export async function loadPackage(parent: string, { specifier, line, isRequire }: ModuleImport): Promise<object> {
   if (specifier === API_SPECIFIER) return { ...api }
   const at = `${displayPath(parent)}:${line}`
   if (/^splitbrain(?:\/|$)/.test(specifier)) throw new ModeLoadError(`${at}: import from '${API_SPECIFIER}', not from '${specifier}'`)
-  const required = async (): Promise<unknown> => Module.createRequire(parent)(specifier)
-  const imported = async (): Promise<unknown> => toCommonJs(await importFrom(parent, specifier))
+  const required = async (): Promise<object> => Module.createRequire(parent)(specifier)
+  const imported = async (): Promise<object> => toCommonJs(await importFrom(parent, specifier))
   // A package may offer only one of the two ways.
   const [first, second] = isRequire ? [required, imported] : [imported, required]
   return first().catch((error: NodeJS.ErrnoException) =>
@@ -36,7 +36,7 @@ function importFrom(parent: string, specifier: string): Promise<Namespace> {
   return module.exports(specifier)
 }
 
-function toCommonJs(namespace: Namespace): unknown {
+function toCommonJs(namespace: Namespace): object {
   if (namespace.default?.__esModule === true) return namespace.default
   // Node does not detect every named export of a CommonJS package.
   return Object.defineProperty({ ...(typeof namespace.default !== 'string' && namespace.default), ...namespace }, '__esModule', {

@@ -7,9 +7,16 @@ export function childrenOf(node: AnyNode): AnyNode[] {
     .filter((value) => typeof value?.type === 'string')
 }
 
-export function walk(node: AnyNode, visit: (node: AnyNode) => void): void {
-  visit(node)
-  for (const child of childrenOf(node)) walk(child, visit)
+/** `ancestors` begins with the root, and is valid only during the call. */
+export function walk(node: AnyNode, visit: (node: AnyNode, ancestors: readonly AnyNode[]) => void, ancestors: AnyNode[] = []): void {
+  visit(node, ancestors)
+  ancestors.push(node)
+  for (const child of childrenOf(node)) walk(child, visit, ancestors)
+  ancestors.pop()
+}
+
+export function isFunction(node: AnyNode): node is Extract<AnyNode, { params: unknown }> {
+  return 'params' in node
 }
 
 export function lineOf(node: AnyNode): number {

@@ -1,0 +1,76 @@
+/** The `console` of a user's protocol. A line that a handler prints becomes an event of its process, for the prompt and the trace. */
+import { format } from 'node:util'
+import { type Machine, type MachineEvent, PRINT_EVENT } from '../../../protocol/machine.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+
+const MAX_LINE_LENGTH = 1_000
+const MAX_LINES_PER_SECOND = 100
+const LEVELS = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'table', 'group']
+const IGNORED = ['groupEnd', 'time', 'timeEnd', 'timeLog', 'count', 'countReset', 'clear']
+
+/** Counts a process's lines in the current second of its own clock, which is virtual in the simulator. */
+interface Allowance {
+  second: number
+  lines: number
+}
+
+export class Printer {
+  readonly #write: ((line: string) => void) | undefined
+  #step: { readonly events: MachineEvent[]; readonly allowance: Allowance } | null = null
+  readonly #outsideSteps: Allowance = { second: 0, lines: 0 }
+
+  /** `write` gets each line at once, also one from the top level or from a handler that then throws. */
+  constructor(write?: (line: string) => void) {
+    this.#write = write
+  }
+
+  /** `place` is `mine.ts:12`. */
+  consoleAt(place: string): object {
+    const print = (...values: unknown[]): void => this.#print(place, values)
+    const assert = (holds: unknown, ...values: unknown[]): void => void (holds || print('Assertion failed', ...values))
+    return Object.fromEntries([...LEVELS.map((name) => [name, print]), ...IGNORED.map((name) => [name, () => {}]), ['assert', assert]])
+  }
+
+  /** Returns the mode with machines that report what they print. */
+  attachTo(mode: Mode): Mode {
+    const { createNode, createClient, createHelper, describeEvent } = mode
+    return {
+      ...mode,
+      createNode: (options) => this.#watch(createNode(options)),
+      createClient: (options) => this.#watch(createClient(options)),
+      ...(createHelper !== undefined && { createHelper: (options) => this.#watch(createHelper(options)) }),
+      describeEvent: (node, event) => (event.type === PRINT_EVENT ? `${node} ${event.text}` : describeEvent(node, event)),
+    }
+  }
+
+  /** Replaces `step` on the machine itself, whose other members the simulator reads. */
+  #watch(machine: Machine): Machine {
+    const step = machine.step.bind(machine)
+    const allowance: Allowance = { second: 0, lines: 0 }
+    machine.step = (input) => {
+      const second = Math.floor(input.nowUs / 1e6)
+      if (second !== allowance.second) Object.assign(allowance, { second, lines: 0 })
+      const events: MachineEvent[] = []
+      this.#step = { events, allowance }
+      try {
+        const output = step(input)
+        if (events.length > 0) output.events.unshift(...events)
+        return output
+      } finally {
+        this.#step = null
+      }
+    }
+    return machine
+  }
+
+  #print(place: string, values: readonly unknown[]): void {
+    if (this.#step === null && this.#write === undefined) return
+    const count = ++(this.#step?.allowance ?? this.#outsideSteps).lines
+    if (count > MAX_LINES_PER_SECOND + 1) return
+    const full = count > MAX_LINES_PER_SECOND ? `more than ${MAX_LINES_PER_SECOND} lines in a second; the rest is left out` : format(...values)
+    const cut = full.length > MAX_LINE_LENGTH ? `${full.slice(0, MAX_LINE_LENGTH)}…` : full
+    const text = `${place}: ${cut.replace(/[\s\p{Cc}]+/gu, (gap) => (/^ +$/.test(gap) ? gap : ' '))}`
+    this.#write?.(text)
+    this.#step?.events.push({ type: PRINT_EVENT, text })
+  }
+}
