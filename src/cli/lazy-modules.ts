@@ -37,7 +37,10 @@ export const lazyModules: Partial<CliModules> = {
     const { loadRecordedRun, modeToResume } = await import('../lab/resume/recorded-run.ts')
     const recorded = await loadRecordedRun(baseDir, run)
     const { members } = recorded
-    return { mode: mode ?? modeToResume(recorded), servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds) }
+    return {
+      mode: mode ?? modeToResume(recorded),
+      servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds),
+    }
   },
   runLabs: async (request, report, signal) =>
     (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse() }, report, signal),

@@ -1,7 +1,8 @@
 /** Runs a client machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
-import { type MachineEvent, PRINT_EVENT } from '../protocol/machine.ts'
+
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, Operation, OperationResult } from '../protocol/machine.ts'
+import { type MachineEvent, PRINT_EVENT } from '../protocol/machine.ts'
 import { EMPTY_STREAM } from '../runtime/node/host-interface.ts'
 import { NodeCore } from '../runtime/node/node-core.ts'
 import { SkewedClock } from '../runtime/process/skewed-clock.ts'

@@ -1,8 +1,8 @@
 /** The asynchronous client behind the prompt, labs and the API. Runs one operation at a time and timestamps each on the run clock. */
-import type { MachineEvent } from '../protocol/machine.ts'
+
 import type { OperationRequest } from '../history/event-types.ts'
 import type { RunClock } from '../history/run-clock.ts'
-import type { EndpointId, OperationResult } from '../protocol/machine.ts'
+import type { EndpointId, MachineEvent, OperationResult } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import { seededRandom } from '../protocol/random.ts'
 import { messageOf } from '../util/error-message.ts'

@@ -1,5 +1,5 @@
 /** Executes the commands that act on the lab session: `help`, `learn`, `reset`, `save` and `run`. */
-import { allSettings, checkSetting } from '../language/setting-parser.ts'
+
 import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
@@ -14,7 +14,8 @@ import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
 import { helpFor } from '../language/help-text.ts'
-import { type SaveResult, type SessionToSave as SavedSession, saveLab } from '../language/lab-file/session-export.ts'
+import { type SessionToSave as SavedSession, type SaveResult, saveLab } from '../language/lab-file/session-export.ts'
+import { allSettings, checkSetting } from '../language/setting-parser.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { labContext } from '../suites/lab-loader.ts'

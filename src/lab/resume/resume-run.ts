@@ -1,6 +1,7 @@
 /** Seeds a resumed history with the store's contents, so verdicts cover only this run, and reports lost acknowledged writes. */
-import { modeArgument } from '../../modes/load-mode.ts'
+
 import { existsSync, rmSync } from 'node:fs'
+import { modeArgument } from '../../modes/load-mode.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { clusterPortOf } from '../run/cluster-port.ts'

@@ -1,6 +1,5 @@
 /** Opens the components of a run in order: shim, node processes, clients, health monitor and load generator. */
 
-import type { MachineEvent } from '../../protocol/machine.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { type HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { ClusterEvent } from '../../cluster/options-and-events.ts'
@@ -9,7 +8,7 @@ import { handleOf } from '../../modes/load-mode.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Shim } from '../../network/types.ts'
 import { startShim } from '../../network/udp/shim.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { CleanupStack } from '../../util/cleanup-stack.ts'
 import { reportEveryMs } from '../sampling/run-sampler.ts'

@@ -1,10 +1,10 @@
 /** Finds, reads and parses lab files, and reports all their problems before any cluster starts. */
-import type { Mode } from '../../protocol/mode.ts'
-import { LabProtocols } from './lab-protocols.ts'
+
 import { accessSync, constants, statSync } from 'node:fs'
 import { relative } from 'node:path'
 import { checkers } from '../../checkers/registry.ts'
 import { modes } from '../../modes/registry.ts'
+import type { Mode } from '../../protocol/mode.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
@@ -13,6 +13,7 @@ import { findSkippedBlocks } from '../language/lab-file/skipped-blocks.ts'
 import { nearestWord } from '../language/spelling-suggestions.ts'
 import { UsageError } from '../usage-error.ts'
 import { resolveLabPath } from './bundled-labs.ts'
+import { LabProtocols } from './lab-protocols.ts'
 import { findMarkdownFiles, pathKindOf } from './markdown-files.ts'
 import { readTextFile, type TextFile } from './text-file.ts'
 
@@ -49,7 +50,10 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
 /** Reads labs of built-in modes. Throws a UsageError with one `file:line:` message per problem. */
 export function readLabs(selection: LabSelection): readonly LabSource[] {
   const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection))
-  return selectLabs(files.map((read) => ({ ...read, parsed: parseLab(read.text, read.file, labContext) })), selection)
+  return selectLabs(
+    files.map((read) => ({ ...read, parsed: parseLab(read.text, read.file, labContext) })),
+    selection,
+  )
 }
 
 interface ParsedFile extends LabFile, Pick<LabSource, 'protocols'> {

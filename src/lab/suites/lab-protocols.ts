@@ -26,7 +26,10 @@ export class LabProtocols {
     const parsed = parseLab(text, file, { ...context, protocolAt })
     if (wanted.size === 0) return { parsed, protocols: [...named.values()] }
     for (const path of wanted)
-      this.#loaded.set(path, await loadMode(path).catch((error) => (error instanceof ModeLoadError ? error.message : Promise.reject(error))))
+      this.#loaded.set(
+        path,
+        await loadMode(path).catch((error) => (error instanceof ModeLoadError ? error.message : Promise.reject(error))),
+      )
     return this.parseLab(text, file, context)
   }
 }

@@ -1,12 +1,13 @@
 /** Writes `result.json` and `lab.md` to the run folder, for reports and other tools. */
-import { modeArgument } from '../../modes/load-mode.ts'
-import { shellQuote } from '../../util/io/command-hint.ts'
+
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
 import { exit, exitOfSuite } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import type { SuiteResult } from '../../report/result.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { sessionChecks } from '../expect/checks/verdict-coverage.ts'
@@ -60,7 +61,9 @@ function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): v
     incidents: [],
     hostLoss: [],
     cut: 'none',
-    reproduce: resumeCommandLine(run.options) || `splitbrain --mode ${shellQuote(modeArgument(mode))} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
+    reproduce:
+      resumeCommandLine(run.options) ||
+      `splitbrain --mode ${shellQuote(modeArgument(mode))} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
     folder: run.folder.path,
     ms: nowNs / 1e6,
   })

@@ -52,7 +52,10 @@ function areRowsEqual(expected: readonly string[], actual: readonly string[]): b
   return expected.length === actual.length && expected.every((row, at) => row === actual[at])
 }
 
-async function parseClusterCommand(line: string, baseDir?: string): Promise<{ mode: SimulatedMode; options: Readonly<Record<string, string>> }> {
+async function parseClusterCommand(
+  line: string,
+  baseDir?: string,
+): Promise<{ mode: SimulatedMode; options: Readonly<Record<string, string>> }> {
   const [name, ...options] = line.split(/\s+/)
   if (name !== 'cluster') throw new TranscriptError(`a transcript begins with "cluster", not with "${name}"`)
   const { mode: modeName = DEFAULT_MODE, ...settings } = Object.fromEntries(options.map((option) => option.split('=', 2))) as Readonly<
@@ -66,6 +69,7 @@ function formatViolation(error: unknown, line: number): string {
   if (error instanceof Violation) return `broken: ${error.invariant}: ${error.message}`
   if (error instanceof AssertionFailed) return `broken: ${error.message}`
   // A RangeError comes from an invalid setting value.
-  if (error instanceof TranscriptError || error instanceof ModeLoadError || error instanceof RangeError) throw new TranscriptError(`line ${line}: ${error.message}`)
+  if (error instanceof TranscriptError || error instanceof ModeLoadError || error instanceof RangeError)
+    throw new TranscriptError(`line ${line}: ${error.message}`)
   throw error
 }

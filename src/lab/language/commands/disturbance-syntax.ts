@@ -192,7 +192,10 @@ function parseReset(cursor: ArgumentCursor): CommandBody {
   const modeToken = cursor.settings.find(({ name }) => name === 'mode')
   const path = modeToken !== undefined && isModePath(modeToken.value) ? modeToken.value : null
   const isUnloaded = path !== null && context.protocolAt === undefined
-  const mode = modeToken === undefined || isUnloaded ? context.mode : requireMode(modesOf(context), modeToken.value, modeToken.valueStart + 1, context.protocolAt)
+  const mode =
+    modeToken === undefined || isUnloaded
+      ? context.mode
+      : requireMode(modesOf(context), modeToken.value, modeToken.valueStart + 1, context.protocolAt)
   const settings = allSettings(mode, modesOf(context))
   const changes = cursor.settings.map(({ name, value, start, valueStart }) =>
     name === 'mode' || (isUnloaded && name !== 'nodes') ? { name, value } : readSetting(settings, name, value, start + 1, valueStart + 1),

@@ -1,7 +1,8 @@
 /** Parses the YAML front matter of a lab file. Unknown keys are errors, reported with their line. */
-import { isModePath } from '../../../modes/mode-path.ts'
+
 import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
 import { DEFAULT_MODE } from '../../../modes/default-mode.ts'
+import { isModePath } from '../../../modes/mode-path.ts'
 import { parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
 import type { ModeSyntax, ProtocolLookup } from '../language-context.ts'
@@ -86,7 +87,13 @@ function scalarText(node: Node | null): string | null {
   return typeof node.value === 'string' ? node.value : (node.source ?? String(node.value))
 }
 
-function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeSyntax[], report: ProblemReporter, protocolAt?: ProtocolLookup): ModeSyntax[] {
+function chooseModes(
+  entries: readonly Entry[],
+  firstLine: number,
+  modes: readonly ModeSyntax[],
+  report: ProblemReporter,
+  protocolAt?: ProtocolLookup,
+): ModeSyntax[] {
   const entry = entries.find(({ key }) => key === 'mode')
   if (entry === undefined) {
     report(firstLine, `front matter needs a mode, for example mode: ${modes[0]?.name ?? DEFAULT_MODE}`)

@@ -1,5 +1,5 @@
 /** Parses a lab file: Markdown with front matter and `lab` and `predict` blocks. All problems are reported together, each with its line. */
-import { requireMode } from '../setting-parser.ts'
+
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
@@ -7,6 +7,7 @@ import type { ParsedCommand } from '../command-ast.ts'
 import type { CheckDescription, LanguageContext, ModeSyntax, ProtocolLookup } from '../language-context.ts'
 import { parseLine } from '../parser/command-parser.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
+import { requireMode } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { type FrontMatter, type ProblemReporter, readFrontMatter } from './front-matter.ts'
 import type { BlockRole, LabBlock, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-file-types.ts'

@@ -46,7 +46,19 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
   const { boundMs, readyMs } = start
   const { banner, leaderLabels: led } = mode
   const tolerates = mode.faultTolerance?.(nodes) ?? null
-  const fields = { nodes, seed, settings, bug, bugNodes, sync, boundMs, readyMs, tolerates, observed, ...(mode.source && { source: mode.source.path }) }
+  const fields = {
+    nodes,
+    seed,
+    settings,
+    bug,
+    bugNodes,
+    sync,
+    boundMs,
+    readyMs,
+    tolerates,
+    observed,
+    ...(mode.source && { source: mode.source.path }),
+  }
   return { mode: mode.name, ...fields, ...(banner === undefined ? {} : { banner }), ...(led === undefined ? {} : { led: roleLabels(led) }) }
 }
 

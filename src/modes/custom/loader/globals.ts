@@ -4,7 +4,8 @@ import { KEEP_STATE_INSIDE } from './guard.ts'
 
 const TIME = "reads the host's clock, which the simulator cannot repeat. In a handler, write me.now or me.wall"
 const RANDOM = 'cannot be repeated from a seed. In a handler, write me.random.next() or me.random.between(1, 6)'
-const TIMER = "runs outside the simulator. In a handler, write me.after('name', ms) or me.every('name', ms), and add timers: { name(me) { … } }"
+const TIMER =
+  "runs outside the simulator. In a handler, write me.after('name', ms) or me.every('name', ms), and add timers: { name(me) { … } }"
 const CANCEL = "runs outside the simulator. In a handler, write me.cancel('name')"
 const NETWORK = 'bypasses the network of the lab. In a handler, write me.send(to, message)'
 const EXIT = "would end the lab. To halt this node, write me.assert(false, 'why')"
@@ -70,6 +71,12 @@ const BUILT_IN_MODULES = new Map<string, Readonly<Record<string, unknown>>>([
 export function restrictPackage(specifier: string, loaded: object): object {
   const members = BUILT_IN_MODULES.get(specifier.replace(/^node:/, ''))
   if (members === undefined) return loaded
-  const restricted: object = overlay(specifier, () => loaded, { ...members, __esModule: true, get default() { return restricted } })
+  const restricted: object = overlay(specifier, () => loaded, {
+    ...members,
+    __esModule: true,
+    get default() {
+      return restricted
+    },
+  })
   return restricted
 }

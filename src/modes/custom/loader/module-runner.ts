@@ -27,7 +27,8 @@ export class ModuleRunner {
   /** Packages come first, because an ES module loads only asynchronously. */
   async loadPackages(): Promise<void> {
     for (const [path, { imports }] of Object.entries(this.#modules))
-      for (const one of imports) if (one.path === undefined) this.#packages.set(one, restrictPackage(one.specifier, await loadPackage(path, one)))
+      for (const one of imports)
+        if (one.path === undefined) this.#packages.set(one, restrictPackage(one.specifier, await loadPackage(path, one)))
   }
 
   /** Returns the file's exports. */
@@ -67,7 +68,8 @@ export class ModuleRunner {
 
   /** The packages and what they export. */
   packageValues(): ReadonlySet<unknown> {
-    const valuesOf = (loaded: object): unknown[] => Object.values(Object.getOwnPropertyDescriptors(Object(loaded))).map(({ value }) => value)
+    const valuesOf = (loaded: object): unknown[] =>
+      Object.values(Object.getOwnPropertyDescriptors(Object(loaded))).map(({ value }) => value)
     return new Set([...this.#packages.values()].flatMap((loaded) => [loaded, ...valuesOf(loaded)]))
   }
 

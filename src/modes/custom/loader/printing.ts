@@ -67,7 +67,8 @@ export class Printer {
     if (this.#step === null && this.#write === undefined) return
     const count = ++(this.#step?.allowance ?? this.#outsideSteps).lines
     if (count > MAX_LINES_PER_SECOND + 1) return
-    const full = count > MAX_LINES_PER_SECOND ? `more than ${MAX_LINES_PER_SECOND} lines in a second; the rest is left out` : format(...values)
+    const full =
+      count > MAX_LINES_PER_SECOND ? `more than ${MAX_LINES_PER_SECOND} lines in a second; the rest is left out` : format(...values)
     const cut = full.length > MAX_LINE_LENGTH ? `${full.slice(0, MAX_LINE_LENGTH)}…` : full
     const text = `${place}: ${cut.replace(/[\s\p{Cc}]+/gu, (gap) => (/^ +$/.test(gap) ? gap : ' '))}`
     this.#write?.(text)

@@ -36,7 +36,8 @@ export function freezeShared(roots: readonly unknown[], foreign: ReadonlySet<unk
     if (foreign.has(value)) continue
     if (value instanceof Map || value instanceof Set || value instanceof WeakMap || value instanceof WeakSet) {
       if (value instanceof Map || value instanceof Set) for (const entry of value.entries()) entry.forEach(add)
-      for (const method of ['set', 'add', 'delete', 'clear']) if (method in value) Reflect.defineProperty(value, method, { value: refuseChange })
+      for (const method of ['set', 'add', 'delete', 'clear'])
+        if (method in value) Reflect.defineProperty(value, method, { value: refuseChange })
     } else if (typeof value === 'function') {
       if (!isUserFunction(value)) continue
     } else if (!Array.isArray(value)) {
