@@ -22,6 +22,12 @@ export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<M
   return mode
 }
 
+/** Runs a file that belongs to a protocol but is none, such as an exercise's rules. Rejects with ModeLoadError. */
+export async function loadExports(path: string): Promise<unknown> {
+  const { compileProtocol } = await import('./custom/loader/module-graph.ts')
+  return (await import('./custom/loader/evaluate-mode.ts')).evaluateExports(compileProtocol(path, '.', []))
+}
+
 export function handleOf({ name, source }: Pick<Mode, 'name' | 'source'>): ModeHandle {
   return source ?? name
 }

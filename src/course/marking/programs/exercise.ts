@@ -3,8 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
-import { evaluateExports } from '../../../modes/custom/loader/evaluate-mode.ts'
-import { compileProtocol } from '../../../modes/custom/loader/module-graph.ts'
+import { loadExports } from '../../../modes/load-mode.ts'
 import type { Stage } from '../../../protocol/public/types.ts'
 import { RULES, SKELETON, SOLUTION } from '../../exercise-folder.ts'
 
@@ -21,7 +20,7 @@ const MAX_POINTS = 1000
 /** Rejects with a usage error if `rules.ts` does not load or its stages are invalid. */
 export async function readExercise(folder: string): Promise<Exercise> {
   const file = join(folder, RULES)
-  const stages = await evaluateExports(compileProtocol(file, '.', []), (exported) => (exported as { stages?: unknown }).stages)
+  const { stages } = ((await loadExports(file)) ?? {}) as { stages?: unknown }
   const mistake = mistakeInStages(stages)
   if (mistake !== null) throw new UsageError(`${file}: ${mistake}`)
   const names = readdirSync(folder)

@@ -39,9 +39,9 @@ export function evaluateMode(source: ModeSource, write?: (line: string) => void)
   })
 }
 
-/** Runs the files, and passes the exports of the first one to `use`. Rejects with ModeLoadError. */
-export function evaluateExports<T>(source: ModeSource, use: (exported: unknown) => T): Promise<T> {
-  return evaluate(source, new Printer(), ({ exported }) => use(exported))
+/** Runs the files, and returns the exports of the first one. Rejects with ModeLoadError. */
+export function evaluateExports(source: ModeSource): Promise<unknown> {
+  return evaluate(source, new Printer(), ({ exported }) => exported)
 }
 
 async function evaluate<T>(source: ModeSource, printer: Printer, use: (evaluation: Evaluation) => T): Promise<T> {

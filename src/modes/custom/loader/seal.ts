@@ -10,7 +10,10 @@ export function guardFunctions(definition: Definition, guard: Guard): WeakMap<ob
   const visit = (owner: unknown, maxIterations: number): void => {
     if (typeof owner !== 'object' || owner === null || seen.has(owner)) return
     seen.add(owner)
-    if ((owner as Role).kind === 'role') return visit((owner as Role).handlers, MAX_ITERATIONS.handler)
+    if ((owner as Role).kind === 'role') {
+      visit((owner as Role).handlers, MAX_ITERATIONS.handler)
+      return
+    }
     for (const [key, value] of Object.entries(owner)) {
       if (typeof value !== 'function') {
         visit(value, owner === definition && key === 'history' ? MAX_ITERATIONS.history : maxIterations)
