@@ -254,9 +254,10 @@ export class Processes {
       const event = prepare(snapshot)
       const { incarnation, lostDisk, nowMs } = snapshot
       const environment = { id, nodes: this.nodes, settings: this.settings, bug, random, incarnation, lostDisk, nowMs }
-      const { sends, events, ended } = handle(this.#watched, state, event, { ...environment, wallMs: WALL_EPOCH_MS + nowMs })
-      copyPlain(state.durable.disk, 'disk')
-      copyPlain(state.memory, 'memory')
+      const { sends, events, ended } = handle(this.#watched, state, event, { ...environment, wallMs: WALL_EPOCH_MS + nowMs }, () => {
+        copyPlain(state.durable.disk, 'disk')
+        copyPlain(state.memory, 'memory')
+      })
       if (bounds.crashes > 0 && from.process < this.firstClient && sends.some(({ waits }) => !waits)) features.use('unsynced')
       if (synced !== null)
         snapshot.synced = sends.some(({ waits }) => waits) || synced === JSON.stringify(state.durable) ? undefined : JSON.parse(synced)

@@ -15,30 +15,35 @@ const FRAME = /^\s+at (?:async )?(?:.*? \()?(?:file:\/\/)?(.+?):(\d+):\d+\)?$/
 /** The folder of Splitbrain's own code: `src/`, or that of the bundles. */
 const OWN_FOLDER = framesOf(new Error())[0]?.file.replace(/(?:modes[/\\]custom[/\\]|chunks[/\\])?[^/\\]*$/, '') ?? ''
 
-function framesOf(error: unknown): { readonly file: string; readonly line: string }[] {
+function framesOf(error: unknown): { readonly text: string; readonly file: string; readonly line: string }[] {
   const lines = error instanceof Error ? String(error.stack).split('\n') : []
   return lines.flatMap((text) => {
     const [, file, line] = FRAME.exec(text) ?? []
-    return file === undefined || line === undefined ? [] : [{ file, line }]
+    return file === undefined || line === undefined ? [] : [{ text, file, line }]
   })
-}
-
-/** The innermost line of the user's code above the interpreter. Frames below it belong to the host. */
-function userLineOf(error: unknown): string | undefined {
-  const frame = framesOf(error).find(({ file }) => !file.startsWith(OWN_FOLDER) && !/^node:|[/\\]node_modules[/\\]/.test(file))
-  return frame && `${frame.file.replace(/^.*[/\\]/, '')}:${frame.line}`
 }
 
 /**
  * Words whatever a user's function threw as one line: `mine.ts:12: in n1, handler copy: …`. `fallback` gives the place if the stack has
- * none. An AssertionFailed stays one; everything else becomes a ProtocolMistake.
+ * none. An AssertionFailed stays one; everything else becomes a ProtocolMistake. The new stack has only the user's frames.
  */
-export function explainError(error: unknown, context: string, fallback: () => string): Error {
-  const message = `${userLineOf(error) ?? fallback()}: ${context}: ${describeError(error).replace(/\s*\n\s*/g, ' ')}`
-  const explained = error instanceof AssertionFailed ? new AssertionFailed(message) : new ProtocolMistake(message)
-  const frames = error instanceof Error ? String(error.stack).split('\n') : []
-  explained.stack = [`${explained.name}: ${message}`, ...frames.filter((text) => FRAME.test(text))].join('\n')
+export function explainError(error: unknown, context: string, fallback?: () => string): Error {
+  const frames = framesOf(error).filter(({ file }) => !file.startsWith(OWN_FOLDER) && !/^node:|[/\\]node_modules[/\\]/.test(file))
+  const [innermost] = frames
+  const place = innermost === undefined ? fallback?.() : `${innermost.file.replace(/^.*[/\\]/, '')}:${innermost.line}`
+  const message = `${place === undefined ? '' : `${place}: `}${context}: ${describeError(error).replace(/\s*\n\s*/g, ' ')}`
+  const explained = new (error instanceof AssertionFailed ? AssertionFailed : ProtocolMistake)(message, { cause: error })
+  explained.stack = [`${explained.name}: ${message}`, ...frames.map(({ text }) => text)].join('\n')
   return explained
+}
+
+/** Calls a user's function that is no handler, such as a rule. */
+export function callExplained<A, R>(context: string, userFunction: (argument: A) => R, argument: A): R {
+  try {
+    return userFunction(argument)
+  } catch (error) {
+    throw explainError(error, context)
+  }
 }
 
 function describeError(error: unknown): string {

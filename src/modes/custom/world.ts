@@ -1,6 +1,6 @@
 /** What the simulator, `explore` and the screen share: the `World` of a user's rules, their evaluation, and the workload. */
 import type { Data, Definition, EmittedEvent, Id, Random, Request, Role, Rule, Settings, World } from '../../protocol/public/types.ts'
-import { ProtocolMistake } from './mistake.ts'
+import { callExplained, ProtocolMistake } from './mistake.ts'
 import { copyPlain } from './plain-data.ts'
 import { isClientId, KV_OPERATIONS, type Program, roleOf } from './program.ts'
 
@@ -61,9 +61,9 @@ export interface BrokenRule {
   readonly why: string
 }
 
-/** Returns null if the rule holds, and otherwise what is wrong. Throws ProtocolMistake, or whatever the rule throws. */
+/** Returns null if the rule holds, and otherwise what is wrong. Throws ProtocolMistake. */
 export function evaluateRule<T>(name: string, rule: Rule<T>, subject: T): string | null {
-  const result: unknown = rule(subject)
+  const result: unknown = callExplained(`in the rule "${name}"`, rule, subject)
   if (result === true) return null
   if (result === false || result === '') return 'the rule does not hold'
   if (typeof result === 'string') return result
@@ -92,7 +92,7 @@ export interface DefaultWorkload {
 export function drawRequest(program: Program, context: WorkloadContext, defaults: DefaultWorkload = {}): Request {
   const { definition, operations } = program
   if (definition.workload === undefined) return drawDefaultRequest(program, context, defaults)
-  const request = copyPlain(definition.workload(context), 'the result of workload')
+  const request = copyPlain(callExplained('in workload', definition.workload, context), 'the result of workload')
   if (typeof request?.f === 'string' && Object.hasOwn(operations, request.f)) return request
   const known = Object.keys(operations).join(', ')
   throw new ProtocolMistake(`workload returned ${JSON.stringify(request)}. Return { f, key, value }, where f is one of ${known}`)

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { checkers } from '../../../src/checkers/registry.ts'
 import { BUILT_IN_CHECKS } from '../../../src/modes/custom/definition-check.ts'
 import { toProgram } from '../../../src/modes/custom/program.ts'
+import { evaluateRule } from '../../../src/modes/custom/world.ts'
 import { modeStores } from '../../../src/modes/registry.ts'
 import { type Op, protocol } from '../../../src/protocol/public/index.ts'
 import { startMachines } from './machine-harness.ts'
@@ -57,6 +58,12 @@ describe('a mistake in a handler', () => {
   ])('names its handler: %s', (text, handler) => {
     expect(withHandler(handler)).toThrow(`in n1, ${text}`)
   })
+})
+
+it('an exception in a rule names its line', () => {
+  expect(() => evaluateRule('safe', (world: Untyped) => world.no.such, {})).toThrow(
+    /^mistakes\.test\.ts:\d+: in the rule "safe": TypeError/,
+  )
 })
 
 describe('a wrong definition', () => {
