@@ -128,7 +128,7 @@ export class Launcher {
 
   /** Writes the loaded protocol once, for all incarnations. A resumed run overwrites the file, so it never runs what it found there. */
   #writeSource(source: ModeSource): string {
-    const file = resolve(this.#context.options.runDir, 'nodes', 'protocol.json')
+    const file = resolve(this.#context.options.runDir, 'compiled-protocol.json')
     if (!this.#isSourceWritten) writeFileSync(file, JSON.stringify(source))
     this.#isSourceWritten = true
     return file
