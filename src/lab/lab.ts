@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks'
 import type { Verdict } from '../checkers/checker.ts'
 import { checkers } from '../checkers/registry.ts'
 import { emptyScene, type Scene } from '../events/scene/scene.ts'
+import { modeArgument } from '../modes/load-mode.ts'
 import { modes } from '../modes/registry.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../protocol/leader-labels.ts'
@@ -243,10 +244,10 @@ export class Lab implements LabPort {
     return this.#placeholderScene ?? this.#run.picture.scene
   }
 
-  get setup(): Pick<SavedSession, 'mode' | 'nodes' | 'seed' | 'settings'> {
+  get setup(): Pick<SavedSession, 'mode' | 'nodes' | 'seed' | 'settings'> & { readonly modeArgument?: string } {
     const { mode, nodes, seed, given } = this.#run.options
     const settings = given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name))
-    return { mode: mode.name, nodes, seed: String(seed), settings }
+    return { mode: mode.name, nodes, seed: String(seed), settings, ...(mode.source !== undefined && { modeArgument: modeArgument(mode) }) }
   }
 
   /** The `--resume` command line that reproduces this lab; empty if the run was not resumed. */

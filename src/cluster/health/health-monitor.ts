@@ -53,6 +53,7 @@ export class HealthMonitor {
   readonly #outageDetector: UnexpectedOutageDetector
   readonly #probe: HealthProbe
   readonly #openedMs = performance.now()
+  #down = { ids: '', sinceMs: Number.NEGATIVE_INFINITY }
   #hasFirstRound = false
   #hasReported = false
   #evaluatedMs = performance.now()
@@ -181,10 +182,13 @@ export class HealthMonitor {
     const answeredMs = this.#probe.answeredMs.get(SERVICE) ?? Number.NEGATIVE_INFINITY
     const isServed = this.#probe.watched.length === 0 ? null : nowMs - answeredMs <= windowMs
     const down = [...cluster.views(), ...cluster.helperViews()].flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
+    // A process may crash or restart without the probe being told, so earlier replies prove nothing about the new situation.
+    if (down.join() !== this.#down.ids) this.#down = { ids: down.join(), sinceMs: nowMs }
+    const isProven = isServed === null || (this.#probe.unproven().length === 0 && answeredMs > this.#down.sinceMs)
     // The start, with its first election, is not an outage.
-    this.#hasFirstRound ||= (isServed !== false && down.length === 0) || nowMs - this.#openedMs > FINDING_AFTER_MS
+    this.#hasFirstRound ||= (isProven && down.length === 0) || nowMs - this.#openedMs > FINDING_AFTER_MS
     if (!this.#hasFirstRound) return null
-    const probe = { isServed, isProven: this.#probe.unproven().length === 0, refusal: this.#probe.refusal }
+    const probe = { isServed, isProven, refusal: this.#probe.refusal }
     return classifyService({ nodes: cluster.ids, down, isCut: hasCutLink(cluster, network), previous: this.#observed.state, ...probe })
   }
 

@@ -85,7 +85,8 @@ export function classifyService({ nodes, down, isCut, isServed, isProven, refusa
   const service = isServed === null ? '; there is no probe' : isProven ? '; clients are served' : ''
   if (down.length > 0) return { state: 'degraded', why: `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down${service}` }
   if (isCut) return { state: 'degraded', why: `links are cut${service}` }
-  return { state: previous === 'degraded' && !isProven ? previous : 'healthy', why: `all processes are up${service}` }
+  if (previous !== 'healthy' && !isProven) return { state: 'degraded', why: 'no answer to the probe yet' }
+  return { state: 'healthy', why: `all processes are up${service}` }
 }
 
 /** Whether a link between two processes is blocked. */

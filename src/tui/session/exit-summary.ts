@@ -4,7 +4,7 @@ import type { Scene } from '../../events/scene/scene.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'
 import { baseOfRun, folderFlagFor, runArgumentFor } from '../../lab/run/recording/run-folder.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
-import { commandHint } from '../../util/io/command-hint.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { formatMinutes } from '../draw/time-format.ts'
@@ -124,9 +124,9 @@ function leaderOrFacts({ facts, leader, term, led }: Scene): readonly string[] {
 }
 
 /** The command line that opens the same lab again, including its seed. */
-function rerunLine({ mode, nodes, seed, settings }: LabSetup): string {
+function rerunLine({ mode, modeArgument = mode, nodes, seed, settings }: LabSetup): string {
   const flags = new Map([
-    ['mode', mode],
+    ['mode', shellQuote(modeArgument)],
     ['nodes', String(nodes)],
     ['seed', seed],
   ])

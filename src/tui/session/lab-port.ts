@@ -11,6 +11,8 @@ export interface Completion {
 
 export interface LabSetup {
   readonly mode: string
+  /** The path that `--mode` takes for a user's protocol. */
+  readonly modeArgument?: string
   readonly nodes: number
   readonly seed: string
   /** Only the settings that were given explicitly. */
