@@ -111,7 +111,7 @@ function loadRequest(program: Program, { f, key, ...context }: LoadContext): Mod
   return toModeRequest(drawRequest({ ...program, operations: { [f]: program.operations[f] ?? {} } }, context, { keys: [key] }))
 }
 
-function toModeRequest({ f, args = {}, key = String(args.key ?? ''), value = null, expected = null }: Request): ModeRequest {
+export function toModeRequest({ f, args = {}, key = String(args.key ?? ''), value = null, expected = null }: Request): ModeRequest {
   if (!KV_OPERATIONS.includes(f)) return { f, key, value: Object.keys(args).length === 0 ? null : JSON.stringify(args) }
   return { f, key, value: f === 'cas' ? [expected, value] : value }
 }

@@ -64,11 +64,31 @@ function eventsOf(run: RunDescription): LabEvent[] {
     { time: 0, type: 'started', mode, nodes: servers.filter(isNode).length, seed, bug, tolerates: null, settings: {} },
     { time: 0, type: 'faces', ids: servers, faces: servers.map((id) => statusRowOf({ atUs: 0, kind: 'server', id, state: 'live' })) },
     ...run.moments.map((moment) => ({ time: moment.atUs * 1000, ...eventOf(moment, servers) })),
+    ...healthEvents(run.moments),
     ...[...batches.values()].map((records) => ({ time: (records.at(-1)?.[0] ?? 0) * 1000, type: 'messages', records, left: 0 })),
     ...(verdict.verdict === 'invalid' ? [{ time, type: 'finding', text: `BROKEN ${name}: ${verdict.why}` }] : []),
     { time, type: 'check', name, verdict },
   ]
   return events.sort((a, b) => a.time - b.time)
+}
+
+/** No probe runs in such a run, so its health only tells whether a server is down or a link is cut. */
+function healthEvents(moments: readonly RunMoment[]): LabEvent[] {
+  const faulty = new Set<string>()
+  const eventAt = (atUs: number): LabEvent => {
+    const [state, why] = faulty.size === 0 ? ['healthy', 'no server down, no link cut'] : ['degraded', 'a server down or a link cut']
+    return { time: atUs * 1000, type: 'health', which: 'observed', state, why: `simulated: ${why}` }
+  }
+  const events = [eventAt(0)]
+  for (const moment of moments) {
+    if (moment.kind !== 'server' && moment.kind !== 'links') continue
+    const [subject, isFaulty] = moment.kind === 'links' ? ['links', moment.cut.length > 0] : [moment.id, moment.state !== 'live']
+    if (isFaulty) faulty.add(subject)
+    else faulty.delete(subject)
+    const event = eventAt(moment.atUs)
+    if (event.state !== events.at(-1)?.state) events.push(event)
+  }
+  return events
 }
 
 function eventOf(moment: RunMoment, ids: readonly string[]): { readonly type: string; readonly [field: string]: unknown } {

@@ -17,6 +17,29 @@ function tape() {
   return { oracle, ask }
 }
 
+describe("a key's name", () => {
+  test.each(['r1', 's1', 'n1', 'x'])('does not decide its type: %s', (key) => {
+    const register = tape()
+    register.ask('put', key, 'a')(ok())
+    register.ask('put', key, 'b')(ok())
+    register.ask('get', key)(ok('b'))
+    expect(() => register.ask('get', key)(ok('a'))).toThrow(/b was acknowledged before/)
+    const list = tape()
+    list.ask('append', key, 'a;')(ok('a;'))
+    list.ask('append', key, 'b;')(ok('a;b;'))
+    expect(() => list.ask('get', key)(ok('a;b;b;'))).toThrow(/twice/)
+    const counter = tape()
+    counter.ask('add', key, '1')(ok('1'))
+    expect(() => counter.ask('get', key)(ok('2'))).toThrow(/only 1 adds/)
+  })
+
+  test('a key with writes of several types is not judged', () => {
+    const { ask } = tape()
+    ask('put', 'r1', '5')(ok())
+    expect(() => ask('add', 'r1', '1')(ok('6'))).not.toThrow()
+  })
+})
+
 describe('registers', () => {
   test('a read that misses an overwrite acknowledged before it began is stale', () => {
     const { ask } = tape()

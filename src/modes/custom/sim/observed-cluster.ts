@@ -10,9 +10,10 @@ import { DurableState } from '../durable-state.ts'
 import { type Effects, initialState, type ProcessEvent } from '../interpreter.ts'
 import { RoleMachine } from '../machine.ts'
 import { isClientId, type Program, roleOf } from '../program.ts'
-import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../world.ts'
+import { EmittedEvents, type ObservedProcess, toWorld } from '../world.ts'
 import { MOMENTS } from './scripted-faults.ts'
 import { StepRows } from './step-rows.ts'
+import { callUser, findBrokenRule } from './user-calls.ts'
 
 /** A correct protocol needs a small fraction of this many handler calls. The limit ends a run whose messages multiply. */
 const MAX_STEPS = 300_000
@@ -140,10 +141,11 @@ export class ObservedCluster {
 
   #checkRules(): void {
     const { always, sometimes } = this.#program.definition
-    const broken = firstBrokenRule(always, this.world)
+    const broken = findBrokenRule(this.#program, always, this.world)
     if (broken !== null) throw new Violation(broken.name, broken.why)
     for (const situation of this.#unseen) {
-      if (!sometimes?.[situation.name]?.(this.world)) continue
+      const rule = sometimes?.[situation.name]
+      if (rule === undefined || !callUser(this.#program, `the rule "${situation.name}"`, rule, () => rule(this.world))) continue
       this.#unseen.delete(situation)
       reached(situation)
     }

@@ -3,10 +3,12 @@ import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { HistoryEntry, Request, Result } from '../../../protocol/public/types.ts'
 import type { Random } from '../../../protocol/random.ts'
 import type { ClientRequest, Workload } from '../../../sim/sim-test.ts'
+import { toModeRequest } from '../mode.ts'
 import { toOp } from '../operations.ts'
-import { KV_OPERATIONS, type Program } from '../program.ts'
+import type { Program } from '../program.ts'
 import { drawRequest } from '../world.ts'
 import type { CustomScenario } from './scenario.ts'
+import { callUser } from './user-calls.ts'
 
 export class CustomWorkload implements Workload {
   /** In order of invocation. Times are in milliseconds. */
@@ -37,7 +39,8 @@ export class CustomWorkload implements Workload {
     const serial = (this.#serials.get(client) ?? 0) + 1
     this.#serials.set(client, serial)
     const context = { client, unique: `${client}-${serial}`, random, nodes }
-    return toClientRequest(drawRequest(this.#program, context, { keys, lastSeen: (key) => this.#lastSeen.get(key) ?? null }))
+    const draw = (): Request => drawRequest(this.#program, context, { keys, lastSeen: (key) => this.#lastSeen.get(key) ?? null })
+    return toModeRequest(callUser(this.#program, 'the workload', this.#program.definition.workload ?? draw, draw))
   }
 
   onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void {
@@ -59,9 +62,4 @@ export class CustomWorkload implements Workload {
     this.entries[at] = { ...entry, outcome, result: result.ok ? result.value : null, end: this.#nowUs() / 1000 }
     if (outcome === 'ok' || was !== undefined) this.#lastSeen.set(entry.key ?? '', was ?? value ?? entry.value ?? null)
   }
-}
-
-function toClientRequest({ f, key, value = null, expected = null, args = {} }: Request): ClientRequest {
-  if (!KV_OPERATIONS.includes(f)) return { f, key: key ?? (typeof args.key === 'string' ? args.key : ''), value: JSON.stringify(args) }
-  return { f, key: key ?? '', value: f === 'cas' ? [expected, value] : value }
 }
