@@ -59,6 +59,8 @@ class CustomSimTest implements SimTest {
   /** Whether this run has no faults, and only tests that the protocol answers at all. */
   readonly #isControl: boolean
   #run: RunAccess | null = null
+  /** Reported only after the history is checked: a wrong answer is the graver finding, and often the cause of a stall. */
+  #stall: Violation | null = null
 
   constructor(mode: Mode, program: Program, seed: number, changes: ScenarioChanges, isControl: boolean) {
     this.#mode = mode
@@ -95,14 +97,15 @@ class CustomSimTest implements SimTest {
     phase.settle(RECOVERY_US, 'after the last fault')
     const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations(phase)
     if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
-    // A wrong answer is the graver finding, and often the cause of a stall.
-    if (stalled !== null) this.checkHistory(this.#run?.history ?? [])
-    if (stalled !== null) throw new Violation('recovers', stalled)
-    this.#awaitEndRules(phase)
+    this.#stall = stalled === null ? this.#awaitEndRules(phase) : new Violation('recovers', stalled)
   }
 
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
-    if (!this.#isControl) return checkHistory(this.#program, history, this.workload.entries)
+    if (!this.#isControl) {
+      const result = checkHistory(this.#program, history, this.workload.entries)
+      if (this.#stall !== null) throw this.#stall
+      return result
+    }
     if (this.#hasSucceeded) return null
     const hasOwnClient = this.#program.client === this.#program.definition.client
     const advice = hasOwnClient ? 'Send the client the message that it waits for' : 'End each with me.ok(op, value)'
@@ -167,12 +170,12 @@ class CustomSimTest implements SimTest {
     if (violation !== undefined) throw new Violation(violation.invariant, violation.why)
   }
 
-  #awaitEndRules(phase: RecoveryPhase): void {
+  #awaitEndRules(phase: RecoveryPhase): Violation | null {
     const deadlineUs = phase.nowUs + RECOVERY_US
     for (;;) {
       const broken = findBrokenRule(this.#program, this.#program.definition.atEnd, this.#cluster.world)
-      if (broken === null) return
-      if (phase.nowUs >= deadlineUs) throw new Violation(broken.name, `${RECOVERY_US / SECOND} s after the last fault: ${broken.why}`)
+      if (broken === null) return null
+      if (phase.nowUs >= deadlineUs) return new Violation(broken.name, `${RECOVERY_US / SECOND} s after the last fault: ${broken.why}`)
       phase.advance(POLL_US)
     }
   }
