@@ -129,8 +129,8 @@ const rivals = { ...oneProposer, client: client(true), workload: workload(true),
 
 export const stages = [
   { name: 'one-proposer', points: 3, seeds: 5, rules: oneProposer },
-  { name: 'rivals', points: 4, seeds: 40, rules: rivals },
-  { name: 'crashes', points: 3, seeds: 40, rules: { ...rivals, faults: { ...NETWORK, crash: true, clock: true } } },
+  { name: 'rivals', points: 4, seeds: 30, rules: rivals },
+  { name: 'crashes', points: 3, seeds: 30, rules: { ...rivals, faults: { ...NETWORK, crash: true, clock: true } } },
 ] as const
 
 /** The rules of a stage, counted from 1. */

@@ -14,7 +14,8 @@ const p = protocol<Message>()
 const state = { disk: { decrees: {} as Record<string, Decree> }, memory: {} }
 
 const node = p.role(state, {
-  propose(_me, _message, _client) {
+  propose(me, _message, _client) {
+    me.assert(false, 'propose is not written yet. Replace this line: choose a ballot, and ask all nodes for a promise')
     // Phase 1: choose a new ballot for message.key. Ask all nodes for a promise.
     // Phase 2: with promises from a majority, ask all nodes to accept a value.
     // When a majority has accepted it, send the client an `answer`.

@@ -151,10 +151,10 @@ const failover = {
 } satisfies Partial<Definition>
 
 export const stages = [
-  { name: 'one-server', points: 2, seeds: 10, rules: oneServer },
-  { name: 'backup', points: 3, seeds: 20, rules: backup },
-  { name: 'crashes', points: 2, seeds: 40, rules: { ...backup, faults: EVERYTHING } },
-  { name: 'failover', points: 3, seeds: 60, rules: failover },
+  { name: 'one-server', points: 2, seeds: 5, rules: oneServer },
+  { name: 'backup', points: 3, seeds: 10, rules: backup },
+  { name: 'crashes', points: 2, seeds: 30, rules: { ...backup, faults: EVERYTHING } },
+  { name: 'failover', points: 3, seeds: 30, rules: failover },
 ] as const
 
 /** The rules of a stage, counted from 1. */

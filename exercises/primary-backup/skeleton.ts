@@ -14,7 +14,8 @@ const p = protocol<Message>()
 const state = { disk: { log: [] as Op[], alone: false }, memory: {} }
 
 const server = p.role(state, {
-  ask(_me, _message) {
+  ask(me, _message) {
+    me.assert(false, 'ask is not written yet. Replace this line: log the operation on n1, and send the client an answer')
     // Stage 1: on n1, add message.op to the log, once. Send its result to op.client in an `answer`.
     // Stages 2 and 3: copy the log to n2. Answer only when n2 has the operation.
   },
