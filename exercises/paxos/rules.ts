@@ -90,6 +90,11 @@ function validity(history: readonly HistoryEntry[]) {
   return !wrong || `${wrong.client} was told "${wrong.result}" for ${wrong.key}, but nobody had proposed that value for this key.`
 }
 
+/** Never true of a solution that waits for all nodes. */
+function majorityIsEnough(w: World) {
+  return acceptors(w).some(({ decrees }) => w.events('answered').some(({ key }) => !decrees[String(key)]?.accepted))
+}
+
 function someAnswer(w: World) {
   return (
     w.events('answered').length > 0 || `No client got an answer. In propose, run both phases, then send { type: 'answer', id, key, value }.`
@@ -125,7 +130,13 @@ const oneProposer = {
   atEnd: { 'clients get answers': someAnswer },
 } satisfies Partial<Definition>
 
-const rivals = { ...oneProposer, client: client(true), workload: workload(true), faults: NETWORK }
+const rivals = {
+  ...oneProposer,
+  client: client(true),
+  workload: workload(true),
+  faults: NETWORK,
+  sometimes: { 'a majority is enough for an answer': majorityIsEnough },
+}
 
 export const stages = [
   { name: 'one-proposer', points: 3, seeds: 5, rules: oneProposer },

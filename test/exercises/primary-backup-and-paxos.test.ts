@@ -92,6 +92,19 @@ describe('paxos', () => {
     expect((await firstViolation(loner(false), stage))?.invariant).toBe('an answer is a chosen value')
   })
 
+  test('the later stages ask for an answer that not every node has accepted', () => {
+    const accepted = { k: { promised: 1, accepted: { ballot: 1, value: 'a' } } }
+    const occurs = (...all: object[]) =>
+      paxos.stages[1].rules.sometimes['a majority is enough for an answer']({
+        nodes: ['n1', 'n2', 'n3'],
+        majority: 2,
+        settings: {},
+        all: () => all.map((decrees, at) => ({ id: `n${at + 1}`, up: true, disk: { decrees }, memory: {} })) as never[],
+        events: () => [{ type: 'answered', from: 'c1', key: 'k', value: 'a' }],
+      })
+    expect([occurs(accepted, accepted, {}), occurs(accepted, accepted, accepted)]).toEqual([true, false])
+  })
+
   test('an answer that bypasses the client does not count', async () => {
     expect((await firstViolation(loner(true), paxos.stages[0]))?.invariant).toBe('clients get answers')
   })

@@ -1,4 +1,4 @@
-/** Runs an exercise's file under the rules of a stage, as `mark` does, but in this process. */
+/** Runs an exercise's file under the rules of a stage, seed by seed, in this process. */
 import { toMode } from '../../src/modes/custom/mode.ts'
 import { toProgram } from '../../src/modes/custom/program.ts'
 import type { Definition, Stage } from '../../src/protocol/public/types.ts'
