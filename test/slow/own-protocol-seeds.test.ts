@@ -40,7 +40,7 @@ test.each([
 test.each([
   ['mine.ts', 0],
   ['mine.ts --bug answer-early', 1],
-  ['census.ts', 0],
+  ['census.ts --timers 0', 0],
   ['census.ts --bug one-is-enough', 1],
   ['own-client.ts --operations put/get,get --crashes 0 --timers 0', 1],
 ])('explore of %s exits with %i', async (mode, exitCode) => {
