@@ -50,7 +50,12 @@ export function planSearches(program: Program, flags: BoundFlags): Bounds[] {
   if (clients !== undefined || operations !== undefined) return [{ ...base, scripts: any(clients ?? 2, operations ?? 2) }]
   const isRegister = workload === undefined && 'put' in program.operations && 'get' in program.operations
   const concurrent = { ...base, crashes: crashes ?? 0, timers: timers ?? 0, scripts: [['put'], ['get', 'get']] }
-  return [{ ...base, scripts: any(1, 2) }, ...(isRegister ? [concurrent] : []), { ...base, scripts: any(2, 2) }]
+  return [...(isRegister ? [concurrent] : []), { ...base, scripts: any(1, 2) }, { ...base, scripts: any(2, 2) }]
+}
+
+/** Whether every message arrives before any timer fires. */
+export function isReliable({ definition: { faults = {} } }: Program): boolean {
+  return faults.loss === false && faults.partition === false && faults.pause === false
 }
 
 function takesRequests(program: Program, nodes: number): boolean {
@@ -66,6 +71,6 @@ export function describeBounds({ nodes, scripts, crashes, timers, depth, states 
     `${plural(scripts.length, 'client')}${operations}`,
     plural(crashes, 'crash', 'crashes'),
     plural(timers, 'timer'),
-    `depth ${depth}${Number.isFinite(states) ? ` or ${states.toLocaleString('en-US')} states` : ''}`,
+    `depth ${depth}${Number.isFinite(states) ? ` or ${states / 1000}k states` : ''}`,
   ].join(', ')
 }

@@ -4,7 +4,7 @@ import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { exit } from '../report/exit-codes.ts'
 import { plural } from '../util/plural.ts'
 import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from './bound-flags.ts'
-import { type Bounds, describeBounds, planSearches } from './bounds.ts'
+import { type Bounds, describeBounds, isReliable, planSearches } from './bounds.ts'
 import { drawDiagram } from './output/diagram.ts'
 import { formatSteps, hang, toSteps } from './output/steps.ts'
 import { type Limits, runSearch, type SearchResult } from './run-search.ts'
@@ -84,7 +84,8 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
       '',
     ]
     for (const line of lines) request.print(line)
-    say(violation.kind === 'rule' ? 'broken' : 'mistake', `${violation.kind === 'rule' ? '' : 'in '}${violation.name}: ${violation.why}`)
+    if (violation.kind === 'rule') say('broken', `${violation.name}: ${violation.why}`)
+    else say('mistake', violation.why)
     return { code: exit.failed, failure: { ...counterexample, ids } }
   }
   for (const name of Object.keys(program.definition.sometimes ?? {}))
@@ -103,9 +104,9 @@ function checkedRules({ definition: { always, history }, checks }: Program): str
   return [...Object.keys({ ...always, ...history }), ...checks.filter((name) => name === 'linearizable'), 'assertions']
 }
 
-function describeNetwork({ definition: { faults = {} } }: Program): string {
-  const isReliable = faults.loss === false && faults.partition === false && faults.pause === false
-  const fate = isReliable ? 'arrive before any timer fires' : 'may be late or lost'
+function describeNetwork(program: Program): string {
+  const { faults = {} } = program.definition
+  const fate = isReliable(program) ? 'arrive before any timer fires' : 'may be late or lost'
   return `messages ${fate}, in any order, ${faults.duplicate === false ? 'never twice' : 'and may be duplicated'}`
 }
 

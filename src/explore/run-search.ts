@@ -27,6 +27,7 @@ const SLICE_MS = 50
 const WATCHDOG_MS = 5000
 /** The watchdog also allows for rehashing the table on a busy machine. */
 const WATCHDOG_MS_PER_STATE = 0.002
+const MIN_LOOP_CPU_SHARE = 0.2
 /** V8 aborts the process at its heap limit, and needs room below it to grow a large Map. */
 const MAX_HEAP_SHARE = 0.7
 
@@ -42,14 +43,22 @@ export async function runSearch(options: SearchOptions, limits: Limits): Promise
       return false
     },
   }
+  const { watchdogMs = WATCHDOG_MS } = limits
+  let patience = 1
   for (;;) {
-    const timeout = Math.ceil((limits.watchdogMs ?? WATCHDOG_MS) + search.table.size * WATCHDOG_MS_PER_STATE)
+    const timeout = Math.ceil(patience * (watchdogMs + search.table.size * WATCHDOG_MS_PER_STATE))
+    const cpuBefore = process.cpuUsage()
     let goesOn = false
     try {
       goesOn = script.runInNewContext(context, { timeout })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
-      search.reportEndlessLoop(Math.round(timeout / 1000))
+      const { user, system } = process.cpuUsage(cpuBefore)
+      // A slice that used little CPU time was suspended or starved. Its step is half done, so the search begins again.
+      if ((user + system) / 1000 < watchdogMs * MIN_LOOP_CPU_SHARE) {
+        patience *= 2
+        features.isStale = true
+      } else search.reportEndlessLoop(Math.round(timeout / 1000))
     }
     if (features.isStale) {
       features.isStale = false

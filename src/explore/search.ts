@@ -5,7 +5,7 @@ import type { Bounds } from './bounds.ts'
 import type { Features } from './space/features.ts'
 import { MemoisedRule, Worlds } from './space/rules.ts'
 import { isWithinBudget, StateSpace } from './space/state-space.ts'
-import { type Transition, type Violation, violationOf } from './space/transition.ts'
+import { mistakeIn, type Transition, type Violation } from './space/transition.ts'
 import { TupleTable } from './space/tuple-table.ts'
 
 export interface SearchOptions {
@@ -32,6 +32,7 @@ export class Search {
   counterexample: Counterexample | null = null
   /** The rule that is being evaluated. */
   #rule: string | null = null
+  readonly #program: Program
   readonly #bounds: Bounds
   readonly #features: Features
   readonly #always: readonly (readonly [string, MemoisedRule])[]
@@ -49,6 +50,7 @@ export class Search {
     const worlds = new Worlds(program, space, features)
     const { always = {}, sometimes = {}, explore } = program.definition
     this.space = space
+    this.#program = program
     this.#bounds = bounds
     this.#features = features
     this.#always = Object.entries(always).map(([name, rule]) => [
@@ -95,7 +97,7 @@ export class Search {
         this.space.expand(this.#current, this.#visit)
       } catch (error) {
         // Handlers and rules catch their own errors, so this one is from the workload.
-        this.counterexample ??= { violation: violationOf(error, 'the workload'), trace: this.#traceTo(this.#row) }
+        this.counterexample ??= { violation: mistakeIn('the workload', error, this.#program), trace: this.#traceTo(this.#row) }
       }
       this.#row++
       return this.counterexample === null && !this.#features.isStale
@@ -109,7 +111,11 @@ export class Search {
     const { running } = processes
     const rule = this.#rule === null ? 'the workload or a check of the history' : `the rule "${this.#rule}"`
     const name = running === null ? rule : `a handler of ${processes.ids[running.from.process]}`
-    const violation: Violation = { kind: 'mistake', name, why: `it did not return within ${seconds} s. Look for an endless loop` }
+    const violation: Violation = {
+      kind: 'mistake',
+      name: 'mistake',
+      why: `${name} did not return within ${seconds} s. Look for an endless loop`,
+    }
     const last = running && { ...running, to: running.from, sends: [], events: [], ended: null, elapsedMs: 0, isIdle: false, violation }
     this.counterexample = { violation, trace: [...this.#traceTo(this.#row), ...(last === null ? [] : [last])] }
   }
@@ -123,7 +129,7 @@ export class Search {
       try {
         violation = this.#admit(next)
       } catch (error) {
-        violation = violationOf(error, `the rule "${this.#rule}"`)
+        violation = mistakeIn(`the rule "${this.#rule}"`, error, this.#program)
       }
       this.#rule = null
     }

@@ -63,6 +63,7 @@ const proposer = p.role(proposerState, {
 export const paxos = p.define({
   name: 'paxos',
   roles: { n: acceptor, v1: proposer, v2: proposer },
+  operations: [],
   bugs: ['own-value'],
   always: { agreement: (world) => new Set(world.all(proposer).flatMap(({ disk }) => disk.decided ?? [])).size <= 1 },
 })

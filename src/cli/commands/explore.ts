@@ -1,7 +1,12 @@
 /** The command `splitbrain explore`: loads a user's protocol, and searches it with a progress line. */
+
+import type { BoundFlags } from '../../explore/bound-flags.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
+import { describeTrace } from '../../explore/output/saved-trace.ts'
 import type { Search } from '../../explore/search.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { checkOutFolder, saveRun } from '../../report/recording/run-writer.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { ellipsize } from '../../util/text-width.ts'
 import { type CliContext, printLine, requireModule, usesScreenReader, withStopSignal } from '../context.ts'
 import type { ExploreFlags } from '../flags/explore-flags.ts'
@@ -11,7 +16,7 @@ const REDRAW_MS = 250
 /** In a pipe, the time between progress lines begins at this and doubles. */
 const FIRST_LINE_MS = 10_000
 
-export async function exploreCommand(context: CliContext, { mode: name, bug, time, memory, ...flags }: ExploreFlags): Promise<number> {
+export async function exploreCommand(context: CliContext, { mode: name, bug, time, memory, out, ...flags }: ExploreFlags): Promise<number> {
   const mode = await requireModule(context, 'loadMode')(name)
   const program = programToExplore(mode)
   if (program === undefined)
@@ -20,6 +25,7 @@ export async function exploreCommand(context: CliContext, { mode: name, bug, tim
     )
   const problem = findUsageProblem({ program, bug, flags })
   if (problem !== null) throw new UsageError(problem)
+  if (out !== undefined) checkOutFolder(out)
   const { onProgress, erase } = progressOf(context)
   const print = (line: string): void => {
     erase()
@@ -27,9 +33,22 @@ export async function exploreCommand(context: CliContext, { mode: name, bug, tim
   }
   return withStopSignal(context, async (signal) => {
     const limits = { deadlineMs: performance.now() + time, memoryBytes: memory, signal, onProgress }
-    const { code } = await explore({ program, bug, flags, limits, print })
+    const { code, failure } = await explore({ program, bug, flags, limits, print })
+    if (out !== undefined && failure === null) print(`${out} was not written, because no trace failed`)
+    else if (out !== undefined && failure !== null) {
+      const reproduce = commandOf({ mode: name, ...(bug !== 'none' && { bug }), ...flags })
+      saveRun(out, describeTrace(failure, { title: `explore ${mode.name}`, mode: mode.name, bug, reproduce }))
+      print(`saved    ${commandHint(`splitbrain replay ${shellQuote(out)}`)}`)
+    }
     return code
   })
+}
+
+function commandOf(flags: BoundFlags & Pick<ExploreFlags, 'mode'>): string {
+  const words = Object.entries(flags).map(
+    ([flag, value]) => `--${flag} ${shellQuote(Array.isArray(value) ? value.join('/') : String(value))}`,
+  )
+  return `splitbrain explore ${words.join(' ')}`
 }
 
 function progressOf({ stderr, env, errorTerminal }: CliContext): { onProgress(search: Search): void; erase(): void } {

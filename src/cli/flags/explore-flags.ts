@@ -52,5 +52,6 @@ export function addExploreFlags(command: Command): void {
     .option('--depth <steps>', 'the most steps in a trace; by default as many as take a few seconds', integerParser(1, 1_000_000))
     .addOption(new Option('--time <limit>', 'stop after this time').argParser(parseTime).default(parseTime('10m'), '10m'))
     .addOption(new Option('--memory <limit>', 'stop at this much memory').argParser(parseMemory).default(parseMemory('1gb'), '1gb'))
+    .option('--out <folder>', 'save a failing trace for replay and report')
     .addHelpText('after', EXPLORE_HELP)
 }

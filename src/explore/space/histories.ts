@@ -8,7 +8,7 @@ import { KV_OPERATIONS, type Program } from '../../modes/custom/program.ts'
 import { firstBrokenRule } from '../../modes/custom/world.ts'
 import type { HistoryEntry, Op, Result } from '../../protocol/public/types.ts'
 import { Interner } from './interner.ts'
-import { type Transition, type Violation, violationOf } from './transition.ts'
+import { mistakeIn, type Transition, type Violation } from './transition.ts'
 
 /** An invocation, or with `result` a completion. An operation that was given up has no completion. */
 export interface Mark {
@@ -76,7 +76,8 @@ export function toHistoryEvent({ op, result }: Mark, process: number, timeNs: nu
   return { ...completionEvent(op.client, request, toOperationResult({ ...request, id: op.seq, timeoutUs: 0 }, result), timeNs), process }
 }
 
-export function checkHistory({ checks, definition }: Program, marks: readonly Mark[]): Violation | null {
+function checkHistory(program: Program, marks: readonly Mark[]): Violation | null {
+  const { checks, definition } = program
   const positionOf = (op: Op, isEnd: boolean): number => marks.findIndex((mark) => mark.op.id === op.id && 'result' in mark === isEnd)
   try {
     if (checks.includes('linearizable')) {
@@ -97,6 +98,6 @@ export function checkHistory({ checks, definition }: Program, marks: readonly Ma
     const broken = firstBrokenRule(definition.history, entries)
     return broken === null ? null : { kind: 'rule', ...broken }
   } catch (error) {
-    return violationOf(error, 'a check of the history')
+    return mistakeIn('a check of the history', error, program)
   }
 }

@@ -8,7 +8,7 @@ import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { Id, Op, Random, Request, Role, Settings } from '../../protocol/public/types.ts'
 import type { Bounds, PlannedOperation } from '../bounds.ts'
 import { forEachChoice } from './choices.ts'
-import { type Features, watchClockReads } from './features.ts'
+import type { Features } from './features.ts'
 import { Interner } from './interner.ts'
 import type { Envelope, Network } from './network.ts'
 import { type Action, type Local, type Snapshot, snapshotOf, type Transition, violationOf } from './transition.ts'
@@ -24,7 +24,7 @@ export interface Setup {
 }
 
 /** The wall clock at the start of a trace: 2026-01-01. */
-export const WALL_EPOCH_MS = 1_767_225_600_000
+const WALL_EPOCH_MS = 1_767_225_600_000
 /** The most idle timers that one step passes over. */
 const MAX_IDLE_TIMERS = 200
 /** So many handler calls are made twice, to detect state outside the process, on which memoising would go wrong. */
@@ -42,15 +42,13 @@ export class Processes {
   /** The handler that is running, for the report of an endless loop. */
   running: { readonly from: Local; readonly action: Action } | null = null
   readonly #setup: Setup
-  readonly #watched: Program
   readonly #locals = new Interner<Local>()
   readonly #advanced = new Map<string, Local>()
   #calls = 0
 
   constructor(setup: Setup) {
-    const { program, bounds, features } = setup
+    const { program, bounds } = setup
     this.#setup = setup
-    this.#watched = watchClockReads(program, () => features.use('clock'))
     this.nodes = nodeIds(bounds.nodes)
     this.firstClient = this.nodes.length + program.helpers.length
     this.ids = [...this.nodes, ...program.helpers, ...bounds.scripts.map((_, at) => `c${at + 1}`)]
@@ -231,7 +229,7 @@ export class Processes {
       transitions.every((one) => one.violation === null) &&
       summarize(run()) !== summarize(transitions)
     ) {
-      const why = 'it gave two results for one state and event. Keep all state in me.disk or me.memory, and use me.now and me.random'
+      const why = `a handler of ${this.ids[from.process]} gave two results for one state and event. Keep all state in me.disk or me.memory, and use me.now and me.random`
       transitions = [this.#failed(from, action, new ProtocolMistake(why))]
     }
     this.running = null
@@ -239,7 +237,7 @@ export class Processes {
   }
 
   #failed(from: Local, action: Action, error: unknown): Transition {
-    return { ...this.#silent(from, action, snapshotOf(from)), violation: violationOf(error, `a handler of ${this.ids[from.process]}`) }
+    return { ...this.#silent(from, action, snapshotOf(from)), violation: violationOf(error) }
   }
 
   #step(from: Local, action: Action, prepare: (snapshot: Snapshot) => ProcessEvent, random: Random): Transition {
@@ -254,7 +252,8 @@ export class Processes {
       const event = prepare(snapshot)
       const { incarnation, lostDisk, nowMs } = snapshot
       const environment = { id, nodes: this.nodes, settings: this.settings, bug, random, incarnation, lostDisk, nowMs }
-      const { sends, events, ended } = handle(this.#watched, state, event, { ...environment, wallMs: WALL_EPOCH_MS + nowMs }, () => {
+      const clock = { wallMs: WALL_EPOCH_MS + nowMs, onClockRead: () => features.use('clock') }
+      const { sends, events, ended } = handle(program, state, event, { ...environment, ...clock }, () => {
         copyPlain(state.durable.disk, 'disk')
         copyPlain(state.memory, 'memory')
       })

@@ -1,6 +1,7 @@
 /** The global states, as tuples of interned parts, and the steps between them. */
 import { roleOf } from '../../modes/custom/program.ts'
 import type { EmittedEvent } from '../../protocol/public/types.ts'
+import { isReliable } from '../bounds.ts'
 import { Histories } from './histories.ts'
 import { Interner } from './interner.ts'
 import { type Envelope, type Inbox, Network } from './network.ts'
@@ -42,10 +43,8 @@ export class StateSpace {
 
   constructor(given: Pick<Setup, 'program' | 'bug' | 'bounds' | 'features'>, reduces: boolean) {
     const { program } = given
-    const { loss, partition, pause, duplicate = true } = program.definition.faults ?? {}
-    const isReliable = loss === false && partition === false && pause === false
-    this.#network = new Network(duplicate, isReliable)
-    this.#setup = { ...given, isReliable, network: this.#network }
+    this.#network = new Network(program.definition.faults?.duplicate !== false, isReliable(program))
+    this.#setup = { ...given, isReliable: isReliable(program), network: this.#network }
     this.processes = new Processes(this.#setup)
     this.histories = new Histories(program)
     this.count = this.processes.ids.length

@@ -1,6 +1,10 @@
 /** The interned state of one process, and a step from it. */
 import type { ProcessState } from '../../modes/custom/interpreter.ts'
+import { explainError } from '../../modes/custom/mistake.ts'
+import type { Program } from '../../modes/custom/program.ts'
+import { AssertionFailed } from '../../protocol/assert.ts'
 import type { EmittedEvent, Op, Result } from '../../protocol/public/types.ts'
+import { messageOf } from '../../util/error-message.ts'
 import type { Envelope } from './network.ts'
 
 export interface Snapshot {
@@ -49,7 +53,6 @@ export interface Violation {
   readonly kind: 'rule' | 'mistake'
   readonly name: string
   readonly why: string
-  readonly error?: unknown
 }
 
 export interface Transition {
@@ -69,8 +72,13 @@ export function snapshotOf({ text }: Local): Snapshot {
   return JSON.parse(text)
 }
 
-export function violationOf(error: unknown, where: string): Violation {
-  const { code, message = String(error) } = (error ?? {}) as { readonly code?: unknown; readonly message?: string }
-  if (code === 'invariant') return { kind: 'rule', name: message, why: `an assertion failed in ${where}`, error }
-  return { kind: 'mistake', name: where, why: message, error }
+/** For an error of `handle`, whose message names the place. */
+export function violationOf(error: unknown): Violation {
+  const why = messageOf(error)
+  return error instanceof AssertionFailed ? { kind: 'rule', name: 'assertion', why } : { kind: 'mistake', name: 'mistake', why }
+}
+
+/** For an error of the user's code outside a handler. */
+export function mistakeIn(where: string, error: unknown, { name }: Program): Violation {
+  return violationOf(explainError(error, `in ${where}`, () => name))
 }

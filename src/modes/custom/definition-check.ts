@@ -179,6 +179,7 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
     clients: count(0),
     operations: (value, keys) => (Array.isArray(value) ? listOf(listOf(request)) : count(0))(value, keys),
     crashes: count(0),
+    timers: count(0),
     depth: count(1),
     prune: synchronous,
   }),

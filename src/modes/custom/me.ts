@@ -74,9 +74,11 @@ export class StepMe implements Me {
     return this.#step.environment.lostDisk
   }
   get now(): number {
+    this.#step.environment.onClockRead?.()
     return this.#step.environment.nowMs
   }
   get wall(): number {
+    this.#step.environment.onClockRead?.()
     return this.#step.environment.wallMs
   }
   get random(): Random {

@@ -47,6 +47,8 @@ export interface Environment {
   readonly random: Random
   readonly settings: Settings
   readonly bug: string
+  /** Called when a handler reads `me.now` or `me.wall`. */
+  onClockRead?(): void
   /** The nodes that a client may use. Default: all. */
   readonly reachable?: readonly Id[] | null
 }
