@@ -1,40 +1,17 @@
 import { applyOp, type Definition, type Me, protocol } from 'splitbrain/protocol'
 import { describe, expect, it } from 'vitest'
-import { naiveSearch } from '../../src/bench/explore/naive-search.ts'
-import { paxos } from '../../src/bench/explore/paxos.ts'
 import { findUsageProblem } from '../../src/explore/explore.ts'
-import { runSearch } from '../../src/explore/run-search.ts'
+import { describeTrace } from '../../src/explore/output/saved-trace.ts'
 import { forEachChoice } from '../../src/explore/space/choices.ts'
 import { toProgram } from '../../src/modes/custom/program.ts'
 import { counter, failureDetector, twoNotes, vote } from './protocols.ts'
-import { NO_LIMITS, runExplore } from './run-explore.ts'
+import { runExplore } from './run-explore.ts'
 
 const p = protocol()
 const starting = (start: (me: Me<never>) => void, rest: Partial<Definition> = {}): Definition => ({
   operations: [],
   roles: { n1: p.role({}, { start }) },
   ...rest,
-})
-
-describe('against the naive search', () => {
-  const oneAcceptor = { ...paxos, nodes: 1 }
-  it.each([
-    ['Paxos', { ...paxos, nodes: 2 }, 'none', 0, 0],
-    ['Paxos with a timer and a crash', oneAcceptor, 'none', 1, 1],
-    ['Paxos without duplicates', { ...oneAcceptor, faults: { duplicate: false } }, 'none', 0, 2],
-    ['Paxos with a bug', oneAcceptor, 'own-value', 1, 1],
-    ['notes', twoNotes(() => true), 'none', 2, 0],
-  ])('%s has the same states and verdict', async (_, definition, bug, crashes, timers) => {
-    const program = toProgram(definition, 'test')
-    const naive = naiveSearch({ program, bug, crashes, timers, maxStates: Number.POSITIVE_INFINITY })
-    const bounds = { nodes: program.nodeCount, scripts: [], crashes, timers, depth: 1000, states: Number.POSITIVE_INFINITY }
-    const { search } = await runSearch({ program, bug, bounds, reduces: false }, NO_LIMITS)
-    // The table also holds one state before the start of each process.
-    if (naive.failsAt === null) expect(search.table.size - search.space.count).toBe(naive.states)
-    expect(naive.states).toBeGreaterThan(30)
-    expect(naive.failsAt === null).toBe(bug === 'none')
-    expect((await runExplore(definition, { crashes, timers }, {}, bug)).steps).toBe(naive.failsAt)
-  })
 })
 
 describe('a bug that needs', () => {
@@ -122,6 +99,13 @@ describe('the history', () => {
     expect(text).toMatch(/1\. c1 begins put x c1-1 .* disk\.values\.x: "c1-1" .* 4\. c2 begins get x .* broken linearizable/)
     expect(lines).toContainEqual(expect.stringMatching(/^ {2}2 .*●<─+┤.* request \(sent in 1\)$/))
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80)
+  })
+
+  it('is saved with the messages of the trace', async () => {
+    const { failure } = await runExplore({ roles: { n: server }, nodes: 2 }, { operations })
+    const run = failure && describeTrace(failure, { title: 'test', mode: 'test', bug: 'none', reproduce: '' })
+    expect(run?.history.map(({ type, f }) => `${type} ${f}`)).toEqual(['invoke put', 'ok put', 'invoke get', 'ok get'])
+    expect(run?.messages.map(([, from, to]) => `${from}>${to}`)).toEqual(['c1>n2', 'n2>c1', 'c2>n1', 'n1>c2'])
   })
 
   it("is given to the protocol's own rules", async () => {

@@ -35,7 +35,7 @@ export function describeTrace(
       const arrives = steps.some(
         ({ sentAt: sent, transition: { action: later } }) => sent === at && 'envelope' in later && later.envelope === envelope,
       )
-      if (!arrives) messages.push([atUs, process, envelope.to, envelope.message.type, 'lost', 0])
+      if (!arrives) messages.push([atUs, process, envelope.to, envelope.message.type, 'loss', 0])
     }
     const processNumber = processNumbers.get(process) ?? 0
     for (const mark of marksOf(transition)) history.push(toHistoryEvent(mark, processNumber, atUs * 1000))
