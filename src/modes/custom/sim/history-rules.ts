@@ -6,7 +6,6 @@ import { checkSimHistory, type HistoryCheckResult } from '../../../sim/invariant
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import { KV_OPERATIONS, type Program } from '../program.ts'
 import { evaluateRule } from '../world.ts'
-import { callUser } from './user-calls.ts'
 
 /** Throws Violation with the time of the first result that breaks a rule. Returns the result of a check that could not decide. */
 export function checkHistory(
@@ -26,7 +25,7 @@ export function checkHistory(
     throw new Violation(check, why, (known[length - 1]?.time ?? 0) / 1000, witness)
   }
   for (const [name, rule] of Object.entries(definition.history ?? {})) {
-    const why = callUser(program, `the rule "${name}"`, rule, () => evaluateRule(name, rule, entries))
+    const why = evaluateRule(name, rule, entries)
     if (why === null) continue
     // A rule may be about the whole run, and fail on every prefix. Only the same complaint shows that a prefix holds the cause.
     const ends = entries.flatMap(({ end }) => (Number.isFinite(end) ? [end] : [])).sort((a, b) => a - b)

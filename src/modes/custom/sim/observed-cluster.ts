@@ -9,11 +9,11 @@ import type { RunAccess } from '../../../sim/sim-test.ts'
 import { DurableState } from '../durable-state.ts'
 import { type Effects, initialState, type ProcessEvent } from '../interpreter.ts'
 import { RoleMachine } from '../machine.ts'
+import { callExplained } from '../mistake.ts'
 import { isClientId, type Program, roleOf } from '../program.ts'
-import { EmittedEvents, type ObservedProcess, toWorld } from '../world.ts'
+import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../world.ts'
 import { MOMENTS } from './scripted-faults.ts'
 import { StepRows } from './step-rows.ts'
-import { callUser, findBrokenRule } from './user-calls.ts'
 
 /** A correct protocol needs a small fraction of this many handler calls. The limit ends a run whose messages multiply. */
 const MAX_STEPS = 300_000
@@ -141,11 +141,11 @@ export class ObservedCluster {
 
   #checkRules(): void {
     const { always, sometimes } = this.#program.definition
-    const broken = findBrokenRule(this.#program, always, this.world)
+    const broken = firstBrokenRule(always, this.world)
     if (broken !== null) throw new Violation(broken.name, broken.why)
     for (const situation of this.#unseen) {
       const rule = sometimes?.[situation.name]
-      if (rule === undefined || !callUser(this.#program, `the rule "${situation.name}"`, rule, () => rule(this.world))) continue
+      if (rule === undefined || !callExplained(`in the rule "${situation.name}"`, rule, this.world)) continue
       this.#unseen.delete(situation)
       reached(situation)
     }

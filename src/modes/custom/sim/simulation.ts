@@ -17,11 +17,11 @@ import { FAULT_FREE_NETWORK } from '../../../sim/world/network.ts'
 import { ProtocolMistake } from '../mistake.ts'
 import { programOf } from '../mode.ts'
 import { KV_OPERATIONS, type Program } from '../program.ts'
+import { firstBrokenRule } from '../world.ts'
 import { checkHistory } from './history-rules.ts'
 import { ObservedCluster, situationsOf } from './observed-cluster.ts'
 import { allowedFaults, type CustomScenario, drawScenario } from './scenario.ts'
 import { drawScriptedFaults } from './scripted-faults.ts'
-import { findBrokenRule } from './user-calls.ts'
 import { CustomWorkload } from './workload.ts'
 
 /** The time that a protocol gets to serve again, and to make its `atEnd` rules true. */
@@ -173,7 +173,7 @@ class CustomSimTest implements SimTest {
   #awaitEndRules(phase: RecoveryPhase): Violation | null {
     const deadlineUs = phase.nowUs + RECOVERY_US
     for (;;) {
-      const broken = findBrokenRule(this.#program, this.#program.definition.atEnd, this.#cluster.world)
+      const broken = firstBrokenRule(this.#program.definition.atEnd, this.#cluster.world)
       if (broken === null) return null
       if (phase.nowUs >= deadlineUs) return new Violation(broken.name, `${RECOVERY_US / SECOND} s after the last fault: ${broken.why}`)
       phase.advance(POLL_US)

@@ -1,6 +1,6 @@
 /** The clients' requests in a simulated run of a user's protocol, and their history as the protocol's own rules see it. */
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
-import type { HistoryEntry, Request, Result } from '../../../protocol/public/types.ts'
+import type { HistoryEntry, Result } from '../../../protocol/public/types.ts'
 import type { Random } from '../../../protocol/random.ts'
 import type { ClientRequest, Workload } from '../../../sim/sim-test.ts'
 import { toModeRequest } from '../mode.ts'
@@ -8,7 +8,6 @@ import { toOp } from '../operations.ts'
 import type { Program } from '../program.ts'
 import { drawRequest } from '../world.ts'
 import type { CustomScenario } from './scenario.ts'
-import { callUser } from './user-calls.ts'
 
 export class CustomWorkload implements Workload {
   /** In order of invocation. Times are in milliseconds. */
@@ -39,8 +38,7 @@ export class CustomWorkload implements Workload {
     const serial = (this.#serials.get(client) ?? 0) + 1
     this.#serials.set(client, serial)
     const context = { client, unique: `${client}-${serial}`, random, nodes }
-    const draw = (): Request => drawRequest(this.#program, context, { keys, lastSeen: (key) => this.#lastSeen.get(key) ?? null })
-    return toModeRequest(callUser(this.#program, 'the workload', this.#program.definition.workload ?? draw, draw))
+    return toModeRequest(drawRequest(this.#program, context, { keys, lastSeen: (key) => this.#lastSeen.get(key) ?? null }))
   }
 
   onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void {

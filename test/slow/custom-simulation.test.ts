@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest'
+import { shrinkSeed } from '../../src/sim/shrinking/shrinker.ts'
+import { simulate } from '../../src/sim/simulate.ts'
+import { quorumRegister, simulated } from '../modes/custom/sim/protocols.ts'
+
+const mode = await simulated(quorumRegister())
+
+function firstFailingSeed(bug: string, seeds: number): number | undefined {
+  return Array.from({ length: seeds }, (_, at) => at + 1).find((seed) => simulate({ mode, seed, bug }).verdict !== 'valid')
+}
+
+test('a quorum register passes', () => {
+  expect(firstFailingSeed('none', 20)).toBeUndefined()
+})
+
+test.each(['overwrite', 'count-twice', 'no-write-back'])('its variant %s is caught', (bug) => {
+  expect(simulate({ mode, bug, seed: firstFailingSeed(bug, 100) ?? 1 }).violation?.invariant).toBe('linearizable')
+})
+
+test('a failure shrinks to a few operations', () => {
+  const shrunk = shrinkSeed({ mode, bug: 'overwrite', seed: firstFailingSeed('overwrite', 100) ?? 1 })
+  expect(shrunk?.after.asks).toBeLessThan(10)
+})
