@@ -1,11 +1,12 @@
 /** The breadth-first search. The table of states is also its queue, since rows are added in the order of their depth. */
+import { callExplained } from '../modes/custom/mistake.ts'
 import type { Program } from '../modes/custom/program.ts'
 import { evaluateRule } from '../modes/custom/world.ts'
 import type { Bounds } from './bounds.ts'
 import type { Features } from './space/features.ts'
 import { MemoisedRule, Worlds } from './space/rules.ts'
 import { isWithinBudget, StateSpace } from './space/state-space.ts'
-import { mistakeIn, type Transition, type Violation } from './space/transition.ts'
+import { type Transition, type Violation, violationOf } from './space/transition.ts'
 import { TupleTable } from './space/tuple-table.ts'
 
 export interface SearchOptions {
@@ -32,7 +33,6 @@ export class Search {
   counterexample: Counterexample | null = null
   /** The rule that is being evaluated. */
   #rule: string | null = null
-  readonly #program: Program
   readonly #bounds: Bounds
   readonly #features: Features
   readonly #always: readonly (readonly [string, MemoisedRule])[]
@@ -48,9 +48,8 @@ export class Search {
   constructor({ program, bug, bounds, reduces = true }: SearchOptions, features: Features) {
     const space = new StateSpace({ program, bug, bounds, features }, reduces)
     const worlds = new Worlds(program, space, features)
-    const { always = {}, sometimes = {}, explore } = program.definition
+    const { always = {}, sometimes = {}, explore: { prune } = {} } = program.definition
     this.space = space
-    this.#program = program
     this.#bounds = bounds
     this.#features = features
     this.#always = Object.entries(always).map(([name, rule]) => [
@@ -61,8 +60,8 @@ export class Search {
       }),
     ])
     for (const [name, rule] of Object.entries(sometimes))
-      this.unreached.set(name, new MemoisedRule(worlds, (world) => Boolean(rule(world))))
-    this.#prune = explore?.prune === undefined ? null : new MemoisedRule(worlds, (world) => Boolean(explore.prune?.(world)))
+      this.unreached.set(name, new MemoisedRule(worlds, (world) => Boolean(callExplained(`in the rule "${name}"`, rule, world))))
+    this.#prune = prune === undefined ? null : new MemoisedRule(worlds, (world) => Boolean(callExplained('in prune', prune, world)))
     this.table = new TupleTable(space.budgetAt, 2)
     this.#current = space.initial()
     this.table.add(this.#current)
@@ -97,7 +96,7 @@ export class Search {
         this.space.expand(this.#current, this.#visit)
       } catch (error) {
         // Handlers and rules catch their own errors, so this one is from the workload.
-        this.counterexample ??= { violation: mistakeIn('the workload', error, this.#program), trace: this.#traceTo(this.#row) }
+        this.counterexample ??= { violation: violationOf(error), trace: this.#traceTo(this.#row) }
       }
       this.#row++
       return this.counterexample === null && !this.#features.isStale
@@ -129,7 +128,7 @@ export class Search {
       try {
         violation = this.#admit(next)
       } catch (error) {
-        violation = mistakeIn(`the rule "${this.#rule}"`, error, this.#program)
+        violation = violationOf(error)
       }
       this.#rule = null
     }

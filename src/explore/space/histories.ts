@@ -8,7 +8,7 @@ import { KV_OPERATIONS, type Program } from '../../modes/custom/program.ts'
 import { firstBrokenRule } from '../../modes/custom/world.ts'
 import type { HistoryEntry, Op, Result } from '../../protocol/public/types.ts'
 import { Interner } from './interner.ts'
-import { mistakeIn, type Transition, type Violation } from './transition.ts'
+import { type Transition, type Violation, violationOf } from './transition.ts'
 
 /** An invocation, or with `result` a completion. An operation that was given up has no completion. */
 export interface Mark {
@@ -98,6 +98,6 @@ function checkHistory(program: Program, marks: readonly Mark[]): Violation | nul
     const broken = firstBrokenRule(definition.history, entries)
     return broken === null ? null : { kind: 'rule', ...broken }
   } catch (error) {
-    return mistakeIn('a check of the history', error, program)
+    return violationOf(error)
   }
 }

@@ -1,7 +1,5 @@
 /** The interned state of one process, and a step from it. */
 import type { ProcessState } from '../../modes/custom/interpreter.ts'
-import { explainError } from '../../modes/custom/mistake.ts'
-import type { Program } from '../../modes/custom/program.ts'
 import { AssertionFailed } from '../../protocol/assert.ts'
 import type { EmittedEvent, Op, Result } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -72,13 +70,8 @@ export function snapshotOf({ text }: Local): Snapshot {
   return JSON.parse(text)
 }
 
-/** For an error of `handle`, whose message names the place. */
+/** For an error of the user's code, whose message already names the place. */
 export function violationOf(error: unknown): Violation {
   const why = messageOf(error)
   return error instanceof AssertionFailed ? { kind: 'rule', name: 'assertion', why } : { kind: 'mistake', name: 'mistake', why }
-}
-
-/** For an error of the user's code outside a handler. */
-export function mistakeIn(where: string, error: unknown, { name }: Program): Violation {
-  return violationOf(explainError(error, `in ${where}`, () => name))
 }
