@@ -39,7 +39,8 @@ export function publish({ dist, draft, entries: built, copies = [], nowMs = Date
   for (const file of copies) replace(join(dist, file), readFileSync(join(folder, file)))
   // Make `npm pack` include only the newest build and its pointer files.
   const packed = [...entries, ...copies].map((file) => file.split('/')[0])
-  replace(join(dist, '.npmignore'), ['/*', ...new Set(packed), name].map((line, at) => (at === 0 ? line : `!/${line}`)).join('\n'))
+  const included = [...new Set(packed), name].map((file) => `!/${file}`)
+  replace(join(dist, '.npmignore'), ['/*', ...included, ...copies.map((file) => `/${name}/${file}`)].join('\n'))
   clear(dist, new Set([...packed, name, '.npmignore']), nowMs - keptMs)
   return folder
 }

@@ -18,6 +18,8 @@ test('a run folder is read without executing its protocol, and resumed with it',
   expect(session.all).toContain('n1:\nmine.ts:5: up')
   expect(readFileSync(join(folder, 'labs/saved.md'), 'utf8')).toContain('mode: ../mine.ts')
 
+  expect((await cli('sim --mode ./mine.ts --seeds 1 --trace')).all).toMatch(/n1 starts\n.* prints mine\.ts:5: up/)
+
   rmSync(join(folder, 'ran'))
   for (const line of ['report latest', 'replay latest', 'check latest --model kv', 'clocks latest', 'top']) {
     const { exitCode, all } = await cli(line)

@@ -43,6 +43,8 @@ interface Turn {
 /** Lets the simulator see each call of a handler. */
 export interface HandlerObserver {
   before(event: ProcessEvent): void
+  /** Gets each line that the handler prints. Omitted if nobody reads them. */
+  printed?(line: string): void
   /** `upTo` is the position in the log that makes this step durable, or null if it is durable already. */
   after(effects: Effects, upTo: number | null, output: Output): void
 }

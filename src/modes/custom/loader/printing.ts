@@ -1,7 +1,8 @@
-/** The `console` of a user's protocol. A line that a handler prints becomes an event of its process, for the prompt and the trace. */
+/** The `console` of a user's protocol. A line that a handler prints becomes an event of its process, or a row of the simulator's trace. */
 import { format } from 'node:util'
 import { type Machine, type MachineEvent, PRINT_EVENT } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
+import { RoleMachine } from '../machine.ts'
 
 const MAX_LINE_LENGTH = 1_000
 const MAX_LINES_PER_SECOND = 100
@@ -16,7 +17,7 @@ interface Allowance {
 
 export class Printer {
   readonly #write: ((line: string) => void) | undefined
-  #step: { readonly events: MachineEvent[]; readonly allowance: Allowance } | null = null
+  #step: { readonly report: (text: string) => void; readonly allowance: Allowance } | null = null
   readonly #outsideSteps: Allowance = { second: 0, lines: 0 }
 
   /** `write` gets each line at once, also one from the top level or from a handler that then throws. */
@@ -51,7 +52,9 @@ export class Printer {
       const second = Math.floor(input.nowUs / 1e6)
       if (second !== allowance.second) Object.assign(allowance, { second, lines: 0 })
       const events: MachineEvent[] = []
-      this.#step = { events, allowance }
+      const observer = machine instanceof RoleMachine ? machine.observer : null
+      const report = observer === null ? (text: string) => void events.push({ type: PRINT_EVENT, text }) : observer.printed
+      this.#step = report === undefined ? null : { report, allowance }
       try {
         const output = step(input)
         if (events.length > 0) output.events.unshift(...events)
@@ -72,6 +75,6 @@ export class Printer {
     const cut = full.length > MAX_LINE_LENGTH ? `${full.slice(0, MAX_LINE_LENGTH)}…` : full
     const text = `${place}: ${cut.replace(/[\s\p{Cc}]+/gu, (gap) => (/^ +$/.test(gap) ? gap : ' '))}`
     this.#write?.(text)
-    this.#step?.events.push({ type: PRINT_EVENT, text })
+    this.#step?.report(text)
   }
 }

@@ -99,6 +99,7 @@ export class ObservedCluster {
         handler = handlerName(event)
         this.#rows?.begin(id, event, machine.state)
       },
+      ...(this.#rows !== null && { printed: (line) => this.#rows?.print(line) }),
       after: (effects, upTo, output) => {
         const { state } = machine
         this.#rows?.end(hidesState ? null : state, effects)

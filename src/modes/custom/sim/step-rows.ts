@@ -13,6 +13,7 @@ export class StepRows {
   /** The text of the last step without effect on the state, by process and cause. */
   readonly #lastIdle = new Map<string, string>()
   #open: { readonly cause: string; readonly kind: string; readonly before: object } | null = null
+  #printed: string[] = []
 
   constructor(addRow: (text: string) => void) {
     this.#addRow = addRow
@@ -21,6 +22,10 @@ export class StepRows {
   begin(id: Id, event: ProcessEvent, state: ProcessState): void {
     const kind = event.kind === 'message' ? `${event.from} ${event.message.type}` : event.kind === 'timer' ? event.name : event.kind
     this.#open = { cause: describeCause(id, event), kind: `${id} ${kind}`, before: JSON.parse(JSON.stringify(visibleState(state))) }
+  }
+
+  print(line: string): void {
+    this.#printed.push(`${INDENT}prints ${line}`)
   }
 
   /** `state` is null if the process's state is of no interest. A step that changes nothing is left out if it repeats, like a heartbeat. */
@@ -32,7 +37,7 @@ export class StepRows {
     const byText = groupBy(sends, ({ message }) => describeMessage(message))
     const sent = [...byText].map(([text, group]) => `${text} to ${group.map(({ to }) => to).join(' ')}`)
     const emitted = events.map(({ type, from: _, ...fields }) => withFields(type, fields))
-    const details = [detail('sets', changes), detail('emits', emitted), detail('sends', sent)].flat()
+    const details = [this.#printed.splice(0), detail('sets', changes), detail('emits', emitted), detail('sends', sent)].flat()
     const text = [cause, ...details].join('\n')
     const isIdle = changes.length === 0
     if (isIdle && this.#lastIdle.get(kind) === text) return
@@ -42,7 +47,7 @@ export class StepRows {
 
   /** Shows the cause of a step whose handler threw. */
   abort(): void {
-    if (this.#open !== null) this.#addRow(this.#open.cause)
+    if (this.#open !== null) for (const row of [this.#open.cause, ...this.#printed.splice(0)]) this.#addRow(row)
     this.#open = null
   }
 }
