@@ -128,6 +128,15 @@ const oneProposer = {
   history: { 'all clients learn the same value': agreement, 'the chosen value was proposed': validity },
   always: { 'an answer is a chosen value': answersAreChosen, 'a ballot has promises and one value': proposalsAreSound },
   atEnd: { 'clients get answers': someAnswer },
+  explore: {
+    clients: 2,
+    operations: ['a', 'b'].map((value) => [{ f: 'propose', key: 'k', args: { key: 'k', value } }]),
+    crashes: 0,
+    timers: 0,
+    depth: 11,
+    // Each duplicate of a request begins another ballot, so the search keeps to the ballots 1 to 3.
+    prune: (w) => acceptors(w).some(({ decrees }) => (decrees.k?.promised ?? 0) > 3),
+  },
 } satisfies Partial<Definition>
 
 const rivals = {

@@ -26,10 +26,7 @@ const node = p.role(state, {
   row: ({ disk }) => ({ accepted: Object.values(disk.decrees).filter(({ accepted }) => accepted).length }),
 })
 
-const proposal = (value: string) => [{ f: 'propose', key: 'k', args: { key: 'k', value } }]
-
 export default p.define({
   ...rulesOf(STAGE),
   roles: { n: node },
-  explore: { clients: 2, operations: [proposal('a'), proposal('b')], crashes: 0, depth: 9 },
 })

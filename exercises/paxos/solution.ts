@@ -93,8 +93,6 @@ const node = p.role(state, {
   row: ({ disk }) => ({ accepted: Object.values(disk.decrees).filter(({ accepted }) => accepted).length }),
 })
 
-const proposal = (value: string) => [{ f: 'propose', key: 'k', args: { key: 'k', value } }]
-
 export default p.define({
   ...rulesOf(3),
   name: 'paxos',
@@ -107,5 +105,4 @@ export default p.define({
     'count-old-promises': 'a promise counts only for its own ballot',
     'forget-on-restart': 'an acceptor remembers its promises and its value after a crash',
   },
-  explore: { clients: 2, operations: [proposal('a'), proposal('b')], crashes: 0, depth: 9 },
 })

@@ -130,6 +130,19 @@ const oneServer = {
   checks: ['linearizable'],
   always: { 'an operation is logged once': loggedOnce, 'an answered operation is logged': (w) => answersAreLogged(w, false) },
   atEnd: { 'clients get answers': someAnswer },
+  // So many resends lead to an alarm.
+  explore: {
+    clients: 1,
+    operations: [
+      [
+        { f: 'put', key: 'x', value: '1' },
+        { f: 'get', key: 'x' },
+      ],
+    ],
+    crashes: 1,
+    timers: ALARM_AT_TRY - 1,
+    depth: 16,
+  },
 } satisfies Partial<Definition>
 
 const backup = {

@@ -32,5 +32,4 @@ const referee = p.role({ disk: {} }, {})
 export default p.define({
   ...rulesOf(STAGE),
   roles: { n: server, v0: referee },
-  explore: { operations: [[{ f: 'put', key: 'x', value: '1' }]], clients: 1, crashes: 1, depth: 12 },
 })

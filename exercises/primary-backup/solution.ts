@@ -94,5 +94,4 @@ export default p.define({
     'no-fence': 'a backup that goes on alone ignores the old primary',
     'grant-both': 'the referee lets only one server go on alone',
   },
-  explore: { operations: [[{ f: 'put', key: 'x', value: '1' }]], clients: 1, crashes: 1, depth: 12 },
 })
