@@ -133,7 +133,7 @@ const oneProposer = {
     operations: ['a', 'b'].map((value) => [{ f: 'propose', key: 'k', args: { key: 'k', value } }]),
     crashes: 0,
     timers: 0,
-    depth: 11,
+    depth: 20,
     // Each duplicate of a request begins another ballot, so the search keeps to the ballots 1 to 3.
     prune: (w) => acceptors(w).some(({ decrees }) => (decrees.k?.promised ?? 0) > 3),
   },
