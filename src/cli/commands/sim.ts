@@ -10,13 +10,18 @@ export async function simCommand(context: CliContext, sim: Command): Promise<num
   const print = (text: string): void => printLine(context.stdout, text)
   if (transcript !== undefined) return requireModule(context, 'playTranscript')(transcript, print)
   if (flags.key !== undefined && flags.stage === undefined) sim.error('error: --key needs --stage')
-  const { mode, seeds: stageSeeds } =
-    flags.stage === undefined
-      ? flags
-      : await (await import('../../course/marking/programs/stage-for-sim.ts')).prepareStage(flags.mode, flags.stage, flags.key)
+  const {
+    mode,
+    seeds: stageSeeds,
+    coverage: stageCoverage = false,
+  } = flags.stage === undefined
+    ? flags
+    : await (await import('../../course/marking/programs/stage-for-sim.ts')).prepareStage(flags.mode, flags.stage, flags.key)
   const seeds =
     flags.seeds ?? stageSeeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
-  const { trace = false, minimise = false, mutants = false, coverage = false } = flags
+  const { trace = false, minimise = false, mutants = false } = flags
+  // A stage's `sometimes` is judged over all of its seeds, as in marking.
+  const coverage = flags.coverage ?? (stageCoverage && flags.seeds === undefined && !(trace || minimise || mutants))
   if (flags.json !== undefined && (trace || minimise || mutants)) sim.error('error: --json tells of a range of seeds, and of nothing else')
   if (coverage && (trace || minimise || mutants))
     sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --mutants')

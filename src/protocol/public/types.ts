@@ -282,7 +282,7 @@ export interface Protocol extends Definition {
 export interface Stage {
   readonly name: string
   readonly points: number
-  /** The points are given if seeds 1 to `seeds` of `sim` pass. */
+  /** The points are given if seeds 1 to `seeds` of `sim` pass, and each `sometimes` of `rules` occurs in one of them. */
   readonly seeds: number
   /** Replaces the submission's definition, except for `roles`, `client`, `resendMs`, and its own settings and bugs. */
   readonly rules: Partial<Definition>

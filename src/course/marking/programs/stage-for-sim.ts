@@ -8,7 +8,11 @@ import { readExercise } from './exercise.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-files.ts'
 
 /** `stage` is a number from 1 or a name. Without `key` the rules lie beside `file`, which then runs in place. */
-export async function prepareStage(file: string, stage: string, key: string | undefined): Promise<{ mode: string; seeds: string }> {
+export async function prepareStage(
+  file: string,
+  stage: string,
+  key: string | undefined,
+): Promise<{ mode: string; seeds: string; coverage: boolean }> {
   if (pathKindOf(file) !== 'file') throw new UsageError(`--stage needs your file, as in --mode ./skeleton.ts. There is no file ${file}`)
   const found = findExercise(key ?? dirname(file))
   if (found === null)
@@ -23,5 +27,9 @@ export async function prepareStage(file: string, stage: string, key: string | un
   const folder = stagingFolder(process.cwd(), [path, key === undefined ? null : found])
   const submission = key === undefined ? path : copySubmission(folder, exercise, path, readFileSync(path, 'utf8'))
   const mode = writeStageFile(folder, submission, index)
-  return { mode: `./${relative(process.cwd(), mode)}`, seeds: `1..${seeds}` }
+  return {
+    mode: `./${relative(process.cwd(), mode)}`,
+    seeds: `1..${seeds}`,
+    coverage: Object.keys(exercise.stages[index]?.rules.sometimes ?? {}).length > 0,
+  }
 }

@@ -38,20 +38,24 @@ report(await runSeeds().catch((error): StageReport => ({ kind: 'failed', why: me
 // A timer that the submission left behind must not keep this process alive.
 exit(0)
 
-/** Passes exactly if `sim` would exit with 0. */
+/** Passes exactly if `sim --stage` would exit with 0. */
 async function runSeeds(): Promise<StageReport> {
   const mode = await withSimulation(await loadMode(job.file))
   const thin: number[] = []
+  const unseen = new Set(mode.situations?.map(({ name }) => name))
   for (let seed = 1; seed <= job.seeds; seed++) {
     Atomics.store(current, 0, seed)
     report({ kind: 'seed', seed })
-    const { verdict, violation } = simulate({ mode, seed })
+    const { verdict, violation, stats } = simulate({ mode, seed })
+    for (const name of stats.situations) unseen.delete(name)
     if (violation !== undefined) return { kind: 'failed', seed, why: `broke "${violation.invariant}": ${violation.why}` }
     if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a check of the history could not decide' }
     if (verdict === 'thin') thin.push(seed)
     if (simExitCode({ done: job.seeds, invalid: [], unknown: [], thin }) !== 0)
       return { kind: 'failed', seed, why: `too few operations succeeded, in ${thin.length} of the first ${seed} seeds` }
   }
+  const [missed] = unseen
+  if (missed !== undefined) return { kind: 'failed', seed: null, why: `"${missed}" happened in none of the ${job.seeds} seeds` }
   return { kind: 'passed' }
 }
 
