@@ -1,0 +1,30 @@
+/** The reference solution of the Raft exercise earns every point, and each typical mistake loses the stage that teaches it. */
+import { expect, test } from 'vitest'
+import { stages } from '../../exercises/raft/rules.ts'
+import solution from '../../exercises/raft/solution.ts'
+import { firstViolation } from '../exercises/stage-runner.ts'
+
+const [election, replication, persistence] = stages
+const STAGE_OF_BUG = {
+  'votes-twice': election,
+  'no-term-check-on-replies': persistence,
+  'no-up-to-date-check': replication,
+  'no-consistency-check': replication,
+  'truncate-on-stale-append': replication,
+  'commit-old-term': replication,
+  'read-without-log': replication,
+  'apply-twice': replication,
+  'vote-not-persisted': persistence,
+}
+
+test.each(stages)('the solution passes all seeds of $name', async (stage) => {
+  expect(await firstViolation(solution, stage)).toBeNull()
+})
+
+test('every mistake of the solution has a stage', () => {
+  expect(Object.keys(solution.bugs ?? {})).toEqual(Object.keys(STAGE_OF_BUG))
+})
+
+test.each(Object.entries(STAGE_OF_BUG))('%s is caught', async (bug, stage) => {
+  expect(await firstViolation(solution, stage, bug)).not.toBeNull()
+})
