@@ -72,7 +72,7 @@ export interface CliModules {
   /** All files are parsed before any lab starts. A parse error is a UsageError with file and line. */
   runLabs(request: RunCommandRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
   /** Parses the labs that `runLabs` would run, without running them. */
-  listLabs(request: Pick<RunCommandRequest, 'paths' | 'stdin' | 'tags' | 'note'>): Promise<readonly LabInfo[]>
+  listLabs(request: Pick<RunCommandRequest, 'paths' | 'stdin' | 'tags' | 'note' | 'mode'>): Promise<readonly LabInfo[]>
   /** Resolves a run name, or `latest`, to its folder. Throws a UsageError that lists the available runs. */
   findRun(run: string): Promise<string>
   /** Returns the size of the page in bytes. */

@@ -12,6 +12,7 @@ import { formatVerdictTable, progressLines } from '../../report/formats/terminal
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, requireModule, type TextOutput, withStopSignal } from '../context.ts'
 import { baseDirOption } from '../flags/folder-flag.ts'
@@ -60,10 +61,11 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
   return combineExitCodes([exitOfRun(run), pagesCode, reportsCode])
 }
 
-/** Appends `--folder` to the reproduction command. Only terminal output gets it, because the path means nothing on another machine. */
-function withFolderFlag(event: RunEvent, { baseDir }: RunCommandRequest): RunEvent {
+/** Appends `--mode` and `--folder` to the reproduction command. Only terminal output gets it, because the path means nothing on another machine. */
+function withFolderFlag(event: RunEvent, { baseDir, mode }: RunCommandRequest): RunEvent {
   if (event.type !== 'suite-end') return event
-  return { ...event, result: { ...event.result, reproduce: `${event.result.reproduce}${folderFlagFor(baseDir ?? null)}` } }
+  const modeFlag = mode === undefined ? '' : ` --mode ${shellQuote(mode)}`
+  return { ...event, result: { ...event.result, reproduce: `${event.result.reproduce}${modeFlag}${folderFlagFor(baseDir ?? null)}` } }
 }
 
 function suiteName({ file, mode }: Pick<SuiteResult, 'file' | 'mode'>): string {
@@ -88,6 +90,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     update: flags.update === true,
     holdFolders: flags.report !== undefined,
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
+    ...(flags.mode === undefined ? {} : { mode: flags.mode }),
     ...baseDirOption(flags),
   }
 }

@@ -13,6 +13,7 @@ export interface RunFlags extends FolderFlag {
   readonly bail?: true
   readonly patience: number
   readonly seed?: string
+  readonly mode?: string
   readonly json?: string
   readonly junit?: string
   readonly report?: string
@@ -36,6 +37,7 @@ export function addRunFlags(command: Command): void {
     .option('--bail', 'stop at the first lab that fails')
     .option('--patience <factor>', 'multiplies within and operation timeouts', parsePatienceFlag, 1)
     .option('--seed <seed>', "instead of each lab's own", parseSeedFlag)
+    .option('--mode <file>', 'your protocol file, instead of the one that each lab names')
     .option('--json <file>', 'the result as JSON; - is standard output')
     .option('--junit <file>', 'the result as JUnit XML')
     .option('--report <folder>', 'an HTML page for each lab, result.json and junit.xml into a folder')

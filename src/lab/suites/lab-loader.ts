@@ -32,6 +32,8 @@ export interface LabSelection {
   readonly stdin: string | null
   /** Selects the labs that have one of these tags; empty selects all. */
   readonly tags: readonly string[]
+  /** A protocol file that replaces those which the labs name. */
+  readonly mode?: string
   /** Receives a warning for each block or file that looks like a lab but does not run. */
   readonly note?: (text: string) => void
 }
@@ -40,11 +42,14 @@ export const labContext: LabContext = { modes: [...modes.values()], checkers: [.
 
 /** Like `readLabs`, but also loads the protocol files that the labs name, which runs their code. */
 export async function loadLabs(selection: LabSelection): Promise<readonly LabSource[]> {
-  const protocols = new LabProtocols()
+  const protocols = new LabProtocols(selection.mode)
   const files: ParsedFile[] = []
   for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection)))
     files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, labContext)) })
-  return selectLabs(files, selection)
+  const labs = selectLabs(files, selection)
+  const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => lab.protocols === undefined)
+  if (builtIn !== undefined) throw new UsageError(`--mode replaces a lab's protocol file, but ${builtIn.file} names none. Leave out --mode`)
+  return labs
 }
 
 /** Reads labs of built-in modes. Throws a UsageError with one `file:line:` message per problem. */

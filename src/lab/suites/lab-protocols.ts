@@ -7,12 +7,18 @@ import { type LabContext, type LabParseResult, parseLab } from '../language/lab-
 export class LabProtocols {
   /** The mode or its error, by absolute path, so that many labs of one protocol compile it once. */
   readonly #loaded = new Map<string, Mode | string>()
+  readonly #replacement: string | undefined
+
+  /** `replacement` is a file that stands in for every protocol file that a lab names. */
+  constructor(replacement?: string) {
+    this.#replacement = replacement
+  }
 
   async parseLab(text: string, file: string, context: LabContext): Promise<{ parsed: LabParseResult; protocols: readonly Mode[] }> {
     const wanted = new Set<string>()
     const named = new Map<string, Mode>()
     const protocolAt = (written: string): Mode | string => {
-      const path = resolve(dirname(file), written)
+      const path = this.#replacement === undefined ? resolve(dirname(file), written) : resolve(this.#replacement)
       const found = this.#loaded.get(path)
       if (found === undefined) wanted.add(path)
       if (typeof found !== 'object') return found ?? `${written} is not loaded yet`
