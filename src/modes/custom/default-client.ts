@@ -10,7 +10,7 @@ export type RuntimeMessage =
   | { readonly type: '$redirect'; readonly id: string; readonly attempt: number | null; readonly to: Id | null }
 
 /** `target` is the node that is asked, for the operation `id`. `inDoubt`: a node that was asked before may still carry out the write. */
-const state = { memory: { id: '', target: '', attempt: 0, inDoubt: false } }
+const state = { memory: { id: '', target: '', attempt: 0, inDoubt: false, isUnasked: false } }
 type Client = Me<RuntimeMessage, typeof state>
 
 /** After so many redirects of one operation, the client waits for its resend timer, so that it does not spin during an election. */
@@ -54,11 +54,12 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
       const { memory } = me
       if (op.via !== undefined && !serves(op.via)) return me.fail(op, 'unsupported', `${op.via} has no request handler`)
       if (memory.id !== op.id) Object.assign(memory, { target: firstNode(me, op), id: op.id, attempt: 0, inDoubt: false })
-      else if (delivery === 'at-least-once' || (isRead(op.f) && route === undefined)) {
+      else if (!memory.isUnasked && (delivery === 'at-least-once' || (isRead(op.f) && route === undefined))) {
         const silent = memory.target
         memory.target = nextNode(me)
         memory.inDoubt ||= !isRead(op.f) && op.via === undefined && memory.target !== silent
       }
+      memory.isUnasked = false
       ask(me, op)
     },
     $redirect(me, { id, attempt, to }, from) {
@@ -71,6 +72,8 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
       memory.target = to !== null && isUsable(me, to) ? to : nextNode(me)
       memory.attempt++
       if (memory.attempt <= MAX_PROMPT_REDIRECTS && op.via === undefined) ask(me, op)
+      // The next resend must go to this target. Moving on would skip the leader each time that a follower names it.
+      else memory.isUnasked = true
     },
     $reply(me, { id, result }) {
       const { op } = me
