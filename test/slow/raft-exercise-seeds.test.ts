@@ -7,7 +7,7 @@ import { firstViolation } from '../exercises/stage-runner.ts'
 const [election, replication, persistence] = stages
 const STAGE_OF_BUG = {
   'votes-twice': election,
-  'no-term-check-on-replies': persistence,
+  'no-term-check-on-replies': election,
   'no-up-to-date-check': replication,
   'no-consistency-check': replication,
   'truncate-on-stale-append': replication,
