@@ -45,7 +45,7 @@ test('a server without the fixed fields is told which it needs', async () => {
 test.each([
   [{ emits: false }, 'election safety', election],
   [{ forgesVotes: false }, 'a leader has a majority of votes', election],
-  [{}, 'all apply the committed entries', replication],
+  [{}, 'all apply the committed entries', { ...replication, rules: { ...replication.rules, checks: [] } }],
 ])('a self-appointed leader with %o breaks "%s"', async (shortcut, rule, stage) => {
   expect((await firstViolation(selfAppointed(shortcut), stage))?.invariant).toBe(rule)
 })

@@ -97,7 +97,8 @@ class CustomSimTest implements SimTest {
     phase.settle(RECOVERY_US, 'after the last fault')
     const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations(phase)
     // A broken rule of atEnd says more about a protocol that never answers than the missing answers do.
-    if (stalled !== null && !this.#hasSucceeded) this.#awaitEndRules(phase)
+    const unmet = stalled !== null && !this.#hasSucceeded ? this.#awaitEndRules(phase) : null
+    if (unmet !== null) throw unmet
     if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
     this.#stall = stalled === null ? this.#awaitEndRules(phase) : new Violation('recovers', stalled)
   }
