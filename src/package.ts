@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-/** Sources and bundles lie at different depths, so the package root is the nearest ancestor with a package.json. */
+/** Resolves a path from the package root: the nearest ancestor with a package.json, as sources and bundles lie at different depths. */
 export function packagePath(name: string): string {
   let folder = new URL('.', import.meta.url)
   while (!existsSync(new URL('package.json', folder))) {

@@ -1,4 +1,4 @@
-/** Compares the throughput and latency of Dynamo mode with the baseline store, interleaved on one machine and one shim. */
+/** Compares Dynamo mode's throughput and latency with the baseline store, in turns on one machine and one network shim. */
 import { Lab } from '../lab/lab.ts'
 import { runOptionsOf } from '../lab/open-lab.ts'
 import { type BaselineCluster, openBaselineCluster } from './baseline/baseline-cluster.ts'
@@ -30,13 +30,13 @@ export interface DynamoBench {
 
 const NODES = 5
 const CLIENTS = 64
-/** Keys per client. A session remembers this many version contexts, so no put creates siblings. */
+/** Keys per client. A client session remembers the versions of this many keys, so no put creates siblings. */
 const KEYS = 1_000
 
 interface Sample {
   readonly perSecond: number
   readonly p50Ms: number
-  /** Number of failed puts. Always 0 for the baseline, where a lost datagram is not a store's error. */
+  /** Number of failed puts. Always 0 for the baseline store, which does not count a lost datagram as an error. */
   readonly notOk: number
 }
 

@@ -13,7 +13,7 @@ import {
 } from './measurement/throughput-comparison.ts'
 import { warmUp } from './measurement/warm-up.ts'
 
-/** Both use seven processes: two groups of three plus the controller, or one Raft group of seven. */
+/** Node counts that give both modes seven processes: two groups of three plus the controller, or one Raft group of seven. */
 const NODES = { sharded: 6, raft: 7 } as const
 const CLIENTS = [1, 32]
 const KEYS = 10

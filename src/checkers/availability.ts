@@ -31,7 +31,7 @@ export interface AvailabilityCell {
   readonly firstOkNs: number | null
 }
 
-/** `starts`: the intervals' start times, ascending, the first at or before all operations. `groupOf` gives the client group. */
+/** Computes availability per interval and client group (`groupOf`). `starts` ascends from at or before the first operation. */
 export function availabilityOf(
   operations: readonly HistoryOperation[],
   starts: readonly number[],
@@ -71,7 +71,7 @@ function addOperation(cell: AvailabilityCell, { f, outcome, completion, invoke }
   }
 }
 
-/** A report only: it has no threshold, so its verdict is never `invalid`. */
+/** Reports how many requests were served after each fault. It has no threshold, so its verdict is never `invalid`. */
 export const availabilityChecker: Checker = {
   name: 'availability',
   help: 'a report: how many requests got an answer after each fault, and how soon; not-found has a count of its own',
@@ -94,7 +94,7 @@ function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[])
   return { verdict: 'valid', why: summary(operations), witness: [], rows: rows(operations, faults), ...counts }
 }
 
-/** In a running history, a pending operation counts as late only after its deadline has passed. */
+/** Checks that every request got a response in time. A pending one counts as late only after its deadline has passed. */
 function checkAvailable(history: readonly HistoryEvent[], atNs: number): Verdict {
   const { operations: all, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
   const operations = all.filter(({ completion, invoke }) => completion !== null || atNs - invoke.time > RESPONSE_DEADLINE_NS)

@@ -55,12 +55,12 @@ export interface Checker {
   readonly help: string
   /** The store that this checker applies to. The checker is skipped if a history uses only other stores. */
   readonly of?: CheckedStore
-  /** What to read before checking: all written keys, keys unread since their last write, all queues, or all mode-specific objects. */
+  /** What the lab reads before the check: all written keys, those unread since a write, all queues, or all of a mode's objects. */
   readonly wantsReads?: 'every-key' | 'unread-keys' | 'every-queue' | 'every-thing'
   /** The location of comparable values in a history file. Defaults to `fixed`. */
   readonly values?: ValueLayout
   /** Set if `check` needs its `context` argument. */
   readonly wantsScene?: true
-  /** `faults` holds the injected faults, for checkers that report by phase. */
+  /** Checks a history. `faults` holds the injected faults, for checkers that report each phase between faults. */
   check(history: readonly HistoryEvent[], limits: CheckLimits, faults?: readonly FaultEvent[], context?: CheckContext): Verdict
 }

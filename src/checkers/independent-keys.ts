@@ -7,7 +7,7 @@ import { checkSubhistory } from './history-filter.ts'
 /** Operations of single-object workloads. Checkers handle the keys of key-value operations themselves. */
 const SINGLE_OBJECT_OPERATIONS: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])
 
-/** Applies `checker` to each key separately. An undecided key whose events satisfy `isUnused` is ignored, unless all keys are. */
+/** Applies `checker` to each key separately. Ignores undecided keys that satisfy `isUnused`, unless that leaves no key. */
 export function perKey(checker: Checker, isUnused: (events: readonly HistoryEvent[]) => boolean = () => false): Checker {
   return {
     ...checker,

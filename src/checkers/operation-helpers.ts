@@ -18,7 +18,7 @@ export function dataOperations(history: readonly HistoryEvent[]): {
   return { operations, counts: countsOf(operations) }
 }
 
-/** Like `dataOperations`, but with a protocol's own operations, and without the lab's final reads, which serve no client. */
+/** Like `dataOperations`, but keeps protocol-specific operations and drops the lab's final reads, which serve no client. */
 export function clientOperations(history: readonly HistoryEvent[]): ReturnType<typeof dataOperations> {
   const operations = pairOperations(history).filter(({ invoke }) => invoke.about !== 'cluster' && !isFinalRead(invoke))
   return { operations, counts: countsOf(operations) }
@@ -28,7 +28,7 @@ function countsOf(operations: readonly HistoryOperation[]): Pick<Verdict, 'opera
   return { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
 }
 
-/** Converts an element to text. `normalizeValues` has already marked strings that look like other values. */
+/** Converts an element to text. Lookalikes such as "1" and 1 stay distinct, because `normalizeValues` has marked them. */
 export function elementOf(value: unknown): string {
   return typeof value === 'string' ? value : canonicalText(value)
 }

@@ -17,7 +17,7 @@ export interface CliContext {
   readonly stdin: Readable
   readonly stdout: TextOutput
   readonly stderr: TextOutput
-  /** The unfiltered streams, for emitting our own workflow commands. Present only in GitHub Actions. */
+  /** The unfiltered output streams, for printing GitHub Actions workflow commands. Present only in GitHub Actions. */
   readonly workflow?: Pick<CliContext, 'stdout' | 'stderr'>
   readonly env: Readonly<Record<string, string | undefined>>
   /** Standard input and output, if both are a TTY and `TERM` is not `dumb`. */
@@ -41,7 +41,7 @@ export function requireModule<Name extends keyof CliModules>(context: CliContext
   return found as CliModules[Name]
 }
 
-/** Screen reader users get one line per event instead of a redrawn screen. */
+/** Whether the user has a screen reader, and so gets one line per event instead of a redrawn screen. */
 export function usesScreenReader({ INK_SCREEN_READER }: CliContext['env']): boolean {
   return INK_SCREEN_READER === 'true'
 }

@@ -6,7 +6,7 @@ import { LineSplitter } from '../util/io/line-splitter.ts'
 import { ChunkDecoder, detectFormat, requireTextFormat, SAVE_AS_UTF8, TextDecodingError } from '../util/io/text-decoding.ts'
 import { fromWindows1252 } from '../util/io/windows-1252.ts'
 
-/** Far above any valid command, whose value is at most 64 kB. */
+/** Limit on one input line, far above any valid command, whose value is at most 64 kB. */
 const MAX_LINE_BYTES = 1_000_000
 
 /** Accepts LF, CRLF and CR, and an unterminated last line. Throws UsageError for a command that is not valid UTF-8. */
@@ -34,7 +34,7 @@ async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
       const bytes: Uint8Array = typeof chunk === 'string' ? Buffer.from(chunk) : chunk
       if (decoder === undefined && bytes.length > 0) {
         const format = detectFormat(bytes)
-        // A first line may be too short to tell a stray zero from binary data; the parser refuses such lines one by one.
+        // Read unrecognized binary data as UTF-8: it may be text with a stray zero byte, and the parser rejects bad lines anyway.
         const encoding = format.kind === 'binary' && format.name === null ? 'utf-8' : requireTextFormat(format).encoding
         decoder = encoding === 'utf-8' ? null : new ChunkDecoder(encoding)
       }

@@ -123,7 +123,7 @@ class LineSession {
     const running = this.#running !== null
     this.#running?.abort()
     const { stderr, isInteractive: attended } = this.#options.context
-    // The terminal has echoed ^C.
+    // Start a new line after the ^C that the terminal has echoed.
     if (attended === true) printLine(stderr, '')
     printLine(stderr, running ? 'stopped; ctrl-c again leaves' : 'ctrl-c again leaves')
   }

@@ -20,7 +20,7 @@ import { buildProgram, subcommands } from './program.ts'
 import { unknownWordMessage } from './spelling-suggestions.ts'
 import { onStopSignal } from './stop-signals.ts'
 
-/** Never rejects: every error becomes one line on standard error and an exit code. */
+/** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
 export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
   const context = withWorkflowGuard(baseContext)
   try {
@@ -151,7 +151,7 @@ export function launch(argv: readonly string[]): void {
     whenFlushed(open, () => process.exit(code))
   }
   process.on('uncaughtException', (error) => {
-    // The prompt has a handler of its own, which closes the lab and restores the terminal first.
+    // Defer to the interactive prompt's own handler, which closes the lab and restores the terminal first.
     if (process.listenerCount('uncaughtException') > 1) return
     printLine(withWorkflowGuard(context).stderr, `splitbrain: ${error.message}`)
     process.exit(exitOfError(error))

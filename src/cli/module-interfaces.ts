@@ -15,7 +15,7 @@ import type { CiSlice } from '../util/ci-slice.ts'
 
 export interface OpenLabRequest {
   readonly mode: string
-  /** Null selects the mode's default. */
+  /** The number of nodes; null selects the mode's default. */
   readonly nodes: number | null
   /** Null selects a random seed. */
   readonly seed: string | null
@@ -28,7 +28,7 @@ export interface OpenLabRequest {
 
 /** The mode and nodes of a recorded cluster, read before it is resumed. */
 export interface ResumedCluster {
-  /** A name, or the path of a user's protocol. */
+  /** A built-in mode's name, or the path of a user's protocol. */
   readonly mode: string
   readonly servers: readonly string[]
 }
@@ -37,9 +37,9 @@ export type RunCommandRequest = RunLabsRequest
 
 export interface SimRequest {
   readonly mode: string
-  /** `A..B`, both included, or one seed. */
+  /** The seeds to simulate: an inclusive range `A..B`, or one seed. */
   readonly seeds: string
-  /** `none` or a known-bad variant. */
+  /** The deliberately buggy protocol variant to run, or `none`. */
   readonly bug: string
   /** Worker threads; null for all cores. */
   readonly jobs: number | null
@@ -67,18 +67,18 @@ export interface CliModules {
   /** Loads a built-in mode, or a user's protocol by its path. */
   loadMode(nameOrPath: string): Promise<Mode>
   openLab(request: OpenLabRequest): Promise<LabPort>
-  /** Describes the run named by `--resume`, looking below `baseDir`. `mode` replaces its own. Throws UsageError if it cannot be resumed. */
+  /** Describes the run to resume, found below `baseDir`. `mode` overrides the run's mode. Throws UsageError if not resumable. */
   earlierCluster(run: string, baseDir: string, mode?: string): Promise<ResumedCluster>
-  /** All files are parsed before any lab starts. A parse error is a UsageError with file and line. */
+  /** Runs lab files, all parsed before any starts. A parse error is a UsageError with file and line. */
   runLabs(request: RunCommandRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
   /** Parses the labs that `runLabs` would run, without running them. */
   listLabs(request: Pick<RunCommandRequest, 'paths' | 'stdin' | 'tags' | 'note' | 'mode'>): Promise<readonly LabInfo[]>
   /** Resolves a run name, or `latest`, to its folder. Throws a UsageError that lists the available runs. */
   findRun(run: string): Promise<string>
-  /** Returns the size of the page in bytes. */
+  /** Writes a run's HTML page and returns its size in bytes. */
   writePage(folder: string, file: string): Promise<number>
   indexPage(run: RunResult, pages: readonly SuitePage[]): Promise<string>
-  /** A bad key or a missing path is a UsageError before anything starts. A bad submission becomes a row of the result. */
+  /** Marks submissions. A bad answer key or missing path is a UsageError up front; a bad submission becomes a result row. */
   markLabs(
     request: MarkRequest,
     report: (event: StudentMarked) => void,
@@ -87,9 +87,9 @@ export interface CliModules {
   ): Promise<MarkResult>
   blankLab(key: string): Promise<string>
   models(): Promise<readonly string[]>
-  /** `history` is a file, folder or run name, or a stream. An unreadable history is rejected with its file and line. */
+  /** Checks a history given as a file, folder, run name or stream. Rejects with file and line if it is unreadable. */
   checkHistory(history: string | Readable, model: string): Promise<Verdict>
-  /** Returns the exit code. */
+  /** Runs the simulator and returns the exit code. */
   simulate(request: SimRequest, print: (line: string) => void, onReport?: (report: SimReport) => void): Promise<number>
   /** Runs a simulator transcript and prints where the actual output differs from it. */
   playTranscript(file: string, print: (line: string) => void): Promise<number>

@@ -1,6 +1,6 @@
 /** Listens for the signals that ask this process to stop: SIGINT, SIGTERM and SIGHUP. */
 
-/** `timeout` signals its child and then the whole process group, so two signals this close together count as one. */
+/** Two signals this close together count as one, because `timeout` signals its child and then the whole process group. */
 const DEBOUNCE_MS = 200
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const

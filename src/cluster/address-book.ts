@@ -13,7 +13,7 @@ export class AddressBook {
     this.#shim = shim
   }
 
-  /** Returns false if the endpoint already had a port. Rejects with EnvironmentFailure if no port is available. */
+  /** Opens an endpoint's virtual port; false if it already had one. Rejects with EnvironmentFailure if no port is available. */
   async open(id: EndpointId): Promise<boolean> {
     const pending = this.#opening.get(id)
     if (pending !== undefined) {
@@ -44,7 +44,7 @@ export class AddressBook {
     if (this.#ports.has(id)) await this.#shim.detach(id)
   }
 
-  /** Removes an endpoint. If it is reopened, the shim gives it the same virtual port. */
+  /** Removes an endpoint. If it is reopened, the network shim gives it the same virtual port. */
   forget(id: EndpointId): void {
     this.#ports.delete(id)
     this.#opening.delete(id)

@@ -165,7 +165,10 @@ export class Cluster extends ReadOnlyCluster {
     })
   }
 
-  /** Flips one synced bit in each node's log, noticed on restart. If a node has none, rejects with NothingSynced and damages no log. */
+  /**
+   * Flips one bit in the synced part of each node's log, noticed on restart. If any log has no such part, rejects with NothingSynced and
+   * damages none.
+   */
   async flip(ids: readonly EndpointId[]): Promise<void> {
     const fault = ++this.#diskFaultCount
     await this.#forEachMember(ids, async (member) => syncedLogRange(member.id, dataDirOf(member)))
@@ -202,7 +205,7 @@ export class Cluster extends ReadOnlyCluster {
     for (const { nodeProcess, role } of this.roster.all) if (role === 'node') nodeProcess?.post({ type: 'watch-key', key })
   }
 
-  /** Resolves to all virtual ports once the live nodes know the client. `onAddresses` is called when an endpoint joins or leaves. */
+  /** Attaches a client and, once the live nodes know it, returns all virtual ports. `onAddresses` reports joins and leaves. */
   connect(id: EndpointId, realPort: number, onAddresses: AddressListener = () => {}): Promise<Addresses> {
     return this.#addressBroadcaster.connect(id, realPort, onAddresses)
   }
@@ -330,7 +333,7 @@ function dataDirOf({ id, dataDir }: Member): string {
   return dataDir
 }
 
-/** Drops nodes that halted on an earlier run's data, so that the rest can start. If all halted, keeps them so the error surfaces. */
+/** Leaves out nodes that halted on an earlier run's data, so the rest can start. If all halted, keeps them to surface the error. */
 async function withoutHalted<T>(launches: readonly Promise<T>[]): Promise<readonly Promise<T>[]> {
   const results = await Promise.allSettled(launches)
   const remaining = launches.filter((_, at) => {

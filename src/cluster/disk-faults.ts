@@ -25,7 +25,7 @@ export interface StreamExtent {
 
 export interface PowerLoss {
   readonly node: EndpointId
-  /** Bytes written to both streams before the power failure. `lostBytes` of them were dropped. */
+  /** Bytes written to both write-ahead log streams before the power failure. `lostBytes` of them were dropped. */
   readonly writtenBytes: number
   readonly lostBytes: number
 }
@@ -35,7 +35,7 @@ export class NothingSynced extends Error {
   readonly code = 'nothing-synced'
 }
 
-/** Picks a length between synced and written: at a batch boundary or, with `torn`, inside an unsynced batch if there is one. */
+/** Picks how much of a stream survives a power cut: all synced data, up to a batch end or, with `torn`, into an unsynced batch. */
 export function survivingLength({ begin, size, mark, ends }: StreamExtent, torn: boolean, random: Random): number {
   const syncedEnd = Math.max(begin, Math.min(mark, size))
   const boundaries = [syncedEnd, ...ends.filter((end) => end > syncedEnd && end <= size)]

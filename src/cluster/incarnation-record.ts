@@ -1,4 +1,4 @@
-/** A resumed cluster continues from this per-process metadata (`nodes/n3.json`), so that incarnation numbers are never reused. */
+/** Per-process metadata (`nodes/n3.json`) from which a resumed cluster continues, so incarnation numbers are never reused. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -20,7 +20,7 @@ export function saveIncarnationRecord(runDir: string, id: EndpointId, record: In
   writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
 }
 
-/** Empty for an older version's run folder without these records. Throws RangeError, naming the file, for a malformed one. */
+/** Reads a run's incarnation records; older versions wrote none. Throws RangeError, naming the file, for a malformed one. */
 export function readIncarnationRecords(runDir: string): Map<EndpointId, IncarnationRecord> {
   const names = readdirSync(join(runDir, 'nodes')).filter((name) => name.endsWith(SUFFIX))
   return new Map(names.map((name) => name.slice(0, -SUFFIX.length)).map((id) => [id, readRecord(fileOf(runDir, id))]))

@@ -32,7 +32,7 @@ export class Member {
   readonly #runDir: string
   incarnation = 0
   joined = false
-  /** Whether the disk was wiped, other than with `amnesiac`. The node must not vote until it is removed and added again. */
+  /** Whether the node knows that its disk was wiped (not so with `amnesiac`). It must not vote until removed and added again. */
   lostDisk = false
   /** Whether the data folder should hold files: a process has run on it, and the lab has not wiped it since. */
   hasFiles = false

@@ -19,7 +19,7 @@ export interface ClusterOptions {
   readonly mode: Mode
   readonly nodes: number
   readonly settings: Settings
-  /** A known-bad variant, or `none` (the default). It applies to `bugNodes`, which defaults to all nodes. */
+  /** A deliberately buggy protocol variant, or `none` (the default). It applies to `bugNodes`, by default all nodes. */
   readonly bug?: string
   readonly bugNodes?: readonly EndpointId[]
   readonly sync: SyncMode
@@ -30,7 +30,7 @@ export interface ClusterOptions {
   readonly before?: ReadonlyMap<EndpointId, IncarnationRecord>
   readonly runId: number
   readonly clock: RunClock
-  /** The caller owns the shim; the cluster does not close it. */
+  /** The network shim. The caller owns it; the cluster does not close it. */
   readonly shim: Shim
   /** Endpoints whose addresses the nodes must know from the start, such as the prompt's client and the probe. */
   readonly endpoints?: readonly EndpointId[]
@@ -39,7 +39,7 @@ export interface ClusterOptions {
   onEvent(event: ClusterEvent): void
 }
 
-/** Milliseconds from `open` until all nodes had bound their ports, and until all were released. */
+/** Milliseconds from `open` until all nodes had bound their ports, and until all were allowed to send. */
 export interface StartReport {
   readonly boundMs: number
   readonly readyMs: number

@@ -38,7 +38,7 @@ export class ReadOnlyCluster {
     return this.roster.get(id).lostDisk
   }
 
-  /** The token changes on each kill, restart, pause or resume, so a delayed undo can detect later commands. A removed node has none. */
+  /** Returns a token that changes on each kill, restart, pause or resume, so a delayed undo can detect them. Null if removed. */
   stateTokenOf(id: EndpointId): string | null {
     const member = this.roster.all.find((candidate) => candidate.id === id)
     return member === undefined ? null : `${member.incarnation} ${member.state} ${member.nodeProcess?.resumedAtMs}`

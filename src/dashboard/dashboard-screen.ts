@@ -117,7 +117,7 @@ export class DashboardScreen {
     const { program } = this.#screen
     const output = this.#output
     const { write } = output
-    // blessed buffers its writes until the next tick, but mutes its output in this one, so write unbuffered.
+    // Write unbuffered: blessed would hold the writes until the next tick, by when it has muted its output.
     program.flush()
     program.useBuffer = false
     program.pause()

@@ -1,4 +1,4 @@
-/** `splitbrain top` runs in its own process. It has its own bundle, because blessed is CommonJS and loads files relative to itself. */
+/** Entry point of `splitbrain top`, a separate process. Bundled separately: blessed is CommonJS and loads files relative to itself. */
 import type { ReadStream, WriteStream } from 'node:tty'
 import { exit, SIGNAL_EXIT_CODES } from '../report/exit-codes.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
@@ -72,7 +72,7 @@ export async function runDashboard(options: DashboardOptions): Promise<Dashboard
   return result
 }
 
-/** Blessed would read the ESC of the terminal's background-colour reply as the quit key. Returns a function that ends the filter. */
+/** Hides the terminal's background-colour reply, whose ESC blessed would take as quit. Returns a function that ends the filter. */
 function filterBackgroundReply(input: ReadStream, query: BackgroundQuery, changed: () => void): () => void {
   const emit = input.emit as (event: string | symbol, ...args: unknown[]) => boolean
   const filtered = (event: string | symbol, ...args: unknown[]): boolean => {
@@ -91,7 +91,7 @@ function closeScreen(screen: DashboardScreen | null): void {
   screen?.close()
 }
 
-/** Must run before blessed installs its own handlers, which hide the original error behind another one. */
+/** Installs the exit handlers. Must run before blessed installs its own, which hide the original error behind another one. */
 function installExitHandlers(restore: () => void, leave: (code: number, message: string) => void): void {
   const onCrash = (error: unknown): void => {
     restore()

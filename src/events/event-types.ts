@@ -1,4 +1,4 @@
-/** All views render only from these events, so recorded and live runs look the same. `time` is in nanoseconds since the run began. */
+/** The events from which all views render, so recorded and live runs look the same. `time` is nanoseconds since the run began. */
 import type { InvariantRow, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from '../protocol/display-types.ts'
 import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -62,14 +62,14 @@ export interface ImpairedLink {
   readonly to: EndpointId
   readonly cut: boolean
   readonly words: string
-  /** Absent on cut links and in older recordings, as is `loss`, a probability. */
+  /** Whether the link holds messages back. Absent on cut links and in older recordings, as is the probability `loss`. */
   readonly held?: boolean
   readonly loss?: number
 }
 
 /** A sample of one aspect of the cluster's state. It leaves all other aspects unchanged. */
 export type SampleEvent =
-  /** `tolerates` is the number of node failures tolerated (f), or null if the mode has none. `banner` is shown until the first fault. */
+  /** The run has started. `tolerates`: node failures tolerated, or null if not applicable. `banner` shows until the first fault. */
   | {
       readonly type: 'started'
       readonly mode: string
@@ -92,7 +92,7 @@ export type SampleEvent =
       readonly leader: EndpointId | null
       readonly term: number | null
       readonly facts: readonly StatusFact[] | null
-      /** The number of failures that the current membership tolerates; omitted if `started` already gave it. */
+      /** The number of failures that the current membership tolerates; omitted if the `started` event already gave it. */
       readonly tolerates?: number
       readonly predicted: { readonly state: HealthState; readonly uncertain: boolean; readonly spare: number; readonly why: string }
       /** The current reason for the observed health, which may change while the state does not. Omitted before the first observation. */

@@ -50,7 +50,7 @@ export function healthIntervalsSince(
   return intervals.map((interval, i) => ({ ...interval, toNs: intervals[i + 1]?.fromNs ?? Math.max(interval.toNs, nowNs) }))
 }
 
-/** Hides the initial unhealthy interval unless startup took too long. A fault ends startup; lasting silence after it is an outage. */
+/** Hides the initial unhealthy interval, unless startup took too long or a fault came first and lasting silence followed it. */
 export function withoutStartup<T extends OpenHealthInterval>({ ribbon: timeline, marks, nowNs }: HealthTimelineView<T>): readonly T[] {
   const [first, ...rest] = timeline
   if (first?.state !== 'unhealthy' || timeline.length >= MAX_INTERVALS) return timeline

@@ -1,4 +1,4 @@
-/** Infers what a client on one side of a network partition would get, from the scene alone and without sending requests. */
+/** Infers what a client on one side of a network partition would get, from the displayed state alone, without sending requests. */
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { ReplicaValues } from './event-types.ts'
@@ -60,7 +60,7 @@ export function sideAvailabilityOf({ groups, reachableHelpers: doors }: NetworkS
 /** Whether it is too early to say if a side serves clients. `answering` is the number of its endpoints that replied recently. */
 function isUndetermined(scene: AvailabilityScene, servers: number, leads: readonly EndpointId[], answering: number): boolean {
   const { nodes, copies, facts, predicted, settling } = scene
-  // Backups briefly keep following a dead primary. A leaderless mode is recognized by its `facts`.
+  // Undetermined if the side answers without a leader: backups briefly follow a dead primary. Leaderless modes have `facts`.
   if (answering > 0 && facts === null && leads.length === 0 && copies?.readsFrom !== 'one') return true
   if (!settling) return false
   const isUnpartitioned = servers === nodes.filter(({ id }) => isNode(id)).length
@@ -92,7 +92,7 @@ function valuesOf(held: ReplicaValues['held']): ReplicaValueList {
   return [...new Set(held.map(([, value]) => value))]
 }
 
-/** Ignores servers without the key, since most keys are not on every server. Returns null as a value only if no server has the key. */
+/** Returns the key's values, ignoring servers without it (most keys are not on all). Null is a value only if none has the key. */
 function copiesOf(held: ReplicaValues['held']): ReplicaValueList {
   const values = valuesOf(held)
   const copies = values.filter((value) => value !== null)

@@ -33,7 +33,7 @@ type LinkTest = (from: EndpointId, to: EndpointId) => boolean
 /** Caches the result per list of links. It is needed for every frame, and a hundred servers may have thousands of blocked links. */
 const cache = new WeakMap<readonly ImpairedLink[], { readonly names: string; readonly sides: NetworkSides }>()
 
-/** `ids` holds the servers and the helpers. */
+/** Computes the sides of the partition. `ids` holds the servers and the helper processes. */
 export function networkSidesOf(ids: readonly EndpointId[], impaired: readonly ImpairedLink[]): NetworkSides {
   const names = ids.join()
   const before = cache.get(impaired)
@@ -65,7 +65,7 @@ function computeSides(ids: readonly EndpointId[], impaired: readonly ImpairedLin
   return { sides: [...sides, ...isolatedHelpers], between: helpers.filter(({ sides: reached }) => reached.length > 1) }
 }
 
-/** Older recordings tell this only in the link's description. */
+/** Whether the link holds messages back. Older recordings say so only in the link's description. */
 export function isHeld({ held, words }: ImpairedLink): boolean {
   return held ?? words.startsWith('held')
 }

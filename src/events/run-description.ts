@@ -1,4 +1,4 @@
-/** A run without real processes, such as a seed of `sim` or a trace of `explore`, as plain data. `saveRun` writes it as a run folder. */
+/** Plain data describing a run without real processes (a `sim` seed, an `explore` trace). `saveRun` writes it as a run folder. */
 import type { HistoryEvent } from '../history/event-types.ts'
 import type { NodeStatusRow } from '../protocol/display-types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -15,7 +15,7 @@ export type RunMoment = { readonly atUs: number } & (
 )
 
 export interface RunVerdict {
-  /** The rule or check. */
+  /** The name of the rule or check. */
   readonly name: string
   readonly verdict: 'valid' | 'invalid' | 'unknown'
   readonly why: string
@@ -26,9 +26,9 @@ export interface RunDescription {
   readonly title: string
   readonly mode: string
   readonly seed: number
-  /** `none` or a known-bad variant. */
+  /** The deliberately buggy protocol variant that ran, or `none`. */
   readonly bug: string
-  /** The command that makes this run again. */
+  /** The command that reproduces this run. */
   readonly reproduce: string
   /** The nodes, then the helpers. */
   readonly servers: readonly EndpointId[]

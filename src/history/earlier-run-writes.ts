@@ -1,4 +1,4 @@
-/** A resumed history starts with a reserved client's writes of the old values, so checkers know them without counting them. */
+/** A resumed run's history starts with the old values, written by a reserved client. Checkers see these writes but do not count them. */
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'
 import { isFinalReadAt } from './final-reads.ts'

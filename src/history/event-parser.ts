@@ -22,7 +22,7 @@ function upgradeLegacyFault(text: string): Omit<Fault, 'text'> {
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] }
 
-/** Runs once per line, so it avoids object spreads, which would cost more than parsing the line. */
+/** Converts an entry's fields to an event. Avoids object spreads, which would cost more than parsing the line. */
 export function parseEventFields(
   fields: Record<string, unknown>,
   process: number,

@@ -10,7 +10,7 @@ export interface OperationRequest {
   readonly via?: EndpointId
   /** Mode-specific options as the user typed them: `r w quorum blind context`. */
   readonly options?: Readonly<Record<string, string>>
-  /** Marks a cluster administration request. `key` is then a node, a shard, or a key internal to the mode. `own`: see HistoryEvent. */
+  /** `cluster`: an administration request, whose `key` is a node, a shard or a mode-internal key. `own`: a protocol's own operation. */
   readonly about?: 'cluster' | 'own'
 }
 

@@ -47,7 +47,7 @@ export async function* readHistoryBytes(path: string, bytes = Number.POSITIVE_IN
   }
 }
 
-/** Returns null for an empty line or a nemesis line. Throws BadHistory. */
+/** Parses one line of a history. Returns null for an empty line or a nemesis (fault injector) line. Throws BadHistory. */
 export function parseHistoryLine(text: string, line: number, file?: string): HistoryEvent | FaultEvent | null {
   if (text.trim() === '') return null
   const makeError = (why: string) => new BadHistory(line, why, file)

@@ -15,7 +15,7 @@ export interface HistoryOperation {
   readonly end: number
 }
 
-/** Throws BadHistory if a completion has no matching invocation, or a process has two pending operations. */
+/** Pairs invocations with completions. Throws BadHistory for an unmatched completion, or two pending operations in a process. */
 export function pairOperations(history: readonly HistoryEvent[]): HistoryOperation[] {
   const operations: (HistoryOperation | null)[] = []
   const pending = new Map<number, { readonly slot: number; readonly invoke: HistoryEvent; readonly begin: number }>()

@@ -93,7 +93,7 @@ export class HistoryRecorder {
     }
   }
 
-  /** Opens a stream for another thread's events. Process numbers are reassigned by `client`, which must be sequential. */
+  /** Opens a stream for another thread's events. Process numbers are reassigned per client, whose operations must not overlap. */
   source(name: string): RecorderSource {
     const watermark = { upToNs: this.#watermarkNs }
     this.#sources.add(watermark)
@@ -158,7 +158,7 @@ export class HistoryRecorder {
     return pairOperations([...this.events()])
   }
 
-  /** Moving a late completion is safe because it only widens the operation's interval. A late invocation is a bug, and throws. */
+  /** Moves a late completion up to the watermark, which safely widens its interval. A late invocation is a bug, and throws. */
   #clampToWatermark(event: HistoryEvent): HistoryEvent {
     if (event.time >= this.#watermarkNs) return event
     if (event.type === 'invoke') throw new RangeError(`an invoke of ${event.time} ns came after ${this.#watermarkNs} ns was final`)

@@ -2,7 +2,7 @@
 import { abortableDelay } from './commands/command-scope.ts'
 import type { Lab } from './lab.ts'
 
-/** Waiting for health makes a lab's first second the same on a slow host. After this timeout the lab starts anyway. */
+/** Longest wait for a healthy cluster before the lab starts anyway. Waiting makes the first second the same on slow hosts. */
 const READY_TIMEOUT_MS = 5_000
 
 export async function waitUntilReady({ run }: Lab, signal: AbortSignal): Promise<void> {

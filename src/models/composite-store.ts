@@ -12,7 +12,7 @@ export type ShardOwnerFactory = (keys: KvStore) => ShardOwner
 
 export class CompositeStore {
   readonly #locks: LockStore
-  /** Null in modes without sharding. */
+  /** The state machine that tracks shard ownership, or null in modes without sharding. */
   readonly #owner: ShardOwner | null
   /** The state machines by name. The names are part of the snapshot format. */
   readonly #byName: Readonly<Partial<Record<StoreName, StateMachine>>>

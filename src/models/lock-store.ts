@@ -53,7 +53,7 @@ export class LockStore implements StateMachine {
     }
   }
 
-  /** Returns 0 if the lock has never issued a token. */
+  /** Returns the lock's newest fencing token, or 0 if it has never issued one. */
   newestToken(key: string): number {
     return this.#locks.get(key)?.token ?? 0
   }

@@ -8,7 +8,7 @@ export interface SnapshotSection {
   readonly rows: Iterable<SnapshotRow>
 }
 
-/** A part exceeds this size only if a single row does. */
+/** Size limit of a snapshot part. Only a single oversized row can exceed it. */
 export const SNAPSHOT_PART_BYTES = 16 * 1_024
 /** A MessagePack array is this byte, a four-byte length, and then the encoded items. */
 const MSGPACK_ARRAY32 = 0xdd

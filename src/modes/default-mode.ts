@@ -1,2 +1,2 @@
-/** The mode that runs if none is named. It stands apart from the registry, so that the command line can name it without loading any mode. */
+/** The mode that runs if none is named. Kept out of the mode registry, so that the CLI need not load any mode to name it. */
 export const DEFAULT_MODE = 'raft'

@@ -24,7 +24,7 @@ export class DelaySampler {
   readonly #random: Random
   readonly #periods: Period[]
 
-  /** Needs its own random stream, so that sampling does not affect the fate of datagrams. */
+  /** `random` must be a separate stream, so that sampling does not change which datagrams are lost or delayed. */
   constructor(random: Random) {
     this.#random = random
     this.#periods = [{ sinceMs: 0, passed: 0, delaysMs: [] }]
@@ -49,7 +49,7 @@ export class DelaySampler {
     if (at < MAX_SAMPLED_DELAYS) period.delaysMs[at] = delayMs
   }
 
-  /** Returns the periods in which something passed, oldest first. */
+  /** Returns the delay samples of the periods in which a datagram passed, oldest first. */
   samples(): DelaySample[] {
     return this.#periods.filter(({ passed }) => passed > 0).map((period) => ({ ...period, delaysMs: [...period.delaysMs] }))
   }

@@ -13,7 +13,7 @@ import { buildTopology, type TopologyName } from './partition-topologies.ts'
 import { PlanError } from './plan-error.ts'
 import { type LinkRules, type LinkUpdate, OPEN_LINK } from './types.ts'
 
-/** The owner of faults that come from the prompt or a lab file. */
+/** The owner name of faults that the user creates at the prompt or in a lab file. */
 const USER = 'person'
 
 export class NetworkPlan {
@@ -24,7 +24,7 @@ export class NetworkPlan {
   #holds: LinkBlock[] = []
   /** Impairments by owner, the user's first. Those of other owners are layered on top, and can be removed without affecting the user's. */
   readonly #impairments = new Map([[USER, new LinkImpairments()]])
-  /** The rules last sent to the shim, by `from>to`. A link without an entry is open. */
+  /** The link rules last sent to the network shim, keyed `from>to`. A link without an entry is open. */
   readonly #applied = new Map<string, LinkRules>()
 
   /** Adds an endpoint unless it is known. One that is added during a partition can reach every side. */
@@ -135,7 +135,7 @@ export class NetworkPlan {
     this.#holds = withLinkBlock(this.#holds, { prefix: 'hold', sides: sidesOf(as, bs, oneWay), suffix: '', owner: USER, links })
   }
 
-  /** Call after the shim has delivered the held datagrams. */
+  /** Removes all holds. Call it after the network shim has delivered the held datagrams. */
   clearHolds(): void {
     this.#holds = []
   }

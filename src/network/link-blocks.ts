@@ -41,7 +41,7 @@ export function linksBetween(as: readonly EndpointId[], bs: readonly EndpointId[
   return links
 }
 
-/** Adds a block, and drops those of the same owner that the others fully cover. The list thus stays bounded by the number of links. */
+/** Adds a link block, and drops the owner's blocks that its other blocks fully cover, so the list stays bounded by the link count. */
 export function withLinkBlock(all: readonly LinkBlock[], added: LinkBlock): LinkBlock[] {
   const list = all.filter(({ owner: by }) => by === added.owner)
   const ofOtherOwners = all.filter(({ owner: by }) => by !== added.owner)

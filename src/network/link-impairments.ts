@@ -47,7 +47,7 @@ export function validateImpairment(rules: Partial<ImpairmentRules>): void {
 export class LinkImpairments {
   #list: Impairment[] = []
 
-  /** Also drops fully overridden values and defaults that reset nothing, so the list stays bounded by the number of links. */
+  /** Adds an impairment. Drops fully overridden values and resets without effect, so the list stays bounded by the link count. */
   add(impairment: Impairment): void {
     const last = this.#list.at(-1)
     const all =

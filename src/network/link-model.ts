@@ -28,7 +28,7 @@ export type DropReason = 'cut' | 'loss' | 'rate' | 'queue-full' | 'unmapped' | '
  * reason. Times are on the caller's clock.
  */
 export interface LinkDatagram {
-  /** Mutated by the link only. One object is reused for the whole way, since this is the relay's hot path. */
+  /** The datagram's current state. Only the link changes it, in place, because this is the relay's hot path. */
   fate: 'travels' | 'passed' | DropReason
   readonly bytes: Uint8Array
   readonly arrivedMs: number
@@ -93,7 +93,7 @@ export class Link {
     return this.#rules
   }
 
-  /** Throws AssertionFailed on invalid rules. Datagrams in flight keep their release time. */
+  /** Replaces the link's rules; datagrams in flight keep their release time. Throws AssertionFailed on invalid rules. */
   setRules(rules: LinkRules, nowMs: number): void {
     assertRules(rules)
     this.#drain(nowMs)
@@ -101,7 +101,7 @@ export class Link {
     this.#rules = rules
   }
 
-  /** Returns, in order, the datagrams that pass at once, start travelling or are dropped, possibly with one deferred for reordering. */
+  /** Admits a datagram. Returns, in order, those that now pass, start travelling or are dropped, possibly including a reordered one. */
   admit(arrived: Uint8Array, nowMs: number): LinkDatagram[] {
     const rules = this.#rules
     if (rules.cut) return [this.#drop('cut', arrived, nowMs)]
@@ -213,7 +213,7 @@ export class Link {
     return [{ ...datagram, releaseAtMs: datagram.releaseAtMs + (this.#backlogBytes / rules.rate) * 1000 }]
   }
 
-  /** Clamps negative delays to zero. Uniform delays are rounded to milliseconds; exponential ones are not, to keep their shape. */
+  /** Draws a random delay of at least 0. Uniform delays are rounded to milliseconds; exponential ones are not, to keep their shape. */
   #drawDelay({ delayMs, jitterMs, shape }: LinkRules): number {
     const jitter = jitterMs > 0 ? (2 * this.#random.next() - 1) * jitterMs : 0
     if (shape === 'uniform') return Math.max(0, Math.round(delayMs + jitter))

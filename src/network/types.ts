@@ -89,11 +89,11 @@ export interface Shim {
   open(id: EndpointId): Promise<number>
   /** Maps a real port to the endpoint, for both sending and receiving. */
   attach(id: EndpointId, realPort: number): Promise<void>
-  /** Unmaps the real port, but keeps the virtual address. Call on process exit, before the port can be reused. */
+  /** Unmaps the endpoint's real port, but keeps its virtual address. Call on process exit, before the port can be reused. */
   detach(id: EndpointId): Promise<void>
   /** Applies all updates atomically. Resolves to the time they took effect, in nanoseconds since the run began. */
   apply(updates: readonly LinkUpdate[]): Promise<number>
-  /** Lifts every hold and delivers the held datagrams in order. `apply` can deliver them too, so call this first if counts matter. */
+  /** Lifts every hold, delivers the held datagrams in order and counts their fates. Call it before `apply`, which delivers uncounted. */
   release(): Promise<FateCounts>
   report(): Promise<ShimReport>
   /** Returns samples of the actual delays, keyed `from>to`, oldest period first. */

@@ -4,7 +4,7 @@ export class AssertionFailed extends Error {
   readonly code = 'invariant'
 }
 
-/** Runs in production too, so a faulty node stops before spreading damage. On hot paths, pass a costly message as a function. */
+/** Throws unless the condition holds, in production too, so a faulty node stops early. Pass a costly message as a function. */
 export function assert(condition: unknown, message: string | (() => string)): asserts condition {
   if (!condition) throw new AssertionFailed(typeof message === 'string' ? message : message())
 }

@@ -29,7 +29,7 @@ export interface PredictedHealth {
   readonly uncertain: boolean
   /** Number of further node failures that the cluster survives in the worst case; negative if the mode cannot tell. */
   readonly spare: number
-  /** The reason, in at most ten words. */
+  /** The reason for the predicted health, in at most ten words. */
   readonly why: string
 }
 
@@ -54,7 +54,7 @@ export interface NodeView {
 export interface LeaveProgress {
   /** Whether the node has handed off everything and accepts nothing new, so that its process may end. */
   readonly done: boolean
-  /** The nodes that it waits for: the recipients of its data, and members that have not yet learned that it left. */
+  /** The nodes that the leaving node waits for: recipients of its data, and members that have not yet learned that it left. */
   readonly waitsFor: readonly EndpointId[]
 }
 

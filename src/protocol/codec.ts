@@ -5,7 +5,7 @@ import { Unpackr } from 'msgpackr/unpack'
 const packr = new Packr({ useRecords: false, copyBuffers: true })
 const unpackr = new Unpackr({ useRecords: false, copyBuffers: true })
 const zeroCopyUnpackr = new Unpackr({ useRecords: false, copyBuffers: false })
-/** msgpackr creates a DataView for each new array. For a short record, copying it into this reused array is cheaper. */
+/** A reused buffer for decoding short records: copying into it is cheaper than the DataView that msgpackr creates per new array. */
 const scratch = new Uint8Array(512)
 
 /** Encodes into a new buffer, which is safe to retain. */
@@ -22,7 +22,7 @@ export function encodeTransient(value: unknown): Uint8Array {
   return new Uint8Array(buffer, byteOffset, length)
 }
 
-/** Throws unless the bytes are exactly one MessagePack value. Byte arrays in the result are copies. */
+/** Decodes exactly one MessagePack value, or throws. Byte arrays in the result are copies. */
 export function decode(bytes: Uint8Array): unknown {
   if (bytes.length === 0 || bytes.length > scratch.length) return unpackr.unpack(bytes)
   scratch.set(bytes)
@@ -34,7 +34,7 @@ export function decodeZeroCopy(bytes: Uint8Array, start: number, end: number): u
   return zeroCopyUnpackr.unpack(bytes, { start, end })
 }
 
-/** Returns null unless the bytes decode to an array. */
+/** Decodes the bytes as an array; returns null if they are anything else. */
 export function decodeList(bytes: Uint8Array): unknown[] | null {
   try {
     const value = decode(bytes)

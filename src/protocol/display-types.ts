@@ -76,7 +76,7 @@ export interface InvariantRow {
 export interface InvariantWatch {
   checkStatuses(nodes: readonly NodeView[]): void
   onEvent(node: EndpointId, event: MachineEvent): void
-  /** Checks what the statuses do not show, by querying the nodes. */
+  /** Queries the nodes to check the invariants that their statuses do not show. */
   poll?(cluster: ClusterInspector): Promise<void>
   rows(): readonly InvariantRow[]
 }

@@ -24,10 +24,10 @@ export function hasVectorEntry(id: EndpointId): boolean {
   return id !== PROBE && !(id.startsWith('l') && Number(id.slice(1)) > MAX_TRACKED_LOAD_CLIENTS)
 }
 
-/** Number of an endpoint's most recent incarnations that a stamp tracks. All events of older ones count as happened before. */
+/** A logical timestamp tracks this many recent incarnations per endpoint. All events of older ones count as happened before. */
 export const TRACKED_INCARNATIONS = 2
 
-/** Omits the incarnation of an interactive client, which starts only once per run and takes its number from a shared counter. */
+/** Formats an event name such as `n1/2:42`. An interactive client starts only once per run, so its incarnation is omitted. */
 export function formatEventName(id: EndpointId, incarnation: number, count: number): string {
   return incarnation === 1 || id.startsWith('c') ? `${id}:${count}` : `${id}/${incarnation}:${count}`
 }

@@ -44,7 +44,7 @@ export interface ViewCommandSpec {
 
 export type ViewCommandResult =
   | { readonly ok: true; readonly lines: readonly string[] }
-  /** `code` is the error code of a failed query, or null if the command does not apply now. */
+  /** A failed command. `code` is the error code of the failed query, or null if the command does not apply now. */
   | { readonly ok: false; readonly code: string | null; readonly why: string }
 
 /** A check that inspects the running cluster rather than the history: `converged`, `placement`. */
@@ -55,7 +55,9 @@ export interface LiveCheckSpec {
   readonly comparesReplicas?: true
   /** Returns how long the condition may take to hold after all faults have ended. */
   withinMs(settings: Settings, nodes: number): number
-  /** `why` names the offending node and key, or what was checked. `equalNow` means all replicas are equal, but not yet long enough. */
+  /**
+   * Runs the check. `why` names the offending node and key, or what was checked. `equalNow`: replicas agree, but not yet for long enough.
+   */
   evaluate(cluster: ClusterInspector): Promise<{ readonly holds: boolean; readonly why: string; readonly equalNow?: true }>
 }
 
@@ -75,14 +77,14 @@ export interface DataCommandSpec {
     | { readonly kind: 'text'; readonly label?: string }
     /** Any number of words after the key, including `name=value`. The mode receives them as one text, with quotes preserved. */
     | { readonly kind: 'words' }
-    /** Typed arguments in the place of key and value. The mode receives them as a JSON object; one named `key` is the key too. */
+    /** The command takes typed arguments, not a key and a value. The mode gets a JSON object; an argument named `key` is also the key. */
     | { readonly kind: 'arguments'; readonly args: Readonly<Record<string, 'text' | 'number' | 'json'>> }
     | { readonly kind: 'for'; readonly defaultValue: string; readonly help: string }
 }
 
 export interface DataOptionSpec {
   readonly name: string
-  /** A `flag` takes no value: `blind`. */
+  /** The type of the option's value. A `flag`, such as `blind`, takes none. */
   readonly kind: 'count' | 'choice' | 'flag' | 'text'
   readonly choices?: readonly string[]
   readonly help: string
@@ -100,7 +102,7 @@ export interface ClusterCommandSpec {
   readonly help: string
   /** Example lines, which must parse in a five-node cluster. */
   readonly examples: readonly string[]
-  /** A data command that also invokes this one, if its only argument matches the pattern: `add g3`. */
+  /** A data command that acts as an alias of this command when its only argument matches `pattern`, as in `add g3`. */
   readonly alias?: { readonly command: string; readonly pattern: RegExp }
   /** Describes the one or two arguments that the command takes instead of a node, for usage errors: `a group like g2`. */
   readonly argumentHints?: readonly string[]

@@ -15,7 +15,7 @@ const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   },
 ]
 
-/** Returns the mode with the clock variants added. Under such a variant its machines get `bug: 'none'`. */
+/** Returns the mode with the known-bad Lamport clock variants added. Under such a variant its machines get `bug: 'none'`. */
 export function withClockBugs(mode: Mode): Mode {
   const { createNode, createClient, createHelper } = mode
   const withoutClockBug = <O extends { readonly bug?: string }>(options: O): O =>

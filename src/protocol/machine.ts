@@ -62,7 +62,7 @@ export interface OperationResult {
   readonly code?: string
   /** A one-sentence explanation of `fail` or `info`, for the user. */
   readonly why?: string
-  /** get: the value or null; add, mul, append: the new value. Siblings: sorted and joined, `eggs | milk`. */
+  /** The result: for get, the value or null; for add, mul and append, the new value. Concurrent values are sorted and joined: `a | b`. */
   readonly value?: string | null
   /** All concurrent values of the key, sorted, if a get found more than one. */
   readonly siblings?: readonly string[]
@@ -99,7 +99,7 @@ export type Control =
   | { readonly type: 'invoke'; readonly operation: Operation }
   /** Restricts a client machine to these nodes, such as its own side of a partition. Null allows all. */
   | { readonly type: 'reach'; readonly nodes: readonly EndpointId[] | null }
-  /** Gives a client machine, or a helper with `tracksNodes`, the nodes that are running. Some may be new, or not yet members. */
+  /** Lists the running nodes for a client machine, or a helper with `tracksNodes`. Some may be new, or not yet members. */
   | { readonly type: 'nodes'; readonly nodes: readonly EndpointId[] }
   /** Makes a client machine end its in-flight operation with the outcome known so far. A machine may ignore this. */
   | { readonly type: 'give-up' }
@@ -150,8 +150,8 @@ export interface StoreRecord {
 }
 
 /**
- * Declares all records up to and including `upTo` obsolete; their replacement must already be durable. The host deletes them lazily, so a
- * restart may still recover a suffix of them, but never with a gap.
+ * Declares the records up to and including `upTo` obsolete. Their replacement must already be durable. The host deletes lazily, so a
+ * restart may still recover the newest obsolete records, without gaps.
  */
 export interface Compaction {
   readonly stream: Stream
@@ -173,7 +173,10 @@ export interface Output {
   readonly hostTasks: HostTask[]
 }
 
-/** A read-only query from a view, the health check or an invariant checker. The response is plain data of at most 64 KB, or 1 MB for `mode`. */
+/**
+ * A read-only query from a view, the health check or an invariant checker. The response is plain data of at most 64 KB (1 MB for a
+ * mode-specific query).
+ */
 export type InspectQuery =
   | { readonly what: 'status' }
   /** Entries of the replicated log from this index on, oldest first, as many as fit. */
@@ -200,5 +203,5 @@ export function emptyOutput(): Output {
   return { send: [], sendAfter: [], store: [], compact: [], deadlineUs: Number.POSITIVE_INFINITY, events: [], results: [], hostTasks: [] }
 }
 
-/** The type of the event for a line that a user's protocol prints. Its `text` is `mine.ts:12: …`. */
+/** The event type for a line printed by a user's protocol. The event's `text` looks like `mine.ts:12: …`. */
 export const PRINT_EVENT = '$print'

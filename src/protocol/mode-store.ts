@@ -4,7 +4,7 @@ import type { ResultFacts } from './machine.ts'
 export interface ModeStore {
   /** The name of the store and of its check: `tables`. */
   readonly name: string
-  /** The guarantee that a valid verdict of the check stands for. */
+  /** Help text: the guarantee that holds if the store's check passes. */
   readonly help: string
   readonly operations: readonly string[]
   /** The operation that reads a whole object, such as a table. The lab issues it once more for each object before the check. */

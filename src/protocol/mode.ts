@@ -25,9 +25,9 @@ export type * from './language-extensions.ts'
 
 /** A user's protocol as it was when it was loaded. */
 export interface ModeSource {
-  /** Absolute. */
+  /** The absolute path of the protocol's file. */
   readonly path: string
-  /** The compiled code of this file and of those that it imports. Only the loader reads it. */
+  /** The compiled code of the protocol's file and its imports. Only the loader reads it. */
   readonly compiled: string
 }
 
@@ -85,7 +85,7 @@ export interface NodeMachineOptions {
   /** The initial members. This node is among them unless it joins a running cluster. */
   readonly members: readonly EndpointId[]
   readonly settings: Settings
-  /** `none` or the name of a BugSpec. */
+  /** The active known-bad variant: the name of a BugSpec, or `none`. */
   readonly bug: string
   readonly random: Random
 }
@@ -102,7 +102,7 @@ export interface HelperKind {
   readonly inRequestPath?: true
   /** Whether clients may fail over between several instances. The simulator spares a helper that is not redundant and has no disk. */
   readonly redundant?: true
-  /** Whether the helper starts with the current nodes rather than the initial ones, and receives the control `nodes` when they change. */
+  /** Whether the helper starts with the current node list, not the initial one, and gets a `nodes` control message on each change. */
   readonly tracksNodes?: true
 }
 
@@ -112,7 +112,7 @@ export interface HelperMachineOptions {
   /** All helpers of the cluster, including this one. */
   readonly helpers: readonly EndpointId[]
   readonly settings: Settings
-  /** `none` or the name of a BugSpec. */
+  /** The active known-bad variant: the name of a BugSpec, or `none`. */
   readonly bug: string
   readonly random: Random
 }
@@ -122,7 +122,7 @@ export interface ClientMachineOptions {
   readonly nodes: readonly EndpointId[]
   readonly settings: Settings
   readonly random: Random
-  /** `none` (the default) or the name of a BugSpec, for variants that affect the client. */
+  /** The active known-bad variant, if it affects the client: the name of a BugSpec, or `none` (the default). */
   readonly bug?: string
 }
 
@@ -143,7 +143,7 @@ export interface ClusterSummary {
 export interface LeaderLabels {
   /** The leader's role: `leader`, `primary`. Also usable as a node set (`kill primary`) and a subject (`expect primary = n2`). */
   readonly lead: string
-  /** The node set of one non-leader: `follower`, `backup`. `followAll` names all of them: `followers`, `backups`. */
+  /** The name that selects one non-leader in commands: `follower`, `backup`. `followAll` selects all: `followers`, `backups`. */
   readonly follow: string
   readonly followAll: string
   /** The counter that increases with each change of leader: `term`, `epoch`. */
@@ -168,9 +168,9 @@ export interface ModeBanner {
 
 /** `none` means healthy. `unclear` keeps the previous state, for example during an election. `why` has at most ten words. */
 export type HealthConcern =
-  /** `settling` explains why nodes may not respond yet although none is missing. */
+  /** No concern. `settling` explains why nodes may not respond yet although none is missing. */
   | { readonly kind: 'none'; readonly settling?: string }
-  /** `nodes` lists the missing nodes, which are blamed if others do not respond either. */
+  /** `nodes` lists the missing nodes, which are reported as the cause if other nodes stop responding too. */
   | { readonly kind: 'degraded' | 'unclear'; readonly why: string; readonly nodes?: readonly EndpointId[] }
 
 export type ReadSource = 'lead' | 'one' | 'several'
@@ -183,13 +183,13 @@ export interface ModeOperation {
   readonly request: ModeRequest
   readonly client: EndpointId
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** The recorded value of an `ok`. */
+  /** The value recorded for the operation if it succeeded. */
   readonly result: unknown
   readonly begin: number
   readonly end: number
 }
 
-/** The operation and key that the load's options chose for a client's next request. `unique` is a text that no other request has. */
+/** The operation and key that the load generator chose for a client's next request. `unique` is a text that no other request has. */
 export interface LoadContext extends Pick<Operation, 'f' | 'key'> {
   readonly client: EndpointId
   readonly unique: string
@@ -206,16 +206,16 @@ export interface Mode {
   readonly name: string
   /** The user's file that defines the mode. Omitted in a built-in mode. */
   readonly source?: ModeSource
-  /** Other names that users may try for this mode. They are refused with a hint. */
+  /** Other names that users may try for this mode. Such a name is refused with a hint at the right one. */
   readonly synonyms?: readonly string[]
   readonly settings: readonly SettingSpec[]
   readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
-  /** Default 5. */
+  /** The number of nodes if the user gives none. Default 5. */
   readonly defaultNodeCount?: number
   readonly banner?: ModeBanner
   /** The names of the roles. Omitted in a leaderless mode. */
   readonly leaderLabels?: LeaderLabels
-  /** The protocol's terms, in teaching order. */
+  /** The protocol's technical terms with their definitions, in teaching order. */
   readonly glossary?: readonly GlossaryEntry[]
   readonly bugs: readonly BugSpec[]
   /** The rare situations that the mode's code handles. `sim --coverage` fails if one of them never occurs. */
@@ -228,7 +228,7 @@ export interface Mode {
   readonly unsupported?: Readonly<Record<string, string>>
   /** Whether a node that lost its disk counts towards quorums at once, and gets its data back from the others. */
   readonly refillsAfterDiskLoss?: true
-  /** Without `refillsAfterDiskLoss`: whether a wiped node or helper counts towards quorums again. Omitted if it never does. */
+  /** Whether a wiped node or helper counts towards quorums again. Omitted if it never does; unused with `refillsAfterDiskLoss`. */
   hasRecoveredFromDiskLoss?(status: unknown): boolean
   /** If set, the leader logs membership changes and a new node catches up before voting. Otherwise the affected node handles them. */
   readonly membershipInLog?: true
@@ -296,7 +296,9 @@ export interface Mode {
   counters?(status: unknown): Readonly<Record<string, number>>
   /** Summarizes the nodes' statuses. Without `settings`, facts that depend on them are omitted. */
   summarize(nodes: readonly NodeView[], settings?: Settings): ClusterSummary
-  /** `nodes` provides the other nodes, for relative values such as lag. If omitted, only the process state is shown. */
+  /**
+   * Builds a node's row in the status table; without this method only the process state shows. `nodes` serves to compute lag and the like.
+   */
   statusRow?(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow
   /** Returns f, the number of failures that a cluster of this size tolerates. Omitted if that depends on which nodes fail. */
   faultTolerance?(nodes: number): number

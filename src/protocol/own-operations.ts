@@ -1,4 +1,4 @@
-/** Tells the operations of a user's protocol from those that the built-in checkers know, whose names they may share (`read`, `push`). */
+/** Distinguishes a user protocol's operations from built-in ones of the same name (`read`, `push`) that the checkers know. */
 import type { Mode } from './mode.ts'
 
 export function isOwnOperation({ dataCommands = [] }: Pick<Mode, 'dataCommands'>, f: string): boolean {

@@ -12,7 +12,7 @@ export interface Situation {
 
 let observer: ((situation: Situation) => void) | null = null
 
-/** The key `snapshotInstalled` of the component `raft` gets the name `raft/snapshot-installed`. */
+/** Declares a component's rare situations. The key `snapshotInstalled` of `raft` gets the name `raft/snapshot-installed`. */
 export function declareSituations<Key extends string>(
   component: string,
   descriptions: Readonly<Record<Key, string>>,

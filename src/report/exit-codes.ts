@@ -33,7 +33,7 @@ export function exitOfStatus(status: CaseStatus): ExitCode {
   }
 }
 
-/** An inconclusive check is `unknown`, never passed or failed. */
+/** Maps a check's result to a status. An inconclusive check is `unknown`, never passed or failed. */
 export function statusOfCheck(check: CheckResult): 'passed' | 'failed' | 'unknown' {
   if (check.verdict === 'unknown') return 'unknown'
   return check.passed ? 'passed' : 'failed'

@@ -1,10 +1,9 @@
 /**
- * The baseline of the benchmarks: a minimal replicated store that only sends the messages and does the fsyncs that any such store needs.
- * Its processes use the same flags and the same shim as real nodes.
- *
- * A put goes from the client to a coordinator or leader and on to the replicas. Each appends it and calls fdatasync, and the client gets
- * its reply once a quorum is durable. As in a real node, frames share datagrams and appends share a sync. There are no checksums, encoding,
- * vector clocks, data store, hints, failure detection, gossip, retries or history, so a mode's overhead is its distance from this baseline.
+ * The benchmarks' baseline: a minimal replicated store with only the messages and fsyncs that any such store needs. Its processes use the
+ * same flags and network shim as real nodes. A put goes from the client to a coordinator or leader, then to the replicas. Each appends it
+ * and calls fdatasync; the client gets its reply once a quorum is durable. As in a real node, frames share datagrams and appends share a
+ * sync. It has no checksums, encoding, vector clocks, data store, hints, failure detection, gossip, retries or history, so a mode's
+ * overhead is its distance from this baseline.
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -43,7 +42,7 @@ export async function openBaselineCluster(
         const replicas = Array.from({ length: put.replicas }, (_, step) => ports[(i + 1 + step) % put.nodes] ?? 0)
         const config: BaselineNodeConfig = { file: join(folder.path, `f${i + 1}`), put, replicas }
         const child = start([process.execPath, ...nodeFlags(mode), bundlePath('bare.js'), JSON.stringify(config)], {
-          // Use one session per process, like the lab's nodes. Linux shares a busy machine among sessions, so this affects the result.
+          // Give each process its own OS session, like the lab's nodes. Linux divides CPU time by session, which affects the result.
           detached: true,
           stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
           env: process.env,

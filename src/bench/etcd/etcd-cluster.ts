@@ -73,7 +73,7 @@ export async function startEtcd({ program }: EtcdBinary, members: number): Promi
       }
       const child = start([program, ...Object.entries(options).map(([option, value]) => `--${option}=${value}`)], {
         cwd: folder.path,
-        // Use one session per process, like the lab's nodes: Linux shares a busy machine among sessions.
+        // Give each process its own OS session, like the lab's nodes: Linux divides a busy machine's CPU time by session.
         detached: true,
         stdio: ['ignore', 'ignore', openSync(join(folder.path, `${name}.log`), 'a')],
         // Do not inherit the user's ETCD_* variables. On an untested architecture etcd starts only with ETCD_UNSUPPORTED_ARCH.

@@ -1,4 +1,4 @@
-/** This worker runs benchmark clients without recording a history. It lasts for all time slices, so its code stays JIT-compiled. */
+/** Worker thread that runs benchmark clients and records no history. It is reused across measurements to stay JIT-compiled. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'

@@ -28,7 +28,7 @@ export interface PolicyResult {
 
 export interface JobsBenchPlan extends JobWorkloadSize {
   readonly runs: number
-  /** Real clusters that run concurrently, and so see the same machine noise. Even a mostly idle one takes a tenth of a core. */
+  /** Number of real clusters run at once, which thus see the same machine noise. Even a mostly idle one takes 0.1 of a core. */
   readonly atOnce: number
 }
 
@@ -107,7 +107,7 @@ export function formatPolicyResults(rows: readonly PolicyResult[]): readonly str
     const verdict = swapped.length === 0 ? 'the same order' : `not the same order: ${formatPairs(swapped)} changed places`
     return `${figure}: ${verdict}${equal.length === 0 ? '' : `; equal within the margin: ${formatPairs(equal)}`}`
   })
-  // Take the median over the policies: those that queue jobs at the balancer have a much larger value.
+  // Use the median time outside the server: policies that queue jobs at the balancer have a much larger value.
   const awayMs = median(rows.map((row) => median(row.awayMs)))
   const overheadNote = `a job spent ${awayMs.toFixed(1)} ms elsewhere than at its server (median); on a busy machine that is more`
   return [...alignColumns([head, ...cells], (column) => column > 0), ...orders, overheadNote]

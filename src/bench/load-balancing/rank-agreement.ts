@@ -16,7 +16,7 @@ export interface RankAgreement {
   readonly equal: readonly RankedPair[]
 }
 
-/** The significance threshold in standard deviations. Equal values differ by more in about 1 of 20 runs. */
+/** The significance threshold, in standard deviations. Noise alone exceeds it in about 1 of 20 runs. */
 const DEVIATIONS = 2
 
 export function compareRankings(all: readonly RankedItem[]): RankAgreement {

@@ -16,7 +16,7 @@ export interface BalancerConfig {
 
 const SERVERS = 4
 const UTILIZATION = 0.85
-/** With `counts=told`, the interval between load reports, in mean job durations. */
+/** The interval between load reports, in mean job durations, when servers report their load (option `counts=told`). */
 const REPORT_EVERY_JOBS = 20
 
 export interface JobWorkloadSize {

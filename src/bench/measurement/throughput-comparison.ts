@@ -13,7 +13,7 @@ export interface SystemResult {
   /** CPU time per operation, of the cluster's processes and this one (relay and clients). NaN where /proc is missing. */
   readonly cpuUs: number
   readonly notOk: number
-  /** The first system's throughput divided by this one's, per round. */
+  /** Per round, the throughput of the first system in the comparison divided by this system's throughput. */
   readonly ratios: readonly number[]
 }
 

@@ -4,7 +4,7 @@ const MAX_SLICES = 16
 const STABLE_SLICES = 3
 const MIN_SPEEDUP = 1.05
 
-/** Runs slices until several in a row are barely faster than the best so far. A single slow slice may be machine noise. */
+/** Warms up until several time slices in a row barely beat the best throughput so far. One slow slice may be mere noise. */
 export async function warmUp(perSecond: () => Promise<number>): Promise<void> {
   let best = 0
   let stableSlices = 0

@@ -1,4 +1,4 @@
-/** Measures the shim's throughput, with rules on every link, against a relay without rules. */
+/** Measures the network shim's throughput, with fault rules on every link, against a relay without rules. */
 import { OPEN_LINK, type Shim } from '../../network/types.ts'
 import { startShim } from '../../network/udp/shim.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
@@ -20,7 +20,7 @@ export interface ShimBenchOptions {
 }
 
 const ENDPOINTS = 5
-/** With this probability every rule is evaluated, but none changes the traffic. */
+/** A fault probability so small that every link rule is evaluated, but none changes the traffic. */
 const NEGLIGIBLE_PROBABILITY = 1e-12
 
 /** Each round measures both relays, so that machine noise affects both. Takes about 10 s with the defaults. */

@@ -1,4 +1,4 @@
-/** The main thread's handles on the two workers of the shim benchmark: the traffic generator and the baseline relay. */
+/** The main thread's handles on the network shim benchmark's two workers: the traffic generator and the baseline relay. */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
@@ -7,7 +7,7 @@ import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } f
 /** Endpoints in a worker thread that ping each other through a relay. */
 export interface RelayTraffic {
   readonly realPorts: readonly number[]
-  /** `virtualPorts` has the order of `realPorts`. `perSecond` is the total ping rate, or 0 for a closed loop. Runs must not overlap. */
+  /** Pings via `virtualPorts` (ordered like `realPorts`) at `perSecond` in total; 0 is a closed loop. Runs must not overlap. */
   run(virtualPorts: readonly number[], perSecond: number, ms: number): Promise<TrafficResult>
   close(): Promise<unknown>
 }

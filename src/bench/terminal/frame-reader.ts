@@ -55,7 +55,7 @@ export class FrameReader {
     return Array.from(this.#rows, (row) => row ?? '').join('\n')
   }
 
-  /** `piece` is one frame, preceded by any output since the previous frame. */
+  /** Parses `piece`: one frame, preceded by any output since the previous frame. */
   #readFrame(piece: string): void {
     if (this.#frames > 0) this.#clears += countClears(piece)
     const begin = piece.lastIndexOf(BEGIN)

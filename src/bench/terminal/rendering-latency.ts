@@ -36,7 +36,7 @@ const LOAD = 'load start rate=200/s'
 /** The first frames are rendered before the JIT compiler has warmed up, and are not measured. */
 const WARM_UP_MS = 300
 
-/** Takes about a minute with the defaults. */
+/** Measures ping round trips with and without the TUI. Takes about a minute with the defaults. */
 export async function benchRendering({ rounds = 5, ms = 1_000 }: RenderingBenchOptions = {}): Promise<RenderingBench> {
   const closers = new CleanupStack()
   try {

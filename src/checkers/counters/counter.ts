@@ -66,7 +66,7 @@ interface BoundsViolation {
   readonly missed: boolean
 }
 
-/** Returns the first read outside its bounds. A final read that is too low is returned only if there is no other. */
+/** Returns the first read outside its bounds. A too-low final read is returned only if no other read is out of bounds. */
 function findOutOfBoundsRead(counter: CounterHistory): BoundsViolation | null {
   const low = prefixSums(counter.additions.map(({ operation, amount }) => ({ at: operation.end, amount })))
   const high = prefixSums(counter.additions.map(({ operation, amount }) => ({ at: operation.begin, amount })))

@@ -73,7 +73,7 @@ function lastRead(steps: readonly KvOperation[]): KvOperation | null {
   return last
 }
 
-/** A write is lost if invoked after all possible producers of the final value completed. A value with none is a phantom. */
+/** Finds a write invoked after all possible writers of the final value completed (lost), or a value nobody wrote (phantom). */
 function findLostWrite(key: string, writes: readonly KvOperation[], steps: readonly KvOperation[], last: KvOperation): KeyViolation | null {
   if (last.step.kind !== 'see') return null
   const { value } = last.step

@@ -76,7 +76,7 @@ export function explainNonLinearizable(
   )
 }
 
-/** Returns a small witness: only the writes and `last` if they suffice, and the checker's own witness if that is still too long. */
+/** Returns a small witness: just the writes and `last` if they show the violation; if still too long, the checker's witness. */
 function evidence(
   steps: readonly KvOperation[],
   last: KvOperation | null,
@@ -176,7 +176,7 @@ function explainPhantomValue({ key, all }: ViolationContext, last: KvOperation):
   if (value === undefined || value === null) return null
   const writer = all.find(({ f, outcome, invoke, begin }) => {
     const wrote = f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value
-    // Consider only failed or later operations: an add of 5 that returned 12 did not write 5.
+    // Consider only operations that failed or began later: a successful add of 5 that returned 12 did not write 5.
     return f !== 'get' && f !== 'read' && (outcome === 'fail' || begin > last.end) && begin !== last.begin && String(wrote) === value
   })
   if (writer === undefined) {

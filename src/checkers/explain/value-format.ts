@@ -5,7 +5,7 @@ import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { processLabel } from '../../history/process-label.ts'
 
 const MAX_TEXT_CHARS = 40
-/** Structured values get a higher limit, because they often share a long prefix. */
+/** Display limit for structured values. It is higher than for plain text, because they often share a long prefix. */
 const MAX_STRUCTURE_CHARS = 120
 
 /** Formats a value: `none` if absent, quoted if it is empty or has spaces, and truncated if long. */

@@ -62,7 +62,7 @@ export const historyFileModels: ReadonlyMap<string, Checker> = new Map(
   ].map((checker) => [checker.name, checker]),
 )
 
-/** The checker of the built-in job queue splits by key itself; enqueue/dequeue histories are split here. */
+/** Checks a queue history file. Enqueue/dequeue histories are split by key here; the job queue's checker splits its own. */
 function fileQueueChecker(): Checker {
   const genericQueue = perKey(queueChecker)
   return {

@@ -14,7 +14,7 @@ const OUT_OF_MEMORY =
   /out of memory|allocation failed|invalid (?:table|array|string) (?:size|length)|invalid size error|(?:Map|Set) maximum size/i
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** `history` is a path or a stream. Rejects with BadHistory. */
+/** Checks `history`, a path or a stream, in a child process. Rejects with BadHistory. */
 export async function checkInSubprocess(history: string | Readable, model: string): Promise<Verdict> {
   if (typeof history !== 'string') {
     const child = spawnChecker('pipe', 'standard input', model)
@@ -33,7 +33,7 @@ export async function checkInSubprocess(history: string | Readable, model: strin
 
 function spawnChecker(input: number | 'pipe', name: string, model: string): ChildProcess {
   const heapFlags = process.execArgv.filter((flag) => /^--max[-_]/.test(flag))
-  // Nearly all of the parser's allocations survive, so a small young generation would be copied many times.
+  // Enlarge V8's young generation: nearly all of the parser's allocations survive, and would be copied many times.
   return spawn(
     process.execPath,
     ['--min-semi-space-size=16', ...heapFlags, bundlePath('check-file.js'), model, name, String(process.pid)],

@@ -8,7 +8,7 @@ import { storeOfOperation } from '../history-filter.ts'
 const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
 const KEY_VALUE_OPERATIONS = [...STORE_OPERATIONS, 'read', 'write']
 
-/** `asks`: the workload's own operations. `stored`: those allowed on the key-value store, in a history without `read`. */
+/** Allowed operations per model. `asks`: the model's own. `stored`: key-value ones, allowed if the history has no `read`. */
 const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly string[]; readonly stored?: readonly string[] }>> = {
   set: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   'set-full': { asks: ['add', 'read'], stored: STORE_OPERATIONS },

@@ -117,7 +117,7 @@ function computedKeys(drafts: readonly DraftEvent[]): ReadonlySet<string | null>
   return new Set(drafts.filter(({ f }) => COMPUTES.has(f)).map(({ key }) => key))
 }
 
-/** Returns a warning if treating 1 and "1" as equal on such a key could hide a stale read. */
+/** Returns a warning if treating 1 and "1" as equal, on a key with add, mul or append, could hide a stale read. */
 function computedKeyNotes(drafts: readonly DraftEvent[]): readonly string[] {
   const computed = computedKeys(drafts)
   const written = writtenValues(drafts.filter(({ key }) => computed.has(key)))
@@ -132,7 +132,7 @@ function writtenValues(drafts: readonly DraftEvent[]): readonly unknown[] {
     .map(({ f, value }) => (f === 'cas' && Array.isArray(value) ? value[1] : value))
 }
 
-/** With put and get, the set checkers split text into elements, and would miss the elements of a structured value. */
+/** Rejects structured values in a put/get set history: the set checkers split text, and would miss their elements. */
 function rejectStructuredSetValues(drafts: readonly DraftEvent[]): void {
   const isStructure = (value: unknown): boolean => value !== null && typeof (value instanceof Literal ? value.toJSON() : value) === 'object'
   const at = drafts.findIndex((event) => writtenValues([event]).some(isStructure))

@@ -76,7 +76,7 @@ function stepOf(operation: HistoryOperation, semantics: KvSemantics): RegisterSt
     case 'del':
       return { kind: 'write', value: semantics.initial }
     case 'resolve':
-      // On a single register, a resolve without a value acts as a read.
+      // A `resolve` (merge of siblings) with a value is a write. Without one it acts as a read on a single register.
       if (invoke.value !== null) return { kind: 'write', value: toValue(invoke.value, operation) ?? semantics.initial }
       return outcome === 'ok' ? readStep(returned, operation, semantics) : null
     case 'join':

@@ -14,8 +14,8 @@ export interface SearchConfiguration {
   readonly hidden: readonly number[]
   readonly used: readonly number[]
   /**
-   * Nonzero if an operation was linearized speculatively and its value has not been observed yet: 1 plus the number of indeterminate
-   * updates since. The search may neither advance nor overwrite the value until it is observed.
+   * Nonzero while a speculatively linearized operation awaits an observer: 1 plus the number of indeterminate updates since. Until its
+   * value is observed, the search may neither advance nor overwrite it.
    */
   readonly promise: number
   /** The action that wrote the current value, for explanations: the index of a return, `-2 - class`, or -1 for the initial value. */
@@ -28,8 +28,8 @@ type CacheEntry = Pick<SearchConfiguration, 'hidden' | 'used' | 'promise'>
 const MAX_COMPARED = 128
 
 /**
- * The visited configurations, by return. One configuration dominates another if it has the same value and `done` set, a superset of hidden
- * writes, and has used no more indeterminate operations.
+ * The search states already visited, grouped by next return. One state dominates another if it has the same value and `done` set, a
+ * superset of hidden writes, and has used no more indeterminate operations.
  */
 export class ConfigurationCache {
   readonly #byReturn = new Map<number, Map<string, CacheEntry[]>>()

@@ -14,7 +14,7 @@ export interface SearchAction {
 /** Indeterminate operations with the same effect. Only the number that took effect matters to the search. */
 export interface IndeterminateClass {
   readonly action: SearchAction
-  /** The index of the first return after each member's invocation, ascending. The member can take effect from there on. */
+  /** For each operation in the class, the index of the first return after its invocation: its earliest effect. Ascending. */
   readonly from: readonly number[]
 }
 
@@ -24,7 +24,7 @@ export interface SearchProblem {
   readonly initial: number
   /** The completed operations, in return order. */
   readonly returns: readonly SearchAction[]
-  /** Indices into `returns` of the operations pending at return r, r included: from `pendingFrom[r]` to `pendingFrom[r + 1] - 1`. */
+  /** The operations pending at each return, as indices into `returns`. Return r's list, which includes r, starts at `pendingFrom[r]`. */
   readonly pending: Int32Array
   readonly pendingFrom: Int32Array
   readonly indeterminate: readonly IndeterminateClass[]

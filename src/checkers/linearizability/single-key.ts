@@ -11,7 +11,7 @@ export type KeyVerdict =
   | { readonly verdict: 'invalid'; readonly witness: readonly KvOperation[]; readonly stuckAt?: number }
   | (SearchResult & { readonly verdict: 'unknown' })
 
-/** Returns undefined if only a search can decide. */
+/** Checks one key by the fast tests alone. Returns undefined if only a search can decide. */
 export function checkKeyWithoutSearch(all: readonly KvOperation[], initial: RegisterValue): KeyVerdict | undefined {
   const steps = dropUnobservedWrites(all)
   // A register holds one value, so a read that returns siblings is a violation by itself.

@@ -34,7 +34,7 @@ function observedValues(operations: readonly KvOperation[]): Set<RegisterValue> 
   return seen
 }
 
-/** With appends, a value may be observed as a substring of a longer one. Absence and '' always count as observed. */
+/** Returns a test for whether a value was observed, possibly as a substring after appends. Absence and '' always pass. */
 function substringTest(observed: ReadonlySet<RegisterValue>): (value: RegisterValue) => boolean {
   // Search one joined string. A false match is harmless: it only keeps an operation that could have been dropped.
   const all = [...observed].filter((value) => value !== null).join('\u0000')

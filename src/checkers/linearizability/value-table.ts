@@ -63,7 +63,7 @@ export class ValueTable {
   }
 }
 
-/** Undefined if the update fails or contradicts its recorded result. An absent value is 0 for add and mul, '' for append. */
+/** Applies an add, mul or append; undefined if it fails or contradicts its recorded result. Absent counts as 0, or '' for append. */
 function applyUpdate(step: RegisterStep & { readonly kind: 'change' }, current: RegisterValue): string | undefined {
   if (step.by === 'append') {
     const updated = (current ?? '') + step.operand

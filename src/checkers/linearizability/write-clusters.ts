@@ -1,4 +1,4 @@
-/** Groups each uniquely valued write with the reads of its value: the clusters of Gibbons and Korach's zone test. */
+/** Groups each write of a unique value with the reads of that value, for Gibbons and Korach's linearizability (zone) test. */
 import type { KvOperation, RegisterValue } from './register-model.ts'
 
 /** A write of a unique value and all operations that observed it. Positions are indices into the history. */
@@ -32,8 +32,8 @@ export interface UniqueWrites {
 }
 
 /**
- * Returns null unless the key has only gets, puts and cas operations, and every value is written at most once. A failed cas must report the
- * value that it found. Deletes all write the same value, so they are allowed only if absence was never observed.
+ * Indexes a key's writes by value. Returns null unless it has only gets, puts and cas operations, no value is written twice, and each
+ * failed cas reports the value it found. Deletes all write the same value, so they are allowed only if absence was never observed.
  */
 export function findUniqueWrites(operations: readonly KvOperation[], initial: RegisterValue): UniqueWrites | null {
   const writers = new Map<RegisterValue, KvOperation>()

@@ -12,7 +12,7 @@ import {
 
 type ZoneWitness = readonly KvOperation[]
 
-/** Clusters linked by cas operations. Without cas, a chain is a single cluster. */
+/** Write clusters (each a write and its reads) linked by cas operations. Without cas, a chain is a single cluster. */
 interface CasChain {
   /** The cluster with the chain's earliest completion. `last` has its latest invocation. */
   readonly first: WriteCluster

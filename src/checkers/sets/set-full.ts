@@ -16,18 +16,18 @@ interface ElementTimeline {
   /** The position at which the element was first known to exist: its acknowledgement, or the first read that returned it. */
   known: number
   knownNs: number
-  /** The first-completed read that returned the element. `lastPresent` and `lastAbsent` go by invocation order. */
+  /** Of the reads that returned the element, the first to complete. `lastPresent` and `lastAbsent` go by invocation order. */
   firstPresent: HistoryOperation | null
   lastPresent: HistoryOperation | null
   lastAbsent: HistoryOperation | null
-  /** Whether a removal may explain `lastAbsent`. */
+  /** Whether a removal may explain the last read that lacks the element (`lastAbsent`). */
   removed: boolean
 }
 
 /**
- * Jepsen's `set-full` checker, for a set that is read while elements are added. An element is lost if the last read without it began after
- * it was known and after the last read with it, and no write may have removed it. Stale reads are only reported, as the time until an
- * element became stable. The verdict is `unknown` if none did.
+ * Jepsen's `set-full` checker, for a set that is read while elements are added. An element is lost if the last read lacking it began after
+ * it was known to exist and after the last read containing it, and no write may have removed it. Stale reads are only reported, as the time
+ * until an element became stable. If none became stable, the verdict is `unknown`.
  */
 export const setFullChecker: Checker = {
   name: 'set-full',
@@ -91,7 +91,7 @@ function findImpossibleRead(set: SetHistory): { readonly why: string; readonly r
   return null
 }
 
-/** Scans the reads backwards in time linear in their size: once an element's last absence is found, it leaves `neverAbsent`. */
+/** Builds each element's timeline in one backward, linear scan of the reads. An element leaves `neverAbsent` at its last absence. */
 function buildTimelines(set: SetHistory): ElementTimeline[] {
   const elements = new Map<string, ElementTimeline & { readonly additions: SetAddition[] }>()
   for (const addition of set.additions) {

@@ -15,7 +15,7 @@ const MIN_IMMEDIATE_READS = 400
 const MIN_DELAY_SAMPLES = 300
 /** A read is immediate if it starts within this fraction of the mean message delay after the write. */
 const IMMEDIATE_FRACTION = 1 / 3
-/** The allowed error in P(fresh) for immediate reads. The next constant bounds the relative error of the time scale. */
+/** Allowed error in P(fresh) for reads right after a write. TIME_SCALE_TOLERANCE bounds the relative error of the time scale. */
 const PROBABILITY_TOLERANCE = 0.05
 const TIME_SCALE_TOLERANCE = 0.25
 /** Limit on unmeasured CPU waits, as a fraction of the mean message delay. Beyond it the prediction does not apply. */
@@ -102,7 +102,7 @@ function estimateCpuWaitMs(probes: readonly FreshnessSample[], { r }: WarsQuorum
   return mean(latenciesMs) - latenciesMs.reduce((least, item) => Math.min(least, item))
 }
 
-/** No single read proves a statistical mismatch, so the witness is the least likely reads: late but stale, or early but fresh. */
+/** Picks the least likely reads (late but stale, or early but fresh) as witness, since no one read proves a statistical mismatch. */
 function leastLikelyReads(probes: readonly FreshnessSample[], reads: readonly PredictedRead[]): Verdict['witness'] {
   const chance = reads.map(({ tMs, fresh, likely }) => (fresh ? likely(tMs) : 1 - likely(tMs)))
   const byLikelihood = probes.map((_, at) => at).sort((a, b) => (chance[a] ?? 1) - (chance[b] ?? 1) || a - b)
@@ -148,7 +148,7 @@ export function compareWithPrediction(reads: readonly PredictedRead[], meanMs: n
   return { atOnce: { reads: early.length, measured: freshFraction(early), predicted: meanPredicted(early) }, stretch: fitTimeScale(reads) }
 }
 
-/** Fits by maximum likelihood, which uses all reads. Ties go to the scale nearest to 1. */
+/** Returns the time-axis factor that best fits all reads, by maximum likelihood. Ties go to the factor nearest to 1. */
 function fitTimeScale(reads: readonly PredictedRead[]): number {
   const tried = Array.from({ length: 4 * SCALE_STEPS + 1 }, (_, i) => 2 ** ((i % 2 === 0 ? i : -i - 1) / 2 / SCALE_STEPS))
   let best = { stretch: 1, likelihood: Number.NEGATIVE_INFINITY }

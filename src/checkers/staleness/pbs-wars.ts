@@ -20,7 +20,10 @@ export interface WarsQuorum {
   readonly n: number
   readonly r: number
   readonly w: number
-  /** The coordinators are on no replica (as in the paper), on the same one, or on two. A replica's messages to itself take no time. */
+  /**
+   * Where the write's and the read's coordinators run: outside the replicas (as in the paper), on one replica, or on two. Messages to
+   * oneself take no time.
+   */
   readonly coordinators?: 'outside' | 'same' | 'different'
 }
 

@@ -94,8 +94,8 @@ function rowsOf(buckets: readonly FreshnessBucket[]): string[][] {
 }
 
 /**
- * A read reflects a write if it returns that write, a descendant, or a write invoked after its acknowledgement. The last does not count if
- * a later read shows that the write survived as a sibling.
+ * Samples the freshness of a key's reads. A read reflects a write if it returns that write, a descendant, or a write invoked after its
+ * acknowledgement (unless a later read shows the first write surviving as a sibling).
  */
 function samplesOfKey(graph: VersionGraph): FreshnessSample[] {
   const acknowledged = [...graph.versions.values()].filter((version) => version.acknowledged).sort((a, b) => a.write.end - b.write.end)

@@ -1,6 +1,6 @@
 /**
- * Derives version lineage for stores with a single log, where each acknowledged write reports its log position. A read is matched to a
- * version by its value alone, since a stale or faulty server cannot be trusted to report it.
+ * Derives which write superseded which (lineage) in single-log stores, from each acknowledged write's log position. A read is matched to a
+ * version by value alone, since a stale or faulty server may misreport the version.
  */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'

@@ -106,7 +106,7 @@ class KeySessionChecker {
   readonly #graph: VersionGraph
   readonly #counts: ReadonlyMap<Guarantee, GuaranteeCount>
   readonly #violations: GuaranteeViolation[]
-  /** The invocation position of the first delete that may have superseded each version. Its tombstone may have been purged since. */
+  /** Per version, the invocation position of the first delete that may have superseded it; the tombstone may since be purged. */
   readonly #deletedFrom: ReadonlyMap<string, number>
   /** The versions that a read must also reflect if it returns a given write, by the write's name. */
   readonly #dependencies = new Map<string, readonly Dependency[]>()

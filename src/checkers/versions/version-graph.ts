@@ -1,4 +1,4 @@
-/** The graph of which write superseded which. It comes from the clients' `lineage`, so it is an oracle for the vector clocks. */
+/** The graph of which write superseded which. Built from the clients' own records (`lineage`), it can test the vector clocks. */
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
@@ -25,7 +25,7 @@ export interface VersionGraph {
   readonly versions: ReadonlyMap<string, WrittenVersion>
   /** Successful reads, in invocation order. */
   readonly reads: readonly VersionRead[]
-  /** The read halves of successful appends and resolves. */
+  /** The reads that successful appends and resolves performed before they wrote. */
   readonly readToWrite: readonly VersionRead[]
   /** Writes without recorded lineage, such as those still pending when the history ends. */
   readonly nameless: readonly HistoryOperation[]
@@ -81,7 +81,7 @@ function foundNothing({ outcome, completion }: HistoryOperation): boolean {
   return outcome === 'ok' && completion?.value === null
 }
 
-/** Whether an unknown version may come from a write without lineage by the same client, in any incarnation (`l7.3` or `l7.2.3`). */
+/** Whether version `name` may come from a write without recorded lineage by its client, in any incarnation (`l7.3`, `l7.2.3`). */
 export function mayHaveMade({ nameless }: VersionGraph, name: string): boolean {
   const client = name.slice(0, Math.max(0, name.indexOf('.')))
   return nameless.some(({ invoke }) => invoke.client === undefined || invoke.client === client)

@@ -37,7 +37,7 @@ interface VersionViolation {
   readonly missed?: true
 }
 
-/** With scope `losses`, false siblings are counted but do not make the history invalid. */
+/** Checks for all version anomalies. With scope `losses`, false siblings are counted but do not make the history invalid. */
 export function checkVersions(history: readonly HistoryEvent[], scope: 'losses' | 'all'): Verdict {
   const { operations, counts } = dataOperations(history)
   if (!hasLineage(history)) return { verdict: 'unknown', why: 'no answer tells which versions it is about', witness: [], ...counts }

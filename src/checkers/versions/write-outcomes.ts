@@ -39,7 +39,7 @@ export interface WriteOutcomes {
   readonly phantoms: readonly PhantomVersion[]
   /** Whether some acknowledged write was not followed by a read. */
   readonly unread: boolean
-  /** A write with unknown context that may have superseded the missing versions. */
+  /** A write that may have superseded the missing versions: the history does not record what it overwrote. */
   readonly vague: HistoryOperation | null
 }
 
@@ -104,7 +104,7 @@ function deletedBy(version: WrittenVersion | undefined): readonly string[] {
   return version?.deletes === true ? version.over : []
 }
 
-/** If `older` is true, the run resumed an earlier one, so versions unknown to this history are not phantoms. */
+/** Finds read versions that no write produced. In a resumed run (`older`), versions unknown to this history do not count. */
 function phantomsOf(
   graph: VersionGraph,
   read: VersionRead,

@@ -8,7 +8,7 @@ import { unknownWordMessage } from '../spelling-suggestions.ts'
 
 const EXIT_CODES: Readonly<Record<Verdict['verdict'], number>> = { valid: exit.passed, invalid: exit.failed, unknown: exit.unknown }
 
-/** `history` is a file, a run, or `-` for standard input. Parser notes go to standard error, because they are not part of the verdict. */
+/** Checks `history`: a file, a run, or `-` for standard input. Parser notes are not part of the verdict, so go to stderr. */
 export async function checkCommand(context: CliContext, history: string, model: string): Promise<number> {
   const models = await requireModule(context, 'models')()
   if (!models.includes(model)) throw new UsageError(`${unknownWordMessage('model', model, models)} (${models.join(', ')})`)

@@ -1,4 +1,4 @@
-/** `splitbrain clocks [RUN] A B`: which of two events of a recorded run happened before the other; `--shiviz FILE` writes them all for ShiViz. */
+/** `splitbrain clocks [RUN] A B`: tells which of two recorded events happened before the other. `--shiviz FILE` exports all for ShiViz. */
 import { join, relative } from 'node:path'
 import { explainCausalOrder } from '../../events/causality/happened-before.ts'
 import { type StampedEvent, StampedEventIndex } from '../../events/causality/stamped-events.ts'

@@ -65,7 +65,7 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
     printLines(humanOutput, ['', ...simTable(sims)])
     const gaps = findSimSliceGaps(simFiles)
     codes.push(...sims.map(simExitCode), ...gaps.map((one) => reportGaps(context, one)))
-    // An uncovered situation may have occurred in a missing CI slice, so the result is then undecided instead of failed.
+    // If a shard's results are missing, a coverage gap is undecided, not a failure: that shard may have covered it.
     const isComplete = gaps.every(({ missing }) => missing.length === 0)
     for (const { mode, counts, seeds } of joinCoverage(sims)) {
       printLines(humanOutput, ['', ...coverageTable(mode, counts, seeds)])

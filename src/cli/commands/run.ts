@@ -51,7 +51,7 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
       signal,
     ),
   ).finally(() => progress.end())
-  // An empty CI slice is not an error: there may be fewer labs than machines.
+  // A `--shard` without labs is not an error: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
   printLines(humanOutput, run.suites.length === 0 ? ['no lab is left for this part'] : formatVerdictTable(run))
   // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.

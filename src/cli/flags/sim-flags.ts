@@ -22,7 +22,7 @@ export interface SimFlags {
   readonly key?: string
 }
 
-/** The seed budget within which every known-bad variant must be caught. */
+/** The range of simulator seeds within which every deliberately buggy protocol variant must be caught. */
 export const MUTANT_SEEDS = '1..1000'
 
 export function addSimFlags(command: Command): void {

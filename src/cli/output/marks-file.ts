@@ -13,10 +13,10 @@ import { writeOutput } from './output-files.ts'
 
 export class MarksFile {
   readonly #context: CliContext
-  /** Null means standard output. */
+  /** The CSV file's path; null means standard output. */
   readonly #file: string | null
   readonly #table: MarksTable
-  /** False for a named pipe, which gets a single write at the end because its reader stops at the first close. */
+  /** Whether rows are written as they arrive. A named pipe gets one write at the end, as its reader stops at the first close. */
   readonly #isIncremental: boolean
   /** The expected file contents, used to detect changes by another writer. */
   #written = ''
@@ -39,7 +39,7 @@ export class MarksFile {
       this.#table.needsRewrite || (existing !== '' && file !== null && readFileSync(file, 'utf8') !== existing) ? '' : existing
   }
 
-  /** The `MarkRow.work` hashes of the submissions that the file already has marks for. */
+  /** The content hashes (`MarkRow.work`) of the submissions that the file already has marks for. */
   get marked(): ReadonlySet<string> {
     return this.#table.marked
   }

@@ -26,7 +26,7 @@ export class ProgressLine {
   #total: number | null = null
   #timer: NodeJS.Timeout | null = null
 
-  /** The line is disabled when `stdoutIsData` is set, in CI, and for screen readers. */
+  /** The progress line is disabled when standard output carries data (`stdoutIsData`), in CI, and for screen readers. */
   constructor(context: CliContext, stdoutIsData: boolean) {
     const { env, stdout, stderr, errorTerminal } = context
     this.#stderr = stderr
@@ -43,7 +43,7 @@ export class ProgressLine {
     this.#draw()
   }
 
-  /** Does not redraw, because `begin` or `end` follows immediately. */
+  /** Marks an item as finished. Does not redraw, because `begin` or `end` follows immediately. */
   done(name: string): void {
     const at = this.#running.indexOf(name)
     if (at >= 0) this.#running.splice(at, 1)

@@ -1,4 +1,4 @@
-/** Makes terminal output non-blocking, or a terminal that stops reading (ctrl-S) would freeze the network in this process. */
+/** Makes terminal output non-blocking. Otherwise a paused terminal (ctrl-S) would freeze this process and the lab's network. */
 import { fstatSync } from 'node:fs'
 import type { WriteStream } from 'node:tty'
 import type { CliContext } from '../context.ts'

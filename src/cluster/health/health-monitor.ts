@@ -28,7 +28,7 @@ export type HealthEvent =
       /** When the state actually began, which for an outage is before it was detected. */
       readonly fromNs: number
     }
-  /** The cluster is less available than the active faults explain. */
+  /** An unexpected outage: the cluster is less available than the active faults explain. */
   | { readonly type: 'finding'; readonly time: number; readonly text: string }
   /** The probe itself failed, so later observations are meaningless. */
   | { readonly type: 'probe-failed'; readonly time: number; readonly why: string }
@@ -36,7 +36,7 @@ export type HealthEvent =
 export interface HealthOptions extends ProbeOptions {
   readonly clock: RunClock
   readonly network: NetworkFaults
-  /** How long the cluster may be unhealthy against a certain prediction before that is a finding. Defaults to 5 s. */
+  /** How long an outage may last, when the faults certainly allow service, before it is reported. Defaults to 5 s. */
   readonly findingAfterMs?: number
   onEvent(event: HealthEvent): void
 }
@@ -44,7 +44,7 @@ export interface HealthOptions extends ProbeOptions {
 const FINDING_AFTER_MS = 5_000
 /** A prediction for a large cluster takes tens of milliseconds, so it is cached for this multiple of its computing time. */
 const PREDICTION_CACHE_FACTOR = 20
-/** Health is evaluated at least every 250 ms, so a gap this long is a lab stall. A server stall this long indicates overload. */
+/** A gap this long between health evaluations (due every 250 ms) means the lab stalled. In a server it indicates overload. */
 const STALL_MS = 750
 
 export class HealthMonitor {
@@ -113,7 +113,7 @@ export class HealthMonitor {
     return (proxies.length > 0 ? proxies : cluster.ids).filter((id) => this.#probe.isResponsive(id, windowMs))
   }
 
-  /** Passes a changed setting on to a client that probes the cluster as a whole. */
+  /** Passes a changed setting on to the probe's client, if it probes the cluster as a whole. */
   set(name: string, value: string): void {
     this.#probe.set(name, value)
   }
@@ -161,7 +161,7 @@ export class HealthMonitor {
   #observeNodes(nowMs: number): ObservedHealth | null {
     const { cluster, mode } = this.#options
     const { watched, answeredMs } = this.#probe
-    // Wait with the first evaluation until every node has replied or failed once. A node that joins later is ignored until it has done so.
+    // Delay the first evaluation until every node has replied or failed once. Ignore a later joiner until it has too.
     const probed = this.#probe.probedOnce()
     this.#hasFirstRound ||= probed.length === watched.length
     if (!this.#hasFirstRound) return null
@@ -185,7 +185,7 @@ export class HealthMonitor {
     // A process may crash or restart without the probe being told, so earlier replies prove nothing about the new situation.
     if (down.join() !== this.#down.ids) this.#down = { ids: down.join(), sinceMs: nowMs }
     const isProven = isServed === null || (this.#probe.unproven().length === 0 && answeredMs > this.#down.sinceMs)
-    // The start, with its first election, is not an outage.
+    // Startup, including the first election, does not count as an outage.
     this.#hasFirstRound ||= (isProven && down.length === 0) || nowMs - this.#openedMs > FINDING_AFTER_MS
     if (!this.#hasFirstRound) return null
     const probe = { isServed, isProven, refusal: this.#probe.refusal }

@@ -25,14 +25,14 @@ export interface ProbeListener {
   onFailure(why: string): void
 }
 
-/** A round takes at most 1.5 s, to probe each node within the 2 s reply window. Very large clusters take longer, to limit load. */
+/** Longest interval between probes. A round takes at most 1.5 s, within the 2 s reply window; longer in huge clusters, to limit load. */
 const MAX_PROBE_INTERVAL_MS = 250
 const ROUND_MS = 1_500
 /** Up to this many nodes, the cost of probing and predicting is negligible. */
 export const SMALL_CLUSTER_NODES = 16
 /** Number of nodes probed at once after a fault. The others follow one by one. */
 const MAX_PROBE_BURST = SMALL_CLUSTER_NODES
-/** A pending probe makes its coordinator retry, so probing a hundred slow nodes at once would keep them slow. */
+/** Limit on pending probes of failing nodes. Each makes its coordinator retry, so a hundred at once would keep slow nodes slow. */
 const MAX_FAILING_PROBES = 8
 /** Average interval between extra probes of failing or unconfirmed nodes. */
 const URGENT_INTERVAL_MS = 30
@@ -119,7 +119,10 @@ export class HealthProbe {
     return this.#watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)
   }
 
-  /** Whether a probe sent after the latest fault was answered recently. In the grace period older ones count, unless a newer failed. */
+  /**
+   * Whether the node recently answered a probe sent since the last fault. In the grace period older probes count, unless a newer one
+   * failed.
+   */
   isResponsive(id: EndpointId, windowMs: number): boolean {
     const nowMs = performance.now()
     if (nowMs - (this.#answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false

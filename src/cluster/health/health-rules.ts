@@ -76,7 +76,7 @@ export interface ServiceView {
 
 /** Classifies a cluster that is probed as a whole (`Mode.serviceProbe`). */
 export function classifyService({ nodes, down, isCut, isServed, isProven, refusal, previous }: ServiceView): ObservedHealth {
-  // A client's cache or a helper may serve without any node, but only a reply since the fault shows that.
+  // With all nodes down, a client's cache or a helper process may still serve, but only a reply since the fault proves it.
   if (nodes.every((id) => down.includes(id)) && !(isServed === true && isProven)) return { state: 'unhealthy', why: 'no node is up' }
   if (isServed === false) {
     const why = refusal === null ? `no answer to the probe in ${ANSWER_WINDOW_MS / 1000} s` : `the probe fails with ${refusal}`
@@ -95,7 +95,7 @@ export function hasCutLink(cluster: MonitoredCluster, network: NetworkFaults): b
   return ids.some((a, at) => ids.slice(at + 1).some((b) => !network.isLinked(a, b)))
 }
 
-/** Prefers the mode's own explanation if the silence is not the silent nodes' fault, as during an election. */
+/** Explains why nodes do not answer. Prefers the mode's own reason if they are not to blame, as during an election. */
 function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, prefix = 'no answer'): string {
   const message = `${prefix} through ${abbreviateIds(silent)}`
   if (concern.kind === 'none') return concern.settling ?? message

@@ -1,4 +1,4 @@
-/** Starts a node's process: spawns it, waits for its port, attaches the port to the shim, and sends `go`. */
+/** Starts a node's process: spawns it, waits for its port, attaches that to the network shim, and sends the `go` command. */
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { helperKindOf } from '../../protocol/helper-kinds.ts'
@@ -126,7 +126,7 @@ export class Launcher {
     else if (performance.now() - nodeProcess.resumedAtMs > RESUME_GRACE_MS) this.#context.emit({ type: 'stall', time, node, ms: event.ms })
   }
 
-  /** Writes the loaded protocol once, for all incarnations. A resumed run overwrites the file, so it never runs what it found there. */
+  /** Writes the protocol's source once, for all incarnations. A resumed run overwrites the file rather than run an old copy. */
   #writeSource(source: ModeSource): string {
     const file = resolve(this.#context.options.runDir, 'compiled-protocol.json')
     if (!this.#isSourceWritten) writeFileSync(file, JSON.stringify(source))
@@ -159,7 +159,7 @@ export class Launcher {
   }
 }
 
-/** A small young generation saves 19–26 MB on a busy Raft leader at equal speed; a mode may ask for a larger one. */
+/** V8 flags for a node. A small young generation saves 19–26 MB on a busy Raft leader at equal speed; a mode may enlarge it. */
 export function nodeFlags({ semiSpaceMb: youngMb = 1 }: Pick<Mode, 'semiSpaceMb'>): readonly string[] {
   return [`--max-semi-space-size=${youngMb}`]
 }

@@ -1,4 +1,4 @@
-/** Lowers the nodes' CPU priority. If they starved the lab's shim, all messages would be late and false suspicions would add load. */
+/** Lowers the nodes' CPU priority. A starved network shim would delay all messages, and false suspicions would add load. */
 import { writeFile } from 'node:fs/promises'
 import { setPriority } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-/** Each incarnation of a node has its own NodeProcess, so late messages from a dead process are never attributed to its successor. */
+/** The handle on one incarnation of a node, so a dead process's late messages are never attributed to its successor. */
 import { closeSync, existsSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -18,7 +18,7 @@ while read -r sign pid; do
 done
 for pid in $pids; do kill -KILL "$pid" 2>/dev/null; done`
 
-/** A watchdog that dies this often is being killed on purpose. */
+/** Limit on watchdog restarts. A watchdog that dies this often is being killed on purpose. */
 const MAX_RESPAWNS = 100
 
 export class OrphanWatchdog {

@@ -1,4 +1,4 @@
-/** With `setpriv --pdeathsig`, the kernel kills even a paused or busy node when the lab and the watchdog die together. */
+/** Uses `setpriv --pdeathsig`, so the kernel kills even a paused or busy node if the lab and its watchdog die together. */
 import type { StartProcess } from './process-starter.ts'
 
 const PREFIX = ['setpriv', '--pdeathsig', 'KILL', '--'] as const

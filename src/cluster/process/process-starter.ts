@@ -17,11 +17,11 @@ const EXECA_DEFAULTS: Options = {
 /** `env` is the child's complete environment; nothing is inherited. */
 export interface SpawnOptions extends Pick<Options, 'cwd' | 'detached' | 'killSignal' | 'serialization' | 'timeout'> {
   readonly env: Readonly<Record<string, string | undefined>>
-  /** A number is an open file descriptor. */
+  /** The child's standard streams. A number is an open file descriptor. */
   readonly stdio: 'ignore' | readonly ('ignore' | 'inherit' | 'ipc' | 'pipe' | number)[]
 }
 
-/** Also a promise of its result that never rejects. If `pid` is undefined the spawn failed; the result's `cause` says why. */
+/** A child process, and also a never-rejecting promise of its result. A failed spawn has no `pid`; the result's `cause` says why. */
 export type StartedProcess = ResultPromise
 
 export type StartProcess = (command: readonly [program: string, ...args: string[]], options: SpawnOptions) => StartedProcess

@@ -1,4 +1,4 @@
-/** This timeout restarts after a stall, because Node then fires timers before it reads a reply that is waiting in the pipe. */
+/** A timeout that restarts if this process stalls: Node then fires timers before it reads a reply that is already waiting. */
 
 /** A timer that fires this much too late indicates a stall. */
 const STALL_THRESHOLD_MS = 50

@@ -46,7 +46,7 @@ export function lessonList(progress: ReadonlyMap<string, LessonProgress>): reado
   )
 }
 
-/** A lesson counts as finished if it was finished under an earlier name. */
+/** Merges a lesson's progress with that under its earlier names: it counts as finished if it was under any of them. */
 function bestProgress(own: LessonProgress | null, before: readonly LessonProgress[]): LessonProgress | null {
   return [own, ...before].find((one) => one !== null && isFinished(one)) ?? own ?? before[0] ?? null
 }
@@ -191,7 +191,7 @@ function progressSummary(lessons: readonly LessonInfo[], at: 'prompt' | 'shell')
   const next = nextLesson(lessons, null)
   const offer = (one: NonNullable<typeof next>): readonly string[] => {
     const about = `${one.title}, ${lessons.find(({ name }) => name === one.name)?.minutes ?? 0} min`
-    // In a shell the command gets its own line, because it is long in a git clone and the terminal would wrap it mid-word.
+    // In a shell, print the command on its own line: run from a git clone it is long, and would be wrapped mid-word.
     return at === 'prompt'
       ? wrapPieces(`next: ${playLine(one, at)}  `, [`(${about})`], '      ')
       : [`next: ${playLine(one, at)}`, `      ${about}`]

@@ -13,9 +13,9 @@ const WORDS_PER_MINUTE = 130
 const CHOOSING_MS = 15_000
 /** Time for the student to work out and type one command. */
 const TYPING_MS = 10_000
-/** Most expectations already hold when they are first checked. */
+/** Estimated duration of an `expect`. Most expectations already hold when they are first checked. */
 const TYPICAL_EXPECT_MS = 150
-/** The fraction of an above-default `within` timeout that the bundled labs actually use. */
+/** When a bundled lab sets a `within` timeout above the default, the fraction of that timeout that it actually waits. */
 const TIMEOUT_USED_FRACTION = 0.08
 const MAX_EXPECT_WAIT_MS = 8_000
 /** Time for a live check, which compares all replicas repeatedly. */
@@ -23,7 +23,7 @@ const LIVE_CHECK_MS = 1_500
 const FRESH_CLUSTER_MS = 1_500
 const COMMAND_MS = 40
 
-/** Uses the durations of `wait`, `at` and `for`, and fixed estimates for other commands. */
+/** Estimates a block's duration from the times in `wait`, `at` and `for`, and fixed estimates for other commands. */
 export function estimateBlockMs({ steps }: LabBlock): number {
   return steps.reduce((sum, { command }) => (command.background ? sum : endTimeMs(command, sum)), 0)
 }
@@ -45,7 +45,7 @@ function commandMs(command: ParsedCommand): number {
   return waitMs + (time.steadyMs ?? 0)
 }
 
-/** Adds reading time to `runMs`. Uses only the Markdown structure, because fully parsing every lesson would slow down the listing. */
+/** Adds reading time to the run time `runMs`. Uses only the Markdown structure: a full parse would slow the lesson listing. */
 export function estimateLessonMs(text: string, runMs: number): number {
   return readMarkdown(text).reduce((sum, piece) => sum + pieceMs(piece), runMs)
 }

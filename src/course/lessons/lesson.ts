@@ -11,7 +11,7 @@ import { predictionScore } from './player/questions.ts'
 import type { Lesson, PlayState } from './player/state.ts'
 import type { LessonProgress } from './progress-store.ts'
 
-/** A null `mode` selects the file's first mode. Throws UsageError if the file does not support the mode. */
+/** Selects the lab's run for `mode`, or for its first mode if null. Throws UsageError if the file does not support the mode. */
 export function chooseRun({ file, lab }: LabSource, mode: string | null): LabRun {
   const found = mode === null ? lab.runs[0] : lab.runs.find((run) => run.mode === mode || run.protocolPath === resolve(mode))
   if (found !== undefined) return found

@@ -21,7 +21,7 @@ export interface LessonProgress {
   readonly finishedAt: string | null
 }
 
-/** Far above the size of any valid progress file. */
+/** Size limit for a progress file, far above that of any valid one. */
 const MAX_FILE_LENGTH = 10_000
 const VERSION = 1
 
@@ -44,7 +44,7 @@ export function readProgress(folder: string): ReadonlyMap<string, LessonProgress
   return new Map(found)
 }
 
-/** Stored progress never regresses: a finished lesson stays finished and keeps its best score. Returns an error message, or null. */
+/** Saves progress, but never undoes a finish or lowers the best score. Returns an error message, or null. */
 export function saveProgress(folder: string, name: string, progress: LessonProgress): string | null {
   const file = join(folder, progressFileName(name))
   const before = readProgressFile(file)

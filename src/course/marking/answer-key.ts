@@ -43,7 +43,7 @@ function checkBlocks({ lab }: LabSource): Map<number, Extract<LabBlock['role'], 
   return new Map(parts.flatMap((part) => (part.kind === 'lab' && part.role.kind === 'check' ? [[part.line, part.role]] : [])))
 }
 
-/** A question belongs to the next todo below it, or to the last one. */
+/** Groups the prediction questions by todo block: each belongs to the next todo below it, or else to the last one. */
 function predictionsByTodo({ file, text }: LabSource, first: string): AnswerKey['predictions'] {
   const byTodo = new Map<string, Prediction[]>()
   let pending: Prediction[] = []

@@ -25,7 +25,7 @@ export interface MarkResult {
   readonly ms: number
 }
 
-/** Rejects with UsageError up front for an invalid key or missing path. `onStart` gets each student's name and the total. */
+/** Marks all submissions. A bad key or missing path is a UsageError up front. `onStart` gets each student's name and the total. */
 export async function markLabs(
   request: MarkRequest,
   report: (event: StudentMarked) => void,
@@ -72,7 +72,7 @@ export async function markLabs(
   }
 }
 
-/** Selects a CI slice, in submission order. Identical submissions stay in the same slice, so they run once and earn the same points. */
+/** Selects one shard's submissions, in order. Identical ones share a shard, so they run once and earn the same points. */
 export function submissionsInSlice(submissions: readonly ParsedSubmission[], shard: CiSlice | undefined): readonly ParsedSubmission[] {
   const slice = new Set(ciSliceOf(groupIdentical(submissions), shard).flat())
   return submissions.filter((submission) => slice.has(submission))

@@ -11,7 +11,7 @@ export interface MarkRow {
   readonly of: number
   /** The first failure, with file, line and message. Null for full points. */
   readonly failed: string | null
-  /** What the student ticked above the block, and whether it was right; empty where the key asks nothing. */
+  /** The student's answer to the question above the block, and whether it was right; empty if there is no question. */
   readonly prediction: string
   /** The first seed that the lab ran under, or null if it did not run. */
   readonly seed: string | null

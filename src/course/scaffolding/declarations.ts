@@ -7,7 +7,7 @@ import { writeNewFile } from './new-file.ts'
 
 const DECLARATIONS = 'splitbrain-protocol.d.ts'
 
-/** The first line of a source file in `folder`. An editor follows it without a tsconfig.json. Empty if the package has the types. */
+/** Returns the line that points editors to the types without a tsconfig.json. Empty if the package already provides them. */
 export function referenceLine(folder: string): string {
   return isInstalled(folder) ? '' : `/// <reference path="./${DECLARATIONS}" />\n`
 }

@@ -31,7 +31,7 @@ export function newExercise(name: string, target: string): string[] {
   ]
 }
 
-/** The exercise's labs run the solution, and the student's labs run the skeleton. */
+/** Adapts an exercise file for the student, so that its labs run the skeleton instead of the solution. */
 function forStudent(file: string, content: Buffer, target: string): string | Buffer {
   if (file.endsWith('.md')) return String(content).replace(/^mode:.*$/m, (line) => line.replace(SOLUTION, SKELETON))
   return /^[^/]+(?<!\.d)\.ts$/.test(file) ? referenceLine(target) + String(content) : content

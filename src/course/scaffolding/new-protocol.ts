@@ -1,4 +1,4 @@
-/** `splitbrain new --protocol FILE`: writes a protocol that works. */
+/** `splitbrain new --protocol FILE`: writes a working protocol to start from. */
 import { dirname, isAbsolute } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
@@ -6,7 +6,7 @@ import { provideDeclarations, referenceLine } from './declarations.ts'
 import { writeNewFile } from './new-file.ts'
 import { protocolTemplate, TEMPLATE_BUG } from './protocol-template.ts'
 
-/** Returns the lines to print. */
+/** Writes the starter protocol to `file`, and returns the lines to print. */
 export function newProtocol(file: string): string[] {
   const language = /\.m?([jt]s)$/.exec(file)?.[1] as 'ts' | 'js' | undefined
   if (language === undefined || /\.d\.m?ts$/.test(file))

@@ -132,7 +132,7 @@ const AXES = {
   wholeNumbersOnly: false,
 } as const
 
-/** Converts gaps to NaN, but repeats each value into the next empty second, because an isolated point would draw no line. */
+/** Converts gaps to NaN for plotting. A gap's first second repeats the previous value, since an isolated point draws no line. */
 function toPlotValues(series: TimeSeries): number[] {
   return series.map((value, at) => value ?? series[at - 1] ?? Number.NaN)
 }

@@ -2,7 +2,7 @@
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import type { TimeSeries } from './time-series.ts'
 
-/** Node facts that measure a backlog: log entries to catch up on, or hints to hand off. */
+/** The names of the node metrics that measure a backlog: log entries to catch up on, or hints to hand off. */
 const BACKLOG_FACTS = ['lag', 'hints']
 const MAX_SECONDS = 300
 const SECOND_NS = 1_000_000_000

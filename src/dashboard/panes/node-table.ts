@@ -1,4 +1,4 @@
-/** The dashboard's node table: role, CPU, memory and the mode's own facts for each node. */
+/** The dashboard's node table: role, CPU, memory and mode-specific values for each node. */
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
 import { localFaultText } from '../../tui/panes/scene-text.ts'
@@ -35,7 +35,7 @@ export function nodeTableRows(
   return [head, ...body.slice(from, from + shown.length), ...overflow].slice(0, rows).map((row) => fitRow(row, columns))
 }
 
-/** Fits the table to the width: first by shortening the bars, then by dropping the mode's facts from the right. */
+/** Fits the table to the width: first by shortening the bars, then by dropping mode-specific columns from the right. */
 function tableOf(nodes: readonly SnapshotNode[], columns: number, style: Style): readonly StyledRow[] {
   const names = [...new Set(nodes.flatMap(({ facts }) => facts.map(({ name }) => name)))]
   const long = linesOf(nodes, names, BARS.long, style)

@@ -4,7 +4,7 @@ import type { Scene } from './scene.ts'
 
 /** A healthy node replies within this time after a change. Until then the probe accepts an older reply, unless a newer probe failed. */
 export const PROBE_GRACE_MS = 500
-/** The lab has sampled again after this long, so the absence of a new sample means that nothing changed. */
+/** Within this time the lab takes another sample, so if none arrives, nothing has changed. */
 const SETTLED_NS = 1_000_000_000
 
 type Settling = Pick<Scene, 'changedNs' | 'settling'>

@@ -1,4 +1,4 @@
-/** The reducer that applies an event to the scene. All lists are bounded, because a run may last for days. */
+/** The reducer that applies an event to the scene (the view model). All lists are bounded, because a run may last for days. */
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import {
@@ -94,7 +94,7 @@ function applyNotice(scene: Scene, notice: LabEvent & NoticeEvent): Partial<Scen
   }
 }
 
-/** Node events may precede `started`, so keep any nodes and health already in the scene. */
+/** Applies the `started` event. Node events may precede it, so any nodes and health already in the scene are kept. */
 function applyStarted(
   scene: Scene,
   { mode, nodes, seed, bug, tolerates, banner, led = DEFAULT_LEADER_LABELS, observed }: Extract<SampleEvent, { type: 'started' }>,

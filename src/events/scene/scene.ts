@@ -59,7 +59,7 @@ export interface Scene {
   readonly answering: readonly EndpointId[] | null
   /** When a server, a link or the leader last changed; null if none has. */
   readonly changedNs: number | null
-  /** Whether `answering` may still be based on probes from before that change. */
+  /** Whether `answering` may still be based on probes from before the last change (`changedNs`). */
   readonly settling: boolean
   readonly ribbon: readonly OpenHealthInterval[]
   readonly marks: readonly SceneFaultMark[]

@@ -6,7 +6,7 @@ export interface ChunkParser {
   end(): void
 }
 
-/** Half of V8's maximum string length. */
+/** Limit on a line's length: half of V8's maximum string length. */
 const MAX_LINE_CHARS = 2 ** 28
 
 /** A parser that calls `onLine` with each line and its 1-based number. `ended` is false for a last line without a terminator. */

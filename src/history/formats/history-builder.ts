@@ -152,7 +152,7 @@ function errorText(raw: unknown): string | undefined {
   return typeof raw === 'string' ? raw : JSON.stringify(raw)
 }
 
-/** Whether a value is a list of micro-operations, as in Elle's transactions, which may omit `f`. */
+/** Whether a value is a list of micro-operations, as in Elle's transactions, which may omit the operation's name (`f`). */
 function isTransaction(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((step) => Array.isArray(step) && step.length === 3)
 }

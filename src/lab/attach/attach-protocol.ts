@@ -34,7 +34,7 @@ export interface FaultLogLine {
   readonly text: string
 }
 
-/** The subset of a `Scene` that a dashboard shows, truncated to fit in a snapshot. */
+/** The subset of the lab's view model (`Scene`) that a dashboard shows, truncated to fit in a snapshot. */
 export interface DashboardScene
   extends Pick<
     Scene,
@@ -78,7 +78,7 @@ export interface AttachBusy {
 
 export type AttachMessage = AttachHello | AttachSnapshot | AttachBye | AttachBusy
 
-/** Null for a line outside this protocol. Fields are not validated, because only the user can write to the socket folder. */
+/** Parses a line; null if it is outside this protocol. Fields are not validated: only the user can write to the socket folder. */
 export function parseAttachMessage(text: string): AttachMessage | null {
   let line: unknown
   try {

@@ -1,4 +1,4 @@
-/** The Unix socket server that streams a lab's scene to dashboards. It is read-only, and does no work while no dashboard is attached. */
+/** A read-only Unix socket server that streams a lab's displayed state to dashboards. It does no work while none is attached. */
 import { chmodSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net'
 import { constants } from 'node:os'

@@ -1,4 +1,4 @@
-/** Reduces a scene, which may cover hours and a hundred nodes, to a dashboard snapshot within the size limit. */
+/** Reduces the lab's view model, which may cover hours and a hundred nodes, to a dashboard snapshot within the size limit. */
 import type { LabEvent } from '../../events/event-types.ts'
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
@@ -6,9 +6,9 @@ import { type AttachSnapshot, type DashboardScene, type FaultLogLine, MAX_SNAPSH
 
 /** Maximum length of each list in a snapshot. Time series keep their newest entries. */
 const LIST_LIMITS = { tempo: 300, ribbon: 400, marks: 60, log: 60, faults: 24, rates: 16, broken: 16, facts: 8 } as const
-/** No lab has more nodes. The node list is never shortened, because its length shows the cluster size. */
+/** The most nodes that a lab can have. The node list is never shortened, because its length shows the cluster size. */
 const MAX_NODES = 128
-/** The lists are halved repeatedly until the snapshot fits. After this many halvings, the facts of each node are halved too. */
+/** Lists are halved until the snapshot fits. After this many halvings, each node's mode-specific values are halved too. */
 const HALVINGS_BEFORE_FACTS = 5
 const MAX_HALVINGS = 9
 const MAX_TEXT_LENGTH = 160

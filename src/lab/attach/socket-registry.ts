@@ -1,4 +1,4 @@
-/** A lab socket's name holds the pid, lab number and pid namespace, so hosts and containers can safely share the per-user folder. */
+/** Names and finds lab sockets. A name holds the pid, lab number and pid namespace, so containers can share the user's folder. */
 import { closeSync, existsSync, openSync, readdirSync, statSync, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { pidNamespaceId, processExists } from '../../util/io/process-identity.ts'
@@ -15,7 +15,7 @@ export interface SocketAddress {
   release(): void
 }
 
-/** Socket paths have a length limit, so on Linux a long path is reached through /proc/self/fd. Without /proc, such a path throws. */
+/** Returns a usable address for a socket path. One over the length limit goes through /proc/self/fd, or throws without /proc. */
 export function socketAddressOf(path: string): SocketAddress {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: () => {} }
   if (!existsSync(procPath('self/fd')))

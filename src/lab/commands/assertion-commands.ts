@@ -26,7 +26,7 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
   }
 }
 
-/** Settings that are valid one by one may conflict with each other or with the current ones. */
+/** Refuses settings that are valid one by one but conflict with each other or with the current ones. */
 function refuseInvalidSettings({ run }: CommandScope, changes: readonly SettingChange[]): void {
   const wanted = { ...run.settings, ...Object.fromEntries(changes.map(({ name, value }) => [name, value])) }
   const why = run.mode.validateSettings?.(wanted, run.cluster.ids.length) ?? null

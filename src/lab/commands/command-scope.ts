@@ -81,7 +81,7 @@ export async function resolveNodeGroups(
   return resolved.groups
 }
 
-/** Only the user's faults update the set `last`, so that chaos does not change what `restart last` undoes. */
+/** Updates the node set `last`, but only for the user's faults, so that chaos does not change what `restart last` undoes. */
 export function rememberLastTargets({ run, author }: CommandScope, ids: readonly EndpointId[]): void {
   const processes = ids.filter((id) => hasDisk(run, id))
   if (author === 'person' && processes.length > 0) run.last = processes

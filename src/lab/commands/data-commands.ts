@@ -16,7 +16,7 @@ const DEFAULT_TIMEOUT_MS = 3_000
 export async function executeData(scope: CommandScope, command: DataCommand): Promise<CommandOutcome> {
   const operation = { f: typedNameOf(command), key: command.key, value: operand(command) }
   const { result, timeoutMs } = await invokeOperation(scope, command.options, operation)
-  // A protocol's own write that returns nothing reads `ok`, not `none`.
+  // A protocol-specific write that returns nothing is shown as `ok`, not `none`.
   const isVoid =
     result.value === null &&
     scope.run.mode.dataCommands?.some(
@@ -98,7 +98,7 @@ function outcomeOf(command: DataCommand, result: OperationResult, timeoutMs: num
   return { ...value(result.value ?? null), ...details, ...(siblings === undefined ? {} : { siblings }) }
 }
 
-/** Returns null if the operation succeeded. `mayHappen` is appended to the message when a timeout leaves the outcome unknown. */
+/** Returns a failed operation's outcome, or null on success. `mayHappen` is appended when a timeout leaves the outcome unknown. */
 export function failureOutcome(
   { outcome, code = 'timeout', why = 'refused' }: OperationResult,
   timeoutMs: number,

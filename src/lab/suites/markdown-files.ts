@@ -2,7 +2,7 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Packages bring their own labs, and macOS archives hold a metadata copy of each file. */
+/** Folders to skip: installed packages have labs of their own, and macOS archives hold a metadata copy of each file. */
 const IGNORED_FOLDERS = ['node_modules', '__MACOSX']
 
 /** Matches the common Markdown extensions. Some Windows programs append `.txt`. */

@@ -16,7 +16,7 @@ import type { Run } from '../run/run.ts'
 import { stallOf } from './incident-collector.ts'
 import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
-/** The stored status also decides which run folders are pruned last. */
+/** Writes `result.json` to the run folder. Its status also decides which run folders are pruned last. */
 export function writeSuiteResult(result: SuiteResult): void {
   if (result.folder !== null) writeResultFile(result.folder, 'lab', result)
 }
@@ -35,7 +35,7 @@ export async function endSession(run: Run, alwaysResults: readonly AlwaysResult[
   }
 }
 
-/** Writes the result of an interactive session, a test, or a cluster replaced by `reset`. A suite overwrites it with its own. */
+/** Writes the result of an interactive session, a test, or a cluster replaced by `reset`. A suite overwrites this file. */
 function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): void {
   const { mode, nodes, seed, given } = run.options
   const settings = Object.fromEntries(
@@ -69,7 +69,7 @@ function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): v
   })
 }
 
-/** Does nothing if the folder is gone: another lab may have pruned it, or the user deleted it. */
+/** Writes `result.json`, unless the run folder is gone: another lab may have pruned it, or the user deleted it. */
 function writeResultFile(folder: string, kind: 'lab' | 'session', result: SuiteResult): void {
   if (!existsSync(folder)) return
   const status = exitOfSuite(result) === 0 ? 'passed' : 'failed'

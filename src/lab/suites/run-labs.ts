@@ -25,7 +25,7 @@ export interface RunLabsRequest extends LabSelection {
   readonly bail: boolean
   readonly patience: number
   readonly seed: string | null
-  /** Rewrite the answer lines of the files instead of comparing. */
+  /** Whether to rewrite the expected answers in the lab files, instead of comparing against them. */
   readonly update: boolean
   readonly shard?: CiSlice
   readonly baseDir?: string
@@ -47,7 +47,7 @@ interface SuiteTask {
   readonly of: number | null
 }
 
-/** Rejects before starting anything: with UsageError if a file does not parse, with Refusal if a lab would run itself. */
+/** Runs the labs. Rejects up front with UsageError if a file does not parse, or with Refusal if a lab would run itself. */
 export async function runLabs(request: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
   const startedAt = new Date().toISOString()
   const startedMs = performance.now()
@@ -148,7 +148,7 @@ function collectWriteError(write: () => void): readonly string[] {
   }
 }
 
-/** Without an explicit seed, each call draws a new one. Throws a UsageError that names the file. */
+/** Builds a lab's run options, with a new random seed unless one is given. Throws a UsageError that names the file. */
 export function runOptionsForLab(
   { source, labRun }: Pick<SuiteTask, 'source' | 'labRun'>,
   { seed, patience, baseDir, holdFolders, course }: Pick<RunLabsRequest, 'seed' | 'patience' | 'baseDir' | 'holdFolders' | 'course'>,

@@ -22,7 +22,7 @@ export interface SuiteOptions {
   readonly run: RunOptions
   readonly round: number
   readonly answers: AnswerRule
-  /** `stop`: the first failure ends the lab. `next`: a failed `todo` or `check` does not, so a student's other blocks still count. */
+  /** After a failure, `stop` ends the lab. `next` continues after a failed `todo` or `check`, so later blocks still count. */
   readonly afterFailure: 'stop' | 'next'
   readonly signal: AbortSignal
   /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
@@ -40,7 +40,7 @@ export interface SuiteOutcome {
   readonly unkept: readonly string[]
 }
 
-/** Never rejects: all failures are reported in the result. */
+/** Runs one lab in one mode. Never rejects: all failures are reported in the result. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
   return new SuiteRunner(options).run()
 }

@@ -3,19 +3,19 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/io/text-decoding.ts'
 
 export interface TextFile {
-  /** The text, including any byte-order mark, because the fingerprints in mark tables cover it. */
+  /** The file's text. Any byte-order mark is kept, because the fingerprints in grading tables include it. */
   readonly text: string
   /** Whether the file is in a single-byte encoding, which makes its non-ASCII characters a guess. */
   readonly foreign: boolean
 }
 
-/** Throws BadText if the file is not text. */
+/** Reads a file and detects its encoding. Throws BadText if the file is not text. */
 export function readTextFile(path: string): TextFile {
   const decoded = decodeText(readFileSync(path), 'windows-1252')
   return { text: withBom(decoded), foreign: decoded.encoding === 'windows-1252' }
 }
 
-/** Preserves all bytes outside the change. Throws if the file no longer holds `expectedText` or cannot encode the new text. */
+/** Edits a file, keeping all other bytes. Throws if it no longer holds `expectedText` or cannot encode the new text. */
 export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
   const before = decodeText(readFileSync(path), 'windows-1252')
   if (withBom(before) !== expectedText) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)

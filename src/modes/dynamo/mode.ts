@@ -55,8 +55,7 @@ export const dynamo: Mode = {
   glossary,
   bugs,
   situations: Object.values(situations),
-  // With this size of V8's young generation, the state of a pending write dies young. That saves 10 % of CPU per put when all cores are
-  // busy.
+  // Size of V8's young generation, chosen so that pending writes are freed there. Saves 10 % CPU per put with all cores busy.
   semiSpaceMb: 16,
   operations: DYNAMO_OPERATIONS,
   unsupported: UNSUPPORTED_OPERATIONS,

@@ -19,7 +19,7 @@ import { InMemoryReplicaStore } from './storage/replica-store.ts'
 import { createVersioning } from './versions/versioning-schemes.ts'
 import { inspectNode } from './view/inspect-node.ts'
 
-/** A step that is this late means that the process was paused. */
+/** A timer that fires this late means that the process was paused. */
 const STALL_US = 100_000
 /** Bounds the length of a message type, which is used to look up a handler. */
 const MAX_TYPE_LENGTH = 64

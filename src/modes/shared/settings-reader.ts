@@ -11,14 +11,14 @@ import {
 export interface SettingsReader {
   text(name: string): string
   count(name: string, min?: number): number
-  /** In microseconds. */
+  /** Reads a duration setting, in microseconds. */
   duration(name: string): number
   size(name: string): number
   onOff(name: string): boolean
   choice<const T extends string>(name: string, choices: readonly T[]): T
 }
 
-/** Missing settings take their defaults. Each reader throws a RangeError, naming the setting, for text that does not parse. */
+/** Creates typed getters for the settings, with defaults. Each throws a RangeError, naming the setting, if its text is invalid. */
 export function settingsReader(specs: readonly SettingSpec[], given: Settings): SettingsReader {
   const text = (name: string): string => given[name] ?? specs.find((spec) => spec.name === name)?.defaultValue ?? ''
   return {
@@ -46,7 +46,7 @@ export class LiveOptions<Options> {
     this.now = parse(given)
   }
 
-  /** Returns null if the change was applied, or else why it was refused. `conflictOf` may refuse settings that parse. */
+  /** Changes a setting. Returns null, or why the change was refused. `conflictOf` can veto a value that parses. */
   set(name: string, value: string, conflictOf?: (settings: Settings, options: Options) => string | null): string | null {
     if (this.#specs.find((spec) => spec.name === name)?.live !== true) return NOT_LIVE
     const changed = { ...this.#settings, [name]: value }

@@ -12,7 +12,7 @@ export const UNKNOWN = '–'
 type StatusCast<Status> = (status: unknown) => Status | null
 type SubjectReader<Status> = (status: Status, id: EndpointId, nodes: readonly NodeView[]) => string | number | null
 
-/** Recognises a kind of status by fields that the mode's other kinds lack. A status comes from this program, so that suffices. */
+/** Returns a check that recognises a kind of status by its unique fields. Statuses come from this program, so that suffices. */
 export function statusWith<Status>(...fields: readonly (keyof Status & string)[]): StatusCast<Status> {
   return (status) => (isObject(status) && fields.every((field) => field in status) ? (status as Status) : null)
 }
@@ -27,7 +27,7 @@ export function withFreshStatus<Status>(
   })
 }
 
-/** Returns a builder of subjects such as `last(n1)`. They have no value for a dead or paused node, whose last status is out of date. */
+/** Returns a builder of per-node `expect` subjects such as `last(n1)`. A dead or paused node has a stale status, and gives no value. */
 export function nodeSubjectBuilder<Status>(
   cast: StatusCast<Status>,
 ): (name: string, help: string, read: SubjectReader<Status>, more?: Pick<SubjectSpec, 'hiddenInTable'>) => SubjectSpec {

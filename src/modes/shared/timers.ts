@@ -24,7 +24,7 @@ export class Timers {
     }
   }
 
-  /** The absolute time of the next timer, or Infinity. Skips cancelled timers, since an idle turn costs as much as a message. */
+  /** The absolute time of the next timer, or Infinity. Skips cancelled timers, since a needless wake-up costs as much as a message. */
   get deadlineUs(): number {
     const heap = this.#heap
     while (heap.peek()?.item === null) heap.pop()

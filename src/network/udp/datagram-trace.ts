@@ -5,7 +5,7 @@ import type { DropReason } from '../link-model.ts'
 import type { TraceRecord } from '../types.ts'
 
 export const TRACE_RECORDS = 16_384
-/** Size of the buffer for all heads: 256 bytes per record on average. */
+/** Size of the buffer for the first bytes (heads) of all traced datagrams: 256 bytes per record on average. */
 const HEADS_BYTES = TRACE_RECORDS * 256
 /** Flag in the fate byte of a datagram that the link corrupted. */
 const DAMAGED = 0x80
@@ -23,7 +23,7 @@ export interface PackedTrace {
   readonly to: Uint16Array
   readonly bytes: Uint16Array
   readonly fate: Uint8Array
-  /** The concatenated heads, and the end offset of each. */
+  /** The first bytes (head) of each datagram, concatenated. `headEnds` holds the end offset of each. */
   readonly heads: Uint8Array
   readonly headEnds: Uint32Array
   readonly lost: number
@@ -39,7 +39,7 @@ export class TraceRing {
   readonly #bytes = new Uint16Array(TRACE_RECORDS)
   readonly #fate = new Uint8Array(TRACE_RECORDS)
   readonly #heads = new Uint8Array(HEADS_BYTES)
-  /** The start of each record's head, as an offset that never wraps, and its length. */
+  /** Where each record's datagram prefix (head) starts, as an offset that never wraps. The next field holds its length. */
   readonly #headAt = new Float64Array(TRACE_RECORDS)
   readonly #headBytes = new Uint16Array(TRACE_RECORDS)
   #headsEnd = 0
@@ -54,7 +54,7 @@ export class TraceRing {
     return this.#names.push(name) - 1
   }
 
-  /** `from` and `to` are codes from `codeOf`. */
+  /** Records one datagram. `from` and `to` are endpoint codes from `codeOf`. */
   push(from: number, to: number, bytes: Uint8Array, fate: 'passed' | DropReason, timeNs: number, leftNs: number, damaged = false): void {
     const at = this.#pushed++ % TRACE_RECORDS
     this.#time[at] = timeNs
@@ -64,7 +64,7 @@ export class TraceRing {
     this.#bytes[at] = bytes.length
     this.#fate[at] = (FATE_CODE.get(fate) ?? 0) | (damaged ? DAMAGED : 0)
     const length = headLength(bytes)
-    // A head never wraps around the end of the buffer.
+    // A datagram's stored prefix (head) never wraps around the end of the buffer.
     const remaining = HEADS_BYTES - (this.#headsEnd % HEADS_BYTES)
     if (length > remaining) this.#headsEnd += remaining
     this.#headAt[at] = this.#headsEnd
@@ -92,7 +92,7 @@ export class TraceRing {
     }
   }
 
-  /** A head that was overwritten is returned empty. */
+  /** Returns the stored datagram prefixes (heads) of these records. An overwritten one is returned empty. */
   #takeHeads(first: number, count: number): Pick<PackedTrace, 'heads' | 'headEnds'> {
     const headEnds = new Uint32Array(count)
     const heads = new Uint8Array(Math.min(HEADS_BYTES, this.#headsEnd))

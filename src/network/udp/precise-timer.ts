@@ -5,7 +5,7 @@
  */
 const NEAR_MS = 1.2
 const SLEEP_MS = 0.15
-/** Each sleep ends this much early, since waking takes time. */
+/** Each sleep ends this many milliseconds early, since waking takes time. */
 const WAKE_LATENCY_MS = 0.03
 /** Caps each `setTimeout`, whose delay would overflow at 32 bits. */
 const MAX_TIMEOUT_MS = 60_000
@@ -28,7 +28,7 @@ export class PreciseTimer {
   set(atMs: number): void {
     if (atMs === this.#atMs) return
     this.#atMs = atMs
-    // The pending immediate will read the new deadline.
+    // A `setImmediate` callback is already pending, and will read the new deadline.
     if (this.#immediate !== null) return
     if (this.#timeout !== null) clearTimeout(this.#timeout)
     this.#timeout = null

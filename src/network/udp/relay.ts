@@ -13,7 +13,7 @@ import { type PackedTrace, TraceRing } from './datagram-trace.ts'
 import { type DatagramFate, Egress, RelayEndpoint, type RelayLink } from './egress.ts'
 import { PreciseTimer } from './precise-timer.ts'
 
-/** A datagram's release, or (with `passage` null) the link's reorder timeout. */
+/** A scheduled event of a link: the release of a datagram or, if `passage` is null, the link's reorder timeout. */
 interface ScheduledItem {
   readonly wire: RelayLink
   readonly passage: LinkDatagram | null
@@ -187,7 +187,7 @@ export class Relay {
 
   #onDatagram(from: EndpointId, to: RelayEndpoint, bytes: Uint8Array): void {
     const nowMs = this.#nowMs()
-    // Release due datagrams first, or one without delay would overtake one whose delay has expired.
+    // Release due datagrams first, or an undelayed new datagram would overtake them.
     if (this.#queue.nextAt <= nowMs) this.#releaseDue(nowMs)
     const wire = to.inbound.get(from) ?? this.#getWire(from, to.id)
     for (const passage of wire.link.admit(bytes, nowMs)) {

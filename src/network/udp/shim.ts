@@ -7,8 +7,8 @@ import { unpackTrace } from './datagram-trace.ts'
 import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './worker-messages.ts'
 
 /**
- * Codes: `refused` for an invalid request; a system code (`EMFILE`, `EPERM`, …) if no socket could be opened; `failed` if the thread died
- * (see `cause`); `closed` after `close()`.
+ * An error of the network shim. Codes: `refused` for an invalid request; a system code (`EMFILE`, `EPERM`, …) if no socket could be opened;
+ * `failed` if the thread died (see `cause`); `closed` after `close()`.
  */
 export class ShimError extends Error {
   static override readonly name = 'ShimError'
@@ -77,7 +77,7 @@ class RelayThread {
     })
   }
 
-  /** A listener that is added after the failure is still called. */
+  /** Registers a listener for the relay thread's failure. It is called even if the thread has already failed. */
   onFailure(listener: (error: Error) => void): void {
     const ended = this.#ended
     if (ended?.code === 'failed') queueMicrotask(() => listener(ended))

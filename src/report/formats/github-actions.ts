@@ -36,7 +36,7 @@ export function githubAnnotations(run: RunResult): readonly string[] {
     )
 }
 
-/** GitHub needs a repository-relative path, so standard input and files outside the repository get no location. */
+/** Returns an annotation's file and line. GitHub needs a path inside the repository, so standard input and outside files get none. */
 function locationProperties(file: string, line: number): string {
   return file === '-' || isAbsolute(file) ? '' : `file=${escapeProperty(file)},line=${line},`
 }
@@ -120,7 +120,7 @@ function escapeCell(text: string): string {
   return escapeControls(text.replace(/[\r\n]+/g, ' ')).replace(MARKUP, (char) => (char === '<' ? '&lt;' : `\\${char}`))
 }
 
-/** The runner unescapes the message and writes it to the log, so workflow commands in it must be neutralised too. */
+/** Escapes an annotation's message. GitHub's runner logs it unescaped, so workflow commands in it are neutralised too. */
 function escapeData(text: string): string {
   return withoutWorkflowCommands(escapeControls(text)).replaceAll('%', '%25').replaceAll('\n', '%0A')
 }

@@ -4,7 +4,7 @@ import { exitCodeLabel, exitOfRun, exitOfSuite } from '../exit-codes.ts'
 import type { RunResult } from '../result.ts'
 import { verdictTableOf } from '../verdict-table.ts'
 
-/** Incremented when a field changes its meaning, not when one is added. */
+/** The version of the `result.json` format. Incremented when a field changes its meaning, not when one is added. */
 export const RESULT_FORMAT = 1
 
 export function toJson(run: RunResult): string {

@@ -28,7 +28,7 @@ interface TestCase {
   /** The `type` attribute of a failure or error: failed, unknown, environment, death, finding, time-limit or interrupted. */
   readonly type: string
   readonly message: string
-  /** Must include the reason, because GitLab shows only the body. */
+  /** The element's text. It must include the reason, because GitLab shows nothing else. */
   readonly body: string
 }
 
@@ -45,11 +45,11 @@ export function toJunit(run: RunResult): string {
     '</testsuites>',
     '',
   ].join('\n')
-  // The file may be printed into a CI log.
+  // Neutralise GitHub Actions commands, since the file may be printed into a CI log.
   return withoutWorkflowCommands(xml, characterReference)
 }
 
-/** Reports missing CI slices as failures, so that a CI system that reads only this file does not show green. */
+/** Reports missing parts of a split CI run as failures, so that a CI system that reads only this file does not show green. */
 function missingSuite(cases: readonly TestCase[]): readonly string[] {
   if (cases.length === 0) return []
   return [
@@ -230,7 +230,7 @@ export function escapeXml(text: string): string {
   return escapeMarkup(text, /[&<>"\t\n]/g)
 }
 
-/** Keeps line feeds literal for readability. That is safe only in text: in an attribute they would become spaces. */
+/** Escapes XML text, keeping line feeds for readability. Not for attributes, where line feeds would become spaces. */
 function escapeText(text: string): string {
   return escapeXml(text).replaceAll('&#10;', '\n')
 }

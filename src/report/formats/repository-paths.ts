@@ -7,7 +7,7 @@ export function repositoryRoot({ GITHUB_WORKSPACE, CI_PROJECT_DIR }: Readonly<Re
   return GITHUB_WORKSPACE || CI_PROJECT_DIR || null
 }
 
-/** A file outside the repository gets its absolute path, and standard input stays `-`. */
+/** Makes the result's paths relative to the repository. A file outside it gets an absolute path, and standard input stays `-`. */
 export function withRepositoryPaths(run: RunResult, root: string | null, cwd = process.cwd()): RunResult {
   if (root === null) return run
   const from = realPathOrSelf(root)

@@ -52,7 +52,7 @@ export function stallLine(stall: Stall): string {
   return `${describeStall(stall)} (${stall.where}, +${formatHistoryTime(stall.time)})`
 }
 
-/** A busy host can produce hundreds of stalls. */
+/** The maximum number of host stalls to list; a busy host can produce hundreds. */
 const MAX_STALLS = 3
 
 export function stallLines(stalls: readonly Stall[]): readonly string[] {
@@ -94,7 +94,7 @@ export function commandAtEarlyEnd({ cases }: Pick<SuiteResult, 'cases'>): { read
   return running.at(-1) ?? null
 }
 
-/** In a block that did not fail, a command that did not pass was aborted. Returns the last; earlier ones ran in the background. */
+/** Returns the aborted command of a block that did not fail: the last that did not pass, as earlier ones ran in the background. */
 export function abortedCommand(commands: readonly CommandResult[]): CommandResult | null {
   return commands.findLast(({ passed }) => !passed) ?? null
 }
@@ -105,7 +105,7 @@ export function hostLossLine(losses: readonly HostLoss[]): string | null {
   return `this machine dropped ${sum} datagrams that no rule explains (${losses.map((one) => `${one.where} ${one.datagrams}`).join(', ')})`
 }
 
-/** The command that failed the block. The first failed one in the file may have run in the background and failed later. */
+/** Returns the command that made the block fail. An earlier command may have run in the background and failed only afterwards. */
 export function failedCommand({ commands, failedIndex }: CaseResult): CommandResult | null {
   return (failedIndex === undefined ? commands.find(({ passed }) => !passed) : commands[failedIndex]) ?? null
 }

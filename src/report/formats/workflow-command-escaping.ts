@@ -1,7 +1,7 @@
 /** Neutralises GitHub Actions commands in printed text: `::name::data` starting a line, and `##[name]` anywhere (ActionCommand.cs). */
 import { unicodeEscape } from '../../util/control-characters.ts'
 
-/** A second `::` must follow, so an IPv6 address such as `::1` is left alone. */
+/** Matches the start of a workflow command. A second `::` must follow, so an IPv6 address such as `::1` is left alone. */
 const COMMAND = /^[^\S\r\n]*::(?=[^\r\n]*::)|##\[/gm
 
 /** Escapes one character of each command. The default escape preserves the meaning of JSON text. */

@@ -2,7 +2,7 @@
 import { lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 
-/** A symlink is preserved and its target replaced. A pipe or device is written to directly. */
+/** Writes a page atomically. A symlink is preserved and its target replaced; a pipe or device is written to directly. */
 export function writePageFile(file: string, text: string): void {
   const target = replaceableTarget(file)
   if (target === null) {

@@ -62,7 +62,7 @@ export const PAGE_SCRIPT = new Html(`
       return one.life === wanted.life ? one.count >= wanted.count : one.life >= wanted.life + 2;
     });
   };
-  // Of a load only the first clients have a place in the stamps of others.
+  // Only the first few load clients have an entry in other endpoints' vector clocks.
   var hasPlace = function (name) { return !(name.charAt(0) === 'l' ? read(name).id.slice(1) > ${MAX_TRACKED_LOAD_CLIENTS} : false); };
   document.querySelectorAll('.moment').forEach(function (moment) {
     var messages = Array.from(moment.querySelectorAll('[data-stamp]'));

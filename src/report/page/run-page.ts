@@ -21,7 +21,7 @@ interface Section {
   readonly content: Html
 }
 
-/** `tooLarge` is the page's size in bytes, given only if it could not be reduced below the limit. */
+/** Renders the run's page. `tooLarge` is the page's size in bytes, given only if it could not be reduced below the limit. */
 export function renderRunPage(recording: ReportData, tooLarge: number | null = null): string {
   const highlights = collectHighlights(recording)
   const sections: readonly Section[] = [
@@ -74,7 +74,7 @@ function header(recording: ReportData, title: string): Html {
 ${reproductionHelp(recording)}</header>`
 }
 
-/** The page may be read on any machine, so commands use the `node bin/…` form that works in every clone. */
+/** Shows how to reproduce the run. Commands use the `node bin/…` form, which works in every clone on any machine. */
 function reproductionHelp(recording: ReportData): Html {
   const { result, lab, name } = recording
   const command = reproductionCommand(recording)

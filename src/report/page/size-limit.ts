@@ -7,7 +7,7 @@ import { renderRunPage } from './run-page.ts'
 export const MAX_PAGE_BYTES = 1_000_000
 const MAX_TRIES = 6
 
-/** If the page is still too large after the last try, it carries a note with its size. */
+/** Renders the page with less and less detail until it fits. If the last try is still too large, the page notes its size. */
 export async function renderPageWithinLimit(folder: string, maxBytes = MAX_PAGE_BYTES): Promise<string> {
   let scale = 1
   for (let tries = 1; ; tries++) {

@@ -11,7 +11,7 @@ export interface BlockResults {
 
 export function collectBlockResults(result: SavedResult | null, story: EventSummary): BlockResults {
   const cases = result?.cases ?? []
-  // A block without commands is a todo, whose commands exist only in the event stream.
+  // A block without commands is an exercise (`todo`); the commands typed for it exist only in the event stream.
   const todoLines = new Set(cases.filter(({ commands }) => commands.length === 0).map(({ line }) => line))
   const begun = story.blocks.filter(({ status }) => status === 'begun')
   const fromEvents = begun.map((one, i) => caseFromEvents(one, begun[i + 1]?.atNs ?? story.lastNs + 1, story, todoLines.has(one.line)))
@@ -26,7 +26,7 @@ interface CaseFromEvents extends ShownCase {
   readonly lines: readonly RecordedCommand[]
 }
 
-/** Rebuilds a block from events. Its commands are the scripted ones or, for a todo or if there are none, all of the user's. */
+/** Rebuilds a block's result from events, using its scripted commands. An exercise, or a block without any, gets all the user's. */
 function caseFromEvents(begun: BlockMark, nextNs: number, { blocks, commands, lastNs }: EventSummary, isTodo: boolean): CaseFromEvents {
   const end = blocks.find(({ line, status, atNs }) => line === begun.line && status !== 'begun' && atNs >= begun.atNs)
   const untilNs = Math.min(nextNs, end?.atNs ?? nextNs)

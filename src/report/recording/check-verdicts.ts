@@ -5,7 +5,7 @@ import { toShownOperations } from './operation-pairing.ts'
 /** Each violation shows at least this many operations, whatever the budget. */
 const MIN_WITNESS_OPERATIONS = 8
 
-/** Whether there is a witness to draw. This includes violations that the lab expected. */
+/** Whether the check found a violation with operations to draw as evidence, even one that the lab expected. */
 export function isViolation({ verdict, witness }: ReportedCheck): boolean {
   return verdict === 'invalid' && witness.length > 0
 }

@@ -74,7 +74,7 @@ export class ThroughputBuckets {
     const wanted = endNs / 1e9 / MAX_BUCKETS
     this.#bucketNs = (BUCKET_SECONDS.find((seconds) => seconds >= wanted) ?? Math.ceil(wanted)) * 1e9
     this.#endNs = endNs
-    // A remainder under half a bucket joins the last full bucket, because its own rate would be noisy.
+    // A final partial bucket of under half the length joins the previous one, because its own rate would be noisy.
     const count = Math.max(1, Math.round(endNs / this.#bucketNs))
     this.#buckets = Array.from({ length: count }, () => ({ ok: 0, fail: 0, info: 0, samplesMs: [] }))
   }

@@ -1,13 +1,13 @@
 /** Limits on how much of a run a page shows. Anything beyond them is omitted, and the page says how much. */
 export interface DetailBudget {
   readonly windows: number
-  /** Number of space-time diagrams if violations need more. At least `windows`. */
+  /** The higher limit on space-time diagrams that applies if violations need more than `windows`. */
   readonly violationWindows: number
   readonly messagesPerWindow: number
   readonly operationsPerWindow: number
   /** Operations drawn individually in the timeline. A client with more is drawn as bands. */
   readonly operationsPerClient: number
-  /** Witness operations, summed over all violations. */
+  /** Limit on the operations shown as evidence, summed over all violations. */
   readonly witness: number
   readonly changes: number
   readonly cuts: number
@@ -30,7 +30,7 @@ export const FULL_BUDGET: DetailBudget = {
 /** Scales the budget by a factor between 0 and 1. Every limit has a floor. */
 export function scaleBudget(scale: number): DetailBudget {
   const scaled = (full: number, min: number): number => Math.max(min, Math.round(full * scale))
-  // Each diagram also gets fewer messages, so their number shrinks only with the square root.
+  // Each diagram also gets fewer messages, so the number of diagrams shrinks only with the square root of the scale.
   const windows = (full: number): number => Math.max(3, Math.round(full * Math.sqrt(scale)))
   return {
     windows: windows(FULL_BUDGET.windows),

@@ -12,9 +12,9 @@ import { parseHistoryEvent } from './operation-pairing.ts'
 import { StateTimeline } from './state-timeline.ts'
 import { isSameHealth } from './timeline-overview.ts'
 
-/** Far above the number of blocks in any lab. */
+/** Limit on the lab blocks kept, far above the number in any lab. */
 const MAX_BLOCKS = 1_000
-/** Limit for each timeline: health, leader and every node. */
+/** Limit on the state changes kept in each timeline: health, leader and every node. */
 const MAX_CHANGES = 4_000
 /** These event types get their own buffers, so that a flood of other events cannot evict them. */
 const PRIORITY_EVENT_TYPES = ['exit', 'finding', 'check'] as const

@@ -121,7 +121,7 @@ export interface TimeWindow {
   readonly fromNs: number
   readonly toNs: number
   readonly reasons: readonly string[]
-  /** Whether the window shows part of a violation, whose operations must survive sampling. */
+  /** Whether the time window shows part of a violation, whose operations must then be kept when the rest is sampled. */
   readonly violation: boolean
 }
 
@@ -210,7 +210,7 @@ export interface ReportData {
   readonly closeUps: readonly WindowDetail[]
   /** Number of notable moments that got no diagram. */
   readonly windowsLeft: number
-  /** Number of those omitted moments that belong to a violation. */
+  /** Number of notable moments that belong to a violation but got no diagram. */
   readonly violationWindowsLeft: number
   /** Number of unparsable lines in the run's files. */
   readonly unread: number

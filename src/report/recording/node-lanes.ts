@@ -34,7 +34,7 @@ export class NodeLanes {
     for (const row of asArray(event.faces)) this.#addStatusRow(atNs, asJsonObject(row))
   }
 
-  /** Returns the lanes in screen order, followed by removed nodes. Without any status events, returns `nodes` empty lanes. */
+  /** Returns the node timelines in screen order, removed nodes last. Without status events, returns as many empty ones as `nodes`. */
   all(nodes: number): readonly NodeLane[] {
     if (!this.drawn) return nodeIds(Math.min(nodes, MAX_NODES)).map((id) => ({ id, stretches: [] }))
     const removed = [...this.#lanes.keys()].filter((id) => !this.#order.includes(id)).sort(compareIds)

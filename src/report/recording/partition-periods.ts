@@ -33,7 +33,7 @@ export class PartitionTracker {
   readonly #periods: TailBuffer<PartitionPeriod>
   #scene: Scene = emptyScene('', [])
   #current: OpenPeriod = { fromNs: 0, answered: null, scene: this.#scene }
-  /** The previous period of the same topology. It resumes if the current one turns out to be a brief gap. */
+  /** The previous period of the same partition. It resumes if the current period turns out to be only a brief gap. */
   #previous: OpenPeriod | null = null
 
   constructor(maxPeriods: number) {

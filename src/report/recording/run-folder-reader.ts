@@ -15,7 +15,7 @@ import { overviewOf } from './timeline-overview.ts'
 import { WindowCollector } from './window-details.ts'
 import { chooseWindows, notableMoments } from './window-selection.ts'
 
-/** Tolerates an incomplete folder: a killed run has no result, and its last lines may be torn. */
+/** Reads a run folder, which may be incomplete: a killed run has no result, and its last lines may be torn. */
 export async function readRecording(folder: string, budget: DetailBudget = FULL_BUDGET): Promise<ReportData> {
   const files = { events: join(folder, 'events.jsonl'), history: join(folder, 'history.jsonl') }
   const unread: SkippedLines = { lines: 0 }

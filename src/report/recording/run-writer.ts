@@ -1,4 +1,4 @@
-/** Writes a described run as a run folder that `replay` and `report` open. It is no run of the lab, so `latest` stays as it is. */
+/** Saves a run that happened outside the lab as a run folder for `replay` and `report`. It does not become the `latest` run. */
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import type { LabEvent, SampledStatusRow } from '../../events/event-types.ts'
@@ -12,7 +12,7 @@ import type { SavedResult } from './model.ts'
 
 /** Marks a folder that `saveRun` wrote, and may write again. */
 const MARK_FILE = '.saved-run'
-/** Messages are recorded in batches of this length, as often as a lab samples them. */
+/** Messages are recorded in batches of this many microseconds, the interval at which a lab samples them. */
 const BATCH_US = 100_000
 
 export class UnusableFolder extends Error {
@@ -34,14 +34,14 @@ export function checkOutFolder(folder: string): void {
   if (names.length > 0 && !names.includes(MARK_FILE)) refuse('it holds other files')
 }
 
-/** Throws UnusableFolder or EnvironmentFailure. */
+/** Writes the run into the folder. Throws UnusableFolder or EnvironmentFailure. */
 export function saveRun(folder: string, run: RunDescription): void {
   checkOutFolder(folder)
   const lines = (items: readonly object[]): string => items.map((item) => `${JSON.stringify(item)}\n`).join('')
   try {
     makeFolder(folder)
     writeFileSync(join(folder, MARK_FILE), '')
-    // The page of an earlier run would no longer match.
+    // Remove the report of an earlier run, which would no longer match.
     rmSync(join(folder, 'report.html'), { force: true })
     writeFileSync(join(folder, 'events.jsonl'), lines(eventsOf(run)))
     writeFileSync(join(folder, 'history.jsonl'), lines(run.history))
@@ -72,7 +72,7 @@ function eventsOf(run: RunDescription): LabEvent[] {
   return events.sort((a, b) => a.time - b.time)
 }
 
-/** No probe runs in such a run, so its health only tells whether a server is down or a link is cut. */
+/** Derives health events from crashed servers and cut links alone, since a saved run has no health probe. */
 function healthEvents(moments: readonly RunMoment[]): LabEvent[] {
   const faulty = new Set<string>()
   const eventAt = (atUs: number): LabEvent => {

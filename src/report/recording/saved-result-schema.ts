@@ -42,7 +42,7 @@ const check = fields<CheckResult>({
   passed: boolean,
 })
 
-/** Also matches each suite in the output of `--json` and `--report`. */
+/** Validates `result.json`. Each suite in the output of `--json` and `--report` has this shape too. */
 export const isSavedResult = fields<SavedResult>({
   file: text,
   title: text,
@@ -77,7 +77,7 @@ export function parseSavedResult(source: string | null): SavedResult | null {
   return isSavedResult(result) ? upgradeSuite(result as unknown as SavedResult) : null
 }
 
-/** Adds `failedIndex` to the blocks of an earlier version, whose `why` begins with the text of the failed command. */
+/** Adds `failedIndex` to block results saved by an earlier version, in which `why` begins with the failed command's text. */
 export function upgradeSuite<Suite extends { readonly cases: readonly CaseResult[] }>(suite: Suite): Suite {
   const cases = suite.cases.map((result) => {
     const failedIndex = result.commands.findIndex(({ passed, command }) => !passed && result.why?.startsWith(`${command}: `))

@@ -61,7 +61,7 @@ export class WindowCollector {
     else this.#operationsDropped += 1
   }
 
-  /** `ids` lists all nodes of the run. Lanes are chosen first, because only messages between lanes can be drawn. */
+  /** Builds the window's diagram data. `ids` lists all nodes; those to draw are chosen first, as only their messages can be shown. */
   finish(ids: readonly EndpointId[]): WindowDetail {
     const first = this.#witnessOperations.map(({ client }) => client)
     const sampled = sampleByClient(this.#operations, first, this.#budget.operations)
@@ -114,8 +114,8 @@ export function isDropped([, , , , fate]: MessageRecord): boolean {
 }
 
 /**
- * Divides the limit equally among types, rarest first, because rare messages (votes among heartbeats) are the most informative. Within a
- * type, dropped messages get up to half of the share, and sampling is even over time.
+ * Samples up to `limit` messages, in equal shares per type and rarest type first, because rare messages (votes among heartbeats) tell the
+ * most. Within a type, dropped messages get up to half of the share, and sampling is even over time.
  */
 export function sampleByType(byType: ReadonlyMap<string, readonly MessageRecord[]>, limit: number): MessageRecord[] {
   const selected: MessageRecord[] = []
@@ -127,7 +127,7 @@ export function sampleByType(byType: ReadonlyMap<string, readonly MessageRecord[
   return selected
 }
 
-/** Keeps whole clients while they fit, since a sampled lane would show false pauses. Clients in `first` are always included. */
+/** Samples operations by keeping whole clients, since a thinned-out client would show false pauses. Always keeps those in `first`. */
 export function sampleByClient(operations: readonly ShownOperation[], first: readonly string[], limit: number): readonly ShownOperation[] {
   const clients = [...new Set([...first, ...operations.map(({ client }) => client).sort(compareIds)])]
   const selected: ShownOperation[] = []

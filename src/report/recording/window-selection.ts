@@ -101,7 +101,7 @@ export function notableMoments(
   ]
 }
 
-/** Returns one moment for the whole witness if it fits in a window, and otherwise moments for each operation. */
+/** Returns the moments to draw for a violation: one if all its operations fit in a window, otherwise some for each operation. */
 function violationMoments(name: string, witness: readonly ShownOperation[]): readonly NotableMoment[] {
   const fromNs = Math.min(...witness.map(({ beginNs }) => beginNs))
   const toNs = Math.max(...witness.map(({ beginNs, endNs }) => endNs ?? beginNs + AFTER_NS))

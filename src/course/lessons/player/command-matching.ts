@@ -4,7 +4,10 @@ import { resolveGroups, type SetContext } from '../../../lab/language/node-set-r
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 
-/** Returns `written` if only spelling and timeouts differ, `typed` for a valid instance of a wildcard like `follower`, else null. */
+/**
+ * Returns `written` if the commands differ only in spelling and timeouts, `typed` if the student validly filled in a wildcard like
+ * `follower`, else null.
+ */
 export function matchCommand(wanted: ParsedCommand, typed: ParsedCommand, context: SetContext): 'written' | 'typed' | null {
   if (wanted.text === typed.text) return 'written'
   const [want, have] = [setsIn(wanted), setsIn(typed)]

@@ -9,9 +9,8 @@ import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import { matchCommand } from './command-matching.ts'
 
 /**
- * - `attempt`: seems meant for the task, but would change the cluster differently.
- * - `other`: a harmless command of the same kind, or a fault when the task is not one.
- * - `no`: unrelated to the task.
+ * How a typed line relates to the task. `attempt`: meant for it, but would change the cluster differently. `other`: a harmless command of
+ * the same kind, or a fault when the task is not one. `no`: unrelated.
  */
 export type TaskMatch = 'yes' | 'attempt' | 'other' | 'no'
 

@@ -40,7 +40,7 @@ export interface PlayerOptions {
 const REPAIR_TIMEOUT_MS = 5_000
 const RESET_POLL_MS = 50
 
-/** A replayed command may use a variable that the fresh cluster lacks. Ignore that: the todo's checks report what is missing. */
+/** Ignores a replayed command's usage error, such as a variable the fresh cluster lacks. The exercise's checks report the gap. */
 function ignoreUsageError(error: unknown): void {
   if (!(error instanceof UsageError)) throw error
 }
@@ -122,7 +122,7 @@ export class LessonPlayer {
     else if (effect.type === 'do-turn') this.#tasks.skip()
     else if (effect.type === 'stop') this.#currentDraft(effect.at).stop('you stopped it before its end')
     else {
-      // Create the draft before the effect is dequeued, so that the block can be stopped immediately.
+      // Create the block's draft result before the effect is dequeued, so that the block can be stopped immediately.
       if (effect.type === 'run') this.#newDraft(effect.at)
       this.#enqueue(() => this.#runEffect(effect))
     }
@@ -170,7 +170,7 @@ export class LessonPlayer {
     return stage
   }
 
-  /** Blocks that are replayed during a rebuild run without pacing or step events. */
+  /** Whether earlier blocks are being replayed to rebuild the cluster. They then run without pacing or step events. */
   get #isRebuilding(): boolean {
     return this.#state.phase.kind === 'rebuilding'
   }
@@ -225,7 +225,7 @@ export class LessonPlayer {
   async #endTodo(stage: LessonCluster, at: number): Promise<void> {
     const draft = this.#currentDraft(at)
     stage.runner.end(draft)
-    // Changes made in a todo become the new baseline.
+    // The student's changes in an exercise (todo) block become the new baseline.
     if (!stage.lab.stopped.aborted) this.#student.accept(stage.lab)
     this.#reportBlockEnded(stage, at, draft, stage.witness)
   }

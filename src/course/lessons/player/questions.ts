@@ -22,7 +22,7 @@ export function isCorrectChoice({ choices }: Prediction, choice: number | undefi
   return choices[choice ?? -1]?.right === true
 }
 
-/** Returns the first question answered wrongly or skipped by `--until`, so a lesson can span two sittings. A handout has no review. */
+/** Returns the next question to review: answered wrongly, or skipped by `--until` in a second sitting. Handouts have no review. */
 export function nextReviewQuestion(state: PlayState): number | null {
   const { predictions, atLast } = state
   const due = questionsOf(state).find(

@@ -90,7 +90,7 @@ export function nextStopIndex({ parts }: Lesson, from: number): number {
   return at < 0 ? parts.length : at
 }
 
-/** Returns where a retry (`r`) starts: the first block under the same heading or, for a check, its todo if that comes earlier. */
+/** Returns where a retry (key `r`) starts: the first block under the same heading, or a check's todo block if that is earlier. */
 export function retryStartIndex({ parts }: Lesson, at: number): number {
   const part = parts[at]
   const heading = parts.findLastIndex((one, i) => i <= at && one.kind === 'heading')
@@ -265,7 +265,7 @@ function choose(state: PlayState, choice: number): PlayTransition {
   return { ...transition, effects: [...transition.effects, { type: 'keep' }] }
 }
 
-/** A task in a block's first step was visible before the block began, so the Enter that began it counts as asking for the command. */
+/** Whether the task is its block's first step. It was visible beforehand, so the Enter that began the block asks for its command. */
 function isFirstStep({ blocks }: PlayState, { at, line }: Extract<PlayInput, { type: 'turn-begun' }>): boolean {
   return blocks.get(at)?.steps[0]?.line === line
 }

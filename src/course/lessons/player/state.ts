@@ -20,7 +20,7 @@ export interface StepProgress {
   readonly command: string
   readonly status: 'waiting' | 'running' | 'passed' | 'failed'
   readonly answer: readonly string[]
-  /** The lesson's caption for the step, or the task text if `yours` is set. */
+  /** The lesson's caption for the step, or the task text if the student must type the step (`yours`). */
   readonly says?: string
   readonly yours?: true
 }
@@ -35,7 +35,7 @@ export interface BlockProgress {
 export interface RebuildPlan {
   /** The part index at which the lesson continues after the rebuild. */
   readonly to: number
-  /** `run` starts that block immediately, and `show` waits for the student. */
+  /** What follows the rebuild: `run` starts the block at `to` immediately, and `show` waits for the student. */
   readonly follow: 'run' | 'show'
   /** Whether to replace the cluster first. */
   readonly fresh: boolean
@@ -64,7 +64,7 @@ export type PlayPhase =
   | { readonly kind: 'running'; readonly at: number }
   /** The running block waits for the student to type a command. `shown` is set once the student asks to see it. */
   | { readonly kind: 'turn'; readonly at: number; readonly line: number; readonly shown: boolean }
-  /** The student works on a todo until an empty Enter. `told` is set after the warning that nothing was typed. */
+  /** The student works on a todo block until Enter on an empty prompt. `told`: already warned that nothing was typed. */
   | { readonly kind: 'doing'; readonly at: number; readonly typed: boolean; readonly told: boolean }
   | { readonly kind: 'failed'; readonly at: number; readonly explained: boolean }
   | {
@@ -98,7 +98,7 @@ export interface PlayState {
   /** Predictions whose answer is visible, because the block after them has run. */
   readonly revealed: ReadonlySet<number>
   readonly notice: PlayNotice | null
-  /** The student's faults that the lesson continued with, phrased to follow "you": `killed n3`. */
+  /** Faults that the student injected and the lesson left in place, phrased to follow "you": `killed n3`. */
   readonly meddled: readonly string[]
   /** The student's changes that `recover` cannot undo: writes, and blocks left unfinished. */
   readonly dataChanges: readonly string[]

@@ -18,7 +18,7 @@ export class LessonTaskTracker {
   #early: PendingLessonTask | null = null
   #heldLine: string | null = null
 
-  /** `upcoming` is the first step of the next block. If that step is a task, the student may complete it without pressing Enter first. */
+  /** Classifies a typed line. If the next block's first step (`upcoming`) is a task, it may be typed without pressing Enter first. */
   classifyLine(text: string, upcoming: { readonly lab: Lab; readonly step: LabStep } | null): TypedLineOutcome {
     const early = upcoming?.step.yours === true ? new PendingLessonTask(upcoming.lab, upcoming.step) : null
     const match = (early ?? this.#waiting)?.match(text) ?? 'no'
@@ -50,7 +50,7 @@ export class LessonTaskTracker {
     this.#waiting?.skip()
   }
 
-  /** Called for a fresh cluster, where a node named in an early answer may have a different role. */
+  /** Forgets a task done before its block began. Called for a fresh cluster, where the named node may have another role. */
   forgetEarly(): void {
     this.#early = null
   }

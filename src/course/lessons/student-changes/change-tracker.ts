@@ -50,7 +50,7 @@ interface TypedCommand {
   readonly sinceNs: number
   readonly isMeta: boolean
   endNs: number
-  /** Null until the command is answered. */
+  /** Whether the command succeeded; null until it is answered. */
   ok: boolean | null
 }
 
@@ -146,7 +146,7 @@ export class StudentChangeTracker {
     return changes !== null && this.#lostNamedLeader(this.#expected, this.#lastSnapshot) ? { ...changes, commands: null } : changes
   }
 
-  /** A restart cannot restore a lost leadership, so the lesson's variable for the leader would name a follower. */
+  /** Whether the node that a lesson variable names as leader has lost its leadership, which a restart cannot restore. */
   #lostNamedLeader({ leader }: LabSnapshot, seen: LabSnapshot): boolean {
     return leader !== null && leader === this.#namedLeader && seen.leader !== leader
   }
@@ -172,8 +172,8 @@ export class StudentChangeTracker {
   }
 
   /**
-   * Takes a snapshot and attributes the change since the previous one to the newest pending command. With none pending, a crash counts as
-   * the student's change, but the end of a timed pause does not, nor does anything while the lesson has deferred commands.
+   * Takes a snapshot and attributes the change since the last one to the newest pending command. If none is pending, a crash counts as the
+   * student's change, unless the lesson has deferred commands. The end of a timed pause never counts.
    */
   #takeSnapshot({ run, session }: Lab): void {
     const now: LabSnapshot = {

@@ -17,14 +17,14 @@ export interface HandInFields {
   readonly content: string
 }
 
-/** Groups the rows of one table, oldest hand-in first. Existing numbers are kept, so a teacher may sort the table or correct the order. */
+/** Groups a table's rows into hand-ins, oldest first. Keeps existing numbers, so a teacher may sort rows or correct the order. */
 export function groupHandIns<Row>(rows: readonly Row[], fieldsOf: (row: Row) => HandInFields): readonly HandIn<Row>[] {
   const groups = new Map<string, { readonly work: string; readonly written: number; readonly rows: Row[] }>()
   const countBlocks = occurrenceCounter()
   for (const row of rows) {
     const { work, block, handin } = fieldsOf(row)
     const written = /^[1-9]\d{0,5}$/.test(handin) ? Number(handin) : Number.MAX_SAFE_INTEGER
-    // Without a `work` hash, a repeated block name starts the next hand-in.
+    // Group by the submission's hash (`work`). Without one, a repeated block name starts the next hand-in.
     const key = work !== '' ? work : `${written} ${countBlocks(`${written} ${block}`)}`
     const group = groups.get(key) ?? { work, written, rows: [] }
     group.rows.push(row)
@@ -44,7 +44,7 @@ export function groupHandIns<Row>(rows: readonly Row[], fieldsOf: (row: Row) => 
   )
 }
 
-/** Merges the hand-ins of two tables. A hand-in found only in `theirs` goes last, unless it precedes a shared one there. */
+/** Merges the hand-ins of two tables. One found only in `theirs` goes last, unless `theirs` lists it before a shared one. */
 export function mergeHandIns<Row>(
   ours: readonly HandIn<Row>[],
   theirs: readonly HandIn<Row>[],

@@ -39,12 +39,12 @@ export class MarksTable {
     return this.#needsRewrite
   }
 
-  /** The CI slices that the table covers, such as `2/5`. */
+  /** The parts of the class (`--shard`) that the table covers, such as `2/5`. */
   get shards(): readonly string[] {
     return this.#columns.flatMap((name) => CI_SLICE_COLUMN.exec(name)?.[1] ?? [])
   }
 
-  /** Must be set before rows are added. An obsolete slice column is kept if it has any content. */
+  /** Sets the `--shard` parts covered, before any rows are added. An obsolete shard column is kept if it has any content. */
   set shards(shards: readonly string[]) {
     const wanted = new Set(shards.map((shard) => `shard ${shard}`))
     const keepColumn = this.#columns.map(
@@ -71,7 +71,7 @@ export class MarksTable {
     return new Map([...this.#handIns()].map(([student, handIns]) => [student, handIns.length]))
   }
 
-  /** The `MarkRow.work` hashes of fully marked submissions. */
+  /** The content hashes (`MarkRow.work`) of fully marked submissions. */
   get marked(): ReadonlySet<string> {
     const works = this.#existingRows.map((cells) => ({ work: this.#cell(cells, 'work'), open: this.#isUnmarked(cells) }))
     const open = new Set(works.flatMap((one) => (one.open ? [one.work] : [])))
@@ -84,7 +84,7 @@ export class MarksTable {
     return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
   }
 
-  /** Where both tables have a row for a block, ours wins unless it is "not marked". Returns the students whose points conflict. */
+  /** Merges in another table. If both mark a block, our row wins unless "not marked". Returns the students whose points conflict. */
   merge(other: MarksTable): readonly string[] {
     this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
     const ours = this.#handIns()

@@ -6,7 +6,7 @@ import { type CsvSeparator, MARK_COLUMNS, SEPARATORS } from './writer.ts'
 /** The columns that every version of the marks table has. */
 export const REQUIRED_COLUMNS = MARK_COLUMNS.slice(0, 7)
 
-/** A CI slice is recorded as an empty column in the header, because a slice may have no students and therefore no rows. */
+/** Matches the empty column that records a table's `--shard`. It is in the header because a shard may have no rows. */
 export const CI_SLICE_COLUMN = /^shard (\d+\/\d+)$/
 
 /** Excel reads the separator from a first line such as `sep=;`. */

@@ -1,4 +1,4 @@
-/** Merges the marks tables of several machines, each of which marked one CI slice of the class. */
+/** Merges the marks tables of several machines, each of which marked one part (`--shard`) of the class. */
 import { UsageError } from '../../../lab/usage-error.ts'
 import { findSliceGaps, type SliceGaps } from '../../../util/ci-slice-gaps.ts'
 import { MarksTable } from './marks-table.ts'
@@ -13,7 +13,7 @@ interface TableFile {
   readonly text: string
 }
 
-/** Sorts rows by student, keeping those of `existing`, the current output. Throws UsageError if a file is not a marks table. */
+/** Joins the tables and the current output (`existing`), sorted by student. Throws UsageError if a file is not a marks table. */
 export function joinMarks(files: readonly TableFile[], existing: TableFile | null = null): JoinedMarks {
   const sliceTables = files.map(parseTable)
   const slicesByFile = sliceTables.map(({ file, table }) => ({ file, shards: table.shards }))
@@ -36,7 +36,7 @@ export function joinMarks(files: readonly TableFile[], existing: TableFile | nul
     if (!counts.some((one) => one.get(student) === count))
       notes.push(`${student} has hand-ins in different tables. They are numbered in the order of the files: check the column handin`)
   }
-  // An incomplete result keeps its slice columns, so that the next join also detects the gap.
+  // If shards are missing, keep the columns that list those present, so that the next join also detects the gap.
   first.table.shards = gaps.missing.length === 0 ? [] : slicesByFile.flatMap(({ shards }) => shards)
   return { text: first.table.text(), students: first.table.students, missing: gaps.missing, notes }
 }

@@ -23,7 +23,7 @@ export type CsvSeparator = (typeof SEPARATORS)[keyof typeof SEPARATORS]
 
 export interface CsvDialect {
   readonly separator: CsvSeparator
-  /** Adds a byte-order mark to preserve accents, and writes `="007"` to keep such names as text. Both confuse other programs. */
+  /** Format for Excel: a byte-order mark to preserve accents, and `="007"` to keep such names as text. Both confuse other programs. */
   readonly excel: boolean
 }
 

@@ -1,4 +1,4 @@
-/** Runs tasks with adaptive concurrency. The limit drops by one after each disturbed task, and rises while the host has idle CPU. */
+/** Runs tasks concurrently. The limit drops by one after each task that host load disturbed, and rises while CPU is idle. */
 import type { ConcurrencyLimits } from './concurrency-limits.ts'
 
 export async function forEachAdaptively<T>(

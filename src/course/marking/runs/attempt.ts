@@ -74,7 +74,7 @@ function failoverTimeoutMs({ mode, nodes, settings }: RunOptions): number {
   return nodes === 1 ? Number.POSITIVE_INFINITY : (mode.failureTimeoutMs?.(settings) ?? Number.POSITIVE_INFINITY)
 }
 
-/** Start-up itself keeps two CPUs busy. Its stalls can only change who leads, and `unexpectedLeader` checks that. */
+/** Returns the stalls after start-up. Start-up loads two CPUs, but its stalls can only change the leader (see `unexpectedLeader`). */
 function stallsAfterReady({ readyNs, result }: SuiteOutcome): readonly Stall[] {
   return result.stalls.filter(({ time }) => readyNs === null || time >= readyNs)
 }
@@ -96,7 +96,7 @@ function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: 
   return hostLossLine(suite.hostLoss) ?? (stall === undefined ? null : stallLine(stall))
 }
 
-/** A failure before the first todo is the fault of the answer key or the host. A suite's cases correspond to the run's blocks, in order. */
+/** Reports a failure before the first todo, the fault of the answer key or host. `cases` match the run's blocks in order. */
 function failureBeforeFirstTodo({ cases }: SuiteResult, { parts }: LabRun): string | null {
   const blocks = parts.filter((part) => part.kind === 'lab')
   const firstExercise = blocks.findIndex(({ role }) => role.kind === 'todo' || role.kind === 'check')

@@ -18,7 +18,7 @@ const MAX_LABS = 64
 const LOW_LABS_PER_CPU = 1.5
 /** Above this utilisation of all CPUs, another lab disturbs the running ones. Disturbed labs rerun alone, which is slower overall. */
 const MAX_CPU_UTILISATION = 0.75
-/** The probe also spaces out new processes: their first run is the most expensive, and several at once spoil other runs. */
+/** How long idle CPU is measured. This also spaces out new processes, whose costly first runs would spoil other runs. */
 const IDLE_PROBE_MS = 8_000
 
 /** `jobs` is the concurrency that the user asked for, or null to derive it from the CPU count. */
@@ -29,7 +29,7 @@ export function concurrencyLimitsFor(jobs: number | null): ConcurrencyLimits {
   return { initial: processors, max: Math.min(MAX_LABS, processors * MAX_LABS_PER_CPU), low, isIdle }
 }
 
-/** Returns false if the OS reports no CPU times. */
+/** Whether the host has CPU to spare for another lab. False if the OS reports no CPU times. */
 async function isIdle(): Promise<boolean> {
   const before = readCpuTimes()
   await sleep(IDLE_PROBE_MS, undefined, { ref: false })

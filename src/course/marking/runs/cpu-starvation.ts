@@ -1,7 +1,7 @@
 /** Detects CPU starvation from the run-queue wait time that Linux reports. On other systems it never detects any. */
 import { readFileSync } from 'node:fs'
 
-/** Measured on two CPUs: two concurrent labs wait at most 12 % of the time, and one lab next to six busy programs at least 16 %. */
+/** Starvation threshold. On two CPUs, two labs wait at most 12 % of the time, and one lab beside six busy programs at least 16 %. */
 const MAX_WAIT_FRACTION = 0.15
 
 export function watchCpuStarvation(): () => boolean {

@@ -1,4 +1,4 @@
-/** Marks in three passes: all submissions at high concurrency, CPU-starved ones at low concurrency, then unsettled ones singly. */
+/** Marks in three passes: all submissions at high concurrency, CPU-starved ones at low concurrency, then doubtful ones alone. */
 import { forEachAdaptively } from './adaptive-concurrency.ts'
 import type { ConcurrencyLimits } from './concurrency-limits.ts'
 import type { SubmissionGroup } from './submission-group.ts'

@@ -57,7 +57,7 @@ export class SeedSampler {
       .filter((seed) => this.#triesOf(seed).length < MAX_TRIES_PER_SEED)
   }
 
-  /** Whether points were lost while every run was starved of CPU, though none was spoiled. One unstarved run settles this. */
+  /** Whether points were lost while every run was valid but starved of CPU. One run with enough CPU settles the mark. */
   get wasOnlyStarved(): boolean {
     const last = this.#lastTries
     return last.every(({ attempt }) => attempt.spoiled === null) && this.#lostWhileStarved(last)
@@ -88,7 +88,7 @@ export class SeedSampler {
     return [...this.#triesBySeed.values()].flatMap((tries) => tries.findLast(({ attempt }) => attempt.spoiled === null) ?? tries.slice(-1))
   }
 
-  /** If every run was starved of CPU, all may have lost the same points to it. A solo or unstarved run must then confirm the loss. */
+  /** Whether points were lost and every run was starved of CPU. A solo or unstarved run must then confirm the loss. */
   #lostWhileStarved(all: readonly RecordedTry[]): boolean {
     const reliable = all.filter(({ attempt }) => attempt.spoiled === null)
     const hasLost = ({ points }: ScoredAttempt): boolean =>

@@ -4,9 +4,9 @@ import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { incarnationSeed, seededRandom } from '../../../protocol/random.ts'
 
-/** The head start the first candidate needs over the second. A vote takes a few ms; a busy host delays processes by tens. */
+/** The head start the first election candidate needs over the second. A vote takes a few ms; a busy host adds tens of ms. */
 const MIN_LEAD_US = 60_000
-/** A clear first candidate occurs for one seed in 22 with five nodes, and one in 100 with nine. */
+/** Limit on seeds tried. One seed in 22 gives a clear first candidate with five nodes, and one in 100 with nine. */
 const MAX_SEEDS_SEARCHED = 3_000
 /** Exclusive upper bound of the `seed` setting. */
 export const SEED_LIMIT = 1_000_000_000

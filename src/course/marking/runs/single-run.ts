@@ -54,7 +54,7 @@ export const runSubmission: SubmissionRunner = async ({ source, mode, namesServe
   }
 }
 
-/** The seed determines the first leader, so a different one means that a process was delayed. */
+/** Reports a first leader other than the one that the seed determines, which means that a process was delayed. */
 function unexpectedLeader(leader: string | null, run: RunOptions): string | null {
   const expected = predictFirstLeader(String(run.seed), run)
   return expected === null || expected === leader

@@ -6,7 +6,7 @@ import { normalizeForComparison } from '../../../lab/language/parser/unicode-nor
 import type { AnswerKey } from '../answer-key.ts'
 import { normaliseProse } from '../submissions/autocorrect-repair.ts'
 
-/** Maps each question to the student's copy, where `right` means ticked. Repeats match in order, and reworded ones by choices. */
+/** Finds each question in the student's copy, where `right` means ticked. Repeats match by order, reworded ones by their choices. */
 export function matchPredictions(text: string, { predictions }: Pick<AnswerKey, 'predictions'>): ReadonlyMap<Prediction, Prediction> {
   const submitted = readMarkdown(text).flatMap((piece) =>
     piece.kind === 'fence' && piece.info.split(/\s+/)[0]?.toLowerCase() === 'predict' ? [readPrediction(piece, '', () => {}, true)] : [],

@@ -32,7 +32,7 @@ interface BlockProblem {
   readonly text: string
 }
 
-/** A rejected block is left empty and the others still count. The loop terminates because each pass rejects at least one more block. */
+/** Builds a lab from the student's blocks, leaving rejected ones empty. Each pass rejects another block, so the loop ends. */
 export function extractBlocks(key: AnswerKey, file: string, text: string): ExtractedLab {
   const studentBlocks = todoFences(text)
   const [lost] = findSkippedBlocks(text)
@@ -113,7 +113,7 @@ function isEmpty(fence: Fence): boolean {
   return stray.length === 0 && steps.every(({ source, expected }) => /^\s*(?:#|$)/.test(source) && expected.length === 0)
 }
 
-/** Checks line by line before the full parse, where a `reset nodes=3` would cause misleading errors in later blocks. */
+/** Returns a block's first forbidden command. Runs before the full parse, where `reset nodes=3` would cause misleading errors later. */
 function firstPolicyViolation(key: AnswerKey, { name, fence }: ExerciseFence, file: string): string | null {
   const policy = policyFor(key, name)
   const language = key.source.lab.runs.flatMap(({ mode, nodes }) => {

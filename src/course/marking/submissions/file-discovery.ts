@@ -26,7 +26,7 @@ const PICTURE = /\.(?:png|jpe?g|heic|gif|webp|html?|ipynb|7z|rar|gz)$/i
 const IGNORED_FILE = /(?:\.(?:csv|tsv|xlsx?|ods|json|xml|ya?ml|ini|db|log|lnk|tmp|bak|sw[op])|~|\/~\$[^/]*)$/i
 const TODO = /^\s*(?:>\s*)?(?:`{3,}|~{3,})\s*lab\s(?:\S+\s+)?todo\b/m
 
-/** A lab is a page or two: the largest bundled one has 8 kB. */
+/** Size limit for a submission. A lab is a page or two: the largest bundled one has 8 kB. */
 const MAX_FILE_BYTES = 262_144
 
 /** What students hand in: labs or programs. */
@@ -39,7 +39,7 @@ export interface SubmissionKind {
 
 const LABS: SubmissionKind = { extension: '.md', below: submissionsBelow, repair: undoAutocorrect }
 
-/** Source files, except those named in `provided`, which come from the teacher. A document counts unless a source file has its name. */
+/** Submissions as source files, except the teacher's (`provided`). A document counts too, unless a source file has its name. */
 export function programSubmissions(provided: readonly string[]): SubmissionKind {
   const isProgram = (path: string): boolean => /(?<!\.d)\.m?[jt]s(?:\.txt)?$/i.test(path) && !provided.includes(basename(path))
   const below = (folder: string): string[] => {
@@ -72,7 +72,7 @@ function filesAt(path: string, kind: SubmissionKind): string[] {
   return found.length === 0 ? [resolve(path)] : [...found, ...emptyFolders(resolve(path), found)]
 }
 
-/** Finds student folders without a submission. Nested ones need two siblings with submissions, as one may be a student's subfolder. */
+/** Finds student folders without a submission. A nested folder may be a mere subfolder, so it counts only if two siblings have one. */
 function emptyFolders(folder: string, found: readonly string[]): string[] {
   const full = new Map<string, Set<string>>()
   for (const file of found)
@@ -83,7 +83,7 @@ function emptyFolders(folder: string, found: readonly string[]): string[] {
   )
 }
 
-/** Finds Markdown files and files with a todo block. Others count only if the student has no such file by folder or by name. */
+/** Finds Markdown files and files with a todo block. Other files count only for a student (by folder or name) who has neither. */
 function submissionsBelow(folder: string): string[] {
   const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsTodo(path))
   const folders = texts.map((path) => dirname(path))

@@ -32,7 +32,7 @@ export function policyViolation(command: ParsedCommand, policy: CommandPolicy): 
     if (expectsViolation(nested) && !policy.allowedCommands.has(VIOLATION)) return 'a solution may not expect a check to fail'
   }
   const last = chain.at(-1) ?? command
-  // Data commands may outlive their block, because their results are still checked.
+  // Only data commands may run in the background (`&`) by default, because their results are still checked.
   if (command.background && !isDataCommand(last) && !policy.allowedCommands.has('&'))
     return `${typedWordOf(last)} & would go on beyond this block; only data commands may`
   return null
@@ -45,7 +45,7 @@ export function commandKeysOf({ steps }: LabBlock): string[] {
   })
 }
 
-/** `chaos` and `load` include their subcommand, so that `start` can be forbidden while `stop` is allowed. */
+/** Returns the name to allow or forbid. For `chaos` and `load` it includes the subcommand, so `start` and `stop` can differ. */
 function commandKeyOf(command: ParsedCommand): string {
   return command.name === 'chaos' || command.name === 'load' ? `${command.name} ${command.change.kind}` : command.name
 }

@@ -69,7 +69,7 @@ function isCommentOrBlank(text: string): boolean {
   return /^\s*(?:>\s*#.*)?$/.test(text)
 }
 
-/** A comment followed by expected output is kept, so that the parser reports the mistake. */
+/** Whether the line is expected output. A comment before such a line is kept, so that the parser reports the mistake. */
 function isExpectedOutput(text = ''): boolean {
   return !/^\s*(?:>|$)/.test(text)
 }

@@ -13,7 +13,7 @@ import type { SubmissionFile } from './file-discovery.ts'
 
 export interface ParsedSubmission {
   readonly solution: SubmissionFile
-  /** Null if the file is unreadable or extraction threw. */
+  /** The lab extracted from the submission; null if the file is unreadable or extraction threw. */
   readonly taken: ExtractedLab | null
   readonly broken: string | null
   readonly seeds: readonly string[]
@@ -46,7 +46,7 @@ function normaliseSpaces(text: string): string {
   return text.replace(/^>[^"'#\n]*$/gm, (line) => line.trimEnd().replace(/[ \t]+/g, ' '))
 }
 
-/** The hash starts with a letter, so that spreadsheets do not read it as a number. */
+/** Hashes the submission and the answer key. The hash starts with a letter, so spreadsheets do not read it as a number. */
 function submissionHash({ source }: AnswerKey, { student, content }: SubmissionFile): string {
   const parts = [source.text, student, content.ok ? content.text : content.why]
   return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`
@@ -65,7 +65,7 @@ function seedsOf(
   return selectSeeds(Number(first), seeds, runOptionsForLab({ source, labRun }, { ...request, seed: first }))
 }
 
-/** Hashes the file name without `.md`, not the student name, whose folder prefix depends on which other files are marked with it. */
+/** Derives a seed from the file name without `.md`. The student name would not do: it depends on the other files being marked. */
 export function seedFromFileName(file: string): string {
   const name = stripMarkdownExtension(basename(file))
   return String(createHash('sha256').update(name.normalize('NFC')).digest().readUInt32BE(0) % SEED_LIMIT)

@@ -3,7 +3,7 @@ import { BadHistory } from '../../bad-history-error.ts'
 import type { HistoryEvent } from '../../event-types.ts'
 import { processLabel } from '../../process-label.ts'
 
-/** A mutable event during import. `value` and `was` still have the file's types (see `Literal`). */
+/** A mutable event during import. `value` and `was` (what a failed cas found) still have the file's types (see `Literal`). */
 export type DraftEvent = { -readonly [Field in keyof HistoryEvent]: Field extends 'was' ? unknown : HistoryEvent[Field] }
 
 export interface DraftHistory {
@@ -12,9 +12,9 @@ export interface DraftHistory {
 }
 
 /**
- * Keeps the line order unless the timestamps contradict it, as in concatenated client logs. Sorting requires a time on every entry,
- * ascending within each process. At a tie invocations come first, so touching operations count as concurrent. A client that invokes at the
- * instant of its last completion continues as a new process, numbered from `firstFreeProcess`.
+ * Sorts the events by time if the timestamps contradict the line order, as in concatenated client logs. This requires a time on every
+ * entry, ascending within each process. At a tie invocations come first, so touching operations count as concurrent. A client that invokes
+ * at the instant of its last completion continues as a new process, numbered from `firstFreeProcess`.
  */
 export function orderByTime(
   draft: DraftHistory & { readonly timeless: readonly number[] },
@@ -88,7 +88,7 @@ function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProce
   }
 }
 
-/** Like concatenated client logs: each process's lines are contiguous, and at least two processes have several operations. */
+/** Whether the file looks like concatenated client logs: each process's lines are contiguous, and two or more have several operations. */
 export function looksConcatenated(events: readonly DraftEvent[]): boolean {
   const lines = new Map<number, number>()
   let last = -1

@@ -24,7 +24,7 @@ export function extractIndependentKeys(drafts: DraftHistory, file: string): void
       continue
     }
     const invocation = pending.get(event.process)
-    // `pairOperations` rejects a completion without an invocation later.
+    // Skip a completion without an invocation; `pairOperations` rejects it later.
     if (invocation === undefined) continue
     pending.delete(event.process)
     if (isPair(event.value) && keyId(event.value[0]) === invocation.key) unpackPair(event, event.value)

@@ -1,4 +1,4 @@
-/** History values are plain JSON, or a Literal for types that JSON lacks. Two are equal exactly if their `canonicalText` is. */
+/** History values: plain JSON, or a Literal for types that JSON lacks. Two values are equal exactly if their `canonicalText` is. */
 
 /** A keyword, symbol, character, ratio, EDN map or tagged value, or a number that JavaScript would round. */
 export class Literal {
@@ -27,7 +27,7 @@ export function ednSet(elements: readonly unknown[]): unknown[] {
   return sorted
 }
 
-/** `nameOf` gives a key's name in JSON output. If names would collide, the keys' canonical texts are used. */
+/** Builds an EDN map. `nameOf` names its keys in JSON output; if names would collide, the keys' canonical texts are used. */
 export function ednMap(entries: readonly (readonly [unknown, unknown])[], nameOf: (key: unknown) => string): Literal {
   const texts = entries.map(([key, value]) => `${canonicalText(key)} ${canonicalText(value)}`)
   const distinct = new Set(entries.map(([key]) => nameOf(key))).size === entries.length

@@ -27,7 +27,7 @@ export class BadForm extends Error {
 }
 
 export const MAX_NESTING_DEPTH = 200
-/** The fields of an entry that keep their EDN types. */
+/** The fields that keep their EDN types: the key, the value, and the value that a failed cas found (`was`). */
 const TYPED_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'was'])
 const SPACE = 32
 const COMMA = 44
@@ -77,7 +77,7 @@ export class JsonEdnReader {
     }
   }
 
-  /** Has a fast path for zero or one space, which is cheaper than the regular expression. */
+  /** Skips whitespace. A fast path for zero or one space avoids the cost of the regular expression. */
   #skipWhitespace(): void {
     if (this.text.charCodeAt(this.at) === SPACE) this.at += 1
     const code = this.text.charCodeAt(this.at)

@@ -5,7 +5,7 @@ import type { Run } from '../../run/run.ts'
 import { abortableDelay } from '../command-scope.ts'
 import type { ChaosOptions, ChaosPlanner, PlannedFault } from './chaos-planner.ts'
 
-/** Faults that a process command undoes. Network, clock and disk faults track for themselves which part chaos injected. */
+/** Faults undone by a command on the process. The other kinds (network, clock, disk) record which part chaos injected. */
 const PROCESS_FAULTS: readonly ChaosFault[] = ['kill', 'powercut', 'sleep']
 
 /** Executes one command line on behalf of chaos. Resolves when the command ends; never rejects. */
@@ -75,7 +75,7 @@ export class ChaosRunner {
     this.#planner.ended(fault)
   }
 
-  /** Chaos does not undo a process fault if another command has since woken, restarted, killed or removed the node. */
+  /** Whether chaos may still undo a process fault: no other command has since woken, restarted, killed or removed the node. */
   #stillOwns({ kind, victim }: PlannedFault, stateAfterFault: string | null): boolean {
     const standing = this.#run.cluster.stateTokenOf(victim)
     return standing !== null && (standing === stateAfterFault || !PROCESS_FAULTS.includes(kind))

@@ -1,4 +1,4 @@
-/** Executes network fault commands such as `partition` and `heal`: updates the fault plan, then applies it to the shim atomically. */
+/** Executes network fault commands such as `partition`: updates the fault plan, then applies it to the network shim atomically. */
 import type { Fault } from '../../../history/event-types.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
@@ -34,7 +34,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       return ok(`holding ${text}; undo: release`)
     }
     case 'release': {
-      // Release first: applying a plan that ends the hold would deliver the held datagrams without counting them.
+      // Release held datagrams first: applying a plan that ends the hold would deliver them without counting them.
       const { passed = 0, ...dropped } = await run.shim.release()
       run.plan.clearHolds()
       await run.applyNetwork(faultRecord('release'))

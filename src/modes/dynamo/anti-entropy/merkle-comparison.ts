@@ -33,7 +33,7 @@ export class MerkleComparison {
     return this.#pendingPaths.length === 0 ? { differing: this.#leaves } : { ask: this.#pendingPaths.slice(0, this.#batchSize) }
   }
 
-  /** Consumes the last step's child hashes. Paths that either side left out are requested again. Returns false if tree shapes differ. */
+  /** Takes both trees' child hashes for the requested paths. Omitted paths are asked again. Returns false if shapes differ. */
   addAnswers(mine: readonly ChildHashes[], theirs: readonly ChildHashes[]): boolean {
     const answered = Math.min(mine.length, theirs.length, this.#batchSize, this.#pendingPaths.length)
     const paths = this.#pendingPaths.slice(0, answered)

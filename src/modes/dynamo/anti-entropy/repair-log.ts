@@ -1,7 +1,7 @@
 /** Counts the updates to a node's copies by cause, and remembers the recent repairs (hints, read repair, anti-entropy and transfers). */
 import type { NodeContext, UpdateCause } from '../core/node-context.ts'
 
-/** `atUs` is on this node's clock. */
+/** One remembered repair. Its time, `atUs`, is on this node's clock. */
 interface RepairEntry {
   readonly key: string
   readonly cause: UpdateCause

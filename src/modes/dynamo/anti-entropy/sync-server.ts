@@ -1,4 +1,4 @@
-/** The responder of a sync only tracks open sessions and expires idle ones, so an aborted session leaves no state behind. */
+/** The responder's side of a Merkle sync. It only tracks open sessions and expires idle ones, so an abort leaves no state. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
 import { readKey } from '../../shared/protocol-fields.ts'
@@ -90,7 +90,7 @@ export class SyncServer {
     const push = readFlag(body.push)
     if (push === undefined) return 'malformed'
     if (push && !membership.ring.replicasOf(partition).includes(id)) return 'not-home'
-    // A node that hands off a partition drops the data that this node claims to have, so every claim must be durable first.
+    // The peer may drop its own copies once this reply says that we have them, so our copies must be durable first.
     const after = copies.flush()
     const [counts, misses] = [transfers.maxReadQuorum(partition), transfers.unmergedSources(partition)]
     const partial = transfers.substitutesFor(partition) !== null

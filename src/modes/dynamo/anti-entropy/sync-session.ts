@@ -40,7 +40,7 @@ interface SyncSuccess {
   readonly moved: number
   /** Number of copies skipped as malformed. */
   readonly skipped: number
-  /** The largest R that the peer counted towards when the session opened, and its own unmerged sources. */
+  /** The largest read quorum (R) that the peer could count towards at session start, and the nodes it had yet to fetch from. */
   readonly peerMaxR: number
   readonly peerUnmerged: readonly EndpointId[]
 }

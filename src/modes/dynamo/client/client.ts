@@ -1,4 +1,4 @@
-/** The client runs one operation at a time and sends its causal context with each write (Dynamo §4.4). Retries are idempotent. */
+/** The Dynamo client: runs one operation at a time, with idempotent retries and a causal context on each write (§4.4). */
 import { assert, unreachable } from '../../../protocol/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
@@ -158,7 +158,7 @@ export class DynamoClient extends DisklessMachine {
 
   #call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     assert(this.#rpc !== null, 'a client starts before it asks')
-    // The load balancer picks the node, so it also does the incarnation fencing.
+    // The load balancer picks the node, so it is also the one that tags a write with that node's incarnation.
     if (to === LOAD_BALANCER_ID) this.#rpc.call(to, body, timeoutUs, done)
     else this.#fencing.call(to, body, timeoutUs, done)
   }

@@ -3,9 +3,9 @@ import { byText, coversContext, unionContexts } from '../versions/causal-context
 import { type ClientContext, EMPTY_CONTEXT } from './context-token.ts'
 
 const MAX_KEYS = 1_000
-/** Bounds a context, which is sent with every write and would grow without limit under blind writes. */
+/** Maximum dots (version ids) in a context, which every write carries and blind writes would grow without limit. */
 const MAX_DOTS = 32
-/** This limit is generous, because dropping write ids makes a write appear to supersede less than it did. */
+/** Maximum write ids in a context. It is generous, because dropping ids hides which versions a write superseded. */
 const MAX_OPS = 1_024
 
 export class ContextCache {
@@ -25,7 +25,7 @@ export class ContextCache {
     return this.#remember(key, { causality, ops: [...new Set([...before.ops, ...found.ops])].sort(byText).slice(0, MAX_OPS) })
   }
 
-  /** Records an acknowledged write. Its context replaces the cached one if the write was based on that, and is merged in otherwise. */
+  /** Caches the context returned by a write: replaces the cached context if the write was based on it, else merges the two. */
   recordWrite(key: string, sent: ClientContext | null, received: ClientContext): ClientContext {
     const before = this.#contexts.get(key)
     return before === undefined || before === sent ? this.#remember(key, received) : this.recordRead(key, received)

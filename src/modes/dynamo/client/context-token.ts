@@ -6,7 +6,7 @@ import type { CausalContext, Dot } from '../versions/version-types.ts'
 
 export interface ClientContext {
   readonly causality: CausalContext
-  /** The ids of the writes whose versions the client has seen, without those that they superseded. */
+  /** The ids of the writes whose versions the client has seen, excluding older writes that those superseded. */
   readonly ops: readonly string[]
 }
 

@@ -169,7 +169,7 @@ export class OperationRunner {
     return { context: encodeContext(this.#operation.key, held), note, node: reply.node }
   }
 
-  /** Ends the operation as `fail` if it certainly had no effect, otherwise as `info`. In `read-before-write`, no write was sent. */
+  /** Ends the operation as `fail` if it certainly had no effect, else as `info` (unknown). `read-before-write` sent no write. */
   #fail(outcome: RequestOutcome, phase: 'read' | 'read-before-write' | 'write', lineage?: VersionLineage): void {
     const [code, why] = failureReasonOf(outcome)
     const isDefiniteFailure = outcome.nothingStored || phase === 'read-before-write' || (phase === 'read' && outcome.answer !== null)

@@ -4,7 +4,7 @@ import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { mergedRingOf } from '../view/cluster-view.ts'
 
-/** On average, one in Q candidate keys falls into a given partition. */
+/** Limit on the key search. With Q partitions, one in Q candidate keys falls into a given partition on average. */
 const MAX_KEYS_TRIED = 50_000
 
 export async function keyFor(port: ClusterInspector, wanted: readonly EndpointId[]): Promise<ViewCommandResult> {

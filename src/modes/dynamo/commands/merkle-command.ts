@@ -83,7 +83,7 @@ function formatReport(
   ]
 }
 
-/** Returns null if either node does not reply, or replies with a tree of a different shape. */
+/** Compares two nodes' Merkle trees. Returns null if either node does not reply, or the trees differ in shape. */
 async function walkTrees(
   port: ClusterInspector,
   left: EndpointId,

@@ -33,7 +33,7 @@ class GetCoordinator {
   readonly #responders: ReadResponder[] = []
   /** The targets that count towards R. A replica with an incomplete partition counts if a former replica answered for it. */
   #counting: readonly QuorumTarget[] = []
-  /** The counted targets that are replicas and replied themselves. */
+  /** The targets counted towards R that are replicas and answered directly, not through another node. */
   readonly #directReplicas = new Set<QuorumTarget>()
   readonly #formerReplicas: FormerReplicas
   /** Targets with possibly incomplete data. A sloppy read counts them only if too few others reply. */
@@ -62,7 +62,7 @@ class GetCoordinator {
     for (const target of this.#targets) this.#query(target, target, 0)
   }
 
-  /** Queries `target` on behalf of `slot`, one of the N. `sources` are other nodes that may have the data that the slot lacks. */
+  /** Queries `target` for `slot`, one of the N original targets. `sources` are nodes that may have data that `slot` lacks. */
   #query(target: QuorumTarget, slot: QuorumTarget, substitutes: number, sources: readonly EndpointId[] = []): void {
     if (target.node === this.#ctx.id) {
       this.#onReading(target, slot, readLocally(this.#ctx, this.#request.key), sources)
@@ -77,7 +77,7 @@ class GetCoordinator {
         return
       }
       this.#formerReplicas.recordReply(target.node, reply.other)
-      // Ignore the sources named by a node with an older membership map: they may have missed all later writes.
+      // A responder with an older membership map may refer us to nodes that missed all later writes, so ignore its referrals.
       const isBehind = reply.other !== null && reply.other.changes < this.#ctx.membership.history.length
       this.#onReading(target, slot, isBehind ? { ...reply, arriving: null } : reply, sources)
     })
@@ -101,7 +101,7 @@ class GetCoordinator {
       return
     }
     if (countsIfSloppy && !this.#request.terms.strict) this.#lastResort.push(slot)
-    // This replica may lack writes from before it got the partition. Merge its reply, but query a source to count in its place.
+    // This new replica may lack older writes. Merge its reply, but let a node that it is fetching from count in its place.
     const candidates = [...sources, ...(arriving ?? [])]
     const source = candidates.find((node) => !this.#asked.has(node) && (node === this.#ctx.id || this.#ctx.detector.isUp(node)))
     if (source === undefined) {
@@ -113,7 +113,7 @@ class GetCoordinator {
     this.#query({ node: source, hintFor: null }, slot, MAX_FALLBACKS, candidates)
   }
 
-  /** Replaces an unresponsive target with the next fallback node. A source is not replaced. */
+  /** Replaces an unresponsive target with the next fallback node, unless it was only queried on behalf of a new replica. */
   #substitute(failed: QuorumTarget, substitutes: number): void {
     const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
     if (next === null) {
@@ -143,7 +143,7 @@ class GetCoordinator {
     if (this.#outstanding === 0) this.#repairStaleReplicas()
   }
 
-  /** A node that is not a replica under a newer membership map may have missed writes. */
+  /** Stops counting nodes that are no longer replicas under a newer membership map, since they may have missed writes. */
   #excludeFormerReplicas(): void {
     this.#counting = this.#counting.filter((slot) => !(this.#directReplicas.has(slot) && this.#formerReplicas.has(slot.node)))
   }

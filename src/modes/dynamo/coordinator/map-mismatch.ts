@@ -56,7 +56,7 @@ export class FormerReplicas {
 
   recordReply(from: EndpointId, other: MapMismatch | null): void {
     if (other === null) return
-    // A responder with a shorter history can only disqualify itself, since it may not know of a new member.
+    // A responder with a shorter membership history may not know of a new member, so it can rule out only itself as a replica.
     const candidates = other.changes < this.#ctx.membership.history.length ? [from] : this.#replicas
     const former = candidates.filter((node) => this.#replicas.includes(node) && !other.homes.includes(node))
     if (former.length > 0) this.#ctx.membership.reconcileWith(from)

@@ -1,4 +1,4 @@
-/** A write (Dynamo §4.5) updates the local copy, sends it to N nodes and waits for W. Fallbacks replace silent replicas (§4.6). */
+/** Coordinates a write (Dynamo §4.5): stores it, sends it to N nodes, awaits W. Fallbacks replace silent replicas (§4.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount } from '../../../util/schema.ts'
@@ -73,7 +73,7 @@ function checkLimits({ options }: NodeContext, key: string, base: KeyCopy, writt
   return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MAX_COPY_BYTES / 1024}`
 }
 
-/** The version that an earlier attempt of this write created, if superseded: `base` has seen its dot but no longer holds it. */
+/** Returns the version from an earlier attempt of this write if it was superseded: `base` has seen it but no longer holds it. */
 function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: KeyCopy): ValueVersion | null {
   if (base.versions.length === 0 || base.versions.some((version) => version.op === op)) return null
   const earlier = ctx.copies.findRecentWrite(key, op)
@@ -81,7 +81,7 @@ function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: 
   return earlier !== null && (ctx.options.versions === 'lww' || hasDot(base.seen, earlier.dot)) ? earlier : null
 }
 
-/** Whether the context has dots of this node's actor that the node never created for this key, so that it must belong to another key. */
+/** Whether the context names versions (dots) that this node never created for this key, and so belongs to another key. */
 function isForeignContext(ctx: NodeContext, context: CausalContext, base: KeyCopy, actor: string): boolean {
   if (ctx.options.versions !== 'dotted' || ctx.bug === 'no-incarnation') return false
   return lastCounterOf(context, actor) > lastCounterOf(base.seen, actor)

@@ -9,7 +9,7 @@ import { callWithRetry } from './replica-retry.ts'
 import type { QuorumTarget } from './target-selection.ts'
 
 export interface ReadResponder extends QuorumTarget {
-  /** The digest of the copy that it returned, or null if it has none. */
+  /** The digest of the copy that the responder returned, or null if it has no copy. */
   readonly digest: string | null
 }
 
@@ -31,7 +31,7 @@ export class ReadRepair {
     for (const responder of responders) if (this.#isStale(responder)) this.#send(responder, () => {})
   }
 
-  /** Repairs before the client gets its reply. Calls `done` with the nodes that hold the copy, once `needed` do or no more can. */
+  /** Repairs before the client's reply. Calls `done` with the copy's holders, once there are `needed` or no more can be had. */
   repairBlocking(
     responders: readonly ReadResponder[],
     targets: readonly QuorumTarget[],

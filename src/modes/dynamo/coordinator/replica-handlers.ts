@@ -17,21 +17,21 @@ export interface ReplicateRequest {
   /** With `durability=one`, whether this receiver must fsync before it acknowledges. */
   readonly durable: boolean
   readonly cause: 'replicate' | 'read-repair'
-  /** The coordinator's `confirmedMapDigest`. */
+  /** Digest of the coordinator's membership map, or null if no peer has confirmed that map since a disk loss. */
   readonly map: string | null
 }
 
-/** `counts` is the largest strict W that the acknowledgement may count towards. */
+/** A replica's reply to a write. `counts` is the largest strict write quorum (W) that it may count towards. */
 export type ReplicateReply =
   | { readonly type: 'replicated'; readonly other: MapMismatch | null; readonly counts: number }
   | { readonly type: 'declined' }
 
-/** `asHome` is true if the receiver is a replica of the key in the coordinator's ring. */
+/** A coordinator's read request. `asHome` is true if the coordinator's ring lists the receiver as a replica of the key. */
 export interface ReplicaReadRequest {
   readonly type: 'read'
   readonly key: string
   readonly asHome: boolean
-  /** The coordinator's `confirmedMapDigest`. */
+  /** Digest of the coordinator's membership map, or null if no peer has confirmed that map since a disk loss. */
   readonly map: string | null
 }
 

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
 
-/** Each attempt waits for one failure detector timeout. */
+/** Maximum attempts per request. Each attempt waits for one failure detector timeout. */
 const MAX_TRIES = 6
 export const MAX_FALLBACKS = 2
 

@@ -11,7 +11,7 @@ import type { DynamoReply } from '../rpc/client-messages.ts'
 import { situations } from '../situations.ts'
 import { callWithRetry } from './replica-retry.ts'
 
-/** `declined` means that the request had no effect. After `silent` (a timeout) its effect is unknown. */
+/** The outcome of forwarding: a reply, `declined` (no effect), or `silent` (timed out, effect unknown). */
 export type ForwardOutcome = DynamoReply | 'declined' | 'silent'
 
 /** Maximum number of nodes that a request visits, including the first. */

@@ -1,4 +1,4 @@
-/** A request goes to the first N preference-list nodes that seem healthy. Any non-replica is a fallback (Dynamo §4.5, §4.6). */
+/** Picks a request's targets: the first N healthy preference-list nodes. Non-replicas are fallbacks (Dynamo §4.5, §4.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { Ring } from '../ring/ring.ts'
@@ -13,7 +13,7 @@ export interface TargetPlan {
   readonly partition: number
   readonly replicas: readonly EndpointId[]
   readonly targets: readonly QuorumTarget[]
-  /** Replicas that are not among the targets. Some may have a fallback node there. */
+  /** Replicas that are not among the targets. A fallback node may have taken their place. */
   readonly absent: readonly EndpointId[]
   /** The remaining healthy nodes in preference order, to be used as further fallback nodes. */
   readonly spares: readonly EndpointId[]
@@ -22,7 +22,7 @@ export interface TargetPlan {
 /** Cache of plans by ring and partition, for the common case in which all nodes are up. */
 const HEALTHY_PLANS = new WeakMap<Ring, Map<number, TargetPlan>>()
 
-/** `avoid` lists nodes that just failed to respond. They are skipped even if the failure detector considers them up. */
+/** Picks the nodes for a request, skipping those in `avoid` (just timed out) even if the failure detector says they are up. */
 export function selectTargets(ctx: NodeContext, key: string, avoid: ReadonlySet<EndpointId>): TargetPlan {
   const { ring } = ctx.membership
   const partition = ring.partitionOf(key)

@@ -9,7 +9,7 @@ const WINDOW_S = 60
 const PERCENTILE = 0.99
 /** Minimum number of samples in the window for a meaningful percentile. */
 const MIN_SAMPLES = 20
-/** Items per second while throttled: the rate at a share of 1, and the floor. */
+/** Background items per second while throttled: the highest and the lowest rate. */
 const FULL_RATE = 4_000
 const MIN_RATE = 200
 /** Background work is not throttled while latency is below this fraction of the target. */

@@ -4,11 +4,11 @@ import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
 import type { RecordSubject } from '../storage/live-records.ts'
 import type { AdmissionControl, DynamoRecord, HintStorage, NodeContext, RingMembership, TransferState } from './node-context.ts'
 
-/** At startup a component gets all recovered records in order, and then one call of `begin`. */
+/** A part of a Dynamo node. At startup it gets all recovered records in order, and then one call of `begin`. */
 export interface NodeComponent {
   /** Replays a record from the disk. A component ignores the kinds that it does not own. */
   recover?(record: DynamoRecord): void
-  /** Returns the subject's current record for compaction: null if it was deleted, undefined if another component owns it. */
+  /** For compaction: returns the item's current record, null if it was deleted, or undefined if another component owns it. */
   currentRecordOf?(subject: RecordSubject): DynamoRecord | null | undefined
   /** Called after recovery, when all components exist, to start timers. `lostDisk` is true if an earlier incarnation's data is gone. */
   begin?(lostDisk: boolean): void

@@ -56,7 +56,7 @@ export type DynamoRecord =
   | { readonly kind: 'drop'; readonly key: string; readonly reaped: KeyCopy | null }
   /** A purged tombstone rewritten by compaction. Unlike `drop`, it does not remove a newer copy of the key. */
   | { readonly kind: 'reaped'; readonly key: string; readonly copy: KeyCopy }
-  /** A snapshot of `RecentWrites`, written before compaction drops the copy records that it was built from. */
+  /** A snapshot of the `RecentWrites` table, saved before compaction drops the records from which the table is rebuilt. */
   | { readonly kind: 'made'; readonly writes: unknown }
   /** The full membership history; the newest record wins. `arriving` encodes the incomplete partitions. */
   | { readonly kind: 'map'; readonly history: unknown; readonly arriving: unknown }
@@ -96,14 +96,14 @@ export type UpdateCause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merk
 /** The node's own copies: the keys that it replicates, and those that it still has to hand off. */
 export interface ReplicaStore {
   get(key: string): KeyCopy | null
-  /** Returns the log position that must be durable before an acknowledgement, or null if the data is durable or in the write buffer. */
+  /** Merges a copy in. Returns the log position to sync before acknowledging, or null if the data is durable or buffered. */
   merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
-  /** Returns the actor id for the key's next dot. It is never an id whose counter this node may have forgotten. */
+  /** Returns the vector clock id for the key's next version. Never reuses an id whose counter this node may have forgotten. */
   actorFor(key: string, base: KeyCopy): string
   recordVersion(key: string, version: ValueVersion): void
   /** Returns the version that a recent write created, without its value, even if it has been superseded. */
   findRecentWrite(key: string, op: string): ValueVersion | null
-  /** Removes the duplicate versions of retried writes whose other version is known to be superseded. */
+  /** A retried write can have two versions. Returns the copy without those whose twin is known to be superseded. */
   withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy
   /** Flushes the write buffer, and returns the position of the newest record. */
   flush(): number
@@ -124,7 +124,7 @@ export interface ReplicaStore {
 export interface HintStorage {
   /** Whether a new hint for this replica would be stored. A coordinator must check this before it creates a version. */
   accepts(replica: EndpointId): boolean
-  /** Stores a hint. `kept` is false if hinted handoff is off or the hint window has expired. `position` is in the bulk stream. */
+  /** Stores a hint at `position` in the bulk stream. `kept` is false if hinted handoff is off or the hint window expired. */
   add(replica: EndpointId, key: string, copy: KeyCopy): { readonly kept: boolean; readonly position: number }
   /** Returns the merge of all hints for the key, so that reads can see them. */
   mergedCopyOf(key: string): KeyCopy | null
@@ -138,7 +138,7 @@ export interface HintStorage {
 export interface PeerFailureDetector {
   isUp(peer: EndpointId): boolean
   recordRequest(peer: EndpointId): void
-  /** Only replies count as a sign of life: a request from a peer does not prove that the peer can receive from this node. */
+  /** Marks the peer as alive. Only replies count: a request from a peer does not prove that the peer can hear this node. */
   recordReply(peer: EndpointId): void
   readonly down: readonly EndpointId[]
   readonly allUp: boolean
@@ -148,11 +148,11 @@ export interface PeerFailureDetector {
 export interface TransferState {
   /** Returns the nodes that may answer a read of the partition instead of this one, or null if the partition is complete here. */
   substitutesFor(partition: number): readonly EndpointId[] | null
-  /** Returns the sources of an incomplete partition that have not been merged yet. */
+  /** Returns the nodes from which this node has yet to fetch an incomplete partition. */
   unmergedSources(partition: number): readonly EndpointId[]
   /** Returns the largest R that this node may count towards: N if the partition is complete, 0 if it counts towards no read. */
   maxReadQuorum(partition: number): number
-  /** Returns the largest strict W that this node may count towards: N if the partition is complete or all sources share its map. */
+  /** Returns the largest strict W that this node counts towards: N if it has the partition, or its sources share its ring. */
   maxWriteQuorum(partition: number): number
   /** Whether this node may count as a last resort in a sloppy read. */
   countsInSloppyRead(partition: number): boolean
@@ -178,5 +178,5 @@ export interface AdmissionControl {
   admit(requested: number): number
 }
 
-/** `skipped` is true if other nodes may have used an intermediate ring that this node never saw, and in which it was a replica. */
+/** Called on a ring change. `skipped`: this node may have been a replica in an intermediate ring that it never saw. */
 export type RingChangeListener = (before: PartitionedRing, now: PartitionedRing, skipped: boolean) => void

@@ -91,7 +91,7 @@ export class NodeKernel implements NodeContext {
     this.#components = components
   }
 
-  /** The incarnation becomes part of every request id, so that replies to an earlier incarnation are ignored. */
+  /** Starts the kernel. The incarnation goes into every request id, so that replies to an earlier incarnation are ignored. */
   start(incarnation: number): void {
     this.incarnation = incarnation
     this.#rpc = new DynamoRpcCaller({
@@ -189,7 +189,7 @@ export class NodeKernel implements NodeContext {
     return position
   }
 
-  /** Appends a record without listing it among the recent records, as compaction needs. */
+  /** Appends a record for compaction, without listing it among the recent records that the `log` command shows. */
   rewrite(record: DynamoRecord): number {
     const stream = streamOf(record)
     const bytes = encodeDynamoRecord(record)

@@ -1,4 +1,4 @@
-/** A fallback node sends hints to recovered replicas in rate-limited batches, one at a time, so that they are not overloaded. */
+/** Delivers hints to recovered replicas in rate-limited batches, one batch at a time, to avoid overloading them. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readFields, readList } from '../../../util/schema.ts'
@@ -42,7 +42,7 @@ class HintDelivery {
     this.#scanWhenDue(this.#ctx.nowUs, 1 - JITTER * this.#ctx.random.next())
   }
 
-  /** Scans when `fraction` of the interval has passed. Sleeps in steps, so that lowering `hint-scan` at run time takes effect soon. */
+  /** Scans the hints after `fraction` of the `hint-scan` interval. Sleeps in steps, so a lowered interval applies soon. */
   #scanWhenDue(sinceUs: number, fraction: number): void {
     const restUs = sinceUs + fraction * this.#ctx.options.hintScanUs - this.#ctx.nowUs
     this.#ctx.after(Math.min(restUs, MAX_SLEEP_US), () => {
@@ -156,7 +156,7 @@ class HintDelivery {
         message.sent.push(sent)
       }
     }
-    // Delete each hint once all its recipients acknowledge it: while waiting for the whole batch, one could lose its disk.
+    // Delete each hint as soon as its recipients acknowledge it: a recipient could lose its disk before the whole batch is done.
     const missingAcks = new Map(hints.map((hint) => [hint, 0]))
     for (const { hints: originals } of messages.values())
       for (const hint of originals) missingAcks.set(hint, (missingAcks.get(hint) ?? 0) + 1)

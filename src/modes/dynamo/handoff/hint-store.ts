@@ -10,7 +10,7 @@ import { situations } from '../situations.ts'
 import type { RecordSubject } from '../storage/live-records.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 
-/** A fallback node refuses further hints, to protect itself from overload. */
+/** Maximum number of stored hints. A fallback node refuses further ones, to protect itself from overload. */
 const MAX_HINTS = 200_000
 
 export interface Hint {
@@ -153,7 +153,7 @@ export class HintStore implements HintStorage, NodeComponent {
     return this.#ctx.options.hintedHandoff && !this.#hasWindowExpired(replica)
   }
 
-  /** The window is measured from the oldest pending hint, so neither a brief return of the replica nor a local restart resets it. */
+  /** Whether the replica's oldest pending hint is older than the hint window. A brief return or a restart does not reset this. */
   #hasWindowExpired(replica: EndpointId): boolean {
     const [oldest] = this.#byReplica.get(replica)?.values() ?? []
     return oldest !== undefined && this.#ctx.wallMs - oldest.sinceMs > this.#ctx.options.hintWindowUs / 1000

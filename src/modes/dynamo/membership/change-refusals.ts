@@ -1,7 +1,7 @@
 /** Replies that refuse a join or a leave. */
 import type { Respond, RingMembership } from '../core/node-context.ts'
 
-/** `maybe` means that the change may have been recorded despite the refusal. */
+/** Refuses a join or leave. `maybe` means that the change may have been recorded despite the refusal. */
 export function refuseChange(reply: Respond, why: string, maybe = false): void {
   reply({ type: 'refused', code: 'no-change', why, maybe })
 }

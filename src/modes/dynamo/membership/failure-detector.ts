@@ -1,4 +1,4 @@
-/** A peer is down if silent for `detector-timeout` after a request, until it replies. This is never gossiped (Dynamo §4.8.3). */
+/** Local failure detector, never gossiped (Dynamo §4.8.3): a peer silent for `detector-timeout` is down until it replies. */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MessageBody, NodeContext, PeerFailureDetector, Respond } from '../core/node-context.ts'

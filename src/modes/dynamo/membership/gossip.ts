@@ -1,4 +1,4 @@
-/** Nodes merge histories with random peers (Dynamo §4.8.1), and sometimes with a seed to prevent logical partitions (§4.8.2). */
+/** Gossip of membership histories with random peers (Dynamo §4.8.1), and at times a seed to avoid split rings (§4.8.2). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import { servePeers } from '../rpc/peer-handlers.ts'
@@ -95,11 +95,11 @@ export class Gossip {
     const { peers, history, ring } = this.#map
     // The ring is empty if all members left concurrently. In that case gossip with the former members.
     const others = ring.members.length > 0 ? peers : [...new Set(history.map(({ node }) => node))].filter((node) => node !== id)
-    // A seed that is not in the history may belong to a separate ring, so it is contacted. A seed that is known to have left is not.
+    // Contact a seed that is missing from the history, since it may be in a separate ring. Skip a seed known to have left.
     const isUsable = (seed: EndpointId): boolean => seed !== id && (peers.includes(seed) || !history.some(({ node }) => node === seed))
     const all = this.#ctx.options.seeds ?? this.#founders
     const usableSeeds = all.filter(isUsable)
-    // A seed that lost its disk may know only itself. If it had left, no member contacts it, so it falls back to the initial members.
+    // A seed that left and lost its disk may know only itself, and no member contacts it. It then tries the initial members.
     const isIsolatedSeed = others.length === 0 && usableSeeds.length === 0 && all.includes(id)
     const seeds = isIsolatedSeed ? this.#founders.filter(isUsable) : usableSeeds
     if (seeds.length > 0 && (others.length === 0 || random.chance(1 / SEED_ROUNDS))) return random.pick(seeds)

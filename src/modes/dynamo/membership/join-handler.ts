@@ -1,4 +1,4 @@
-/** A joining node fetches the history from a seed, then records and announces its join (Dynamo §4.8.1), or else changes nothing. */
+/** Handles a join (Dynamo §4.8.1): fetches a seed's history, then records and announces the join, or else changes nothing. */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext, Respond } from '../core/node-context.ts'

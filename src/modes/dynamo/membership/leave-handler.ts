@@ -1,4 +1,4 @@
-/** A leaving node hands off its data until no member needs it. The leave continues without a waiting client, and after a restart. */
+/** Handles this node's leave: hands off data until no member needs it, even without a waiting client or after a restart. */
 import { compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress } from '../../../protocol/mode.ts'
@@ -47,7 +47,7 @@ export class LeaveHandler {
     return { done, waitsFor: done ? [] : [...new Set([...this.#ctx.transfers.waitsFor, ...this.#unacknowledged])].sort(compareIds) }
   }
 
-  /** `joinTime` is the Lamport time of the join that the caller wants to end, or null for any. A node that has rejoined since refuses. */
+  /** Starts the leave. Refuses if the node has rejoined since `joinTime`, the Lamport time of the join to end (null: any). */
   leave(from: EndpointId, joinTime: number | null, reply: Respond): void {
     const { id } = this.#ctx
     const { members } = this.#map.ring

@@ -14,7 +14,7 @@ import { situations } from '../situations.ts'
 import type { RecordSubject } from '../storage/live-records.ts'
 import { initialHistoryOf, MAX_MEMBERSHIP_CHANGES, mergeHistories, nextLamportTime, parseMembershipChanges } from './history-merge.ts'
 
-/** Number of previous rings to consider. Transfers finish long before this many further changes. */
+/** Number of previous rings to remember. A partition transfer finishes long before the ring changes this many times. */
 const REMEMBERED_RINGS = 4
 
 /** The mutable membership state, shared by gossip and the join and leave handlers. */
@@ -127,7 +127,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
 
   /** Merges a peer's history. Returns false, changing nothing, if this node has no part in that ring or the result is too long. */
   merge(changes: readonly RingChange[]): boolean {
-    // A node without a history accepts one only if it is a member in it, which happens after a disk loss.
+    // A node without a history accepts only a history that lists it as a member, which happens after a disk loss.
     if (this.#history.length === 0 && !ringMembersOf(changes).includes(this.#ctx.id)) return false
     return this.#adopt(mergeHistories(this.#history, changes))
   }

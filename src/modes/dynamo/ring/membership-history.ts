@@ -64,7 +64,7 @@ export function historyDigestOf(history: readonly RingChange[]): string {
 
 /**
  * Formats a history as one line. `n1` is an initial member, `+n6.4.n2` a join at time 4 recorded by n2, and `-n4.7.n1` a leave. An initial
- * join recorded by another node takes the long form.
+ * join recorded by another node also uses the `+` form.
  */
 export function formatMembershipHistory(history: readonly RingChange[]): string {
   return sortChanges(history)

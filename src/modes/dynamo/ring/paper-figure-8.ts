@@ -23,7 +23,7 @@ export const FIGURE_8: readonly (readonly [tokens: number, efficiency: readonly 
   [30_720, [0.96, 0.84, 0.99]],
 ]
 
-/** Returns the efficiencies of several rings for one data point. Fewer tokens give more variance, and so get more trials. */
+/** Returns the efficiencies of several rings for one data point. Rings with fewer tokens vary more, so more are sampled. */
 export function sampleEfficiencies(strategy: 1 | 2 | 3, tokens: number): readonly number[] {
   const trials = Math.max(strategy === 2 ? 4 : 1, Math.min(20, Math.ceil(1_200 / tokens)))
   const options: RingOptions = {

@@ -1,4 +1,4 @@
-/** A client request carries `id` and its reply `re` (rpc-caller.ts). Any node accepts a request, and coordinates or forwards it. */
+/** Messages between clients and nodes. A reply's `re` is the request's `id`. Any node coordinates or forwards a request. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { RingChange } from '../ring/ring.ts'
 import type { CausalContext } from '../versions/version-types.ts'
@@ -26,7 +26,7 @@ export type DynamoRequest =
       readonly context: CausalContext | null
       /** The digest of the membership map used for routing, or null if the client has none. */
       readonly map: string | null
-      /** The node incarnation that the request is for. Any other replies `other-life` and does nothing. If absent, any will do. */
+      /** The node incarnation that may execute the request (any, if absent). Other incarnations only reply `other-life`. */
       readonly life?: number
     })
   | (QuorumOverrides & { readonly type: 'get'; readonly key: string; readonly map: string | null })
@@ -47,7 +47,7 @@ export interface ReadVersion {
 export interface QuorumTally {
   /** The coordinator, which may differ from the node that the client contacted. */
   readonly node: EndpointId
-  /** Number of replies that counted, out of `of` (N). */
+  /** Number of replies that counted towards the quorum, out of N (the field `of`). */
   readonly got: number
   readonly of: number
   /** The fallback nodes that counted, each with the replica that it replaced. */
@@ -58,7 +58,7 @@ export interface QuorumTally {
 export type DynamoReply = { readonly map?: string } & (
   | (QuorumTally & {
       readonly type: 'done'
-      /** The client's new causal context. For a get it covers all versions read; for a put, the old context and the new dot. */
+      /** The client's new causal context. For a get it covers all versions read; for a put, the old context and the new version. */
       readonly context: CausalContext
       /** The versions that a get found, one per write id. Null for a put. */
       readonly versions: readonly ReadVersion[] | null

@@ -51,7 +51,7 @@ export interface ParsedCopyItems {
   readonly bad: readonly number[]
 }
 
-/** Returns undefined if the input is not a list of acceptable length. */
+/** Parses a batch of (key, copy) pairs. Returns undefined if the input is not a list of acceptable length. */
 export function parseCopyItems(raw: unknown): ParsedCopyItems | undefined {
   if (!Array.isArray(raw) || raw.length > MAX_BATCH_ITEMS) return undefined
   const items: CopyItem[] = []

@@ -1,7 +1,7 @@
-/** The network may deliver a datagram twice, and a request that was definitely refused must not execute on its second arrival. */
+/** Filters duplicate datagrams, so that a request that was definitely refused cannot execute on its second arrival. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 
-/** Number of request ids per generation, which covers a few seconds of traffic. */
+/** Number of request ids in each of the filter's two generations, which covers a few seconds of traffic. */
 const MAX_REMEMBERED = 8_192
 /** Longer ids do not come from this project's clients, and are not deduplicated. */
 const MAX_ID_LENGTH = 96

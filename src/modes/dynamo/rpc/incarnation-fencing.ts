@@ -8,7 +8,7 @@ import type { MessageBody } from '../core/node-context.ts'
 
 type CallFunction = (to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void) => void
 
-/** A node that has restarted again before each attempt is treated as unresponsive. */
+/** Maximum attempts per write. A node that restarts before every attempt is treated as unresponsive. */
 const MAX_TRIES = 3
 
 export class IncarnationFencing {
@@ -19,7 +19,7 @@ export class IncarnationFencing {
     this.#send = send
   }
 
-  /** Sends a request, fenced if it is a put. The first put to a node takes an extra round trip to learn its incarnation. */
+  /** Sends a request. A put names the target's incarnation, which takes an extra round trip to learn the first time. */
   call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     if (body.type === 'put') this.#attempt(to, body, timeoutUs, done, MAX_TRIES)
     else this.#send(to, body, timeoutUs, done)

@@ -18,7 +18,7 @@ export interface DynamoRpcOptions {
   onReply(peer: EndpointId): void
 }
 
-/** Further calls time out at once, which keeps a node from overloading itself. */
+/** Limit on pending calls. Further calls time out at once, which keeps a node from overloading itself. */
 const MAX_PENDING_CALLS = 8_192
 
 export class DynamoRpcCaller {

@@ -1,4 +1,4 @@
-/** The oracle links each write to those in its context. It uses the clients' `lineage`, so it is independent of the tested clocks. */
+/** A graph of which writes superseded which. It is built from what clients report, independently of the clocks under test. */
 
 export interface GraphWrite {
   readonly op: string

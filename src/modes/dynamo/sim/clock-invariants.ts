@@ -1,4 +1,4 @@
-/** Invariants of the logical clocks: no dot is used for two writes, and a copy's causal history never shrinks while its disk lasts. */
+/** Clock invariants: no dot (version id) is used for two writes, and a copy's causal history shrinks only with a disk loss. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { DynamoOptions } from '../settings.ts'
@@ -14,7 +14,7 @@ export class ClockInvariants {
     this.#versions = versions
   }
 
-  /** Returns the number of dots of a write. A retry through another coordinator adds a second one. */
+  /** Returns how many dots (version ids) a write has. A retry through another coordinator adds a second one. */
   countDots(op: string): number {
     return this.#dots.get(op)?.size ?? 0
   }
@@ -34,7 +34,7 @@ export class ClockInvariants {
       if (this.#versions === 'classic' && (Object.hasOwn(clock, dot.actor) ? (clock[dot.actor] ?? 0) : 0) < dot.n)
         throw new Violation('clocks descend', `the clock of ${op} of ${key} on ${node} does not hold its own event ${event}`)
     }
-    // Only dotted clocks are checked, because the other schemes truncate on purpose.
+    // Only dotted version vectors are checked, because the other versioning schemes truncate history on purpose.
     if (this.#versions === 'dotted' && before !== null && !coversContext(copy.seen, before.seen))
       throw new Violation(
         'clocks descend',

@@ -27,7 +27,7 @@ export class ClusterDisks {
     return this.#graph.covers(this.#lostByReplicas, op)
   }
 
-  /** Whether the write or a successor is recovered even if unsynced records are lost; `unknown` if a pending write may supersede it. */
+  /** Whether the write or a successor would survive a power loss on this disk; `unknown` if a pending write may supersede it. */
   coverageOn({ synced, written }: NodeDiskModel, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
     const inSynced = this.#graph.coverage(synced.copiesOf(key).flatMap(writeIdsOf), op)
     const inWritten = this.#graph.coverage(written.copiesOf(key).flatMap(writeIdsOf), op)
@@ -39,7 +39,7 @@ export class ClusterDisks {
     return this.#nodes.some((node) => this.coverageOn(node, key, op) !== 'uncovered')
   }
 
-  /** After a fault destroys a disk or a write buffer, excuses those of the given writes that no other disk holds. */
+  /** After a disk or write buffer is destroyed, marks the given writes as legitimately lost unless another disk holds them. */
   excuseIfOnNoDisk(ops: Iterable<readonly [key: string, op: string]>): void {
     for (const [key, op] of ops) {
       if (!this.#nodes.some((node) => this.coverageOn(node, key, op) === 'covered')) this.#excused.add(op)

@@ -1,4 +1,4 @@
-/** A simulated cluster has converged if it has one membership map, no pending work, and equal copies on exactly a key's replicas. */
+/** Checks that a simulated cluster converged: one membership map, no pending work, equal copies on exactly the replicas. */
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence.ts'

@@ -22,7 +22,7 @@ export class NodeDiskModel {
   readonly synced = new RecoveredState()
   /** The history in the newest membership record, or null if there is none. */
   history: readonly RingChange[] | null = null
-  /** The checker's era at the last disk loss, or 0 if there was none. */
+  /** The checker's logical time (`era`) at the last disk loss, or 0 if there was none. */
   wipedEra = 0
   readonly #counts: Readonly<Record<Stream, WalRecordCount>>
   readonly #pending: Record<Stream, PositionedRecord[]> = { log: [], bulk: [] }

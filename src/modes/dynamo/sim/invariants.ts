@@ -232,12 +232,12 @@ export class DynamoInvariantChecker implements InvariantChecker {
   #checkHintIsJustified(node: EndpointId, { home, key }: { readonly home: EndpointId; readonly key: string }): void {
     const name = 'hints only for absent homes'
     if (home === node) throw new Violation(name, `${node} keeps a hint of ${key} for itself`)
-    // Exceptions: maps may disagree on the replicas, a leaving node passes its hints on, and SWIM may keep a peer up that just timed out.
+    // Skip if nodes may disagree on the replicas or pass hints on when leaving, or if SWIM may keep a timed-out peer marked up.
     if (this.#options.detector === 'swim' || this.#mapsMayDiffer || this.#suspicions.isSuspected(home)) return
     throw new Violation(name, `${node} keeps a hint of ${key} for ${home}, whom nobody takes to be down`)
   }
 
-  /** With dotted version vectors, no sibling may have been in another's context. Retried writes with two dots are exempt. */
+  /** Checks that no sibling was in another's causal context. Only for dotted version vectors; retried writes are exempt. */
   #checkSiblingsConcurrent(node: EndpointId, key: string, copy: KeyCopy): void {
     // Skip buffered durability: a duplicate version in a lost write buffer is invisible to this checker.
     if (this.#options.versions !== 'dotted' || this.#options.durability !== 'all' || copy.versions.length < 2) return

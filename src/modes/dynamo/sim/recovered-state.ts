@@ -9,7 +9,7 @@ export class RecoveredState {
   readonly copies = new Map<string, KeyCopy>()
   readonly hints = new Map<string, Map<EndpointId, KeyCopy>>()
   readonly #purged = new Map<string, KeyCopy>()
-  /** Every write that some record mentions, together with its dot. */
+  /** Every write that some record mentions, together with its dot (version id). */
   readonly #knownWrites = new Set<string>()
   #history: unknown = null
 

@@ -10,7 +10,7 @@ export class RunningTimeTracker {
   /** Each node's running time at the moment of each marked event. */
   readonly #marks = new Map<string, ReadonlyMap<EndpointId, number>>()
 
-  /** `nowUs` is on the node's own clock. */
+  /** Records that the node took a step at `nowUs`, a time on its own clock. */
   stepped(node: EndpointId, nowUs: number): void {
     const { nowUs: before, runningUs } = this.#clocks.get(node) ?? { nowUs, runningUs: 0 }
     this.#clocks.set(node, { nowUs, runningUs: runningUs + Math.min(MAX_STEP_GAP_US, Math.max(0, nowUs - before)) })

@@ -20,7 +20,7 @@ export interface DynamoScenario extends Scenario {
   readonly long: number
 }
 
-/** The settings that the nemesis may change during a run. Every value must be safe. */
+/** The settings that the fault injector (nemesis) may change during a run. Every value must be safe. */
 const LIVE_SETTING_CHOICES: Readonly<Record<string, readonly string[]>> = {
   'read-repair': ['async', 'blocking', 'off'],
   'hinted-handoff': ['on', 'off'],
@@ -69,7 +69,7 @@ export function drawDynamoScenario(mode: Mode, seed: number): DynamoScenario {
       ...(losesDisks && { wipe: 4 }),
       ...(hasMembershipChanges && { join: random.between(1, 3), leave: random.between(1, 3) }),
     },
-    // Without anti-entropy only reads of all N replicas repair, so at least N members must remain.
+    // Without anti-entropy, the only repair is a read of all N replicas, so at least N members must remain.
     stopLeaverChance: 0,
     minMembers: hasAntiEntropy ? Math.max(Number(settings.r), Number(settings.w)) : Number(settings.n),
     // No wipes if a sole initial member may leave: after a disk loss it would consider itself the whole ring, and no node could correct it.
@@ -94,7 +94,7 @@ export function drawDynamoScenario(mode: Mode, seed: number): DynamoScenario {
 /** The fraction of seeds that test strict reads under disk loss. */
 const STRICT_SHARE = 0.1
 
-/** Draws minimal quorums (R + W = N + 1) with slow repair, so that after a disk loss only the refill rule keeps reads fresh. */
+/** Draws R + W = N + 1 and slow repair, so reads stay fresh only if a wiped replica refills before it counts in a quorum. */
 function drawStrict(size: number, random: Random): Record<string, string> {
   const n = Math.min(size, random.pick([2, 3, 3, 3, 4, 5]))
   const r = random.between(1, n - 1)

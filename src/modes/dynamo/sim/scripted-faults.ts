@@ -8,7 +8,7 @@ import { asDynamoStatus } from '../view/node-status.ts'
 import type { DynamoScenario } from './scenario.ts'
 
 const DELETER: EndpointId = 'c70'
-/** Each cold key adds reads and writes to the end of the run. */
+/** Limit on cold (rarely used) keys, since each adds reads and writes to the end of the run. */
 const MAX_COLD_KEYS = 3
 
 export interface DynamoFaults {
@@ -27,7 +27,7 @@ export function drawDynamoFaults({
 }: DynamoScenario): DynamoFaults {
   if (aimedShare === 0) return { scripts: [], changesMembers: false }
   const random = seededRandom(`${seed}/dynamo-faults`)
-  // The nemesis keeps its own member count, so scripts change the membership only in runs in which the nemesis does not.
+  // The random fault injector keeps its own member count, so scripts change membership only in runs where it does not.
   const mayLeave = spares.length === 0 && nodes.length > Math.max(2, Number(settings.n), fewestMembers) && settings.founders === 'together'
   const changesMembers = mayLeave && random.chance(0.5)
   const mayLoseAll = wipes !== 0 && spares.length === 0 && !changesMembers && Number(settings.n) > 1 && settings.founders === 'together'
@@ -85,7 +85,7 @@ function coldDelete(): ScriptedFault {
   }
 }
 
-/** Once per run, all nodes lose their disks, so that no partition has a complete source. */
+/** Once per run, all nodes lose their disks, so that no node has a complete copy of any partition. */
 function allDisksLost(): ScriptedFault {
   let hasRun = false
   return {

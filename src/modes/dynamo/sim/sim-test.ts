@@ -20,14 +20,14 @@ import { StrictReadChecker } from './strict-read-checker.ts'
 import { DynamoWorkload } from './workload.ts'
 
 const FLOOR_OPS = 100
-/** Failure detector timeouts allowed for nodes to see each other as up again, about three times the average need. */
+/** Time allowed for nodes to see each other as up again, in failure detector timeouts: about three times the average. */
 const DETECTOR_TIMEOUTS = 12
 /** Read repair is asynchronous, and a fault-free network delivers it well within this time. */
 const READ_REPAIR_WAIT_US = SECOND
 
 interface PendingRequest {
   readonly request: ClientRequest
-  /** The invariant checker's era when the request was invoked. */
+  /** The invariant checker's logical time (`era`) when the request was invoked. */
   readonly era: number
   /** Number of acknowledged writes that a strict read must see. */
   readonly before: number
@@ -123,7 +123,7 @@ export class DynamoSimTest implements SimTest, Workload {
     return judgement?.verdict.verdict === 'invalid' ? judgement : null
   }
 
-  /** The time allowed for convergence under this seed's settings. It is the same without anti-entropy, and includes failure detection. */
+  /** Time allowed for convergence, including failure detection. It depends on the settings, but not on anti-entropy being on. */
   get #budgetUs(): number {
     const nodes = this.scenario.nodes.length + this.scenario.spares.length
     return convergenceBoundUs({ ...this.#options, antiEntropy: true }, nodes) + DETECTOR_TIMEOUTS * this.#options.detectorUs
@@ -144,7 +144,7 @@ export class DynamoSimTest implements SimTest, Workload {
 
   #checkFinalReads(recovery: RecoveryPhase): void {
     const { versions, durability } = this.#options
-    // With buffered writes, the second dot of a retried write may be lost unseen, so false siblings cannot be ruled out.
+    // A lost write buffer can hide a retried write's second version from the checker, so false siblings cannot be ruled out.
     const guarantees = {
       losesNothing: versions === 'dotted' || versions === 'merged',
       noFalseSiblings: versions === 'dotted' && durability === 'all',

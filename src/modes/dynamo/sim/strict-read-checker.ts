@@ -1,4 +1,4 @@
-/** With strict quorums and R + W > N, a read must return every write acknowledged before it began, or one that superseded it. */
+/** Checks that with strict quorums and R + W > N, a read returns every write acknowledged before it began, or a successor. */
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { ClientRequest } from '../../../sim/sim-test.ts'
 import type { DynamoOptions } from '../settings.ts'
@@ -43,7 +43,7 @@ export class StrictReadChecker {
     writes.push({ op, w: Number(options?.w ?? this.#options.w) })
   }
 
-  /** Throws Violation for a stale read. `before`: `countAcknowledged` when the read began. `seen`: the write ids returned. */
+  /** Throws Violation if the write ids that a read returned (`seen`) miss any of the `before` writes acknowledged earlier. */
   checkRead({ key, options }: ClientRequest, before: number, seen: readonly string[]): void {
     if (!this.#isStrict(options)) return
     const r = Number(options?.r ?? this.#options.r)

@@ -1,4 +1,4 @@
-/** An acknowledged write must stay on some disk until it is superseded, or until faults have destroyed every disk that held it. */
+/** Checks that an acknowledged write stays on some disk until it is superseded, or faults destroy every disk that held it. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
@@ -13,10 +13,10 @@ import { RunningTimeTracker } from './running-time.ts'
 
 /** How long a node may trust a confirmation from a replica that then lost its disk: the protocol's 10 s, plus one sync session. */
 const TRANSFER_ACK_VALID_US = 20 * SECOND
-/** The same limit for a hint. Its holder accepts an acknowledgement for 1 s, and may process it late. */
+/** How long a hint's holder may trust a replica that then lost its disk: the protocol's 1 s, plus time to process the ack. */
 const HINT_ACK_VALID_US = 2 * SECOND
 
-/** A copy that dropped a write while some of its own writes are still pending. It is checked once they complete. */
+/** A copy that dropped a write, which a still pending write may have superseded. Checked once the pending writes complete. */
 interface SuspectedLoss {
   readonly node: EndpointId
   readonly old: string
@@ -24,7 +24,7 @@ interface SuspectedLoss {
   readonly how: string
 }
 
-/** The number of nodes that a write had to reach (W), and the checker's era when it was invoked. */
+/** The number of nodes that a write had to reach (W), and the checker's logical time (`era`) when the write was invoked. */
 export interface WriteRequirement {
   readonly needed: number
   readonly era: number
@@ -45,7 +45,7 @@ export class WriteLossChecker {
   readonly #rings: RingCache
   readonly #runningTime = new RunningTimeTracker()
   #era = 0
-  /** The era of the last disk loss or crash. */
+  /** The checker's logical time (`era`) at the last disk loss or crash. */
   #lossEra = 0
 
   constructor(nodes: ReadonlyMap<EndpointId, NodeDiskModel>, options: DynamoOptions, graph: CausalityGraph, rings: RingCache) {
@@ -86,7 +86,7 @@ export class WriteLossChecker {
     this.#runningTime.stepped(node, nowUs)
   }
 
-  /** A crash loses the write buffer. If the durability setting allows that, writes that are on no disk are excused. */
+  /** Records a crash, which loses the write buffer. If the durability setting allows it, writes on no disk may then be lost. */
   crashed(): void {
     this.#lossEra = ++this.#era
     if (this.#options.durability === 'all') return
@@ -186,7 +186,7 @@ export class WriteLossChecker {
     this.#checkHeldElsewhere(node.node, key, before, 'dropped it')
   }
 
-  /** Excuses writes that a replica confirmed just before it lost its disk. */
+  /** Marks writes as legitimately lost if a replica confirmed them just before it lost its disk. */
   #excuseConfirmed(key: string, before: KeyCopy, lost: readonly EndpointId[]): void {
     const confirmed = writeIdsOf(before).filter((op) =>
       lost.some((replica) => this.#graph.covers(this.#lostWithDisk.get(replica) ?? new Set(), op)),
@@ -224,7 +224,7 @@ export class WriteLossChecker {
     return Math.max(node.wipedEra, this.#droppedEra.get(`${node.node} ${key}`) ?? 0) > era
   }
 
-  /** A fallback node may deliver its hint before the client's reply, and a leaving one may pass it to a node that has the write. */
+  /** Whether the node already handed the write on as a hint, which can happen before the client's reply or during a leave. */
   #hasDeliveredHint({ node }: NodeDiskModel, key: string, op: string): boolean {
     return this.#graph.coverage(this.#deliveredHints.get(`${node} ${key}`) ?? [], op) !== 'uncovered'
   }

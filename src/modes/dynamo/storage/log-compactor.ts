@@ -1,4 +1,4 @@
-/** When enough records are obsolete, compaction appends the live ones in batches and, once they are durable, drops the prefix. */
+/** Log compaction: once enough records are obsolete, re-appends the live ones in batches, syncs, and drops the old prefix. */
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'

@@ -1,8 +1,8 @@
-/** A bounded cache of recently purged tombstones. Without it, a delayed message with a deleted value would look like a new write. */
+/** A bounded cache of recently purged tombstones, so that a delayed copy of a deleted value is not taken for a new write. */
 import { isDeleted } from '../versions/tombstones.ts'
 import type { KeyCopy, Versioning } from '../versions/version-types.ts'
 
-/** The oldest entry is evicted first. */
+/** Maximum number of purged tombstones remembered. The oldest is evicted first. */
 const MAX_PURGED = 10_000
 
 export class PurgedTombstones {

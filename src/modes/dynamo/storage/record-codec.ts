@@ -14,7 +14,7 @@ export function encodeDynamoRecord(record: DynamoRecord): Uint8Array {
   return encodeTransient(record)
 }
 
-/** The runtime has verified the checksum, so an unreadable record is a bug. The assertion then stops the node from serving. */
+/** Decodes a disk record. Its checksum was already verified, so an unreadable record is a bug and stops the node. */
 export function decodeDynamoRecord(bytes: Uint8Array, where: string): DynamoRecord {
   const record = parseRecord(decode(bytes))
   assert(record !== null, `${where} is not readable`)

@@ -92,7 +92,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
     const own = this.#copies.get(key)
     const tombstone = this.#purged.findSuperseding(key, copy)
     if (own !== undefined && tombstone !== null) return this.#syncPositionOf(key, bypassBuffer)
-    // A deleted value arrived late. Restore its purged tombstone, so that it reaches any other node with that value and is purged again.
+    // A deleted value arrived late. Restore the purged tombstone, to spread to other holders of the value before a new purge.
     const base = own ?? tombstone
     const merged = this.withoutSupersededDuplicates(key, base === null ? copy : this.#ctx.versioning.merge(base, copy))
     if (own !== undefined && isSameCopy(merged, own)) return this.#syncPositionOf(key, bypassBuffer)
@@ -251,7 +251,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
   }
 }
 
-/** Compares two copies of a key, one derived from the other. Values are not compared, since dot and write id identify a version. */
+/** Compares two copies of a key, one derived from the other. Versions are compared by their ids, not by their values. */
 function isSameCopy(a: KeyCopy, b: KeyCopy): boolean {
   const [left, right] = [Object.entries(a.seen.clock), b.seen.clock]
   return (

@@ -25,7 +25,7 @@ const STAGGER_FRACTION = 0.5
 /** Maximum number of tombstones tracked at once. The rest are picked up later. */
 const MAX_WATCHED = 50_000
 
-/** Votes on a purge. `same`: the member has or has purged this tombstone. `none`: nothing of the key. `wait`: other data. */
+/** A member's vote on a purge. `same`: has or had this tombstone. `none`: has nothing for the key. `wait`: has other data. */
 const VOTES = ['same', 'none', 'wait'] as const
 type Vote = (typeof VOTES)[number]
 

@@ -1,6 +1,7 @@
 /**
- * Fetches the partitions that this node has to receive, from each source in turn. The node counts towards read quorums only after merging
- * enough sources (incomplete-partitions.ts), and towards strict write quorums only once enough sources share its membership map.
+ * Fetches the partitions that this node has to receive from each source (a node that may have the data) in turn. The node counts towards
+ * read quorums only after merging enough sources (incomplete-partitions.ts), and towards strict write quorums only once enough sources
+ * share its membership map.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -20,7 +21,7 @@ import {
 import { MapWitnesses } from './map-witnesses.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
 
-/** After this wait R sources suffice, since no write from before the disk loss can still be in flight to an already merged source. */
+/** After this wait, fetching from R nodes suffices: no write from before the disk loss can still be in flight to them. */
 const WAIT_FOR_ALL_US = 3_000_000
 /**
  * An unresponsive source that has left the ring may never return, which would block reads forever. It is given up after this time, or after
@@ -112,7 +113,7 @@ export class IncomingPartitions {
     return this.#ownIncomplete().filter((partition) => !this.#countsInQuorum(partition)).length
   }
 
-  /** The partitions that do not count towards quorums yet, or expect data soon. Once R sources are merged, down members are ignored. */
+  /** Partitions that do not count towards quorums yet or expect data soon. Down nodes are ignored once R others were fetched. */
   get waiting(): readonly number[] {
     const { membership, detector } = this.#ctx
     const isDownMember = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
@@ -178,7 +179,7 @@ export class IncomingPartitions {
     return entry.sources.filter((node) => (entry.merged.get(node) ?? n) < r && this.#isReachable(node))
   }
 
-  /** The failure detector does not track nodes that have left the ring, so those need extra checks. */
+  /** Whether the node can be reached. Nodes that left the ring need extra checks, since the failure detector ignores them. */
   #isReachable(node: EndpointId): boolean {
     const { membership, detector } = this.#ctx
     if (membership.ring.members.includes(node)) return detector.isUp(node)
@@ -218,7 +219,7 @@ export class IncomingPartitions {
     }
   }
 
-  /** Records that all of the peer's data is merged. `peerUnmerged` are the peer's own unmerged sources, which must be fetched too. */
+  /** Records that all the peer's data is merged. `peerUnmerged`: nodes that the peer has yet to fetch from, so we must too. */
   #markMerged(name: string, peer: EndpointId, peerMaxR: number, peerUnmerged: readonly EndpointId[] = []): void {
     const previous = this.#incomplete.get(name)
     if (previous === undefined) return

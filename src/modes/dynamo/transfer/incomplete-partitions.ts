@@ -14,9 +14,9 @@ import type { PartitionedRing } from '../ring/ring-builder.ts'
 export interface IncompletePartition {
   /** Nodes that may have the missing data, former replicas first. */
   readonly sources: readonly EndpointId[]
-  /** Maps each fully merged source to the largest R that it counted towards then, or to 0 if it was incomplete too or given up. */
+  /** For each node already fetched from: the largest read quorum it counted towards then, or 0 if incomplete or given up on. */
   readonly merged: ReadonlyMap<EndpointId, number>
-  /** Fellow replicas, or those just before this node became one, may answer reads for it. Older replicas may have missed writes. */
+  /** Nodes that may answer reads for this one: the other replicas, or those of the ring just before. Older ones may be stale. */
   readonly substitutes: readonly EndpointId[]
 }
 
@@ -31,7 +31,7 @@ export function unmergedSources({ sources, merged }: IncompletePartition): reado
   return sources.filter((node) => !merged.has(node))
 }
 
-/** Returns the largest R such that R merged sources each counted towards R themselves, or 0 if the node counts towards no read. */
+/** Returns the largest read quorum R this node may count towards, or 0. It must have fetched from R nodes that count for R. */
 export function maxReadQuorumOf({ merged, substitutes }: IncompletePartition): number {
   const counted = substitutes.flatMap((node) => merged.get(node) ?? []).sort((a, b) => b - a)
   const short = counted.findIndex((maxR, i) => maxR < i + 1)
@@ -61,7 +61,7 @@ export function incompleteAfterRingChange(
   if (before.members.length === 0) return found
   for (let partition = 0; partition < after.partitions; partition++) {
     const isReplica = after.replicasOf(partition).includes(id)
-    /** The R that each source counted towards when merged (minimum over the old partitions), or null if it is not fully merged. */
+    /** Per source node: the read quorum it counted towards when fetched (minimum over old partitions), or null if not fetched. */
     const sources = new Map<EndpointId, number | null>()
     /** Nodes that may answer for every overlapping old partition, or null if no data is missing. */
     let substitutes = null as readonly EndpointId[] | null

@@ -33,7 +33,7 @@ import {
   statementFailure,
 } from './statements/statement-steps.ts'
 
-/** A new lane is given the cached shard map as if this controller had sent it. */
+/** A new sub-client (lane) receives the cached shard map as a message from this controller id. */
 const MAP_SENDER = 'v0'
 
 interface QueuedStatement {
@@ -144,7 +144,7 @@ export class TableClient implements Machine {
   #onRoundComplete(active: ActiveStatement): void {
     const answers = active.answers.flatMap((answer) => answer ?? [])
     const [first] = answers
-    // Without a shard map no group was contacted, so report that error directly.
+    // If every answer says that there is no shard map, no group was contacted, so report that error directly.
     if (first !== undefined && answers.every(({ code }) => code === 'no-map')) {
       this.#active = null
       this.#finish(active.operation, first)

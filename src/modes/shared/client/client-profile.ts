@@ -10,7 +10,7 @@ export interface ClientProfile {
   readonly phrases: LeaderPhrases
 }
 
-/** The mode's wording for its leader in error messages. */
+/** The mode's phrases about its leader, for error messages. */
 export interface LeaderPhrases {
   /** The failure code when there is no leader, such as `no-leader`. */
   readonly code: string

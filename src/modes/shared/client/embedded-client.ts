@@ -6,7 +6,7 @@ export class EmbeddedClient {
   #inputs: Input[]
   #deadlineUs = Number.POSITIVE_INFINITY
 
-  /** `incarnation` is that of the enclosing machine. */
+  /** `incarnation` is the enclosing machine's start count. */
   constructor(machine: Machine, incarnation: number) {
     this.#machine = machine
     this.#inputs = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation }]
@@ -32,7 +32,7 @@ export class EmbeddedClient {
     this.#inputs.push({ kind: 'message', from, message })
   }
 
-  /** Returns null if there was no input and no timer was due. */
+  /** Runs one step of the embedded client and returns its output; null if there was no input and no timer was due. */
   step(nowUs: number): Output | null {
     if (nowUs >= this.#deadlineUs) this.#inputs.push({ kind: 'tick' })
     if (this.#inputs.length === 0) return null

@@ -1,4 +1,4 @@
-/** The retry timeout is at least twice the moving average of reply latency, so that retries do not keep a slow cluster overloaded. */
+/** Tracks the moving average of reply latency. Retries wait at least twice as long, so as not to keep a slow cluster overloaded. */
 
 /** Weight of the newest sample: about four slow replies raise the average, and one outlier after a partition decays quickly. */
 const SAMPLE_WEIGHT = 1 / 4

@@ -109,7 +109,7 @@ export class LeaderClient extends DisklessMachine {
     this.queue.push(operation)
   }
 
-  /** Starts, retries and completes operations until it has to wait. Each iteration sends an attempt or completes an operation. */
+  /** Advances operations until the client must wait. Each iteration sends an attempt or completes an operation. */
   protected override work(): void {
     for (;;) {
       if (this.pending === null) {
@@ -259,7 +259,7 @@ export class LeaderClient extends DisklessMachine {
       return
     }
     const otherLeader = refusal.leader !== from ? refusal.leader : null
-    // Only writes fail at once. A read keeps retrying, since this node may become leader before the deadline.
+    // If the node named with `via` does not lead, a write fails at once. A read retries, since that node may yet become leader.
     if (via !== undefined && f !== 'get' && refusal.code === 'no-leader' && otherLeader !== null) {
       this.complete(pending.giveUp('no-leader', this.profile.phrases.otherLeads(via, otherLeader)))
       return
@@ -286,8 +286,7 @@ export class LeaderClient extends DisklessMachine {
 
   private complete(result: OperationResult): void {
     const { pending } = this
-    // An indeterminate write may still be applied, and a later serial of the same session would hide which came first, so drop the session.
-    // Writes without serials do not have this problem.
+    // Drop the session after an indeterminate numbered write: it may still apply, and the session's next write would hide their order.
     const mustDropSession = pending?.rpc === 'at-most-once' || result.code === 'expired'
     if (result.outcome === 'info' && mustDropSession && storeOf(pending?.operation.f ?? '') !== null) this.session = null
     this.pending = null

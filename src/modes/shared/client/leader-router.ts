@@ -1,6 +1,6 @@
 /**
- * Chooses the node that a client contacts next. Leader hints of older terms are ignored. So are same-term hints once that leader has timed
- * out repeatedly or denied leading, so that two nodes that name each other cannot trap a client.
+ * Chooses the node that a client contacts next. It ignores leader hints of older terms, and same-term hints that name a leader which has
+ * timed out repeatedly or denied leading. Two nodes that name each other thus cannot trap a client.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
@@ -28,7 +28,7 @@ export class LeaderRouter {
     return this.suspicion > 0
   }
 
-  /** Members are tried first. Other known nodes are kept, since the reporting node may be out of date. */
+  /** Sets the members, which are tried first. Other known nodes are kept, since the reported list may be out of date. */
   setMembers(nodes: readonly EndpointId[]): void {
     if (nodes.length === this.members.length && nodes.every((id) => this.members.includes(id))) return
     this.members = nodes

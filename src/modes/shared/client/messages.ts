@@ -11,7 +11,7 @@ export type ClientMessage =
       readonly request: string
       /** Increases with every message of the session, across requests. Network duplicates share the number. */
       readonly attempt: number
-      /** Only this node incarnation (0 if unknown) may run the attempt, because a later one cannot know whether an earlier one did. */
+      /** The only node incarnation (0 if unknown) that may run this attempt: a restarted node cannot know whether it ran before. */
       readonly life: number
       readonly session: number
       readonly serial: number
@@ -69,7 +69,7 @@ export type NodeReply =
   | {
       readonly type: 'reply'
       readonly request: string
-      /** The first attempt that reached this node. Earlier attempts were lost, and later ones waited for the same result. */
+      /** Number of the first attempt that reached this node. Earlier attempts were lost; later ones waited for the same result. */
       readonly heard: number
       /** `ok`, `expired` (unknown session), or the state machine's failure code, such as `conflict` or `held`. */
       readonly status: string
@@ -105,7 +105,7 @@ export type NodeReply =
       readonly attempt: number
       readonly term: number
       readonly index: number
-      /** With `refused`: no attempt of this request that named this term has started the change, and none ever will. */
+      /** Set in the state `refused` if no attempt of this request in this term has started the change, and none ever will. */
       readonly neverBegun?: boolean
     })
 

@@ -122,7 +122,7 @@ export class PendingOperation {
     return this.giveUp(null, `${this.whyLeaderless(canReach)}${suffix}`)
   }
 
-  /** Describes only what this client observed: it cannot know that there is no leader. */
+  /** Explains a failure to find the leader, by what this client observed: it cannot know that there is no leader. */
   private whyLeaderless(canReach: (node: EndpointId) => boolean): string {
     const { via } = this.operation
     if (this.target === null) return 'this client reaches no server'
@@ -150,7 +150,7 @@ export class PendingOperation {
     return ['stepped-down', 'no-leader', 'no-lease'].includes(this.lastCode) ? code : this.lastCode
   }
 
-  /** Records how many copies of an unnumbered write may have been applied. A later copy's failure says nothing about earlier ones. */
+  /** Adds to the result how many copies of a write without a serial number may have been applied, even if the last one failed. */
   withCopies(result: OperationResult): OperationResult {
     const copies = this.sent - this.refusedAttempts.size
     if (this.rpc === 'at-most-once' || copies === 0) return result
@@ -180,7 +180,7 @@ export class PendingOperation {
   }
 }
 
-/** Points out values that differ only in Unicode normalization: the store compares code points, but users cannot see the difference. */
+/** Explains a failed cas, and points out values that look equal but differ in Unicode normalization. */
 function describeConflict({ value }: Operation, was: string | null): string {
   const expected: unknown = Array.isArray(value) ? value[0] : null
   const looksSame = typeof expected === 'string' && expected.normalize() === was?.normalize()

@@ -31,7 +31,7 @@ export interface ControllerLogic {
 
 export type ControllerLogicFactory = (host: ControllerHost) => ControllerLogic
 
-/** Whether the controller itself was paused for more than half of the silence timeout. It must then blame no server for the silence. */
+/** Whether the controller itself was paused for over half the silence timeout, and so must not declare silent servers dead. */
 export function hasStalled(previousUs: number, nowUs: number, silenceUs: number): boolean {
   return nowUs - previousUs > silenceUs / 2
 }

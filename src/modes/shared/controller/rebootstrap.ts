@@ -22,7 +22,7 @@ export class Rebootstrap {
   readonly #peerLosses = new Map<EndpointId, number>()
   /** Peers that have echoed this replica's own disk loss. */
   readonly #confirmedPeers = new Set<EndpointId>()
-  /** The notice as of the re-bootstrap, kept for peers that have not received it yet. */
+  /** This replica's disk-loss notice at the time it re-bootstrapped, kept for peers that have not received it yet. */
   #finalNotice: DiskLossNotice | null = null
 
   constructor(id: EndpointId, helpers: readonly EndpointId[]) {
@@ -36,8 +36,8 @@ export class Rebootstrap {
   }
 
   /**
-   * Returns an intact replica's reply to a wiped one. `isBlank` means no entry and no vote, which is as good as wiped. That happens if a
-   * replica re-bootstraps and restarts before its peers learn of it; without this reply they would wait forever.
+   * Returns an intact replica's reply to a wiped peer. A replica with no entry and no vote (`isBlank`) counts as wiped. It may have
+   * re-bootstrapped and restarted before its peers learned of that, and they would otherwise wait forever.
    */
   replyTo(to: EndpointId, { lostIn }: DiskLossNotice, isBlank: boolean): DiskLossNotice | null {
     return isBlank ? { type: 'council-lost', lostIn: 0, heard: [[to, lostIn]], asks: false } : this.#finalNotice

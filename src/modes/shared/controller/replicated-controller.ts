@@ -54,7 +54,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   readonly #node: RaftNode
   readonly #client: RaftClient
   readonly #logic: ControllerLogic
-  /** The state can be rebuilt from the servers, so the replicas restart from scratch after all lose their disks. */
+  /** Restarts the replicas from scratch after all lose their disks; the controller's state can be rebuilt from the servers. */
   readonly #rebootstrap: Rebootstrap
   /** Whether the host reports a lost disk, which it does in every incarnation after the loss. */
   #lostDisk = false
@@ -137,7 +137,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     return true
   }
 
-  /** A non-empty log was written after the disk loss, and itself records whether this replica has been readmitted. */
+  /** Builds the Raft node's start input. After a disk loss, a non-empty log is newer and records whether the replica was readmitted. */
   #raftStartInput(input: Extract<Input, { kind: 'start' }>): Input {
     this.#lostDisk = input.lostDisk
     return { ...input, lostDisk: input.lostDisk && input.log.length === 0 }
@@ -214,7 +214,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     this.#activeTerm = null
     this.#held.length = 0
     this.#queued.length = 0
-    // The queued confirmation is dropped with the queue. Keeping its id would stop later terms from requesting one.
+    // The queued leadership check was dropped, so clear its id; otherwise later terms would never request another.
     this.#confirmationId = 0
     this.#lastCompletedId = this.#lastQueuedId
     if (this.#running !== null) this.#clientInputs.push(control({ type: 'give-up' }))
@@ -282,7 +282,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   }
 
   sendWhenDurable(to: EndpointId, message: Message, asDecider: boolean): void {
-    // All messages of one step share one confirming read.
+    // One Raft read confirms leadership for all messages of this step.
     if (asDecider && this.#confirmationId === 0) this.#confirmationId = this.#enqueue('get', null)
     const after = this.#lastQueuedId
     if (after <= this.#lastCompletedId) this.#output.send.push({ to, message })

@@ -1,4 +1,4 @@
-/** A go-back-N window for snapshots. It sends only the first chunk until acknowledged, and resumes where the receiver requests. */
+/** A go-back-N window for sending snapshot chunks. After the first chunk is acknowledged, it continues where the receiver asks. */
 
 /** Chunks in flight to one receiver: 72 kB, within the 106 kB burst that send pacing allows per receiver. */
 const WINDOW_CHUNKS = 12
@@ -22,7 +22,7 @@ export class ChunkWindow {
     return this.requested === null ? 1 : Math.min(this.requested + WINDOW_CHUNKS, this.total)
   }
 
-  /** `missing`: the receiver got later chunks out of order and discarded them. */
+  /** Handles the receiver's request for chunk `next`. `missing` means that it discarded later chunks that came out of order. */
   acknowledge(next: number, missing: boolean, nowUs: number): void {
     if (next > (this.requested ?? -1)) {
       this.next = Math.max(this.next, next)

@@ -5,7 +5,7 @@ import type { OperationValue } from '../../../protocol/size-limits.ts'
 import { isCount } from '../../../util/schema.ts'
 
 export type ClientCommand =
-  /** Opens a session whose id is this entry's index (Raft dissertation §6.3). Older logs lack `request`, the client's request id. */
+  /** Opens a session whose id is this entry's index (Raft dissertation §6.3). `request`, the client's request id, is absent in old logs. */
   | { readonly kind: 'open'; readonly client: EndpointId; readonly request?: string }
   | {
       readonly kind: 'write'

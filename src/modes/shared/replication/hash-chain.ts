@@ -1,6 +1,6 @@
 /** A chained hash: each digest covers its bytes and everything before them, so equal digests mean equal logs or snapshots. */
 
-/** Two 32-bit lanes. */
+/** A hash made of two independent 32-bit halves (lanes). */
 export type Digest = readonly [number, number]
 
 export const EMPTY_DIGEST: Digest = [0x811c9dc5, 0x050c5d1f]
@@ -14,7 +14,7 @@ export interface LogPoint {
 
 export const LOG_START: LogPoint = { index: 0, term: 0, digest: EMPTY_DIGEST }
 
-/** FNV-1a in two lanes with different primes. */
+/** Extends a digest with more bytes. Each 32-bit half is an FNV-1a hash with its own prime. */
 export function extendDigest([a, b]: Digest, bytes: Uint8Array): Digest {
   let x = a
   let y = b
@@ -38,7 +38,7 @@ export function parseDigest(text: string): Digest {
   return [Number.parseInt(text.slice(0, 8), 16) | 0, Number.parseInt(text.slice(8), 16) | 0]
 }
 
-/** Lookup table of hex digits per byte: `toString(16)` on a whole lane is slow, and each status formats five lanes. */
+/** Hex digits of each byte value. `toString(16)` on a 32-bit number is slow, and each status formats five of them. */
 const HEX_BYTES: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
 export function formatLane(lane: number): string {

@@ -31,7 +31,7 @@ export class RefusedClients {
     this.#clients.set(refused.asked.client, refused)
   }
 
-  /** Removes and returns the clients that were refused since `sinceUs`, before the current step, with a hint other than `leader`. */
+  /** Removes and returns the clients to notify: those refused since `sinceUs`, in an earlier step, and not referred to `leader`. */
   takeOutdated(leader: EndpointId, sinceUs: number, nowUs: number): readonly RefusedClient[] {
     const found: RefusedClient[] = []
     for (const [client, refused] of this.#clients) {

@@ -33,7 +33,7 @@ export function isDuplicate(session: ClientSession | null, serial: number): sess
 type CommandInput = Omit<StoreCommand, 'atMs' | 'session'> & { readonly session?: number; readonly atMs?: number; readonly fence?: string }
 
 export interface ApplyResult {
-  /** Null if no reply is due: a no-op, or a request older than the session's last. */
+  /** The result to send to the client; null for a no-op, or for a request older than the session's last. */
   readonly result: StoreResult | null
   /** The session that was evicted to make room for a new one. */
   readonly expired: { readonly session: number; readonly client: EndpointId } | null
@@ -73,7 +73,7 @@ export class ReplicatedStore {
     return this.sessions.size
   }
 
-  /** Equal for stores that applied the same entries. */
+  /** A hash of the session table, equal for stores that applied the same entries. */
   get sessionDigest(): string {
     return formatLane(this.sessionHash)
   }
@@ -162,7 +162,7 @@ export class ReplicatedStore {
     }
   }
 
-  /** Idempotent per request: a retried `open` would otherwise create a second session, which could evict the client's first. */
+  /** Opens a session. A retried request gets the same one, since a second session could evict the client's first. */
   private open(index: number, { client, request }: Extract<ClientCommand, { kind: 'open' }>): ApplyResult {
     const existingId = this.sessionByRequest.get(`${client} ${request}`)
     if (request !== undefined && existingId !== undefined)
@@ -198,7 +198,7 @@ export class ReplicatedStore {
   private updateSession(id: number, session: ClientSession): void {
     const { client, serial, result } = session
     this.sessions.set(id, session)
-    // Hashes these fields, separated by spaces. Snapshots store the hash, so the formula must not change.
+    // Hashes the session's fields, separated by spaces. Snapshots store the hash, so the formula must not change.
     let chain = fnv1a(this.sessionHash, String(id))
     chain = hashWord(chain, client)
     chain = hashWord(chain, String(serial))

@@ -3,7 +3,7 @@ import { assert } from '../../../protocol/assert.ts'
 
 const LENGTH_BYTES = 4
 
-/** Consumes the parts lazily. The last chunk is never full, and may be empty. */
+/** Lazily packs the parts into chunks of `chunkBytes`. The last chunk is never full, and may be empty. */
 export function* splitIntoChunks(parts: Iterable<Uint8Array>, chunkBytes: number): Generator<Uint8Array> {
   let chunk = new Uint8Array(chunkBytes)
   let used = 0

@@ -1,4 +1,4 @@
-/** Draws a client's operations over time: ok in the middle, failed below, indeterminate above. Large numbers merge into bands. */
+/** Draws a client's operations over time: ok in the middle, failed below, indeterminate above. Many operations merge into bands. */
 import { finalReadClients } from '../../../history/final-reads.ts'
 import { TIME_SLICES } from '../../recording/client-activity.ts'
 import type { ClientTrack, ShownOperation, ShownOutcome } from '../../recording/model.ts'
@@ -46,7 +46,7 @@ export function operationBar(operation: ShownOperation, axis: TimeAxis, y: numbe
 `
 }
 
-/** The bar has an anchor, such as `#op-A1`, that the violation table links to. */
+/** Draws the bar of an operation in a violation, with an anchor such as `#op-A1` that the violation table links to. */
 export function highlightedBar(name: string, operation: ShownOperation, axis: TimeAxis, y: number, id = `op-${name}`): Html {
   const { beginNs, endNs, outcome } = operation
   const { x, width } = barExtent(axis, beginNs, endNs ?? axis.toNs, 4)

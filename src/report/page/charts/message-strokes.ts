@@ -1,12 +1,12 @@
 /** Message types with the same first word share a colour across a page. Dash patterns distinguish types that have the same colour. */
 
-/** Number of colours. The last one is faint and goes to the busiest family, which would otherwise hide the rest. */
+/** Number of colours. The last is faint and goes to the most frequent group of message types, which would otherwise hide the rest. */
 const COLOURS = 8
 const DASHES = 3
 
 export type MessageStrokes = ReadonlyMap<string, string>
 
-/** Returns each type's CSS classes; the first is unique, since two types may look alike. `counts` holds the messages per type. */
+/** Assigns CSS classes to each message type, the first unique since two types may look alike. `counts` holds messages per type. */
 export function assignStrokes(counts: ReadonlyMap<string, number>): MessageStrokes {
   const types = [...counts.keys()].sort()
   const families = new Map<string, string[]>()

@@ -10,9 +10,9 @@ import { type FenceText, renderInline, renderMarkdown } from '../markdown-render
 import { parseReportQuestion } from '../prediction-parser.ts'
 import { badgeToneOf, statusBadge } from '../status-badge.ts'
 
-/** An answer can have many lines, such as the output of `nodes`. */
+/** Display limit for a command's answer, which can have many lines, as for `nodes`. */
 const MAX_ANSWER_CHARS = 4_000
-/** The largest bundled lab has 8 kB. */
+/** Display limit for the lab's text. The largest bundled lab has 8 kB. */
 const MAX_LAB_CHARS = 150_000
 
 export function labTranscriptSection({ lab, result, story }: ReportData): Html {
@@ -61,7 +61,7 @@ function renderNotRun(lines: readonly string[]): Html {
   return html`<pre class="unrun">${lines.join('\n')}</pre>`
 }
 
-/** The answer is collapsed, so that the report's reader can guess first. */
+/** Renders a `predict` question with its answer collapsed, so that the report's reader can guess first. */
 function renderPrediction({ body }: FenceText): Html {
   const { question, choices, because } = parseReportQuestion(body)
   return html`<div class="predict"><p>${renderInline(question)}</p><ul>${choices.map(

@@ -32,7 +32,7 @@ function sideClass({ answers, key }: PartitionSide): string {
   return answers ? (key !== null && key.reads === null ? 'side side-open' : 'side side-good') : 'side side-bad'
 }
 
-/** In a chain or ring topology, a line joins the groups that can reach each other. */
+/** Renders the members of one side of a partition. In a chain or ring, a line joins the groups that can reach each other. */
 function renderMembers({ groups, shape, helpers, leads, down }: PartitionSide): Html {
   const name = (id: string): Html =>
     leads.includes(id) ? html`<strong>★ ${id}</strong>` : down.includes(id) ? html`<s>${id}</s>` : html`${id}`

@@ -8,7 +8,7 @@ import { type ChartRow, renderLaneChart } from '../charts/lane-chart.ts'
 import { formatNsDuration, formatRunTime, ordinalTimeAxis, type TimeAxis } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, slug, truncateText } from '../html.ts'
 
-/** Returns `A`, `B`, …, `Z`, then `AA`, `AB` and so on. It has no digits, because the operation's number follows it. */
+/** Returns a violation's label: `A` to `Z`, then `AA`, `AB` and so on. It has no digits, because an operation's number follows it. */
 function letterOf(index: number): string {
   return (index < 26 ? '' : letterOf(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + (index % 26))
 }
@@ -51,7 +51,7 @@ function row(name: string, { client, asked, answered, beginNs, endNs, outcome, n
 `
 }
 
-/** Draws the witness on an ordinal axis, which makes overlapping operations easy to see. */
+/** Charts the operations that prove a violation. Times are spaced evenly, not to scale, so that overlaps are easy to see. */
 function witnessChart(name: string, witness: readonly ShownOperation[], highlights: Highlights): Html {
   const fromNs = Math.min(...witness.map(({ beginNs }) => beginNs))
   const toNs = Math.max(...witness.map(({ beginNs, endNs }) => endNs ?? beginNs))

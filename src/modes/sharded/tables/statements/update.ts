@@ -1,4 +1,4 @@
-/** The `update` statement moves the row if it changes the range column under horizontal fragmentation. */
+/** The `update` statement. In a horizontally fragmented table, changing the range column can move the row to another fragment. */
 import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
 import { decodePrimaryKey, encodePrimaryKey } from '../rows/row-keys.ts'
 import {
@@ -53,7 +53,7 @@ export function* update(context: StatementContext, text: string): StatementRun {
   return statementFailure('conflict', `other clients keep moving row ${key}; nothing was changed (${formatGroupsAsked(context, asked)})`)
 }
 
-/** During a move, a non-atomic read may show the row twice or only tombstones. It is then trusted only if it equals the last read. */
+/** Whether a read of a row is reliable. During a move it may show two copies or only tombstones, and must then equal the last read. */
 function isStableRead({ copies, failure: readFailure }: RowCopiesRead, before: readonly RowCopy[]): boolean {
   if (readFailure !== null || copies.filter(hasRow).length === 1) return true
   return copies.every(({ text }, i) => text === (before[i]?.text ?? null))
@@ -84,7 +84,7 @@ function exampleKey({ key, columns }: FragmentedTable): string {
   return key.map((name) => COLUMN_TYPES[columns.find((column) => column.name === name)?.kind ?? 'text'].example).join(' ')
 }
 
-/** Horizontal fragments can be pruned only if the range column is part of the key; vertical ones are pruned by the changed columns. */
+/** Returns the fragments that an update may touch: horizontal ones by the range column if it is in the key, vertical ones by column. */
 function fragmentsToUpdate(table: FragmentedTable, { key, changes }: RowUpdate): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
   if (rangeColumn !== null && table.key.includes(rangeColumn)) return fragmentsForRow(table, primaryKeyColumns(table, key))
@@ -145,8 +145,8 @@ function* updateHorizontal(
 }
 
 /**
- * Two inserts of one key leave two copies, as did an interrupted move in earlier versions. Either may hold acknowledged values, so an
- * update merges them only if it sets every column in which they differ. Returns null if this one does.
+ * Returns why an update cannot merge a row's copies, or null if it sets every column in which they differ. Each copy may hold acknowledged
+ * values. Copies come from two inserts of one key, or from an interrupted move in earlier versions.
  */
 function whyAmbiguous(table: FragmentedTable, { key, changes }: RowUpdate, found: readonly RowCopy[]): string | null {
   const rows = found.map((copy) => withChanges(copy, changes))

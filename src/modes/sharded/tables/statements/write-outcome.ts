@@ -2,7 +2,7 @@
 import type { TableFragment } from '../schema/table-schema.ts'
 import { formatGroupsAsked, groupsOfFragments, type StatementContext, type StatementResult } from './statement-steps.ts'
 
-/** `answers` must be in the order of the fragments. */
+/** Merges the fragments' results into one. `answers` must be in the order of the fragments. */
 export function combineWriteResults(
   context: StatementContext,
   asked: readonly TableFragment[],
