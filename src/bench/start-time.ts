@@ -1,5 +1,5 @@
 /** Measures the time from starting the built CLI with five nodes to the first acknowledged write, and the memory of each node. */
-import { processStarter } from '../cluster/process/process-starter.ts'
+import { processStarter } from '../cluster/process/execa-spawn.ts'
 import { packagePath } from '../package.ts'
 import { formatQuantiles, quantile } from './measurement/quantiles.ts'
 import { createScratchFolder } from './measurement/scratch-folder.ts'

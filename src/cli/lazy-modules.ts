@@ -1,6 +1,6 @@
 /** Implements `CliModules` with dynamic imports. Each import path is a literal, so that the bundler puts it in a chunk of its own. */
 
-import type { Course } from '../lab/lab-services.ts'
+import type { Course } from '../lab/injected-services.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { isModePath } from '../modes/mode-path.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'

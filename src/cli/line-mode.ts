@@ -8,7 +8,7 @@ import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../la
 import { combineExitCodes, exit, exitOfError } from '../report/exit-codes.ts'
 import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../tui/prompt/input-line.ts'
 import { exitSummaryOf, newSessionCounts } from '../tui/session/exit-summary.ts'
-import { isUsageError, type LabPort } from '../tui/session/lab-port.ts'
+import { isUsageError, type LabPort } from '../tui/session/lab-interface.ts'
 import { answerText, eventText, isBackgroundCommand, isCommandEcho } from '../tui/transcript/answer-text.ts'
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/errors.ts'

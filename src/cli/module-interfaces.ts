@@ -10,7 +10,7 @@ import type { Mode } from '../protocol/mode.ts'
 import type { SuitePage } from '../report/page/index-page.ts'
 import type { RunEvent, RunResult } from '../report/result.ts'
 import type { SimReport } from '../sim/cli/json-report.ts'
-import type { LabPort } from '../tui/session/lab-port.ts'
+import type { LabPort } from '../tui/session/lab-interface.ts'
 import type { CiSlice } from '../util/ci-slice.ts'
 
 export interface OpenLabRequest {

@@ -3,8 +3,8 @@ import type { EndpointId, ProcessQuery } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
 import type { ClockFault, DiskFault, HostStatus, WatchedKey } from '../runtime/process/ipc-messages.ts'
 import { readFileTail } from '../util/io/file-tail.ts'
+import type { Roster } from './member-list.ts'
 import type { NodeExit } from './process/node-exit.ts'
-import type { Roster } from './roster.ts'
 
 export const INSPECT_TIMEOUT_MS = 500
 const REFRESH_TIMEOUT_MS = 250

@@ -1,5 +1,5 @@
 /** The bundled lessons and glossary, in the form that a lab takes them. */
-import type { Course } from '../lab/lab-services.ts'
+import type { Course } from '../lab/injected-services.ts'
 import { COURSE_TERMS } from './glossary/course-terms.ts'
 import { lessonNames } from './lessons/catalogue.ts'
 

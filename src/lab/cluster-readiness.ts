@@ -1,5 +1,5 @@
 /** Waits for a new cluster to become healthy before a lab starts. */
-import { abortableDelay } from './commands/command-scope.ts'
+import { abortableDelay } from './commands/command-context.ts'
 import type { Lab } from './lab.ts'
 
 /** Longest wait for a healthy cluster before the lab starts anyway. Waiting makes the first second the same on slow hosts. */

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { FrameReader } from '../../src/bench/terminal/frame-reader.ts'
 import { benchScreen } from '../../src/bench/terminal/tui-overhead.ts'
-import { FrameSink } from '../../src/tui/render/frame-sink.ts'
+import { FrameSink } from '../../src/tui/render/frame-diff-writer.ts'
 import { Cells } from '../tui/emulated-terminal.ts'
 
 const frame = (body: string): string => `\x1b[?2026h${body}\x1b[?2026l`

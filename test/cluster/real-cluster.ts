@@ -1,8 +1,8 @@
 /** Real node processes, the real shim and Raft, closed when the test ends. */
 import { onTestFinished } from 'vitest'
 import { Cluster } from '../../src/cluster/cluster.ts'
+import type { ClusterEvent, ClusterOptions } from '../../src/cluster/cluster-types.ts'
 import { type HealthEvent, HealthMonitor, type HealthOptions } from '../../src/cluster/health/health-monitor.ts'
-import type { ClusterEvent, ClusterOptions } from '../../src/cluster/options-and-events.ts'
 import type { OperationRequest } from '../../src/history/event-types.ts'
 import { RunClock } from '../../src/history/run-clock.ts'
 import { findMode } from '../../src/modes/registry.ts'

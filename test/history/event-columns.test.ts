@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { EventColumns } from '../../src/history/event-columns.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
-import { collectGarbage } from '../../src/runtime/process/garbage-collection.ts'
+import { collectGarbage } from '../../src/runtime/process/gc-after-recovery.ts'
 import { columnsOf } from './event-columns-builder.ts'
 
 /** Also words that are no words: empty, with halves of a pair of surrogates, named as what every object has. */

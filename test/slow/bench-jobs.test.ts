@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { formatPolicyResults, measureJobs, type PolicyResult } from '../../src/bench/load-balancing/policy-comparison.ts'
-import { mean } from '../../src/bench/load-balancing/rank-agreement.ts'
+import { mean } from '../../src/bench/load-balancing/ranking-comparison.ts'
 import { balancerConfigs, generateJobs } from '../../src/bench/load-balancing/workload.ts'
 
 it('every job is done in processes and in virtual time, and whoever knows the queues keeps them short', async () => {

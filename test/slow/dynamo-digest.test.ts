@@ -1,6 +1,6 @@
 /** The digest of a copy (A2): what replicas compare in place of the copies, so two that differ must not have one. */
 import { expect, test } from 'vitest'
-import { digestCopy } from '../../src/modes/dynamo/versions/copy-helpers.ts'
+import { digestCopy } from '../../src/modes/dynamo/versions/version-helpers.ts'
 import type { KeyCopy, ValueVersion } from '../../src/modes/dynamo/versions/version-types.ts'
 
 const version = (more: Partial<ValueVersion> = {}): ValueVersion => ({

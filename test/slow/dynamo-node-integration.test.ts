@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parseDynamoOptions } from '../../src/modes/dynamo/settings.ts'
-import { convergenceBoundUs } from '../../src/modes/dynamo/view/convergence.ts'
+import { convergenceBoundUs } from '../../src/modes/dynamo/view/convergence-criteria.ts'
 import { DynamoCluster, values } from '../modes/dynamo/support/cluster-harness.ts'
 import { nowAndThen, soak } from '../modes/dynamo/support/soak-run.ts'
 

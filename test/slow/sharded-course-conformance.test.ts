@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import { waitForLeaderAmong } from '../../src/modes/raft/sim/directed/restart-scenarios.ts'
-import { ShardScene } from '../../src/modes/sharded/sim/directed/shard-scene.ts'
+import { ShardScene } from '../../src/modes/sharded/sim/directed/scenario-cluster.ts'
 import { SECOND } from '../../src/protocol/time.ts'
 import type { SimEndpoint } from '../../src/sim/world/endpoint.ts'
 import { FAULT_FREE_NETWORK } from '../../src/sim/world/network.ts'

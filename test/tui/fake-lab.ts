@@ -2,7 +2,7 @@
 
 import { emptyScene, type NodeScene, type Scene } from '../../src/events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../src/lab/answer-types.ts'
-import type { Completion, LabDashboard, LabPort, LabSetup } from '../../src/tui/session/lab-port.ts'
+import type { Completion, LabDashboard, LabPort, LabSetup } from '../../src/tui/session/lab-interface.ts'
 
 /** Five nodes under n4, one second after they began. */
 export const healthyScene: Scene = {

@@ -4,9 +4,9 @@ import { alignColumns } from '../../util/aligned-columns.ts'
 import { median } from '../measurement/interleaved-rounds.ts'
 import { quantile } from '../measurement/quantiles.ts'
 import { createScratchFolder } from '../measurement/scratch-folder.ts'
-import { compareRankings, mean, type RankedPair, standardDeviation } from './rank-agreement.ts'
-import { JobsLab, type JobTimes } from './real-cluster.ts'
-import { simulateJobs } from './simulated-cluster.ts'
+import { compareRankings, mean, type RankedPair, standardDeviation } from './ranking-comparison.ts'
+import { JobsLab, type JobTimes } from './real-process-benchmark.ts'
+import { simulateJobs } from './simulated-benchmark.ts'
 import { type BalancerConfig, type BenchJob, balancerConfigs, generateJobs, type JobWorkloadSize } from './workload.ts'
 
 type Print = (line: string) => void

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
-import { processStarter } from '../../cluster/process/process-starter.ts'
+import { processStarter } from '../../cluster/process/execa-spawn.ts'
 import type { Area } from '../../tui/screen/types.ts'
 import { median } from '../measurement/interleaved-rounds.ts'
 import { cpuSeconds, memoryMb } from '../measurement/process-usage.ts'

@@ -3,7 +3,7 @@ import { parseDecimal } from '../../util/decimal.ts'
 import { plural } from '../../util/plural.ts'
 import { describeOperation, describeResult, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
 import type { KvOperation } from '../linearizability/register-model.ts'
-import type { KeyViolation } from '../linearizability/write-clusters.ts'
+import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 
 /** Finds an acknowledged append or add that the final read lacks. Null if another write may have replaced the value. */
 export function findLostIncrement(

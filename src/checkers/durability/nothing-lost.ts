@@ -13,7 +13,7 @@ import {
   type RegisterValue,
   stepsByKey,
 } from '../linearizability/register-model.ts'
-import type { KeyViolation } from '../linearizability/write-clusters.ts'
+import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { hasLineage } from '../versions/version-graph.ts'
 import { checkVersions } from '../versions/versions-checker.ts'

@@ -1,6 +1,6 @@
 /** Explains a linearizability violation of a mutex in terms of acquire and release. */
 import type { KvOperation } from '../linearizability/register-model.ts'
-import type { KeyViolation } from '../linearizability/write-clusters.ts'
+import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 import { describeOperation, operationTimeFormatter, withViolationTitle } from './violation-phrases.ts'
 
 /** `last` is the first operation that cannot be linearized with `others`. Returns null unless it is a successful acquire or release. */

@@ -8,7 +8,7 @@ import {
   type UniqueWrites,
   type WriteCluster,
   withEvidence,
-} from './write-clusters.ts'
+} from './write-read-groups.ts'
 
 type ZoneWitness = readonly KvOperation[]
 

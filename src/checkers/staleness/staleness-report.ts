@@ -5,7 +5,6 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatPercentOf } from '../explain/value-format.ts'
 import { clientOperations } from '../operation-helpers.ts'
-import { withLogIndexLineage } from '../versions/log-index-lineage.ts'
 import {
   hasLineage,
   searchAncestors,
@@ -14,6 +13,7 @@ import {
   versionGraphs,
   type WrittenVersion,
 } from '../versions/version-graph.ts'
+import { withLogIndexLineage } from '../versions/versions-from-log-index.ts'
 import { wilsonInterval } from './wilson-interval.ts'
 
 /** Bucket boundaries, as time since the write's acknowledgement. */

@@ -7,8 +7,7 @@ import { eventsOfOperations, formatCountAndPercent } from '../explain/value-form
 import { describeOperation, describeRead, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
 import { linearizabilityChecker } from '../linearizability/checker.ts'
 import { clientOperations } from '../operation-helpers.ts'
-import { withLogIndexLineage } from './log-index-lineage.ts'
-import { type SessionStep, sessionStepsOf } from './session-steps.ts'
+import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
 import {
   findAncestors,
   hasLineage,
@@ -19,6 +18,7 @@ import {
   versionGraphs,
   withAncestors,
 } from './version-graph.ts'
+import { withLogIndexLineage } from './versions-from-log-index.ts'
 
 const GUARANTEES = ['read-your-writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'] as const
 type Guarantee = (typeof GUARANTEES)[number]

@@ -1,8 +1,8 @@
 /** Flags of `splitbrain mark`. They are separate from the command so that help and argument parsing do not load the marking code. */
 import { type Command, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { addFolderFlag, type FolderFlag } from './folder-flag.ts'
 import { parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from './number-parsers.ts'
+import { addFolderFlag, type FolderFlag } from './run-folder-flag.ts'
 
 export interface MarkFlags extends FolderFlag {
   readonly key?: string

@@ -1,7 +1,7 @@
 /** Flags of `splitbrain play`. They are separate from the command so that help and argument parsing do not load the TUI. */
 import type { Command } from 'commander'
-import { addFolderFlag, type FolderFlag } from './folder-flag.ts'
 import { parsePatienceFlag, parseSeedFlag } from './number-parsers.ts'
+import { addFolderFlag, type FolderFlag } from './run-folder-flag.ts'
 import { addThemeFlag, type ThemeFlag } from './theme-flag.ts'
 
 export interface PlayFlags extends FolderFlag, ThemeFlag {

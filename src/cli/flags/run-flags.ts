@@ -1,8 +1,8 @@
 /** Flags of `splitbrain run`. They are separate from the command so that help and argument parsing do not load the reporters. */
 import { type Command, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { addFolderFlag, type FolderFlag } from './folder-flag.ts'
 import { parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
+import { addFolderFlag, type FolderFlag } from './run-folder-flag.ts'
 
 export interface RunFlags extends FolderFlag {
   readonly tag: readonly string[]

@@ -1,5 +1,5 @@
 /** The health probe reads an unused key through each node in turn, or sends `Mode.serviceProbe`. Probes bypass partitions and do not appear in the history. */
-import { PROBE_GRACE_MS } from '../../events/scene/probe-settling.ts'
+import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
 import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'

@@ -9,14 +9,14 @@ import type { NodeConfig } from '../../runtime/process/ipc-messages.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { NodeDidNotStart } from '../../util/io/errors.ts'
 import type { AddressBook } from '../address-book.ts'
+import type { ClusterEvent, ClusterOptions } from '../cluster-types.ts'
 import { detectLostDisk } from '../disk-faults.ts'
 import type { Member } from '../member.ts'
-import type { ClusterEvent, ClusterOptions } from '../options-and-events.ts'
+import type { StartProcess } from './execa-spawn.ts'
 import type { NodeExit } from './node-exit.ts'
 import type { NodePriorities } from './node-priorities.ts'
 import { NodeProcess } from './node-process.ts'
 import type { OrphanWatchdog } from './orphan-watchdog.ts'
-import type { StartProcess } from './process-starter.ts'
 
 export interface LauncherOptions {
   readonly options: ClusterOptions

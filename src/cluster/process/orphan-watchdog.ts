@@ -4,7 +4,7 @@
  * groups.
  */
 import { EnvironmentFailure } from '../../util/io/errors.ts'
-import type { StartedProcess, StartProcess } from './process-starter.ts'
+import type { StartedProcess, StartProcess } from './execa-spawn.ts'
 
 /**
  * Reads `+ pid` and `- pid` lines, and kills the listed pids at EOF. It kills them one by one, because a builtin `kill` may stop at the

@@ -1,5 +1,5 @@
 /** Uses `setpriv --pdeathsig`, so the kernel kills even a paused or busy node if the lab and its watchdog die together. */
-import type { StartProcess } from './process-starter.ts'
+import type { StartProcess } from './execa-spawn.ts'
 
 const PREFIX = ['setpriv', '--pdeathsig', 'KILL', '--'] as const
 

@@ -1,5 +1,5 @@
 /** Glossary of distributed-systems terms that apply in every mode. Each has a definition, an example and a lesson that demonstrates it. */
-import { type CourseTerm, findTerm } from '../../lab/language/course-term.ts'
+import { type CourseTerm, findTerm } from '../../lab/language/glossary-entry.ts'
 
 export const COURSE_TERMS: readonly CourseTerm[] = [
   {

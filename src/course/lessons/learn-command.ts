@@ -1,6 +1,6 @@
 /** Produces the output of `learn`: the lessons and the user's progress. */
-import { NO_LESSON } from '../../lab/language/course-term.ts'
-import { allDefinitions } from '../../lab/language/screen-terms.ts'
+import { NO_LESSON } from '../../lab/language/glossary-entry.ts'
+import { allDefinitions } from '../../lab/language/screen-glossary.ts'
 import { modes } from '../../modes/registry.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { findCourseTerm } from '../glossary/course-terms.ts'

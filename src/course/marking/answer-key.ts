@@ -4,7 +4,7 @@ import { readMarkdown } from '../../lab/language/lab-file/markdown-pieces.ts'
 import { readPrediction } from '../../lab/language/lab-file/prediction-parser.ts'
 import { type LabSource, readLabs } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { type ExerciseFence, exerciseFences, parseExerciseFence } from './exercise-fences.ts'
+import { type ExerciseFence, exerciseFences, parseExerciseFence } from './exercise-block-finder.ts'
 
 export interface AnswerKey {
   readonly source: LabSource

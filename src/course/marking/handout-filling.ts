@@ -2,7 +2,7 @@
 import { type Fence, readMarkdown } from '../../lab/language/lab-file/markdown-pieces.ts'
 import { parseCheckboxChoice, withoutTick } from '../../util/markdown/checkbox-choice.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
-import { parseExerciseFence } from './exercise-fences.ts'
+import { parseExerciseFence } from './exercise-block-finder.ts'
 
 /** Both maps are keyed by the line number of the block's opening fence. */
 export interface HandoutAnswers {

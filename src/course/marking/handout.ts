@@ -1,7 +1,7 @@
 /** Turns an answer key into a student handout: removes solutions (keeping the teacher's comments), prediction answers and hidden checks. */
 import { parseCheckboxChoice, parseWrongReason, withoutTick } from '../../util/markdown/checkbox-choice.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
-import { exerciseFences, parseExerciseFence } from './exercise-fences.ts'
+import { exerciseFences, parseExerciseFence } from './exercise-block-finder.ts'
 import { replaceFenceBodies } from './handout-filling.ts'
 
 export function makeHandout(text: string): string {

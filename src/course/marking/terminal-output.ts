@@ -1,5 +1,5 @@
 /** Formats marking results for the terminal: a few lines per student, and a summary table. */
-import { formatReportDuration } from '../../report/formats/shared-text.ts'
+import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import type { MarkResult } from './mark-labs.ts'

@@ -1,7 +1,7 @@
 /** The dashboard's node table: role, CPU, memory and mode-specific values for each node. */
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
-import { localFaultText } from '../../tui/panes/scene-text.ts'
+import { localFaultText } from '../../tui/panes/shared-status-text.ts'
 import type { Area } from '../../tui/screen/types.ts'
 import { glyphFor, nodeGlyph } from '../../tui/style/glyphs.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../../tui/style/styled-text.ts'

@@ -6,7 +6,7 @@ import {
   MAX_TRACKED_LOAD_CLIENTS,
   parseEventName,
   stampCovers,
-} from '../../protocol/event-stamps.ts'
+} from '../../protocol/logical-timestamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { StampedEvent } from './stamped-events.ts'
 

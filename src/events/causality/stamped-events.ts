@@ -1,5 +1,5 @@
 /** Events with a logical timestamp, extracted from the event stream: message sends and events that nodes report. */
-import { eventNameOf, parseEventName } from '../../protocol/event-stamps.ts'
+import { eventNameOf, parseEventName } from '../../protocol/logical-timestamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { LabEvent, MessageRecord } from '../event-types.ts'
 import { messageKind } from './message-kind.ts'

@@ -12,7 +12,7 @@ import {
 } from '../event-types.ts'
 import { pushHealthInterval } from '../health-intervals.ts'
 import { isRecentOverwrite, overwrittenBetween } from './overwritten-entries.ts'
-import { settlingAfter } from './probe-settling.ts'
+import { settlingAfter } from './probe-grace-period.ts'
 import { type CommandScene, type NodeScene, type Scene, startingNode } from './scene.ts'
 
 /** Limits on the scene's lists. The oldest items are dropped. */

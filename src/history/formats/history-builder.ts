@@ -3,12 +3,12 @@ import { parseEventFields, parseFaultEvent } from '../event-parser.ts'
 import type { FaultEvent } from '../event-types.ts'
 import { defaultTimeOfLine, type LoadedHistory } from '../history-loader.ts'
 import { processLabel } from '../process-label.ts'
-import { expandDrains } from './normalization/drain-expansion.ts'
 import { type DraftEvent, looksConcatenated, orderByTime } from './normalization/event-order.ts'
 import { copyKeysToCompletions, extractIndependentKeys } from './normalization/independent-keys.ts'
 import { assignKeyNames, keyId } from './normalization/key-names.ts'
-import { copyWriteValuesToInvokes } from './normalization/late-write-values.ts'
+import { expandDrains } from './normalization/queue-drain-expansion.ts'
 import { TimestampParser } from './normalization/timestamps.ts'
+import { copyWriteValuesToInvokes } from './normalization/write-values-from-completions.ts'
 
 export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
   readonly events: readonly DraftEvent[]

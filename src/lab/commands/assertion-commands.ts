@@ -3,8 +3,8 @@ import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/expectation-evaluator.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
 import type { AssertionCommand, SettingChange } from '../language/command-ast.ts'
+import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
-import { type CommandScope, resolveNodes } from './command-scope.ts'
 
 export async function executeAssertion(scope: CommandScope, command: AssertionCommand, always: AlwaysMonitor): Promise<CommandOutcome> {
   const { run, session } = scope

@@ -8,8 +8,8 @@ import type { DataCommand, DataOptions } from '../language/command-ast.ts'
 import { mayStillHappenSuffix, typedNameOf } from '../language/command-classification.ts'
 import type { Run } from '../run/run.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
+import { type CommandScope, resolveOneNode } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
-import { type CommandScope, resolveOneNode } from './command-scope.ts'
 
 const DEFAULT_TIMEOUT_MS = 3_000
 

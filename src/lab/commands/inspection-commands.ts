@@ -17,8 +17,8 @@ import { newestOperations } from '../expect/history-queries.ts'
 import { linkCounters } from '../expect/metric-counters.ts'
 import { oneLine } from '../language/answers/answer-format.ts'
 import type { InspectionCommand } from '../language/command-ast.ts'
+import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
-import { type CommandScope, resolveNodes } from './command-scope.ts'
 
 const MAX_SHOWN_ROWS = 20
 

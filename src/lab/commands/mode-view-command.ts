@@ -1,9 +1,9 @@
 /** Executes the inspection commands that a mode defines, such as `ring city`, `hints` and `merkle n1 n2`. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ArgValue, ModeCommand } from '../language/command-ast.ts'
-import { clusterPortOf } from '../run/cluster-port.ts'
+import { clusterPortOf } from '../run/cluster-inspector.ts'
+import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, fail, Refusal, value } from './command-outcome.ts'
-import { type CommandScope, resolveNodes } from './command-scope.ts'
 
 type ResolvedArg = string | number | readonly EndpointId[]
 

@@ -3,8 +3,8 @@ import { messageOf } from '../../util/error-message.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
+import { abortableDelay, type CommandScope } from './command-context.ts'
 import { type CommandOutcome, ok, refused } from './command-outcome.ts'
-import { abortableDelay, type CommandScope } from './command-scope.ts'
 import { classifyFaultChange } from './faults/fault-classification.ts'
 
 type EveryCommand = Extract<TimeCommand, { name: 'every' }>

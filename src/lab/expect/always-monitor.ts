@@ -2,7 +2,7 @@
 import type { Verdict } from '../../checkers/checker.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
-import { abortableDelay, type CommandScope } from '../commands/command-scope.ts'
+import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTLE_MS } from './expectation-evaluator.ts'

@@ -1,9 +1,9 @@
 /** Happened-before queries on recorded events, for `before`, `order`, `lamport` and `sent`. */
 import { type CausalOrderExplanation, explainCausalOrder } from '../../events/causality/happened-before.ts'
 import type { StampedEvent } from '../../events/causality/stamped-events.ts'
-import { lamportOf } from '../../protocol/event-stamps.ts'
+import { lamportOf } from '../../protocol/logical-timestamps.ts'
+import type { CommandScope } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
-import type { CommandScope } from '../commands/command-scope.ts'
 
 /** `first` and `second` are event references as typed: `n1:42` or `$a`. */
 export async function orderOfEvents(scope: CommandScope, first: string, second: string): Promise<CausalOrderExplanation> {

@@ -1,8 +1,8 @@
 /** Measures the clock offset between two processes with NTP-style round trips. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { OffsetSample } from '../../runtime/node/clock-offset-probe.ts'
+import { abortableDelay, type CommandScope, resolveOneNode } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
-import { abortableDelay, type CommandScope, resolveOneNode } from '../commands/command-scope.ts'
 import type { SetExpr } from '../language/command-ast.ts'
 
 /** Number of round trips. The fastest one is used, because it has the smallest error bound. */

@@ -15,7 +15,7 @@ import type {
   SettingSpec,
   ViewCommandSpec,
 } from '../../protocol/mode.ts'
-import type { CourseTerm } from './course-term.ts'
+import type { CourseTerm } from './glossary-entry.ts'
 
 export interface SubjectSyntax {
   readonly name: string

@@ -1,7 +1,7 @@
 /** Reads every known key of a resumed cluster before the first command runs. */
 import { finalReadClients } from '../../history/final-reads.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
-import type { RunPort } from '../run/run-port.ts'
+import type { RunPort } from '../run/run-interface.ts'
 
 /** One deadline for all reads, so that an unavailable store does not keep the user from the prompt. */
 const TOTAL_TIMEOUT_MS = 10_000

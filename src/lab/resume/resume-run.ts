@@ -4,14 +4,14 @@ import { existsSync, rmSync } from 'node:fs'
 import { modeArgument } from '../../modes/load-mode.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
-import { clusterPortOf } from '../run/cluster-port.ts'
-import type { RunPort } from '../run/run-port.ts'
+import { clusterPortOf } from '../run/cluster-inspector.ts'
+import type { RunPort } from '../run/run-interface.ts'
 import { earlierHistoryPath } from './data-copy.ts'
-import { buildInitialWrites } from './initial-history.ts'
 import { readInitialValues } from './initial-reads.ts'
 import { checkEarlierWrites } from './lost-write-check.ts'
 import type { RecordedRun } from './recorded-run.ts'
 import { recordedWrites } from './recorded-writes.ts'
+import { buildInitialWrites } from './synthetic-initial-writes.ts'
 
 /** Rejects if the earlier history cannot be read, or a client cannot open a socket. */
 export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Promise<void> {

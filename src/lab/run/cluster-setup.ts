@@ -1,7 +1,7 @@
 /** Opens the cluster of a run, and adapts it for the health probe and the health prediction. */
 import { Cluster } from '../../cluster/cluster.ts'
+import type { ClusterOptions } from '../../cluster/cluster-types.ts'
 import type { MonitoredCluster } from '../../cluster/health/health-rules.ts'
-import type { ClusterOptions } from '../../cluster/options-and-events.ts'
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, NodeView } from '../../protocol/mode.ts'

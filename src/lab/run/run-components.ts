@@ -1,8 +1,8 @@
 /** Opens the components of a run in order: shim, node processes, clients, health monitor and load generator. */
 
 import type { Cluster } from '../../cluster/cluster.ts'
+import type { ClusterEvent } from '../../cluster/cluster-types.ts'
 import { type HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
-import type { ClusterEvent } from '../../cluster/options-and-events.ts'
 import type { RunClock } from '../../history/run-clock.ts'
 import { handleOf } from '../../modes/load-mode.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
-import type { LabServices } from '../lab-services.ts'
+import type { LabServices } from '../injected-services.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import type { RecordedRun } from '../resume/recorded-run.ts'
 

@@ -1,5 +1,5 @@
 /** The state of a lab block while it runs: compares answers with the expected lines, and builds the block's result. */
-import { abortedCommand, describeStall, significantStalls } from '../../report/formats/shared-text.ts'
+import { abortedCommand, describeStall, significantStalls } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
 import type { Answer, LabEvent } from '../answer-types.ts'
 import { rephraseForDisplay } from '../language/answers/answer-format.ts'

@@ -1,7 +1,7 @@
 /** The checks at the end of a lab: recovery from all faults, live checks, history checkers, and the `always` rules. */
 import { INVARIANTS_CHECK } from '../../protocol/mode.ts'
 import type { CheckResult } from '../../report/result.ts'
-import { abortableDelay } from '../commands/command-scope.ts'
+import { abortableDelay } from '../commands/command-context.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { checksInUse, runCheck } from '../expect/checks/check-runner.ts'
 import { checkTermination } from '../expect/checks/termination-check.ts'

@@ -1,7 +1,7 @@
 /** Collects a suite's stalls, node exits, health findings, verdicts and datagrams dropped by the host. */
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
-import { withNestedCommands } from '../language/command-queries.ts'
+import { withNestedCommands } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
 

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import { boolean, bytesField, isCount, list, type MessageSchema, messageParser, optional, type TypePredicate } from '../../util/schema.ts'
 import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage } from '../shared/client/messages.ts'
-import { nodeIdField } from '../shared/protocol-fields.ts'
+import { nodeIdField } from '../shared/message-field-schemas.ts'
 import { isRoleMap, type RoleMap } from './role-map.ts'
 import { isSnapshotMetadata, type SnapshotMetadata } from './storage/wal-records.ts'
 

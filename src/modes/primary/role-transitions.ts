@@ -5,7 +5,7 @@ import type { RoleMap } from './role-map.ts'
 import { followersIn } from './role-map.ts'
 import type { ServerState } from './server-state.ts'
 import { refuseClient } from './serving/client-replies.ts'
-import { PrimaryState } from './serving/primary-state.ts'
+import { PrimaryState } from './serving/primary-volatile-state.ts'
 import { situations } from './situations.ts'
 
 export function applyRoleMap(state: ServerState, map: RoleMap): void {

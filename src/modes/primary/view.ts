@@ -3,7 +3,7 @@ import type { LogStrip, NodeStatusRow, RoleClass } from '../../protocol/display-
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ClusterSummary, DeadEnd, FaultView, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
-import { formatEntryCount, nodeSubjectBuilder, statusWith, UNKNOWN, withFreshStatus } from '../shared/status-view.ts'
+import { formatEntryCount, nodeSubjectBuilder, statusWith, UNKNOWN, withFreshStatus } from '../shared/status-helpers.ts'
 import type { MonitorStatus } from './failover/monitor-status.ts'
 import type { PrimaryNodeStatus, PrimaryRole } from './inspect.ts'
 import { parsePrimaryOptions } from './settings.ts'

@@ -1,7 +1,7 @@
 /** Raft's messages are datagrams that may be lost, delayed, duplicated or reordered, so replies repeat what they respond to. */
 import { boolean, bytesField, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../util/schema.ts'
 import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../shared/client/messages.ts'
-import { nameField } from '../shared/protocol-fields.ts'
+import { nameField } from '../shared/message-field-schemas.ts'
 import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot/snapshot-format.ts'
 
 /** In replies, `life` is the sender's incarnation, and `lost` means that it lost its disk and must not be counted. */

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterCommandSpec, ClusterInspector, Settings, ViewCommandResult, ViewCommandSpec } from '../../protocol/mode.ts'
 import { plural } from '../../util/plural.ts'
-import { nameField as isName } from '../shared/protocol-fields.ts'
+import { nameField as isName } from '../shared/message-field-schemas.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import { formatRecoveryWait } from './controller/map-recovery.ts'
 import type { ShardControllerStatus } from './controller/shard-controller.ts'

@@ -1,7 +1,7 @@
 /** Messages between clients and the shard controller. Clients talk to the groups with the ordinary Raft client messages. */
 import { isCount, type MessageSchema, messageParser, optional } from '../../util/schema.ts'
 import type { ChangeProgress } from '../shared/client/messages.ts'
-import { nameField, textField } from '../shared/protocol-fields.ts'
+import { nameField, textField } from '../shared/message-field-schemas.ts'
 import { isShardMap, type ShardMap } from './shard-map/shard-map.ts'
 
 export const MAP_CHANGE_OPERATIONS = ['move', 'grow', 'drain', 'split', 'merge'] as const

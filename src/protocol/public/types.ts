@@ -284,7 +284,7 @@ export interface Stage {
   readonly points: number
   /** The points are given if seeds 1 to `seeds` of `sim` pass, and each `sometimes` of `rules` occurs in one of them. */
   readonly seeds: number
-  /** Replaces the submission's definition, except for `roles`, `client`, `resendMs`, and its own settings and bugs. */
+  /** The definition that is tested. Only `roles`, `client`, `resendMs`, `settings` and `bugs` come from the submission, unless set here. */
   readonly rules: Partial<Definition>
 }
 

@@ -12,7 +12,7 @@ import {
   formatReportDuration,
   incidentLine,
   incidentTitle,
-} from './shared-text.ts'
+} from './reporter-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
 /** GitHub shows ten error annotations per step and drops the rest. */

@@ -16,7 +16,7 @@ import {
   hostLossLine,
   incidentLine,
   incidentTitle,
-} from './shared-text.ts'
+} from './reporter-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
 interface TestCase {

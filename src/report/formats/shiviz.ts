@@ -3,7 +3,7 @@
  * requires each host's own counter to start at 1 and grow by one. A busy run records only some messages, so the events are renumbered.
  */
 import type { StampedEvent } from '../../events/causality/stamped-events.ts'
-import { type EventName, parseEventName } from '../../protocol/event-stamps.ts'
+import { type EventName, parseEventName } from '../../protocol/logical-timestamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
 import { escapeControls } from '../../util/control-characters.ts'

@@ -16,7 +16,7 @@ import {
   hostLossLine,
   incidentLine,
   stallLine,
-} from './shared-text.ts'
+} from './reporter-phrases.ts'
 
 const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
 

@@ -1,5 +1,5 @@
 /** An optional script adds copy buttons, chart zoom, message filters and happens-before highlighting, and expands details to print. */
-import { MAX_TRACKED_LOAD_CLIENTS } from '../../protocol/event-stamps.ts'
+import { MAX_TRACKED_LOAD_CLIENTS } from '../../protocol/logical-timestamps.ts'
 import { Html } from './html.ts'
 
 /** The script must not contain `<` or `&`, so that the page stays well-formed XML. */

@@ -1,7 +1,7 @@
 /** Renders the index page of a multi-lab report, with one row and link per suite. */
 import { plural } from '../../util/plural.ts'
 import { exitCodeLabel, exitOfRun, exitOfSuite } from '../exit-codes.ts'
-import { formatHealthTimeline, formatReportDuration } from '../formats/shared-text.ts'
+import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { html } from './html.ts'
 import { badgeToneOf, statusBadge } from './status-badge.ts'

@@ -1,6 +1,6 @@
 /** Renders a run as one self-contained HTML file that is readable without scripts. The output is deterministic for a given recording. */
 import { shellQuote } from '../../util/io/command-hint.ts'
-import { formatReportDuration } from '../formats/shared-text.ts'
+import { formatReportDuration } from '../formats/reporter-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
 import { PAGE_SCRIPT } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'

@@ -1,5 +1,5 @@
 /** Renders a run's page, and reduces the detail until it is small enough to send by mail. */
-import { scaleBudget } from '../recording/detail-budget.ts'
+import { scaleBudget } from '../recording/page-size-limits.ts'
 import { readRecording } from '../recording/run-folder-reader.ts'
 import { renderRunPage } from './run-page.ts'
 

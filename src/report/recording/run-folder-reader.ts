@@ -5,15 +5,15 @@ import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import { asFiniteNumber, lastTimeNs, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
 import { collectVerdicts, isViolation } from './check-verdicts.ts'
 import { ClientTracks, ThroughputBuckets } from './client-activity.ts'
-import { type DetailBudget, FULL_BUDGET } from './detail-budget.ts'
+import { WindowCollector } from './diagram-window-contents.ts'
+import { chooseWindows, notableMoments } from './diagram-window-selection.ts'
 import { EventSummariser, logEventOf } from './event-summariser.ts'
 import type { EventSummary, LabText, ReportData, ReportedCheck, SavedResult, ShownOperation, WindowDetail } from './model.ts'
 import { OperationPairer, operationIdentity, parseHistoryEvent } from './operation-pairing.ts'
+import { type DetailBudget, FULL_BUDGET } from './page-size-limits.ts'
 import { PartitionTracker } from './partition-periods.ts'
 import { parseSavedResult } from './saved-result-schema.ts'
 import { overviewOf } from './timeline-overview.ts'
-import { WindowCollector } from './window-details.ts'
-import { chooseWindows, notableMoments } from './window-selection.ts'
 
 /** Reads a run folder, which may be incomplete: a killed run has no result, and its last lines may be torn. */
 export async function readRecording(folder: string, budget: DetailBudget = FULL_BUDGET): Promise<ReportData> {

@@ -1,6 +1,6 @@
 /** Downsamples the health and node timelines for the whole-run chart. Space-time diagrams use the full ones. */
 import type { EventSummary, HealthInterval, TimelineOverview } from './model.ts'
-import { isSameNodeState } from './node-lanes.ts'
+import { isSameNodeState } from './node-state-timelines.ts'
 import { downsampleTimeline } from './state-timeline.ts'
 
 export function overviewOf({ observed, predicted, lanes, changesLeft }: EventSummary, maxChanges: number): TimelineOverview {

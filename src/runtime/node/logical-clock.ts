@@ -5,8 +5,8 @@
  * Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Fidge and Mattern (1988) for vector clocks.
  */
 import { PROBE } from '../../protocol/endpoint-ids.ts'
-import { formatEventName, hasVectorEntry, TRACKED_INCARNATIONS } from '../../protocol/event-stamps.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
+import { formatEventName, hasVectorEntry, TRACKED_INCARNATIONS } from '../../protocol/logical-timestamps.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Crc32 } from './crc32-type.ts'
 import { VarintReader, writeVarint } from './wire/varint.ts'
@@ -237,7 +237,7 @@ function isLater(sentMs: number, nowMs: number): boolean {
   return ((sentMs - nowMs) | 0) > 0
 }
 
-/** Formats a timestamp as the text that `protocol/event-stamps.ts` defines. */
+/** Formats a timestamp as the text that `protocol/logical-timestamps.ts` defines. */
 export function formatStamp(
   id: EndpointId,
   { incarnation, count, lamport, vector, start = 0, end = vector.length }: Omit<SendTimestamp, 'wallMs'>,

@@ -14,12 +14,12 @@ import { NodeCore } from '../node/node-core.ts'
 import { DamagedStream } from '../node/wal/recovery.ts'
 import { NodeDisk } from './disk/node-disk.ts'
 import { HALT_CODE, type HostStatus, type NodeConfig, type ToChild, type WatchedKey } from './ipc-messages.ts'
+import { toWatchedKey } from './key-value-preview.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
 import { SkewedClock } from './skewed-clock.ts'
 import { StallProbe } from './stall-probe.ts'
 import { type Addresses, UdpEndpoint } from './udp-endpoint.ts'
-import { toWatchedKey } from './watched-key.ts'
 
 /** Replaying a shorter log leaves too little garbage to justify a forced collection. */
 const LONG_LOG_BYTES = 1_048_576
@@ -192,7 +192,7 @@ export class NodeProgram {
     for (const write of writes) this.#disk?.startWrite(write)
     if (events.length > 0) this.#parent.sendEvents(events)
     // The first turn has replayed the log.
-    if (this.#replayedBytes > LONG_LOG_BYTES) void import('./garbage-collection.ts').then(({ collectGarbage }) => collectGarbage())
+    if (this.#replayedBytes > LONG_LOG_BYTES) void import('./gc-after-recovery.ts').then(({ collectGarbage }) => collectGarbage())
     this.#replayedBytes = 0
     // Report a new leader immediately, so that the lab does not see its first reply while it still shows a follower.
     if (this.#statusCount === 0 || events.some(({ type }) => type === leaderEvent)) this.#sendStatus()

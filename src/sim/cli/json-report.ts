@@ -1,6 +1,6 @@
 /** The report that `sim --json` writes for a range of seeds, and the table that joins the reports of several CI slices. */
 import { alignColumns } from '../../util/aligned-columns.ts'
-import { findSliceGaps, type SliceGaps } from '../../util/ci-slice-gaps.ts'
+import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
 import type { SeedRangeSummary } from '../runner/seed-pool.ts'
 import type { SituationCount } from './situation-coverage.ts'

@@ -1,6 +1,6 @@
 /** `splitbrain sim --mutants`: prints each known-bad variant with the invariant that caught it. */
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { runKnownBadVariants, type VariantResult } from '../runner/known-bad-variants.ts'
+import { runKnownBadVariants, type VariantResult } from '../runner/variant-runner.ts'
 import type { SimulatedMode } from '../simulation.ts'
 
 interface MutantsArgs {

@@ -17,7 +17,7 @@ import {
 import type { SimEndpoint } from '../world/endpoint.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import { FaultTargeting } from './fault-targeting.ts'
-import { delayRepliesToLeader, type FaultScriptContext, switchPartitionSides } from './leader-scripts.ts'
+import { delayRepliesToLeader, type FaultScriptContext, switchPartitionSides } from './leader-fault-scripts.ts'
 import { LinkFaults } from './link-faults.ts'
 import type { ScriptedFault, SendRequest } from './scripted-fault.ts'
 

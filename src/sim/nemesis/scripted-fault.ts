@@ -1,7 +1,7 @@
 /** The interface of a mode's own multi-step faults, for states that independent random faults hardly ever reach. */
 import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Situation } from '../../protocol/situations.ts'
-import type { FaultScriptContext } from './leader-scripts.ts'
+import type { FaultScriptContext } from './leader-fault-scripts.ts'
 
 export type ClientRequest = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
 

@@ -32,7 +32,7 @@ export const HELPER_FAULTS = ['helper-down', 'helper-sleep', 'helper-apart'] as 
 export const HELPER_WIPE_FAULTS = ['helper-wipe'] as const
 /** Mode-specific administrative requests, which `SimTest.drawAdminRequest` supplies. */
 export const ADMIN_FAULTS = ['order'] as const
-/** Multi-step faults around a leader (leader-scripts.ts), drawn only by seeds with a long enough fault phase. */
+/** Multi-step faults around a leader (leader-fault-scripts.ts), drawn only by seeds with a long enough fault phase. */
 export const LEADER_SCRIPT_FAULTS = ['change-sides', 'late-answers'] as const
 export type FaultName =
   | (typeof COMMON_FAULTS)[number]

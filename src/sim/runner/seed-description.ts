@@ -10,7 +10,7 @@ import { describeFaultActions, type FaultAction } from '../nemesis/fault-actions
 import type { RecordedAction } from '../shrinking/recording.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
 import { drawSimTest } from '../simulation.ts'
-import { messagesIn } from '../world/sent-messages.ts'
+import { messagesIn } from '../world/datagram-decoder.ts'
 import type { World, WorldObserver } from '../world/world.ts'
 
 /** Status rows are sampled this often, and whenever a process or a link changes its state. */

@@ -10,10 +10,10 @@ import type { InvariantChecker, SimNodeView } from '../invariants/invariant-chec
 import type { FaultInjector } from '../nemesis/fault-injector.ts'
 import type { MemberChange, Scenario } from '../runner/scenario.ts'
 import { SimClock } from './clock.ts'
+import { SentMessages } from './datagram-decoder.ts'
 import { SimEndpoint, type SimEnvironment } from './endpoint.ts'
+import { ObservedMachine } from './machine-step-observer.ts'
 import { type HeldDatagram, SimNetwork } from './network.ts'
-import { ObservedMachine } from './observed-machine.ts'
-import { SentMessages } from './sent-messages.ts'
 import type { SimTrace } from './trace.ts'
 import { TraceWriter } from './trace-writer.ts'
 

@@ -9,7 +9,7 @@ import type { LessonOutcome, PlayPhase, PlayState } from '../../course/lessons/p
 import { lessonHasTodo } from '../../course/lessons/player/submission-export.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
-import { eventLines, failedCommand, formatCheckVerdict, formatReportDuration, stallLines } from '../../report/formats/shared-text.ts'
+import { eventLines, failedCommand, formatCheckVerdict, formatReportDuration, stallLines } from '../../report/formats/reporter-phrases.ts'
 import { parseHistoryEvent } from '../../report/recording/operation-pairing.ts'
 import type { CaseResult } from '../../report/result.ts'
 import { commandHint } from '../../util/io/command-hint.ts'

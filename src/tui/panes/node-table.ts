@@ -5,7 +5,7 @@ import type { Area } from '../screen/types.ts'
 import { glyphFor, nodeGlyph } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { logNameOf, logStripRow, ringShareRow, type StripWindow, stripWindows } from './log-strip.ts'
-import { localFaultText } from './scene-text.ts'
+import { localFaultText } from './shared-status-text.ts'
 
 export interface NodeTableInput {
   readonly scene: Pick<Scene, 'nodes' | 'ring' | 'nowNs'>

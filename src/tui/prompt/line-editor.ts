@@ -1,5 +1,5 @@
 /** The line editor is a pure reducer that owns all editing state, so that a burst of keys in one tick never sees stale state. */
-import type { Completion } from '../session/lab-port.ts'
+import type { Completion } from '../session/lab-interface.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { insertText, nextGrapheme, nextWordEnd, previousGrapheme, previousWordStart, removeRange } from './edit-buffer.ts'
 import { normaliseInputLine } from './input-line.ts'

@@ -3,7 +3,7 @@ import type { Answer } from '../../lab/answer-types.ts'
 import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { tokenize } from '../../lab/language/parser/tokenizer.ts'
 import type { SessionCounts } from '../session/exit-summary.ts'
-import type { LabPort } from '../session/lab-port.ts'
+import type { LabPort } from '../session/lab-interface.ts'
 import { isQuitCommand } from './input-line.ts'
 
 export const MAX_PENDING = 1000

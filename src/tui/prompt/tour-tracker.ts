@@ -1,6 +1,6 @@
 /** Tracks the user's progress through the introductory tour: the steps tried, and the verdicts since the last fault. */
 import type { LabEvent } from '../../lab/answer-types.ts'
-import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'
+import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
 
 type VerdictName = VerdictCoverage['verdict']
 

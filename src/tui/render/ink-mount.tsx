@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream'
 import { render } from 'ink'
 import { Component, type ReactNode } from 'react'
-import type { FrameSink } from './frame-sink.ts'
+import type { FrameSink } from './frame-diff-writer.ts'
 
 export interface MountedInk {
   /** Renders synchronously. */

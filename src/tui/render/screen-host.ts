@@ -6,7 +6,7 @@ import type { Area } from '../screen/types.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { Keyboard } from '../terminal/keyboard.ts'
 import type { Terminal } from '../terminal/terminal.ts'
-import { FrameSink } from './frame-sink.ts'
+import { FrameSink } from './frame-diff-writer.ts'
 import { type MountedInk, mountInk } from './ink-mount.tsx'
 
 export interface ScreenDelegate {

@@ -4,7 +4,7 @@ import { definitionRows } from '../draw/cells.ts'
 import type { BodyView } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import type { Style } from '../style/styled-text.ts'
-import { sheetTitle, sheetView } from '../views/sheet.ts'
+import { sheetTitle, sheetView } from '../views/scrollable-sheet.ts'
 import { viewHelpEntry } from '../views/view-labels.ts'
 import { HELP_VIEW } from './playback-state.ts'
 

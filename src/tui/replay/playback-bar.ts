@@ -8,7 +8,7 @@ import { FILTER_HINTS, hintsRow, type KeyHint } from '../panes/prompt-rows.ts'
 import type { BodyView } from '../screen/types.ts'
 import { type GlyphName, glyphFor, healthTones } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
-import { type Landmark, type LandmarkKind, nextLandmark } from './landmarks.ts'
+import { type Landmark, type LandmarkKind, nextLandmark } from './jump-points.ts'
 import { HELP_VIEW, type PlaybackState, speedOf } from './playback-state.ts'
 
 export interface RunOverview {

@@ -1,7 +1,7 @@
 /** The replay's playback state and its key bindings, as a pure reducer. A replay has no prompt, so the arrow keys move through time. */
 import { initialScreenState, type KeyContext, reduceScreen, type ScreenState } from '../screen/screen-state.ts'
 import type { Key } from '../terminal/key-parser.ts'
-import { type Landmark, type LandmarkKind, nextLandmark, previousLandmark, timeBeforeFirstFailure } from './landmarks.ts'
+import { type Landmark, type LandmarkKind, nextLandmark, previousLandmark, timeBeforeFirstFailure } from './jump-points.ts'
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16] as const
 const REAL_TIME_INDEX = SPEEDS.indexOf(1)

@@ -6,7 +6,7 @@ import { reduceScene } from '../../events/scene/scene-reducer.ts'
 import { LineSplitter } from '../../util/io/line-splitter.ts'
 import type { SceneSource } from '../screen/types.ts'
 import { parseEventLine } from './event-parser.ts'
-import { type Landmark, landmarksOf, MAX_LANDMARKS } from './landmarks.ts'
+import { type Landmark, landmarksOf, MAX_LANDMARKS } from './jump-points.ts'
 
 export interface RecordingLimits {
   /** Initial distance between checkpoints in bytes: a few hundred events. */

@@ -1,7 +1,7 @@
 /** A pure function from a recorded run and the playback state to the frame on screen. */
 import type { Scene } from '../../events/scene/scene.ts'
 import { promptRow } from '../panes/prompt-rows.ts'
-import type { CursorPosition } from '../render/frame-sink.ts'
+import type { CursorPosition } from '../render/frame-diff-writer.ts'
 import type { ScreenFrame } from '../screen/frame.ts'
 import { screenLayout } from '../screen/layout.ts'
 import { viewState } from '../screen/screen-state.ts'

@@ -1,6 +1,6 @@
 /** Supplies the scene of a running lab to the screen, and throttles change notifications. */
 import type { Scene } from '../../events/scene/scene.ts'
-import type { LabPort } from '../session/lab-port.ts'
+import type { LabPort } from '../session/lab-interface.ts'
 import type { SceneSource } from './types.ts'
 
 const IDLE_INTERVAL_MS = 200

@@ -1,15 +1,15 @@
 /** The three or four summary lines printed to the normal screen when the user leaves the lab. */
 import { isStarting } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
-import type { VerdictCoverage } from '../../lab/expect/checks/verdict-coverage.ts'
+import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
 import { baseOfRun, folderFlagFor, runArgumentFor } from '../../lab/run/recording/run-folder.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { formatMinutes } from '../draw/time-format.ts'
-import { leaderAndTerm } from '../panes/scene-text.ts'
-import type { LabPort, LabSetup } from './lab-port.ts'
+import { leaderAndTerm } from '../panes/shared-status-text.ts'
+import type { LabPort, LabSetup } from './lab-interface.ts'
 
 /** Command and fault counts of a session. `refused` includes lines that did not parse. */
 export interface SessionCounts {

@@ -15,9 +15,9 @@ import { installTerminalExitHandlers } from '../terminal/exit-handlers.ts'
 import { TtyTerminal } from '../terminal/terminal.ts'
 import { views } from '../views/registry.ts'
 import { exitSummaryOf } from './exit-summary.ts'
-import type { LabPort } from './lab-port.ts'
-import { OpeningLab } from './opening-lab.ts'
+import type { LabPort } from './lab-interface.ts'
 import { wrapShellCommands } from './shell-command-wrap.ts'
+import { OpeningLab } from './starting-lab-proxy.ts'
 
 export interface InteractiveSessionOptions {
   readonly input: ReadStream

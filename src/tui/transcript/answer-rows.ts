@@ -2,7 +2,7 @@
 import type { Answer } from '../../lab/answer-types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { chopToWidth, printable, textWidth, wrapLine } from '../../util/text-width.ts'
-import { isUsageError } from '../session/lab-port.ts'
+import { isUsageError } from '../session/lab-interface.ts'
 import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
 
 export const answerTones: Readonly<Record<Answer['status'], Tone>> = { ok: 'good', fail: 'bad', unknown: 'warn', refused: 'warn' }

@@ -2,7 +2,7 @@
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'
-import { eventLine } from '../../report/formats/shared-text.ts'
+import { eventLine } from '../../report/formats/reporter-phrases.ts'
 import { printable } from '../../util/text-width.ts'
 
 export interface AnswerText {

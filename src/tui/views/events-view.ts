@@ -1,13 +1,13 @@
 /** The events view: a filterable list of the run's events, newest at the bottom. */
 import { stampOf } from '../../events/causality/stamped-events.ts'
 import type { LabEvent } from '../../events/event-types.ts'
-import { eventNameOf } from '../../protocol/event-stamps.ts'
+import { eventNameOf } from '../../protocol/logical-timestamps.ts'
 import { printable, wrapLine } from '../../util/text-width.ts'
 import { fitColumn } from '../draw/cells.ts'
 import { formatRunOffset } from '../draw/time-format.ts'
 import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
-import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
 
 const TIME_CELLS = 8
 const KIND_CELLS = 9

@@ -5,7 +5,7 @@ import { fitColumn } from '../draw/cells.ts'
 import { invariantGlyph } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
-import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
 
 const MIN_NAME_CELLS = 16
 const MAX_NAME_CELLS = 34

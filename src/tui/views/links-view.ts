@@ -9,7 +9,7 @@ import { type Span, type Style, type StyledRow, span, type Tone } from '../style
 import { compareEndpointNames } from './endpoint-order.ts'
 import { summariseLinkFaults } from './link-fault-summary.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
-import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts'
+import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
 
 const MAX_COLUMN_CELLS = 11
 /** Narrower columns show only a glyph, without the rate. */

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { processStarter } from '../../../src/cluster/process/execa-spawn.ts'
 import { OrphanWatchdog } from '../../../src/cluster/process/orphan-watchdog.ts'
-import { processStarter } from '../../../src/cluster/process/process-starter.ts'
 import { isAlive, until } from '../wait-until.ts'
 
 const start = await processStarter()

@@ -1,7 +1,7 @@
 /** Orders of sharded mode that are refused before a server is started or asked. */
 
 import { expect, test } from 'vitest'
-import type { CommandScope } from '../../../src/lab/commands/command-scope.ts'
+import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
 import { executeClusterCommand } from '../../../src/lab/commands/membership/mode-cluster-command.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'

@@ -1,6 +1,6 @@
 /** What a claim about health makes of a store whose state changes, or seems to: time is the test's own. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { CommandScope } from '../../../src/lab/commands/command-scope.ts'
+import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
 import { executeExpect } from '../../../src/lab/expect/expectation-evaluator.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { KeyCopySampler, type KeyCopySource } from '../../../src/lab/sampling/key-copy-sampler.ts'
 import type { NodeView } from '../../../src/protocol/mode.ts'
 import type { WatchedKey } from '../../../src/runtime/process/ipc-messages.ts'
-import { toWatchedKey } from '../../../src/runtime/process/watched-key.ts'
+import { toWatchedKey } from '../../../src/runtime/process/key-value-preview.ts'
 
 const copy = (key: string, value: string | null, more: Partial<WatchedKey> = {}): WatchedKey => ({
   key,

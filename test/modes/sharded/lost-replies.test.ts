@@ -1,6 +1,6 @@
 /** Whole clusters in virtual time, at the moments when a move, a lost answer or a deposed controller could mislead a client. */
 import { describe, expect, test } from 'vitest'
-import { KEY, ShardScene } from '../../../src/modes/sharded/sim/directed/shard-scene.ts'
+import { KEY, ShardScene } from '../../../src/modes/sharded/sim/directed/scenario-cluster.ts'
 import { asShardControllerStatus } from '../../../src/modes/sharded/view.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
 

@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest'
 import { commands } from '../../../src/modes/sharded/commands.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 import { PLACEMENTS } from '../../../src/modes/sharded/shard-map/placement.ts'
-import { KEY, ShardScene } from '../../../src/modes/sharded/sim/directed/shard-scene.ts'
+import { KEY, ShardScene } from '../../../src/modes/sharded/sim/directed/scenario-cluster.ts'
 import { asShardControllerStatus } from '../../../src/modes/sharded/view.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
 import type { ClusterInspector } from '../../../src/protocol/mode.ts'
-import { messagesIn } from '../../../src/sim/world/sent-messages.ts'
+import { messagesIn } from '../../../src/sim/world/datagram-decoder.ts'
 
 const KEYS = ['anna', 'ben', 'city', 'dora', '7']
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { causalOrderOf, eventNameOf } from '../../../src/protocol/event-stamps.ts'
+import { causalOrderOf, eventNameOf } from '../../../src/protocol/logical-timestamps.ts'
 import { formatStamp, LogicalClock, type SendTimestamp } from '../../../src/runtime/node/logical-clock.ts'
 import { VarintReader } from '../../../src/runtime/node/wire/varint.ts'
 import { crc32 } from './support.ts'

@@ -1,6 +1,6 @@
 /** Time under the keys. */
 import { describe, expect, it } from 'vitest'
-import type { Landmark } from '../../../src/tui/replay/landmarks.ts'
+import type { Landmark } from '../../../src/tui/replay/jump-points.ts'
 import {
   advancePlayback,
   initialPlaybackState,

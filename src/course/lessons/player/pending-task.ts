@@ -1,5 +1,5 @@
 /** A command that the lesson asks the student to type. Completes when it is typed or skipped. */
-import { setContextOf } from '../../../lab/commands/command-scope.ts'
+import { setContextOf } from '../../../lab/commands/command-context.ts'
 import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
 import type { Lab } from '../../../lab/lab.ts'
 import type { ParsedCommand } from '../../../lab/language/command-ast.ts'

@@ -1,7 +1,7 @@
 /** Plays a lesson on a running lab: executes the reducer's effects one at a time and feeds their results back as inputs. Never rejects. */
 import { RunClock } from '../../../history/run-clock.ts'
 import type { LabEvent } from '../../../lab/answer-types.ts'
-import { abortableDelay } from '../../../lab/commands/command-scope.ts'
+import { abortableDelay } from '../../../lab/commands/command-context.ts'
 import type { Lab } from '../../../lab/lab.ts'
 import { formatAnswer } from '../../../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
@@ -18,8 +18,8 @@ import { isWriteCommand, StudentChangeTracker } from '../student-changes/change-
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'
 import { type LessonCluster, openLessonCluster } from './cluster-session.ts'
 import { runLessonChecks } from './final-checks.ts'
-import { RebuildProgress } from './rebuild-progress.ts'
 import { findTodoIndex, reducePlay, startPlay } from './reducer.ts'
+import { RebuildProgress } from './replay-progress-bar.ts'
 import type { NextLesson, PlayEffect, PlayInput, PlayState, RebuildPlan } from './state.ts'
 import { exportSubmission, lessonHasTodo } from './submission-export.ts'
 import { LessonTaskTracker } from './task-tracker.ts'

@@ -1,11 +1,11 @@
 /** Tracks which changes to the cluster came from the student rather than the lesson, so that they can be undone before the next block. */
 import type { Answer, LabEvent } from '../../../lab/answer-types.ts'
-import { abortableDelay } from '../../../lab/commands/command-scope.ts'
+import { abortableDelay } from '../../../lab/commands/command-context.ts'
 import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
 import type { Lab } from '../../../lab/lab.ts'
 import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
+import { bindsLeader, withNestedCommands } from '../../../lab/language/command-ast-queries.ts'
 import { innermostCommand, writesData } from '../../../lab/language/command-classification.ts'
-import { bindsLeader, withNestedCommands } from '../../../lab/language/command-queries.ts'
 import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import type { VariableValue } from '../../../lab/session.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'

@@ -1,6 +1,6 @@
 /** Merges the marks tables of several machines, each of which marked one part (`--shard`) of the class. */
 import { UsageError } from '../../../lab/usage-error.ts'
-import { findSliceGaps, type SliceGaps } from '../../../util/ci-slice-gaps.ts'
+import { findSliceGaps, type SliceGaps } from '../../../util/missing-ci-slices.ts'
 import { MarksTable } from './marks-table.ts'
 
 export interface JoinedMarks extends SliceGaps {

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
-import { processStarter } from '../../../cluster/process/process-starter.ts'
+import { processStarter } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { REPORT_FD, type StageJob, type StageLimits, type StageReport } from './stage-job.ts'
 

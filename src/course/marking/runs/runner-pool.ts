@@ -1,8 +1,8 @@
 /** Submissions run in separate processes: starting a cluster blocks the event loop for about 250 ms, which would stall other labs. */
-import { processStarter, type StartedProcess, type StartProcess } from '../../../cluster/process/process-starter.ts'
+import { processStarter, type StartedProcess, type StartProcess } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import type { RunnerReply, RunnerRequest } from './runner-main.ts'
-import type { SubmissionRunner, SubmissionRunRequest, SubmissionRunResult } from './single-run.ts'
+import type { SubmissionRunner, SubmissionRunRequest, SubmissionRunResult } from './submission-mode-run.ts'
 
 export class RunnerPool {
   readonly #idle: RunnerProcess[] = []

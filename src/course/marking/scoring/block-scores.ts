@@ -1,12 +1,12 @@
 /** Converts suite results into points. A check block earns all of its points or none. */
 import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { statusOfCheck } from '../../../report/exit-codes.ts'
-import { failureLocation, failureSummary } from '../../../report/formats/shared-text.ts'
+import { failureLocation, failureSummary } from '../../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CheckResult, SuiteResult } from '../../../report/result.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import { formatSourceLocation, type MarkRow, type SourceLocation, sanitiseLine } from '../mark-row.ts'
+import type { LineOrigin } from '../submissions/answer-key-merge.ts'
 import type { ExtractedLab } from '../submissions/block-extraction.ts'
-import type { LineOrigin } from '../submissions/key-merge.ts'
 import { matchPredictions, predictionCell } from './predictions.ts'
 
 export function zeroPointRows(key: AnswerKey, student: string, why: string): MarkRow[] {

@@ -1,6 +1,6 @@
 /** Combines all seeds' points into one row per block. Differences are reported, never averaged; unreliable results stay unmarked. */
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
-import type { SeedSample } from '../runs/seed-sampler.ts'
+import type { SeedSample } from '../runs/repeat-until-stable.ts'
 
 export interface SampleRows {
   readonly sample: SeedSample

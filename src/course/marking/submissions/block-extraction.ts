@@ -1,6 +1,7 @@
 /** Extracts a student's todo blocks into a runnable lab, and gives a reason for each block that is rejected. */
+
+import { namesNode } from '../../../lab/language/command-ast-queries.ts'
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
-import { namesNode } from '../../../lab/language/command-queries.ts'
 import { inspectionCommands } from '../../../lab/language/commands/inspection-syntax.ts'
 import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
 import { describeLabProblem, type LabBlock, type ParsedLab } from '../../../lab/language/lab-file/lab-file-types.ts'
@@ -11,10 +12,10 @@ import { nearestWord } from '../../../lab/language/spelling-suggestions.ts'
 import { labContext } from '../../../lab/suites/lab-loader.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { AnswerKey } from '../answer-key.ts'
-import { type ExerciseFence, todoFences } from '../exercise-fences.ts'
+import { type ExerciseFence, todoFences } from '../exercise-block-finder.ts'
 import { formatSourceLocation } from '../mark-row.ts'
+import { type MergedLab, mergeIntoKey } from './answer-key-merge.ts'
 import { type CommandPolicy, commandKeysOf, policyViolation, variablesDefinedIn } from './forbidden-commands.ts'
-import { type MergedLab, mergeIntoKey } from './key-merge.ts'
 
 export interface ExtractedLab extends MergedLab {
   /** Null when there is nothing to run. */

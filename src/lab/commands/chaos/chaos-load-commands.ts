@@ -1,9 +1,9 @@
 /** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
 import { seededRandom } from '../../../protocol/random.ts'
 import { CHAOS_FAULTS, type DisturbanceCommand } from '../../language/command-ast.ts'
-import type { ActiveChaos } from '../../run/run-port.ts'
+import type { ActiveChaos } from '../../run/run-interface.ts'
+import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal } from '../command-outcome.ts'
-import type { CommandScope } from '../command-scope.ts'
 import { ChaosPlanner, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, ChaosRunner } from './chaos-runner.ts'
 

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ChaosFault } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
-import { abortableDelay } from '../command-scope.ts'
+import { abortableDelay } from '../command-context.ts'
 import type { ChaosOptions, ChaosPlanner, PlannedFault } from './chaos-planner.ts'
 
 /** Faults undone by a command on the process. The other kinds (network, clock, disk) record which part chaos injected. */

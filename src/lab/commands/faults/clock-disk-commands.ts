@@ -3,8 +3,8 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import type { DisturbanceCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
+import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-scope.ts'
 import { faultRecord } from './fault-classification.ts'
 
 type ClockCommand = Extract<DisturbanceCommand, { name: 'clock' }>

@@ -1,8 +1,8 @@
 /** Executes network fault commands such as `partition`: updates the fault plan, then applies it to the network shim atomically. */
 import type { Fault } from '../../../history/event-types.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
+import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-scope.ts'
 import { faultRecord } from './fault-classification.ts'
 
 export async function executeNetwork(scope: CommandScope, command: NetworkCommand): Promise<CommandOutcome> {

@@ -6,8 +6,8 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import type { ProcessCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
+import { abortableDelay, type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { abortableDelay, type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-scope.ts'
 import { classifyFaultChange, faultRecord } from './fault-classification.ts'
 
 type State = NodeView['state']

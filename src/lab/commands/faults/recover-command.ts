@@ -5,8 +5,8 @@ import type { DeadEnd, FaultView, NodeView } from '../../../protocol/mode.ts'
 import { NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import { describeClockFaults, describeDiskFaults } from '../../run/active-faults.ts'
 import type { Run } from '../../run/run.ts'
+import { abortableDelay, type CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
-import { abortableDelay, type CommandScope } from '../command-scope.ts'
 import { faultRecord } from './fault-classification.ts'
 
 const RECOVER_TIMEOUT_MS = 20_000

@@ -6,8 +6,8 @@ import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
 import type { MembershipOperation } from '../../run/membership/membership-client.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
+import { type CommandScope, resolveOneNode } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
-import { type CommandScope, resolveOneNode } from '../command-scope.ts'
 import { errorCodeOf, errorReasonOf, refuseExistingNode, resolveJoiningNode, retireUnderLock } from './membership-helpers.ts'
 
 /** A joining node may have to copy a log of many megabytes before it can vote. */

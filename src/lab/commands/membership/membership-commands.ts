@@ -2,8 +2,8 @@
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
+import { type CommandScope, resolveOneNode } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
-import { type CommandScope, resolveOneNode } from '../command-scope.ts'
 import { executeLogBasedMembership } from './log-based-membership.ts'
 import {
   errorCodeOf,

@@ -3,8 +3,8 @@ import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
+import type { CommandScope } from '../command-context.ts'
 import { Refusal } from '../command-outcome.ts'
-import type { CommandScope } from '../command-scope.ts'
 
 /** Stops a node under its lock. The lock is not held during the protocol request, so a draining node can still be killed. */
 export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {

@@ -6,8 +6,8 @@ import type { ClusterCommand } from '../../language/command-ast.ts'
 import { MAX_NODES } from '../../language/setting-parser.ts'
 import { addNode, retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
+import { type CommandScope, resolveOneNode } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
-import { type CommandScope, resolveOneNode } from '../command-scope.ts'
 import { failureOutcome, invokeOperation } from '../data-commands.ts'
 
 /** New servers must elect a leader and receive their data before the command completes. The timeout equals that of `join`. */

@@ -3,8 +3,8 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
 import type { LeaveOutcome } from '../../run/membership/leave-tracker.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
+import { type CommandScope, resolveOneNode } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
-import { type CommandScope, resolveOneNode } from '../command-scope.ts'
 import { errorCodeOf, errorReasonOf, findLiveNodeExcept, refuseInvalidClusterSize, retireUnderLock } from './membership-helpers.ts'
 
 type LeaveCommand = Extract<MembershipCommand, { name: 'leave' | 'remove' }>

@@ -16,7 +16,7 @@ import { UsageError } from '../../usage-error.ts'
 import { CHECK_LIMITS, checkInThread } from './checker-thread.ts'
 import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-keys.ts'
 import { checkReplicasConverge, checkRetryAdvice, findLiveCheck, runLiveCheck } from './live-checks.ts'
-import type { TimedVerdict } from './verdict-coverage.ts'
+import type { TimedVerdict } from './unchecked-operations.ts'
 
 /** Returns the mode's checkers whose data model the history uses. An empty history selects the key-value checkers. */
 export function checksInUse(run: Run): readonly string[] {

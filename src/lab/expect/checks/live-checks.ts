@@ -1,8 +1,8 @@
 /** Live checks such as `converged` query the nodes directly. They are polled, because an eventually consistent store needs time. */
 import type { Verdict } from '../../../checkers/checker.ts'
 import type { LiveCheckSpec } from '../../../protocol/mode.ts'
-import { abortableDelay } from '../../commands/command-scope.ts'
-import { clusterPortOf } from '../../run/cluster-port.ts'
+import { abortableDelay } from '../../commands/command-context.ts'
+import { clusterPortOf } from '../../run/cluster-inspector.ts'
 import type { Run } from '../../run/run.ts'
 
 /** Each poll queries every node, so live checks are polled less often than statuses. */

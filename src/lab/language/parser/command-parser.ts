@@ -8,7 +8,7 @@ import { type LanguageContext, modesOf, otherModeHint } from '../language-contex
 import { allSettings } from '../setting-parser.ts'
 import { nearestCommand } from '../spelling-suggestions.ts'
 import { ArgumentCursor, abbreviate } from './argument-cursor.ts'
-import { normalizeKeywords } from './keyword-normalizer.ts'
+import { normalizeKeywords } from './keywords-to-ascii.ts'
 import { describeProblemWithoutColumn, type ParseProblem, reject, rejectDefinitely, rejectUnavailable, tryParse } from './parse-errors.ts'
 import { commandText, quoteIfNeeded, type Token, type TokenizedLine, tokenize } from './tokenizer.ts'
 import { normalizeLine } from './unicode-normalizer.ts'

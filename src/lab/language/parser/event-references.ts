@@ -1,5 +1,5 @@
 /** Parses references to events (`n1:42`, or a variable `$a`) and the facts `order`, `lamport` and `sent`. */
-import { parseEventName } from '../../../protocol/event-stamps.ts'
+import { parseEventName } from '../../../protocol/logical-timestamps.ts'
 import type { Fact } from '../command-ast.ts'
 import type { LanguageContext } from '../language-context.ts'
 import type { ExpressionLexer, ExprToken } from './expression-lexer.ts'

@@ -1,7 +1,7 @@
 /** Reports what each node leaving the ring is waiting for, and stops it after its handoff, even if no command is still waiting. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, NodeView } from '../../../protocol/mode.ts'
-import type { RunPort } from '../run-port.ts'
+import type { RunPort } from '../run-interface.ts'
 import { retireNode } from './node-lifecycle.ts'
 
 const POLL_MS = 200

@@ -1,6 +1,6 @@
 /** Sends membership changes (join, leave and so on) to the cluster over the network, using dedicated clients. */
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
-import type { RunPort } from '../run-port.ts'
+import type { RunPort } from '../run-interface.ts'
 
 export type MembershipOperation = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
 

@@ -1,6 +1,6 @@
 /** Adds node processes to a running cluster and removes them, keeping the fault plan in step. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { RunPort } from '../run-port.ts'
+import type { RunPort } from '../run-interface.ts'
 
 /** Starts and connects a node process; joining is up to the protocol. If `Cluster.add` rejects, nothing has changed. */
 export async function addNode(run: RunPort, id: EndpointId): Promise<void> {

@@ -1,7 +1,7 @@
 /** Translates samples, cluster events and health events into events of the run's stream. */
 import type { Cluster } from '../../../cluster/cluster.ts'
+import type { ClusterEvent } from '../../../cluster/cluster-types.ts'
 import type { HealthEvent, HealthMonitor } from '../../../cluster/health/health-monitor.ts'
-import type { ClusterEvent } from '../../../cluster/options-and-events.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import type { DisplayLabels } from '../../../protocol/leader-labels.ts'

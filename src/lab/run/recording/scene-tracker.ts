@@ -6,8 +6,8 @@ import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
+import type { RunPort } from '../run-interface.ts'
 import type { RunOptions } from '../run-options.ts'
-import type { RunPort } from '../run-port.ts'
 import type { EventStream } from './event-stream.ts'
 
 export class SceneTracker {

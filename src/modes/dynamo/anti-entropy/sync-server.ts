@@ -1,10 +1,10 @@
 /** The responder's side of a Merkle sync. It only tracks open sessions and expires idle ones, so an abort leaves no state. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
-import { readKey } from '../../shared/protocol-fields.ts'
+import { readKey } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { PartitionNames } from '../ring/partition-names.ts'
-import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, takeBatch } from '../rpc/copy-batches.ts'
+import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, takeBatch } from '../rpc/key-value-batches.ts'
 import { servePeers } from '../rpc/peer-handlers.ts'
 
 /** Maximum number of concurrent sessions served. Further ones are refused as `busy`, and retried. */

@@ -1,6 +1,6 @@
 /** Validation of the replies that nodes send to clients. A malformed reply parses to null. */
 import { readCount, readFields, readFlag, readList, readNullable, readOneOf, readPair, readText } from '../../../util/schema.ts'
-import { readEndpoint, readValue } from '../../shared/protocol-fields.ts'
+import { readEndpoint, readValue } from '../../shared/message-field-schemas.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import { parseMembershipChanges } from '../membership/history-merge.ts'
 import type { RingChange } from '../ring/ring.ts'

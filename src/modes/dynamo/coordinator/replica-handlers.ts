@@ -1,12 +1,12 @@
 /** The replica's side of reads and writes: storing a copy for a coordinator, and returning the local one. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readNullable } from '../../../util/schema.ts'
-import { readEndpoint, readKey } from '../../shared/protocol-fields.ts'
+import { readEndpoint, readKey } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond, UpdateCause } from '../core/node-context.ts'
 import { servePeers, servePeerWrites } from '../rpc/peer-handlers.ts'
 import { parseCopy } from '../versions/version-parsers.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
-import { type MapMismatch, mapMismatchOf } from './map-mismatch.ts'
+import { type MapMismatch, mapMismatchOf } from './membership-mismatch.ts'
 
 export interface ReplicateRequest {
   readonly type: 'replicate'

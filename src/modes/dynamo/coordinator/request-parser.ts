@@ -1,6 +1,6 @@
 /** Validates a client's read or write request, and resolves its R, W and quorum type. */
 import { readNullable } from '../../../util/schema.ts'
-import { readKey, readValue } from '../../shared/protocol-fields.ts'
+import { readKey, readValue } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
 import type { QuorumOverrides, RefusalCode } from '../rpc/client-messages.ts'
 import { parseCausalContext, parseWriteId } from '../versions/version-parsers.ts'

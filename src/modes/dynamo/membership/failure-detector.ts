@@ -2,7 +2,7 @@
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MessageBody, NodeContext, PeerFailureDetector, Respond } from '../core/node-context.ts'
-import { PeerStatusReporter } from './peer-status-reporter.ts'
+import { PeerStatusReporter } from './peer-up-down-events.ts'
 
 /** With `detector=swim`, the number of other nodes asked to ping a peer before it is marked down. */
 const INDIRECT_PROBES = 3

@@ -11,7 +11,7 @@ import { parseMembershipChanges } from './history-merge.ts'
 import { JoinHandler } from './join-handler.ts'
 import { LeaveHandler } from './leave-handler.ts'
 import type { MembershipMap } from './membership-map.ts'
-import { RemoteLeaveHandler } from './remote-leave-handler.ts'
+import { RemoteLeaveHandler } from './peer-removal-handler.ts'
 
 export function serveMembershipRequests(ctx: NodeContext, map: MembershipMap, gossip: Gossip): void {
   const joins = new JoinHandler(ctx, map, gossip)

@@ -1,7 +1,7 @@
 /** Checks that a simulated cluster converged: one membership map, no pending work, equal copies on exactly the replicas. */
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
-import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence.ts'
+import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence-criteria.ts'
 import type { DynamoStatus, KeyPeekSummary, MerkleRootsPage } from '../view/node-status.ts'
 import type { RingCache } from './ring-cache.ts'
 import { requireDynamoStatus } from './status-line.ts'

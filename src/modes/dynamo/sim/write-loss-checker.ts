@@ -6,10 +6,10 @@ import type { Ring } from '../ring/ring.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
-import { ClusterDisks } from './cluster-disks.ts'
 import { type NodeDiskModel, writeIdsOf } from './disk-model.ts'
+import { ClusterDisks } from './durable-write-tracker.ts'
+import { RunningTimeTracker } from './node-uptime.ts'
 import type { RingCache } from './ring-cache.ts'
-import { RunningTimeTracker } from './running-time.ts'
 
 /** How long a node may trust a confirmation from a replica that then lost its disk: the protocol's 10 s, plus one sync session. */
 const TRANSFER_ACK_VALID_US = 20 * SECOND

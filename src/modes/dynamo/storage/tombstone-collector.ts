@@ -6,7 +6,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readList, readOneOf, readPair, readText } from '../../../util/schema.ts'
-import { readKey } from '../../shared/protocol-fields.ts'
+import { readKey } from '../../shared/message-field-schemas.ts'
 import { maxReplicationUs } from '../coordinator/replica-retry.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'

@@ -9,7 +9,6 @@ import type { SyncGoal } from '../anti-entropy/sync-session.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-names.ts'
 import { situations } from '../situations.ts'
-import { BulkRootCheck } from './bulk-root-check.ts'
 import {
   hasMergedCompleteSource,
   hasNoCompleteSource,
@@ -18,7 +17,8 @@ import {
   maxReadQuorumOf,
   unmergedSources,
 } from './incomplete-partitions.ts'
-import { MapWitnesses } from './map-witnesses.ts'
+import { MapWitnesses } from './membership-agreement.ts'
+import { BulkRootCheck } from './merkle-root-batch.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
 
 /** After this wait, fetching from R nodes suffices: no write from before the disk loss can still be in flight to them. */

@@ -4,11 +4,11 @@
  *
  * A read of R replicas must see every write that more than N - R replicas acknowledged. A replica that comes back empty may have been one
  * of them, so it counts only after it has merged R other replicas, which intersect every such write. With N=3 and R=2 it needs both others:
- * a single one may be the replica that missed the write. See also map-witnesses.ts.
+ * a single one may be the replica that missed the write. See also membership-agreement.ts.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readCount, readList, readPair, readText } from '../../../util/schema.ts'
-import { readEndpoint } from '../../shared/protocol-fields.ts'
+import { readEndpoint } from '../../shared/message-field-schemas.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 
 export interface IncompletePartition {

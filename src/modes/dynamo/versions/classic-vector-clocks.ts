@@ -13,7 +13,7 @@ import {
   sortVersions,
   type VersioningFactory,
   type VersioningOptions,
-} from './copy-helpers.ts'
+} from './version-helpers.ts'
 import type { CausalContext, KeyCopy, ValueVersion, VectorClock, VersionedWrite, Versioning } from './version-types.ts'
 
 export const classicVectorClocks: VersioningFactory = (options): Versioning => ({

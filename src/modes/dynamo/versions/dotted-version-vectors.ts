@@ -14,7 +14,7 @@ import {
   survivingVersions,
   trimContext,
   type VersioningFactory,
-} from './copy-helpers.ts'
+} from './version-helpers.ts'
 import type { KeyCopy, ValueVersion, VersionedWrite, Versioning } from './version-types.ts'
 
 export const dottedVersionVectors: VersioningFactory = ({ equalDominates }): Versioning => ({

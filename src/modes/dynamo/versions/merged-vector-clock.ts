@@ -4,6 +4,7 @@
  */
 import { addDot, advanceTo, coversContext, hasDot, lastCounterOf, NO_EVENTS, unionContexts } from './causal-context.ts'
 import { nextCounter, truncateContext, truncateOwnEntry } from './clock-truncation.ts'
+import { contextOfCopy } from './dotted-version-vectors.ts'
 import {
   digestCopy,
   dropEqualVersions,
@@ -14,8 +15,7 @@ import {
   trimContext,
   type VersioningFactory,
   type VersioningOptions,
-} from './copy-helpers.ts'
-import { contextOfCopy } from './dotted-version-vectors.ts'
+} from './version-helpers.ts'
 import type { CausalContext, KeyCopy, ValueVersion, VersionedWrite, Versioning } from './version-types.ts'
 
 export const mergedVectorClock: VersioningFactory = (options): Versioning => ({

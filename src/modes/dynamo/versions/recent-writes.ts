@@ -2,7 +2,7 @@
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readList, readPair } from '../../../util/schema.ts'
-import { readKey } from '../../shared/protocol-fields.ts'
+import { readKey } from '../../shared/message-field-schemas.ts'
 import { situations } from '../situations.ts'
 import { hasDot, isSameDot } from './causal-context.ts'
 import { parseVersion } from './version-parsers.ts'

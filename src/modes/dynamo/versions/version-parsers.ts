@@ -1,6 +1,6 @@
 /** Validating parsers for the clocks, versions and copies in untrusted messages. Each returns undefined for malformed input. */
 import { readCount, readFields, readList } from '../../../util/schema.ts'
-import { readValue } from '../../shared/protocol-fields.ts'
+import { readValue } from '../../shared/message-field-schemas.ts'
 import { isNormalizedClock, normalizeContext } from './causal-context.ts'
 import type { CausalContext, Dot, KeyCopy, ValueVersion, VectorClock } from './version-types.ts'
 

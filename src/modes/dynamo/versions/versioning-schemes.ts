@@ -2,10 +2,10 @@
 import type { DynamoBug } from '../bugs.ts'
 import type { DynamoOptions } from '../settings.ts'
 import { classicVectorClocks } from './classic-vector-clocks.ts'
-import type { VersioningFactory } from './copy-helpers.ts'
 import { dottedVersionVectors } from './dotted-version-vectors.ts'
 import { lastWriteWins } from './last-write-wins.ts'
 import { mergedVectorClock } from './merged-vector-clock.ts'
+import type { VersioningFactory } from './version-helpers.ts'
 import type { Versioning } from './version-types.ts'
 
 export const versioningSchemes: Readonly<Record<DynamoOptions['versions'], VersioningFactory>> = {

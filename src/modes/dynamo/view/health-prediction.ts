@@ -13,7 +13,7 @@ import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { LOAD_BALANCER_ID } from '../client/request-router.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
 import { affectedQuorumLabel, asDynamoStatus } from './node-status.ts'
-import { type RingView, ringViewsOf } from './replica-groups.ts'
+import { type RingView, ringViewsOf } from './per-node-ring-views.ts'
 
 /** A live member, with its view of the ring and the members that it reaches (including itself). */
 interface Coordinator {

@@ -2,7 +2,7 @@
 import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
-import { truncate, truncateForReply } from '../../shared/truncation.ts'
+import { truncate, truncateForReply } from '../../shared/value-truncation.ts'
 import type { NodeKernel } from '../core/node-kernel.ts'
 import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { Ring } from '../ring/ring.ts'

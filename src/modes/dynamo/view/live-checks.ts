@@ -16,7 +16,7 @@ import {
   findUnequalTrees,
   quietPeriodUs,
   type RootsByNode,
-} from './convergence.ts'
+} from './convergence-criteria.ts'
 import { fetchDigests, fetchMerkleRoots, fetchRepairs, type PartitionRoot, type RepairReport } from './node-queries.ts'
 import { plural, sanitizeForDisplay } from './text-format.ts'
 

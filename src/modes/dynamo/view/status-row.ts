@@ -2,7 +2,7 @@
 import type { NodeStatusRow, RingLayout, RoleClass } from '../../../protocol/display-types.ts'
 import { compareIds, isHelper } from '../../../protocol/endpoint-ids.ts'
 import type { NodeView, Settings, StatusFact } from '../../../protocol/mode.ts'
-import { UNKNOWN } from '../../shared/status-view.ts'
+import { UNKNOWN } from '../../shared/status-helpers.ts'
 import { formatRepairCounts } from '../commands/repairs-command.ts'
 import { totalHintsOf } from './cluster-summary.ts'
 import { mergedRingOf } from './cluster-view.ts'

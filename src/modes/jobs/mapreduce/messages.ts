@@ -13,7 +13,7 @@ import {
   oneOf,
   type TypePredicate,
 } from '../../../util/schema.ts'
-import { nameField, textField } from '../../shared/protocol-fields.ts'
+import { nameField, textField } from '../../shared/message-field-schemas.ts'
 import { type JobSpec, TASK_KINDS, type TaskKind } from './coordinator/task-table.ts'
 
 /** Maximum number of map tasks; more would not fit in the coordinator's task table. */

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { MAX_KEY_BYTES } from '../../../protocol/size-limits.ts'
 import { readCount, readFields, readOneOf, readText } from '../../../util/schema.ts'
-import { readEndpoint } from '../../shared/protocol-fields.ts'
+import { readEndpoint } from '../../shared/message-field-schemas.ts'
 
 /** An RPC message. `RpcCaller` adds the request's `id`, and `JobInbox` echoes it in the reply as `re`. */
 export interface RpcBody {

@@ -5,7 +5,7 @@ import { followersIn } from '../role-map.ts'
 import type { ServerState } from '../server-state.ts'
 import { encodeAnswered } from '../storage/wal-records.ts'
 import { canServe } from './lease.ts'
-import type { PrimaryState } from './primary-state.ts'
+import type { PrimaryState } from './primary-volatile-state.ts'
 
 /** How long a refused client is remembered, so that it can be told of a new primary. */
 const REDIRECT_WINDOW_US = 2_000_000

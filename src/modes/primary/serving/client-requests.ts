@@ -13,7 +13,7 @@ import type { ServerState } from '../server-state.ts'
 import { situations } from '../situations.ts'
 import { refuseClient } from './client-replies.ts'
 import { canServe } from './lease.ts'
-import { MAX_PENDING_REPLIES, type PrimaryState } from './primary-state.ts'
+import { MAX_PENDING_REPLIES, type PrimaryState } from './primary-volatile-state.ts'
 
 type MessageOfType<T extends ClientMessage['type']> = Extract<ClientMessage, { type: T }>
 

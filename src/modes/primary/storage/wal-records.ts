@@ -2,7 +2,7 @@
 import { decodeList, encode } from '../../../protocol/codec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { isCount } from '../../../util/schema.ts'
-import { nodeIdField } from '../../shared/protocol-fields.ts'
+import { nodeIdField } from '../../shared/message-field-schemas.ts'
 import { type ClientCommand, decodeClientCommand, encodeCommandFields } from '../../shared/replication/client-command.ts'
 import { isRoleMap, type RoleMap } from '../role-map.ts'
 import { type EpochStart, MAX_EPOCHS } from './epoch-history.ts'

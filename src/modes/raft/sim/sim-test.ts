@@ -10,7 +10,7 @@ import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
 import type { ClientRequest, SimTestFactory } from '../../../sim/sim-test.ts'
 import { RaftInvariantChecker } from './invariants/invariant-checker.ts'
 import { requireRaftStatus } from './node-status.ts'
-import { drawRaftScenario, enableLeaseReads } from './scenario.ts'
+import { drawRaftScenario, enableLeaseReads } from './scenario-settings.ts'
 import {
   compactFollowerAhead,
   delayFirstCommit,

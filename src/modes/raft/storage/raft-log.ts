@@ -9,8 +9,8 @@ import { assert } from '../../../protocol/assert.ts'
 import { extendDigest, formatDigest, LOG_START, type LogPoint } from '../../shared/replication/hash-chain.ts'
 import { ConfigurationHistory } from '../membership/configuration-history.ts'
 import { Membership } from '../membership/membership.ts'
-import { NumberColumn } from './number-column.ts'
-import { RecordSlabs } from './record-slabs.ts'
+import { NumberColumn } from './chunked-number-array.ts'
+import { RecordSlabs } from './record-buffer-pool.ts'
 import { type DecodedEntry, decodeRaftRecord, type RaftCommand } from './wal-records.ts'
 
 /** Stores entries in columns, and decoded commands only until they are applied, because a log may hold millions of small entries. */

@@ -1,6 +1,6 @@
 /** Formats log commands for display. */
 import type { OperationValue } from '../../../protocol/size-limits.ts'
-import { truncate } from '../../shared/truncation.ts'
+import { truncate } from '../../shared/value-truncation.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 
 const MAX_VALUE_LENGTH = 120

@@ -6,7 +6,7 @@ import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { Membership } from '../membership/membership.ts'
 import { parseRaftOptions } from '../settings.ts'
 import { clusterMembershipOf } from './cluster-view.ts'
-import { findIsolatedLeader, hasDisruptiveNode, hasDisruptiveRemovedNode } from './one-way-links.ts'
+import { findIsolatedLeader, hasDisruptiveNode, hasDisruptiveRemovedNode } from './one-way-link-prediction.ts'
 
 /** Up to this many voters, the worst set of failures is found by exhaustive search; beyond it, by a heuristic. */
 const MAX_EXHAUSTIVE_VOTERS = 11

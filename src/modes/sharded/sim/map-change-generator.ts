@@ -5,7 +5,7 @@ import { type ClusterLayout, validateMapChange } from '../controller/change-plan
 import { EMPTY_CONTROLLER_STATE } from '../controller/persistent-state.ts'
 import { type Placement, parseSplitPoint } from '../shard-map/placement.ts'
 import { type AssignedShard, type ShardMap, shardAt } from '../shard-map/shard-map.ts'
-import type { ShardHolding } from './invariants/ownership-ledger.ts'
+import type { ShardHolding } from './invariants/shard-ownership.ts'
 
 type MapChangeKind = 'move' | 'split' | 'merge' | 'rebalance' | 'blind'
 

@@ -12,7 +12,7 @@ import { MIGRATION_CHUNK_CHARACTERS } from '../group/shard-state-machine.ts'
 import { MAP_CHANGE_OPERATIONS } from '../messages.ts'
 import type { Placement } from '../shard-map/placement.ts'
 import { situations } from '../situations.ts'
-import type { ShardLedger } from './invariants/ownership-ledger.ts'
+import type { ShardLedger } from './invariants/shard-ownership.ts'
 import { isCarriedOut } from './map-change-generator.ts'
 
 /** Choices for the mean time between new keys; each seed picks one. More keys cost more, as each is read again at the end. */

@@ -2,7 +2,7 @@
 import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
 import type { OperationValue } from '../../../protocol/size-limits.ts'
 import { boolean, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../../util/schema.ts'
-import { nameField, nodeIdField, textField } from '../protocol-fields.ts'
+import { nameField, nodeIdField, textField } from '../message-field-schemas.ts'
 
 export type ClientMessage =
   | { readonly type: 'open'; readonly request: string; readonly attempt: number }

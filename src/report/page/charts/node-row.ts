@@ -1,6 +1,6 @@
 /** Draws a node's state over time. The bar's height shows its role, and a cross marks a crash. */
 import type { EventSummary, NodeInterval, NodeLane } from '../../recording/model.ts'
-import { stateAt } from '../../recording/node-lanes.ts'
+import { stateAt } from '../../recording/node-state-timelines.ts'
 import { EMPTY_HTML, type Html, html } from '../html.ts'
 import { barExtent, type ChartRow } from './lane-chart.ts'
 import { formatNsDuration, formatRunTime, roundPx, type TimeAxis } from './time-axis.ts'

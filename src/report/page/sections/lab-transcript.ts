@@ -1,6 +1,6 @@
 /** Shows the lab text, each block's result and each command's answer, or the typed commands of an interactive session. */
 import { plural } from '../../../util/plural.ts'
-import { formatReportDuration } from '../../formats/shared-text.ts'
+import { formatReportDuration } from '../../formats/reporter-phrases.ts'
 import { type BlockResults, collectBlockResults, type ShownCase } from '../../recording/block-results.ts'
 import type { LabText, RecordedCommand, ReportData } from '../../recording/model.ts'
 import type { CommandResult } from '../../result.ts'

@@ -1,7 +1,7 @@
 /** Report section with the checkers' verdicts, incidents and host problems. */
 import { plural } from '../../../util/plural.ts'
 import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
-import { formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/shared-text.ts'
+import { formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/reporter-phrases.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
 import { EMPTY_HTML, type Html, html, slug } from '../html.ts'

@@ -2,7 +2,7 @@
 import { printable } from '../../../util/text-width.ts'
 import type { BodyView } from '../../screen/types.ts'
 import { span } from '../../style/styled-text.ts'
-import { sheetTitle, sheetView } from '../sheet.ts'
+import { sheetTitle, sheetView } from '../scrollable-sheet.ts'
 import { logSheet } from './log-sheet.ts'
 import { ringSheet } from './ring-sheet.ts'
 import { shardsSheet } from './shards-sheet.ts'

@@ -4,7 +4,7 @@ import type { LogStrip } from '../../../protocol/display-types.ts'
 import { BLANK_CELL, fitColumn, joinCells, type ScreenCell } from '../../draw/cells.ts'
 import { glyphFor, hue } from '../../style/glyphs.ts'
 import { type Span, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
-import { type Sheet, type SheetRequest, sheetTitle } from '../sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle } from '../scrollable-sheet.ts'
 
 const GLYPHS = {
   unicode: { missing: '·', differs: '≠', tick: '┬', sure: '✓' },

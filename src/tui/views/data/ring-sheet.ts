@@ -3,12 +3,12 @@ import type { NodeScene, Scene } from '../../../events/scene/scene.ts'
 import type { RingLayout } from '../../../protocol/display-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { printable, textWidth } from '../../../util/text-width.ts'
-import { bandRows } from '../../draw/cell-band.ts'
 import { BLANK_CELL, fitColumn, joinCells, type ScreenCell } from '../../draw/cells.ts'
+import { bandRows } from '../../draw/segment-bar.ts'
 import { horizontalBar } from '../../draw/sparkline.ts'
 import { nodeHue } from '../../style/glyphs.ts'
 import { rowWidth, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
-import { type Sheet, type SheetRequest, sheetTitle } from '../sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle } from '../scrollable-sheet.ts'
 
 /** The ring is drawn as a circle beside the table if at least this many rows fit, or else as a band above it. */
 const MIN_CIRCLE_ROWS = 13

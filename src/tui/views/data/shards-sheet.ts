@@ -2,12 +2,12 @@
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { ShardLayout } from '../../../protocol/display-types.ts'
 import { printable } from '../../../util/text-width.ts'
-import { bandRows } from '../../draw/cell-band.ts'
 import { fitColumn, type ScreenCell } from '../../draw/cells.ts'
+import { bandRows } from '../../draw/segment-bar.ts'
 import { horizontalBar } from '../../draw/sparkline.ts'
 import { glyphFor, hue } from '../../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../../style/styled-text.ts'
-import { type Sheet, type SheetRequest, sheetTitle } from '../sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle } from '../scrollable-sheet.ts'
 
 const GROUP_CELLS = 6
 const BAR_CELLS = 10

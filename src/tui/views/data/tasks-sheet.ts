@@ -1,10 +1,10 @@
 /** Shows a job's tasks: the state of each, the nodes that ran it, and the attempts that were lost. */
 import type { JobProgress, TaskProgress } from '../../../protocol/display-types.ts'
-import { bandRows } from '../../draw/cell-band.ts'
 import { fitColumn, type ScreenCell } from '../../draw/cells.ts'
+import { bandRows } from '../../draw/segment-bar.ts'
 import { type GlyphName, glyphFor } from '../../style/glyphs.ts'
 import { type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
-import { legendRow, type Sheet, type SheetRequest, sheetTitle } from '../sheet.ts'
+import { legendRow, type Sheet, type SheetRequest, sheetTitle } from '../scrollable-sheet.ts'
 
 const NAME_CELLS = 11
 const STATE_CELLS = 7

@@ -4,10 +4,10 @@ import { messageKind } from '../../../events/causality/message-kind.ts'
 import { type StampedEvent, stampedEventOfMessage, stampedEventsOf } from '../../../events/causality/stamped-events.ts'
 import type { MessageRecord } from '../../../events/event-types.ts'
 import type { Scene } from '../../../events/scene/scene.ts'
-import { type CausalOrder, causalOrderOf, parseEventName } from '../../../protocol/event-stamps.ts'
+import { type CausalOrder, causalOrderOf, parseEventName } from '../../../protocol/logical-timestamps.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Style, Tone } from '../../style/styled-text.ts'
-import type { LegendEntry } from '../sheet.ts'
+import type { LegendEntry } from '../scrollable-sheet.ts'
 import type { MessageGroup } from './message-groups.ts'
 
 export interface EventSelection {

@@ -1,7 +1,7 @@
 /** Groups related messages (a fan-out, its replies, a run of heartbeats) into single rows of the sequence diagram. */
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import type { MessageRecord } from '../../../events/event-types.ts'
-import { eventNameOf } from '../../../protocol/event-stamps.ts'
+import { eventNameOf } from '../../../protocol/logical-timestamps.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 
 export interface MessageGroup {

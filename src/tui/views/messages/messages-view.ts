@@ -10,7 +10,7 @@ import { hue } from '../../style/glyphs.ts'
 import { rowWidth, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
 import { compareEndpointNames } from '../endpoint-order.ts'
 import { filterLabel, parseRowFilter } from '../row-filter.ts'
-import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from '../sheet.ts'
+import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from '../scrollable-sheet.ts'
 import {
   centreOnSelection,
   type OrderedMessage,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeContext } from '../../../../src/modes/dynamo/core/node-context.ts'
 import { WriteBuffer } from '../../../../src/modes/dynamo/storage/write-buffer.ts'
-import { EMPTY_COPY } from '../../../../src/modes/dynamo/versions/copy-helpers.ts'
+import { EMPTY_COPY } from '../../../../src/modes/dynamo/versions/version-helpers.ts'
 import { Timers } from '../../../../src/modes/shared/timers.ts'
 
 const FLUSH_US = 100

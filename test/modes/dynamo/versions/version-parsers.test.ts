@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decodeContext, encodeContext } from '../../../../src/modes/dynamo/client/context-token.ts'
 import { addDot, NO_EVENTS } from '../../../../src/modes/dynamo/versions/causal-context.ts'
-import { digestCopy } from '../../../../src/modes/dynamo/versions/copy-helpers.ts'
+import { digestCopy } from '../../../../src/modes/dynamo/versions/version-helpers.ts'
 import {
   parseActor,
   parseCausalContext,
@@ -12,7 +12,7 @@ import {
   parseWriteId,
 } from '../../../../src/modes/dynamo/versions/version-parsers.ts'
 import type { CausalContext, KeyCopy } from '../../../../src/modes/dynamo/versions/version-types.ts'
-import { readKey, readValue } from '../../../../src/modes/shared/protocol-fields.ts'
+import { readKey, readValue } from '../../../../src/modes/shared/message-field-schemas.ts'
 import { decode, encode } from '../../../../src/protocol/codec.ts'
 import { readList } from '../../../../src/util/schema.ts'
 import { KINDS, make, Replicas } from '../support/version-replicas.ts'

@@ -1,6 +1,6 @@
 /** Tables on two simulated groups, with what faults do to the client that asks. */
 import { expect, test } from 'vitest'
-import { ShardScene } from '../../../../src/modes/sharded/sim/directed/shard-scene.ts'
+import { ShardScene } from '../../../../src/modes/sharded/sim/directed/scenario-cluster.ts'
 import type { EndpointId } from '../../../../src/protocol/machine.ts'
 import { USERS } from './in-memory-groups.ts'
 

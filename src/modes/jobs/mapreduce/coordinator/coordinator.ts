@@ -23,8 +23,8 @@ import {
 import { situations } from '../situations.ts'
 import { taskOverviewOf } from '../task-overview.ts'
 import { type CoordinatorStatus, coordinatorStatusOf } from './coordinator-status.ts'
-import { assignmentsFor, jobResultOf } from './task-assignments.ts'
 import { isTaskDone, type JobSpec, type MapReduceTask, type TaskAttempt, type TaskKind, TaskTable } from './task-table.ts'
+import { assignmentsFor, jobResultOf } from './task-table-queries.ts'
 import { WorkerPool } from './worker-pool.ts'
 
 type WorkerReport = Extract<MessageToCoordinator, { type: 'report' }>

@@ -2,9 +2,9 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
-import { messagesIn } from '../../../../sim/world/sent-messages.ts'
+import { messagesIn } from '../../../../sim/world/datagram-decoder.ts'
 import { waitForLeaderAmong } from '../../../raft/sim/directed/restart-scenarios.ts'
-import { KEY, ShardScene } from './shard-scene.ts'
+import { KEY, ShardScene } from './scenario-cluster.ts'
 
 const CONTROLLER = 'v0'
 

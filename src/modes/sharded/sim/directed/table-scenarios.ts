@@ -2,7 +2,7 @@
 import { modeStoreChecker } from '../../../../checkers/mode-store-adapter.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { tables } from '../../tables/checker/table-checker.ts'
-import { ShardScene } from './shard-scene.ts'
+import { ShardScene } from './scenario-cluster.ts'
 
 const TABLE = 'users'
 const LIMITS = { timeMs: 60_000, configurations: 100_000 }

@@ -5,7 +5,7 @@ import { type NodeStep, Violation } from '../../../../sim/invariants/invariant-c
 import { parseControllerRequest, type ShardControllerReply } from '../../messages.ts'
 import type { ShardMap } from '../../shard-map/shard-map.ts'
 import { situations } from '../../situations.ts'
-import type { ShardLedger } from './ownership-ledger.ts'
+import type { ShardLedger } from './shard-ownership.ts'
 
 interface ControllerRaftMessage {
   readonly type: 'council'

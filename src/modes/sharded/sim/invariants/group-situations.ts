@@ -3,7 +3,7 @@ import type { StoreCommand, StoreResponse } from '../../../../models/state-machi
 import { reached } from '../../../../protocol/situations.ts'
 import type { HeldShard } from '../../group/shard-state-machine.ts'
 import { situations } from '../../situations.ts'
-import type { WriteSite } from './write-ledger.ts'
+import type { WriteSite } from './exactly-once-writes.ts'
 
 interface WriteObservation {
   readonly group: string

@@ -11,8 +11,8 @@ import { type AssignedShard, groupOf, groupsOf } from '../../shard-map/shard-map
 import { asShardControllerStatus } from '../../view.ts'
 import { ControllerInvariants } from './controller-invariants.ts'
 import { GroupRaftInvariants, REPLICAS } from './group-raft-invariants.ts'
-import { ShardLedger } from './ownership-ledger.ts'
 import { type InspectNode, ReferenceReplica } from './reference-replica.ts'
+import { ShardLedger } from './shard-ownership.ts'
 
 export class ShardedInvariantChecker extends GroupRaftInvariants {
   readonly ledger: ShardLedger

@@ -12,7 +12,7 @@ import type { StoreDigest } from '../../../raft/view/inspect.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../../shared/replication/hash-chain.ts'
 import { ReplicatedStore } from '../../../shared/replication/replicated-store.ts'
 import { FragmentScanner } from '../../tables/fragment-scanner.ts'
-import type { ShardLedger } from './ownership-ledger.ts'
+import type { ShardLedger } from './shard-ownership.ts'
 
 export type InspectNode = (node: EndpointId, query: InspectQuery) => unknown
 

@@ -1,0 +1,136 @@
+/** Runs a submission under several seeds until its points are reliable. A run that host load may have affected is repeated alone. */
+import type { MarkingAttempt } from './submission-seed-run.ts'
+
+export const DEFAULT_SEED_COUNT = 3
+/** This many undisturbed runs with equal points settle a mark. */
+const MIN_AGREEING_RUNS = 2
+/** If a seed loses the same points this many times, the loss is accepted as real. */
+const MAX_TRIES_PER_SEED = 3
+
+export type PointsByBlock = ReadonlyMap<string, number>
+
+export interface ScoredAttempt {
+  readonly attempt: MarkingAttempt
+  readonly points: PointsByBlock
+}
+
+/** `alone` is true if no other submission was running. */
+interface RecordedTry extends ScoredAttempt {
+  readonly alone: boolean
+}
+
+/** `doubtful` is true if host load may have affected the points. */
+export interface SeedSample extends ScoredAttempt {
+  readonly doubtful: boolean
+}
+
+export interface SeedSamplerOptions {
+  readonly seeds: readonly string[]
+  /** Whether every seed must run: the teacher set `--seeds`, or the submission names a node and so depends on the leader. */
+  readonly requireAllSeeds: boolean
+  readonly maxPoints: PointsByBlock
+  run(seed: string): Promise<ScoredAttempt>
+}
+
+export class SeedSampler {
+  readonly #options: SeedSamplerOptions
+  readonly #triesBySeed = new Map<string, RecordedTry[]>()
+
+  constructor(options: SeedSamplerOptions) {
+    this.#options = options
+  }
+
+  async runSeeds(signal: AbortSignal): Promise<void> {
+    for (const seed of this.#options.seeds) {
+      if (signal.aborted || this.#hasEnoughRuns()) return
+      await this.#run(seed, false)
+    }
+  }
+
+  /** Seeds whose result is doubtful and that have tries left. */
+  get seedsToRerun(): readonly string[] {
+    const samples = this.samples
+    const reliable = samples.filter(({ doubtful }) => !doubtful)
+    return samples
+      .filter(({ attempt, doubtful }) => doubtful && (attempt.spoiled === null || reliable.length < this.minReliableRuns))
+      .map(({ attempt }) => attempt.seed)
+      .filter((seed) => this.#triesOf(seed).length < MAX_TRIES_PER_SEED)
+  }
+
+  /** Whether points were lost while every run was valid but starved of CPU. One run with enough CPU settles the mark. */
+  get wasOnlyStarved(): boolean {
+    const last = this.#lastTries
+    return last.every(({ attempt }) => attempt.spoiled === null) && this.#lostWhileStarved(last)
+  }
+
+  async rerunOnce(signal: AbortSignal): Promise<void> {
+    const [seed] = this.seedsToRerun
+    if (seed !== undefined && !signal.aborted) await this.#run(seed, false)
+  }
+
+  async rerunAlone(signal: AbortSignal): Promise<void> {
+    for (let [seed] = this.seedsToRerun; seed !== undefined && !signal.aborted; [seed] = this.seedsToRerun) await this.#run(seed, true)
+  }
+
+  get minReliableRuns(): number {
+    const { requireAllSeeds: all, seeds } = this.#options
+    return all ? seeds.length : Math.min(MIN_AGREEING_RUNS, seeds.length)
+  }
+
+  get samples(): readonly SeedSample[] {
+    const last = this.#lastTries
+    const unsure = this.#lostWhileStarved(last)
+    return last.map((one) => ({ ...one, doubtful: unsure || this.#isDoubtful(one, last) }))
+  }
+
+  /** The last unspoiled try of each seed, or its last try if all were spoiled. */
+  get #lastTries(): readonly RecordedTry[] {
+    return [...this.#triesBySeed.values()].flatMap((tries) => tries.findLast(({ attempt }) => attempt.spoiled === null) ?? tries.slice(-1))
+  }
+
+  /** Whether points were lost and every run was starved of CPU. A solo or unstarved run must then confirm the loss. */
+  #lostWhileStarved(all: readonly RecordedTry[]): boolean {
+    const reliable = all.filter(({ attempt }) => attempt.spoiled === null)
+    const hasLost = ({ points }: ScoredAttempt): boolean =>
+      [...this.#options.maxPoints].some(([block, max]) => (points.get(block) ?? 0) < max)
+    return reliable.some(hasLost) && reliable.every(({ alone, attempt }) => attempt.starved && !alone)
+  }
+
+  /** On a busy host, a run that scores below another one is doubtful until repeated tries confirm it. */
+  #isDoubtful({ attempt, points }: ScoredAttempt, all: readonly ScoredAttempt[]): boolean {
+    if (attempt.spoiled !== null) return true
+    const others = all.filter((one) => one.attempt.spoiled === null)
+    const earnsLess = others.some((one) => [...points].some(([block, mine]) => mine < (one.points.get(block) ?? 0)))
+    return attempt.busy && earnsLess && !this.#isConfirmed(attempt.seed)
+  }
+
+  #isConfirmed(seed: string): boolean {
+    const tries = this.#triesOf(seed)
+    const [first] = tries
+    return (
+      tries.length >= MAX_TRIES_PER_SEED &&
+      tries.every(({ attempt, points }) => attempt.spoiled === null && samePoints(points, first?.points))
+    )
+  }
+
+  /** Requires agreeing runs on an idle host, because load can both fail correct solutions and pass wrong ones. */
+  #hasEnoughRuns(): boolean {
+    const { samples } = this
+    const [first] = samples
+    if (this.#options.requireAllSeeds || first === undefined || samples.length < MIN_AGREEING_RUNS) return false
+    return samples.every(({ attempt, doubtful, points }) => !doubtful && !attempt.busy && samePoints(points, first.points))
+  }
+
+  #triesOf(seed: string): readonly RecordedTry[] {
+    return this.#triesBySeed.get(seed) ?? []
+  }
+
+  async #run(seed: string, alone: boolean): Promise<void> {
+    const tried = { ...(await this.#options.run(seed)), alone }
+    this.#triesBySeed.set(seed, [...this.#triesOf(seed), tried])
+  }
+}
+
+function samePoints(one: PointsByBlock, other: PointsByBlock | undefined): boolean {
+  return [...one].every(([block, points]) => points === other?.get(block))
+}

@@ -1,0 +1,120 @@
+/** The context in which a command executes, and the resolution of its node sets against the running cluster. */
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import { helperKindOf, isStandby } from '../../protocol/helper-kinds.ts'
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { SetExpr } from '../language/command-ast.ts'
+import { resolveGroups, resolveSet, type SetContext, type SetResolution } from '../language/node-set-resolver.ts'
+import { clusterPortOf } from '../run/cluster-inspector.ts'
+import type { Run } from '../run/run.ts'
+import type { Session } from '../session.ts'
+import { Refusal } from './command-outcome.ts'
+
+/** The issuer of a command. `person` is the user or a lab file; commands from `chaos` and `lab` appear only as events. */
+export type CommandAuthor = 'person' | 'chaos' | 'lab'
+
+export interface CommandScope {
+  readonly run: Run
+  readonly session: Session
+  readonly author: CommandAuthor
+  /** The id that the issuer gave the top-level command, if any. Nested commands share it. */
+  readonly commandId?: number | undefined
+  /** Aborted by ctrl-C, the time limit, or the end of the lab. */
+  readonly signal: AbortSignal
+}
+
+export type ResolvedSet = Extract<SetResolution, { ok: true }>
+
+/** Whether the process is a node or a helper with a disk. Diskless helpers, such as a load balancer, are selected only by name. */
+export function hasDisk({ mode }: Run, id: EndpointId): boolean {
+  return isNode(id) || helperKindOf(mode, id)?.hasDisk === true
+}
+
+export function setContextOf({ run, session }: Pick<CommandScope, 'run' | 'session'>): SetContext {
+  const views = new Map(run.processViews().map((view) => [view.id, view]))
+  const groups = run.mode.groups?.(run.cluster.ids, run.settings)
+  const homes = run.mode.replicasOf?.bind(run.mode)
+  const voters = run.mode.membership?.(run.views())?.voters
+  return {
+    members: run.cluster.ids,
+    helpers: run.cluster.helperIds,
+    keepers: run.cluster.helperIds.filter((id) => hasDisk(run, id)),
+    clients: run.plan.clients,
+    leader: run.summary().leader,
+    led: leaderLabelsOf(run.mode),
+    state: (id) => views.get(id)?.state ?? 'dead',
+    isStandby: (id) => isStandby(views.get(id)?.status),
+    ...(groups !== undefined && { groups }),
+    ...(voters !== undefined && { voters }),
+    last: run.last,
+    random: run.random,
+    variable: (name) => session.variables.get(name),
+    homes: (key) => homes?.(clusterPortOf(run), key).homes ?? [],
+    fallbacks: (key) => homes?.(clusterPortOf(run), key).fallbacks ?? [],
+  }
+}
+
+/** Resolves a set against the current cluster state. Throws Refusal. */
+export async function resolveNodes(scope: CommandScope, set: SetExpr): Promise<ResolvedSet> {
+  await refreshForSets(scope, [set])
+  const resolved = resolveSet(set, setContextOf(scope))
+  if (!resolved.ok) throw new Refusal(resolved.why)
+  return resolved
+}
+
+export async function resolveOneNode(scope: CommandScope, set: SetExpr, what: string): Promise<EndpointId> {
+  const { ids } = await resolveNodes(scope, set)
+  const [id] = ids
+  if (id !== undefined && ids.length === 1) return id
+  const named = ids.join(' ')
+  throw new Refusal(`${what} takes one node, ${set.text === named ? `not ${ids.length}:` : `and ${set.text} is`} ${named}`)
+}
+
+export async function resolveNodeGroups(
+  scope: CommandScope,
+  groups: readonly SetExpr[],
+  cover: boolean,
+): Promise<readonly (readonly EndpointId[])[]> {
+  await refreshForSets(scope, groups)
+  const resolved = resolveGroups(groups, setContextOf(scope), cover)
+  if (!resolved.ok) throw new Refusal(resolved.why)
+  return resolved.groups
+}
+
+/** Updates the node set `last`, but only for the user's faults, so that chaos does not change what `restart last` undoes. */
+export function rememberLastTargets({ run, author }: CommandScope, ids: readonly EndpointId[]): void {
+  const processes = ids.filter((id) => hasDisk(run, id))
+  if (author === 'person' && processes.length > 0) run.last = processes
+}
+
+/** Refreshes the statuses if a set depends on roles or key placement, since the cached ones may be stale. */
+async function refreshForSets(scope: CommandScope, sets: readonly SetExpr[]): Promise<void> {
+  const kinds = new Set(sets.flatMap((set) => set.items.map(({ kind }) => kind)))
+  if (kinds.has('home') || kinds.has('homes') || kinds.has('fallback') || kinds.has('role')) await scope.run.refresh()
+  if (kinds.has('lead') || kinds.has('follow') || kinds.has('followAll')) await awaitLeader(scope)
+}
+
+const LEADER_WAIT_MS = 2_000
+
+/** Refreshes the statuses and waits briefly for a running election, so that `kill leader` right after startup is not a race. */
+async function awaitLeader({ run, session, signal }: CommandScope): Promise<void> {
+  const endNs = run.clock.nowNs() + LEADER_WAIT_MS * session.patience * 1e6
+  do {
+    await run.refresh()
+    if (run.summary().leader !== null) return
+    await abortableDelay(25, signal)
+  } while (run.clock.nowNs() < endNs && !signal.aborted)
+}
+
+export function abortableDelay(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) return resolve()
+    const done = (): void => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', done)
+      resolve()
+    }
+    const timer = setTimeout(done, ms)
+    signal.addEventListener('abort', done, { once: true })
+  })
+}

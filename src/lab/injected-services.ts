@@ -1,0 +1,23 @@
+/** What a lab needs from the layers above it. Whoever opens the lab passes these in. */
+import type { RunEvent, RunResult } from '../report/result.ts'
+import type { CourseTerm } from './language/glossary-entry.ts'
+
+export interface Course {
+  readonly terms: readonly CourseTerm[]
+  lessonNames(): readonly string[]
+  learn(theme: string | null): Promise<{ readonly lines: readonly string[] } | { readonly why: string }>
+}
+
+export interface LabFileRequest {
+  readonly file: string
+  readonly patience: number
+  /** The lab files that are already running. */
+  readonly within: readonly string[] | undefined
+  readonly course: Course | undefined
+}
+
+export interface LabServices {
+  readonly course?: Course | undefined
+  /** Runs a lab file on a cluster of its own, for `run FILE`. */
+  runLabFile?(request: LabFileRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
+}

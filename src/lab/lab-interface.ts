@@ -1,0 +1,27 @@
+/** The view of a lab that its commands use. They depend on this interface, because `Lab` depends on them. */
+import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
+import type { CommandAuthor } from './commands/command-context.ts'
+import type { CommandOutcome } from './commands/command-outcome.ts'
+import type { AlwaysMonitor } from './expect/always-monitor.ts'
+import type { LabServices } from './injected-services.ts'
+import type { ParsedCommand } from './language/command-ast.ts'
+import type { SessionToSave } from './language/lab-file/session-export.ts'
+import type { LanguageContext } from './language/language-context.ts'
+import type { Run } from './run/run.ts'
+import type { RunOptions } from './run/run-options.ts'
+import type { Session } from './session.ts'
+
+/** `Lab` documents the members. */
+export interface LabPort {
+  readonly run: Run
+  readonly session: Session
+  readonly always: AlwaysMonitor
+  readonly services: LabServices
+  readonly language: LanguageContext
+  readonly dashboard: DashboardEndpoint | null
+  readonly handout: (() => string) | null
+  readonly setup: Pick<SessionToSave, 'mode' | 'nodes' | 'seed' | 'settings'>
+  perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor, commandId?: number): Promise<CommandOutcome>
+  typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }>
+  reset(options: () => RunOptions | Promise<RunOptions>): Promise<void>
+}

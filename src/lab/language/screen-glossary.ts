@@ -1,0 +1,52 @@
+/** Glossary of the terms shown on screen: those common to all modes, plus each mode's own. */
+import type { GlossaryEntry } from '../../protocol/mode.ts'
+import { matchesTerm } from './glossary-entry.ts'
+import type { ModeSyntax } from './language-context.ts'
+
+const COMMON_TERMS: readonly GlossaryEntry[] = [
+  { word: 'node', means: 'one server: a process of its own on this machine' },
+  { word: 'f', means: 'how many nodes may fail while the store still works' },
+  { word: 'healthy', means: 'an answer came through every node just now; degraded: through some; unhealthy: through none' },
+  { word: 'predicted', means: 'the health that follows from the faults in force; what is observed comes a moment later' },
+  { word: 'fault', means: 'what you broke: a node, a link, a clock or a disk. Each answer says how to undo it' },
+  { word: 'c0', means: 'the client at this prompt; c1, c2 … are others that commands name with as=c1, l1 … those of a load' },
+  { word: 'p50', means: 'half of the operations were faster than this; p99: all but one of a hundred' },
+  { word: 'unknown', means: 'no answer came: the write may have happened, may happen later, or never' },
+  { word: 'ribbon', means: 'health over time, with each fault as a mark under it' },
+  { word: 'seed', means: 'decides every random choice: the same seed makes the same ones again' },
+  { word: 'degraded', means: 'the store still answers, but not through every node, or a part of it is in trouble' },
+  { word: 'unhealthy', means: 'the store gave no answer through any node just now' },
+  { word: 'p99', means: '99 of a hundred operations took this long at most' },
+  { word: 'state', means: 'the column that says whether the process of a node runs: starting, live, asleep, dead or restarting' },
+  { word: 'starting', means: 'the process of the node has begun, and is not ready yet' },
+  { word: 'live', means: 'the process of the node runs, whether the others can reach it or not' },
+  { word: 'asleep', means: 'the process of the node is stopped and keeps its memory; wake lets it go on' },
+  { word: 'dead', means: 'the process of the node has ended, and only its disk is left; restart begins a new one' },
+  { word: 'restarting', means: 'the process of the node has ended, and a new one is on its way' },
+  { word: 'role', means: 'the column that says what a node is to the others' },
+  { word: 'memory', means: 'the column that says how much memory the process of a node uses' },
+]
+
+export function glossaryOf(mode: ModeSyntax): readonly GlossaryEntry[] {
+  return [...(mode.glossary ?? []), ...COMMON_TERMS]
+}
+
+/** Returns every matching term. There can be several: `siblings` is a column and also the plural of `sibling`. */
+export function findScreenTerms(mode: ModeSyntax, query: string): readonly GlossaryEntry[] {
+  return glossaryOf(mode).filter(({ word }) => matchesTerm(query, word))
+}
+
+/** Returns one line per distinct definition. Each line names its mode, because a term such as `lag` differs between modes. */
+export function definitionsInModes(modes: readonly ModeSyntax[], query: string): readonly string[] {
+  const all = modes.flatMap(({ name, glossary = [] }) =>
+    glossary.filter(({ word }) => matchesTerm(query, word)).map((term) => ({ name, ...term })),
+  )
+  const distinct = all.filter(({ means }, at) => all.findIndex((other) => other.means === means) === at)
+  return distinct.map(({ name, word, means }) => `${word} in ${name} mode: ${means}`)
+}
+
+/** Returns the common and the per-mode definitions, for `splitbrain learn`, where no mode is active. */
+export function allDefinitions(modes: readonly ModeSyntax[], query: string): readonly string[] {
+  const common = COMMON_TERMS.filter(({ word }) => matchesTerm(query, word))
+  return [...common.map(({ word, means }) => `${word}: ${means}`), ...definitionsInModes(modes, query)]
+}

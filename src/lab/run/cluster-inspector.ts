@@ -1,0 +1,16 @@
+/** Adapts a run to `ClusterPort`, the read-only view that a mode's commands, key subjects and live checks use. */
+import type { ClusterInspector } from '../../protocol/mode.ts'
+import type { RunPort } from './run-interface.ts'
+
+export function clusterPortOf(run: RunPort): ClusterInspector {
+  return {
+    nodes: () => run.views(),
+    refresh: async () => {
+      await run.refresh()
+      return run.views()
+    },
+    settings: run.settings,
+    // The node may have left since it was named; it then answers null.
+    inspect: async (node, query) => (run.processViews().some(({ id }) => id === node) ? run.inspect(node, query) : null),
+  }
+}

@@ -1,0 +1,164 @@
+/** Checks shard ownership at each commit, by comparing the groups' contents with a ledger of all current values and applied writes. */
+import type { KvStore } from '../../../../models/kv-store.ts'
+import type { ShardOwner, StoreCommand, StoreResponse } from '../../../../models/state-machine.ts'
+import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
+import { type HeldShard, ShardStateMachine } from '../../group/shard-state-machine.ts'
+import { keyPosition, type Placement, type Shard, shardContains } from '../../shard-map/placement.ts'
+import { WriteLedger } from './exactly-once-writes.ts'
+import { GroupSituations } from './group-situations.ts'
+import { type GroupShardState, ReplayProbe, type ShardStateMachineFactory } from './restore-and-replay-check.ts'
+
+export interface ShardHolding {
+  readonly group: string
+  readonly part: HeldShard
+}
+
+export class ShardLedger {
+  readonly writes = new WriteLedger()
+  readonly situations = new GroupSituations()
+  readonly #placement: Placement
+  readonly #createShards: ShardStateMachineFactory
+  readonly #groupStates = new Map<string, GroupShardState>()
+  /** Every key that has been written. The value is null after a delete. */
+  readonly #keys = new Map<string, { readonly place: string; value: string | null }>()
+  /** An entry such as `g1 p7` for each shard that was ever open in a group. */
+  readonly #opened = new Set<string>()
+  #held: readonly ShardHolding[] = []
+
+  /** Tests pass a broken implementation as `createShards`. */
+  constructor(placement: Placement, createShards: ShardStateMachineFactory = (keys) => new ShardStateMachine(keys, placement, 'none')) {
+    this.#placement = placement
+    this.#createShards = createShards
+  }
+
+  get held(): readonly ShardHolding[] {
+    return this.#held
+  }
+
+  get keyPositions(): readonly string[] {
+    return [...this.#keys.values()].map(({ place: position }) => position)
+  }
+
+  hasOpened(group: string, part: string): boolean {
+    return this.#opened.has(`${group} ${part}`)
+  }
+
+  /** Returns null while the key's shard is migrating, or if the key has no shard. */
+  ownerOf(key: string): ShardHolding | null {
+    return this.#openShardAt(this.#positionOf(key))
+  }
+
+  watch(group: string, keys: KvStore): ShardOwner {
+    const parts = this.#createShards(keys)
+    const groupState = { group, keys, parts }
+    const probe = new ReplayProbe(groupState, this.#createShards)
+    this.#groupStates.set(group, groupState)
+    return {
+      intercept: (change) => this.#admit(groupState, change),
+      recordApplied: (change, answer) => {
+        parts.recordApplied(change, answer)
+        this.#keys.set(change.key, { place: this.#positionOf(change.key), value: keys.read(change.key).value })
+        this.writes.recordApplied(change, answer, { group, part: this.ownerOf(change.key)?.part.id ?? '' })
+      },
+      apply: (command) => this.#applyCommand(groupState, probe, command),
+      interceptRead: (key) => parts.interceptRead(key),
+      read: (name) => parts.read(name),
+      snapshot: () => parts.snapshot(),
+      restore: (rows) => parts.restore(rows),
+    }
+  }
+
+  #positionOf(key: string): string {
+    return this.#keys.get(key)?.place ?? keyPosition(key, this.#placement)
+  }
+
+  #openShardAt(position: string): ShardHolding | null {
+    return this.#held.find(({ part }) => part.standing === 'open' && shardContains(part, position)) ?? null
+  }
+
+  #admit({ group, parts }: GroupShardState, change: StoreCommand): StoreResponse | null {
+    const answer = parts.intercept(change)
+    const position = this.#positionOf(change.key)
+    const here = this.#held.find((held) => held.group === group && shardContains(held.part, position))?.part
+    this.#checkServesOnlyIfOpen(group, change.key, answer?.status !== 'moved')
+    this.situations.onWrite({ group, shard: here, answer, firstSite: this.writes.firstSiteOf(change) })
+    return answer
+  }
+
+  #checkServesOnlyIfOpen(group: string, key: string, serves: boolean): void {
+    if (serves === (this.ownerOf(key)?.group === group)) return
+    throw new Violation('one owner', `${group} ${serves ? 'serves' : 'refuses'} ${key}, whose shard is ${serves ? 'not ' : ''}open there`)
+  }
+
+  #applyCommand(groupState: GroupShardState, probe: ReplayProbe, command: StoreCommand): StoreResponse {
+    const { group, parts } = groupState
+    const before = parts.heldShards
+    const answer = parts.apply(command)
+    const after = parts.heldShards
+    const [had, has] = [new Set(before), new Set(after)]
+    const added = after.filter((part) => !had.has(part))
+    const removed = before.filter((part) => !has.has(part))
+    this.#held = [...this.#held.filter((held) => held.group !== group), ...after.map((part) => ({ group, part }))]
+    const touched = [...this.#keys].filter(([, { place: position }]) =>
+      [...added, ...removed].some((part) => shardContains(part, position)),
+    )
+    const live = touched.flatMap(([key, { value }]) => (value === null ? [] : [key]))
+    this.situations.onCommand({ group, command, answer, added, removed, liveKeys: live })
+    if (added.length + removed.length === 0 && command.f !== 'part-claim') return answer
+
+    for (const part of added) if (part.standing === 'open') this.#checkSingleOwner(group, part)
+    for (const part of removed) if (part.standing !== 'coming') this.#checkNoShardLost(group, part)
+    this.#checkNoStrayKeys(groupState, after)
+    this.#checkValuesPreserved()
+    const checkServed = (copy: ShardStateMachine): void => {
+      for (const [key] of touched) {
+        this.#checkServesOnlyIfOpen(group, key, copy.interceptRead(key) === null)
+        if (this.ownerOf(key)?.group === group) this.writes.checkDeduplication(group, copy, key)
+      }
+    }
+    checkServed(parts)
+    probe.after(command, checkServed)
+    return answer
+  }
+
+  #checkSingleOwner(group: string, part: HeldShard): void {
+    this.#opened.add(`${group} ${part.id}`)
+    if (!shardContains(part, part.from)) throw new Violation('one owner', `${group} has ${part.id} open, which holds no place`)
+    const rivals = this.#held.filter((held) => held.part !== part && held.part.standing === 'open')
+    const rival = rivals.find(
+      (held) => held.part.id === part.id || shardContains(held.part, part.from) || shardContains(part, held.part.from),
+    )
+    if (rival !== undefined)
+      throw new Violation('one owner', `${group} opened ${part.id}, while ${rival.group} serves the same places as ${rival.part.id}`)
+  }
+
+  /** Every position of a replaced or dropped shard must still be in a complete shard of some group. */
+  #checkNoShardLost(group: string, { id, from, to }: Shard): void {
+    let position: string | null = from
+    while (position !== null && (to === null || position < to)) {
+      const at: string = position
+      const holder = this.#held.find(({ part }) => part.standing !== 'coming' && shardContains(part, at))
+      if (holder === undefined) throw new Violation('no part lost', `${group} gave up ${id}, and no group has its place "${at}"`)
+      position = holder.part.to
+    }
+  }
+
+  #checkNoStrayKeys({ group, keys }: GroupShardState, parts: readonly HeldShard[]): void {
+    for (const [key] of keys.rowsOf(() => true)) {
+      const position = this.#positionOf(key)
+      if (!parts.some((part) => part.standing !== 'coming' && shardContains(part, position)))
+        throw new Violation('no stray keys', `${group} holds ${key}, but not its shard`)
+    }
+  }
+
+  /** A key's owner must have its current value. While there is no owner, a frozen copy must have it. */
+  #checkValuesPreserved(): void {
+    for (const [key, { place: position, value }] of this.#keys) {
+      const owner = this.#openShardAt(position)
+      const copies = owner === null ? this.#held.filter(({ part }) => part.standing === 'frozen' && shardContains(part, position)) : [owner]
+      if (copies.some(({ group }) => this.#groupStates.get(group)?.keys.read(key).value === value)) continue
+      const holders = copies.map(({ group }) => group)
+      throw new Violation('keys travel', `the copy of ${key} in ${holders.join(' ') || 'no group'} is not what its last write left`)
+    }
+  }
+}

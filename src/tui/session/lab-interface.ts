@@ -1,0 +1,58 @@
+/** The subset of the Lab interface that the TUI and piped mode use. Tests supply a fake. */
+import type { Scene } from '../../events/scene/scene.ts'
+import type { Answer, LabEvent } from '../../lab/answer-types.ts'
+import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
+
+/** Completion candidates, each a replacement for `line.slice(from, cursor)`. */
+export interface Completion {
+  readonly from: number
+  readonly candidates: readonly string[]
+}
+
+export interface LabSetup {
+  readonly mode: string
+  /** The path that `--mode` takes for a user's protocol. */
+  readonly modeArgument?: string
+  readonly nodes: number
+  readonly seed: string
+  /** Only the settings that were given explicitly. */
+  readonly settings: readonly { readonly name: string; readonly value: string }[]
+}
+
+export interface LabPort {
+  /**
+   * Runs one command and resolves when it ends, even if the line ends in `&`: the caller decides whether to wait. Rejects only on a usage
+   * error (see `isUsageError`) or if the lab itself fails. After `signal` aborts, the result is unspecified.
+   */
+  do(line: string, options?: { readonly signal?: AbortSignal }): Promise<Answer>
+  /** An event with `failed: true` reports a violated `always` assertion. */
+  on(name: 'event', listener: (event: LabEvent) => void): unknown
+  /** The current scene. Immutable: every change produces a new object. */
+  readonly scene: Scene
+  complete(line: string, cursor: number): Completion
+  /** Returns the syntax error in the completed words before the cursor, or null if they could still form a valid command. */
+  wrongSoFar?(line: string, cursor: number): string | null
+  close(): Promise<void>
+  /** The run folder; null if the run is not recorded. */
+  readonly folder?: string | null
+  /** Resolves when the lab is open; no command starts earlier. Absent if the lab is already open. */
+  readonly opened?: Promise<unknown>
+  /** How to attach the dashboard from another terminal. Null or absent until that is known. */
+  readonly dashboard?: LabDashboard | null
+  /** Null until the lab is open. */
+  readonly setup?: LabSetup | null
+  /** The latest verdict of each checker for this cluster. */
+  readonly judged?: readonly VerdictCoverage[]
+  /** The command line that repeats this session, if that takes more than reopening the same cluster. */
+  readonly again?: string
+}
+
+export interface LabDashboard {
+  readonly command: string | null
+  readonly words: string
+}
+
+/** Whether the error is a syntax or argument error. These are reported with exit code 2 and without a stack trace. */
+export function isUsageError(error: unknown): error is Error & { readonly beside?: string } {
+  return error instanceof Error && 'code' in error && error.code === 'usage'
+}

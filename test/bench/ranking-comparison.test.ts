@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest'
+import { compareRankings, type RankedItem } from '../../src/bench/load-balancing/ranking-comparison.ts'
+
+/** Simulated values of two runs, and the one that was measured. */
+const row = (name: string, simulated: readonly number[], measured: number): RankedItem => ({ name, simulated, measured })
+
+it('the same order, though the values are others', () => {
+  const rows = [row('random', [6, 6.2], 8), row('in turn', [3.8, 3.8], 5), row('least', [2.1, 2.2], 3)]
+  expect(compareRankings(rows)).toEqual({ swapped: [], equal: [] })
+})
+
+it('not the same order: each pair that changed places is named, the lower one of the simulation first', () => {
+  const rows = [row('random', [6, 6.2], 2.5), row('in turn', [3.8, 3.8], 5), row('least', [2.1, 2.2], 3)]
+  expect(compareRankings(rows).swapped).toEqual([
+    ['least', 'random'],
+    ['in turn', 'random'],
+  ])
+})
+
+it('what chance alone moves as far apart counts as equal, and may stand in either order', () => {
+  // The runs of each lie 0.4 apart: a standard deviation of 0.28, of the difference 0.4, and the margin is 0.8.
+  const near = [row('a', [2.8, 3.2], 9), row('b', [3.5, 3.9], 1)]
+  expect(compareRankings(near)).toEqual({ swapped: [], equal: [['a', 'b']] })
+  const apart = [row('a', [2.8, 3.2], 9), row('b', [3.7, 4.1], 1)]
+  expect(compareRankings(apart)).toEqual({ swapped: [['a', 'b']], equal: [] })
+})

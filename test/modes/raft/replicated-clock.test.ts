@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { LogClock } from '../../../src/modes/raft/replication/replicated-clock.ts'
+import { seededRandom } from '../../../src/protocol/random.ts'
+
+const MS = 1_000
+
+test('another node never runs ahead of the leader, and stays behind by the quickest message alone', () => {
+  const random = seededRandom('log clock')
+  const leader = new LogClock()
+  leader.observe(0, 500 * MS)
+  const follower = new LogClock()
+  let quickestMs = Number.POSITIVE_INFINITY
+  for (let nowMs = 500; nowMs < 60_000; nowMs += random.between(1, 500)) {
+    const delayMs = random.between(3, 900)
+    quickestMs = Math.min(quickestMs, delayMs)
+    // Their clocks began at different moments.
+    follower.observe(leader.read(nowMs * MS), (nowMs + delayMs + 7_000) * MS)
+    const behind = leader.read((nowMs + 5_000) * MS) - follower.read((nowMs + 5_000 + 7_000) * MS)
+    expect(behind).toBe(quickestMs)
+  }
+})
+
+test('it goes on where nothing is heard', () => {
+  const clock = new LogClock()
+  clock.observe(100, 1_000 * MS)
+  expect(clock.read(9_000 * MS)).toBe(8_100)
+  clock.observe(150, 9_000 * MS)
+  expect(clock.read(9_000 * MS)).toBe(8_100)
+})

@@ -1,0 +1,530 @@
+/** What stands beside the lab at each moment of a lesson, in exact rows, and what its keys do. */
+import { expect, test } from 'vitest'
+import { reducePlay, startPlay } from '../../../src/course/lessons/player/reducer.ts'
+import type { PlayInput, PlayState } from '../../../src/course/lessons/player/state.ts'
+import type { LabEvent } from '../../../src/lab/answer-types.ts'
+import type { LabStep } from '../../../src/lab/language/lab-file/lab-file-types.ts'
+import { BlockState } from '../../../src/lab/suites/block-state.ts'
+import type { CaseResult } from '../../../src/report/result.ts'
+import { LessonGuide, type PlayerPort } from '../../../src/tui/lesson/lesson-pane.ts'
+import { lessonSummaryLines } from '../../../src/tui/lesson/status-panel.ts'
+import { rowWidth, type Style } from '../../../src/tui/style/styled-text.ts'
+import type { Key } from '../../../src/tui/terminal/key-parser.ts'
+import { lessonFrom } from '../../course/lessons/player-harness.ts'
+
+const LESSON = lessonFrom(`---
+title: The title
+mode: raft
+nodes: 3
+---
+# The title
+Some prose with **weight**.
+\`\`\`predict
+What comes?
+- [ ] nothing
+- [x] Oslo
+because: a majority has it.
+\`\`\`
+## First
+\`\`\`lab
+> put city Oslo
+> get city
+Oslo
+> expect healthy
+\`\`\`
+## Second
+Last words.
+\`\`\`lab
+> kill leader
+> expect linearizable
+\`\`\`
+`)
+const FIRST = 4
+const SECOND = 7
+
+const colour: Style = { colour: true, ascii: false }
+const failed = resultOf(SECOND, (draft, [, expects]) => {
+  const timing = { ms: 3, lateMs: 0 }
+  if (expects !== undefined) draft.judge(expects, { status: 'fail', ms: 3 }, ['fail expected: it is invalid'], timing, false)
+  const check = (time: number, key: string) => ({
+    time,
+    type: 'check',
+    name: 'linearizable',
+    verdict: { verdict: 'invalid', witness: [{ process: 1, type: 'invoke', f: 'get', key, value: null, time: 2e9, client: 'c1' }] },
+  })
+  return [check(1e8, 'of an earlier block'), check(1e9, 'city'), { time: 2e9, type: 'note', text: 'n3 became leader' }]
+})
+const passed = resultOf(FIRST, () => [])
+
+/** As the runner makes it, of a block that begins at 0.5 s. */
+function resultOf(at: number, happens: (draft: BlockState, steps: readonly LabStep[]) => readonly LabEvent[]): CaseResult {
+  const part = LESSON.parts[at]
+  if (part?.kind !== 'lab') throw new Error(`no block at ${at}`)
+  const draft = new BlockState('lesson.md', part, 'compare')
+  draft.begin(5e8)
+  draft.end(3e9, happens(draft, part.steps), 5e8, null)
+  return draft.result([])
+}
+
+class FakePlayer implements PlayerPort {
+  state: PlayState = startPlay(LESSON)
+  readonly said: string[] = []
+  readonly #listeners = new Set<() => void>()
+
+  take(...inputs: readonly PlayInput[]): void {
+    for (const input of inputs) this.state = reducePlay(this.state, input).state
+    for (const listener of this.#listeners) listener()
+  }
+
+  subscribe(changed: () => void): () => void {
+    this.#listeners.add(changed)
+    return () => this.#listeners.delete(changed)
+  }
+
+  advance(): void {
+    this.said.push('go-on')
+    this.take({ type: 'go-on', changes: null })
+  }
+
+  /** As if the lesson waited for `kill leader`. */
+  interceptLine(text: string): boolean {
+    this.said.push(`typed ${text}`)
+    return text === 'kill leader'
+  }
+
+  handleInput(input: Parameters<PlayerPort['handleInput']>[0]): void {
+    this.said.push(input.type)
+    this.take(input)
+  }
+}
+
+function guided(...inputs: readonly PlayInput[]) {
+  const player = new FakePlayer()
+  player.take(...inputs)
+  const guide = new LessonGuide(player)
+  const rows = (height = 40, columns = 44, style = colour): string[] =>
+    guide.rows({ columns, rows: height }, style).map((row) => row.map(({ text }) => text).join(''))
+  return { player, guide, rows }
+}
+
+const enter: Key = { type: 'key', name: 'enter' }
+const letter = (text: string): Key => ({ type: 'text', text })
+const asked: readonly PlayInput[] = [{ type: 'opened' }]
+const answered: readonly PlayInput[] = [...asked, { type: 'choose', choice: 0 }]
+const second: readonly PlayInput[] = [...answered, { type: 'go-on', changes: null }, { type: 'block-ended', at: FIRST, result: passed }]
+const wrong: readonly PlayInput[] = [...second, { type: 'go-on', changes: null }, { type: 'block-ended', at: SECOND, result: failed }]
+
+test('a question stands below the prose it belongs to, and what follows is not there yet', () => {
+  const { guide, rows } = guided(...asked)
+  expect(rows()).toEqual([
+    '▸ The title',
+    '━━━━━━━━━━━',
+    '  Some prose with weight.',
+    '',
+    '? What comes?',
+    '   1 nothing',
+    '   2 Oslo',
+    '',
+    'What do you expect? Press 1 or 2.',
+  ])
+  expect(guide.keys).toBe('1 or 2: your guess')
+})
+
+test('the next block is dim, its answers unseen; steps tick one by one', () => {
+  const { player, guide, rows } = guided(...answered)
+  expect(rows().slice(4)).toEqual([
+    '? What comes?',
+    '  ▸1 nothing',
+    '   2 Oslo',
+    '',
+    '▸ First',
+    '  ❯ put city Oslo',
+    '  ❯ get city',
+    '  ❯ 1 check (ctrl-o shows it)',
+    '',
+    'Enter runs this step.',
+  ])
+  const block = guide.rows({ columns: 44, rows: 40 }, colour)[10]
+  expect(block?.map(({ tone }) => tone)).toEqual(['dim', 'dim'])
+  const line = 16
+  player.take(
+    { type: 'go-on', changes: null },
+    { type: 'step-ended', at: FIRST, line, passed: true, answer: ['ok stored; undo: del city'] },
+  )
+  player.take({ type: 'step-begun', at: FIRST, line: line + 1 })
+  expect(rows().slice(8)).toEqual(['▸ First', '  ✓ put city Oslo → stored', '  … get city', '  ❯ 1 check'])
+  expect(guide.keys).toBe('ctrl-c stops the step')
+})
+
+test('after its block the guess is judged, right or wrong, and the section ticked', () => {
+  const { rows } = guided(...second)
+  expect(rows().slice(8)).toEqual([
+    '✓ First',
+    '  ✓ put city Oslo',
+    '  ✓ get city',
+    '  ✓ 1 check',
+    '',
+    '  ✗ You said: nothing',
+    '    Right answer: Oslo',
+    '    A majority has it.',
+    '',
+    '▸ Second',
+    '  Last words.',
+    '',
+    '  ❯ kill leader',
+    '  ❯ 1 check (ctrl-o shows it)',
+    '',
+    'Enter runs this step.',
+  ])
+})
+
+test('ctrl-c stops a block that runs, and is nothing to the guide at any other time', () => {
+  const { player, guide } = guided(...answered)
+  expect(guide.interrupt()).toBe(false)
+  player.take({ type: 'go-on', changes: null })
+  expect(guide.interrupt()).toBe(true)
+  player.take({ type: 'block-ended', at: FIRST, result: failed })
+  expect(guide.interrupt()).toBe(false)
+  expect(player.said).toEqual(['stop'])
+})
+
+test('a failed block says why and what can be done; e shows expected, actual, witness and the last events', () => {
+  const { player, guide, rows } = guided(...wrong)
+  expect(rows().slice(-5)).toEqual([
+    '✗ expect linearizable: fail: expected it is',
+    '  invalid',
+    'Enter goes on · r Enter tries again from',
+    '"Second" on a fresh cluster · e Enter',
+    'explains',
+  ])
+  expect(guide.line('e')).toBe(true)
+  expect(rows().slice(-11)).toEqual([
+    '  command   expect linearizable',
+    '  expected  ok',
+    '  actual    fail expected: it is invalid',
+    '  the operations that show it',
+    '    who  asked     from ms  to ms  answer',
+    '    c1   get city   2000.0      …  no answer',
+    '  the last events',
+    '  # +2.000s n3 became leader',
+    '',
+    'Enter goes on · r Enter tries again from',
+    '"Second" on a fresh cluster · e Enter hides',
+  ])
+  expect(guide.line('r')).toBe(true)
+  expect(player.state.phase.kind).toBe('rebuilding')
+  player.take({ type: 'rebuild-step', what: 'First', done: 3000, of: 12_000, leftMs: 9000 })
+  expect(rows().slice(-3)).toEqual(['First', `${'█'.repeat(8)}${'░'.repeat(22)}`, 'about 9 s left'])
+})
+
+test('a step that failed names first what the student had changed before it', () => {
+  const changes = { words: ['killed n3', 'set n=2'], commands: [] }
+  const { rows } = guided(...answered, { type: 'go-on', changes }, { type: 'as-it-is' }, { type: 'block-ended', at: FIRST, result: failed })
+  const told = rows()
+  const before = told.indexOf('Before this step you killed n3 and set n=2.')
+  expect(before).toBeGreaterThan(0)
+  expect(told[before + 1]).toMatch(/^✗ expect linearizable/)
+})
+
+test('a step that failed names the writes of the student, and an earlier step that did not run to its end', () => {
+  const { player, rows } = guided(...answered, { type: 'typed', writes: 'put city Paris' }, { type: 'go-on', changes: null })
+  player.take({ type: 'block-ended', at: FIRST, result: failed })
+  expect(rows()).toContain('Before this step you typed put city Paris.')
+  player.take({ type: 'go-on', changes: null }, { type: 'go-on', changes: null }, { type: 'block-ended', at: SECOND, result: failed })
+  expect(rows().join(' ')).toContain('Before this step you typed put city Paris and went on without the rest of "First".')
+  player.take({ type: 'retry' })
+  expect(player.state.dataChanges).toEqual([])
+})
+
+test('a handout has no answers, so its last lines call no prediction wrong', () => {
+  const handout = lessonFrom('---\nmode: raft\n---\n```predict\nWhich?\n- [ ] one\n- [ ] two\n```\n```lab todo a\n```\n')
+  expect(lessonSummaryLines(startPlay(handout), null, 'prompt')).toEqual(['0 of 1 steps passed. Your teacher marks the predictions.'])
+  expect(lessonSummaryLines(startPlay(LESSON), null, 'prompt')[0]).toBe('0 of 2 steps passed, 0 of 1 predictions right.')
+})
+
+const TASK = lessonFrom(`---
+title: T
+mode: raft
+nodes: 3
+---
+# T
+\`\`\`lab
+> let old = leader
+> let t = term
+> # you: Kill the leader.
+> kill $old
+> # Another server leads, in a later term.
+> expect leader != $old
+> expect term > $t
+\`\`\`
+`)
+const BLOCK = 1
+
+function tasked(...inputs: readonly PlayInput[]) {
+  const guide = guided()
+  guide.player.state = startPlay(TASK)
+  guide.player.take({ type: 'opened' }, ...inputs)
+  return guide
+}
+
+test('a task hides the command until the student asks for it, and what follows until it is done', () => {
+  const line = TASK.parts[BLOCK]?.kind === 'lab' ? (TASK.parts[BLOCK].steps[2]?.line ?? 0) : 0
+  const { player, guide, rows } = tasked()
+  const waiting = ['  ❯ saves leader as $old · saves term as $t', '  · after that you get a task']
+  expect(rows().slice(2)).toEqual([...waiting, '', 'Enter runs this step.'])
+  player.take({ type: 'go-on', changes: null })
+  for (const before of [line - 3, line - 2]) player.take({ type: 'step-ended', at: BLOCK, line: before, passed: true, answer: ['ok'] })
+  player.take({ type: 'turn-begun', at: BLOCK, line })
+  expect(rows()).toContain('  ▸ Your turn: Kill the leader.')
+  expect(guide.keys).toBe('type the command · Enter shows it')
+  expect(guide.ghost).toBeNull()
+  expect(guide.line('kill n9')).toBe(false)
+  player.take({ type: 'turn-missed' })
+  expect(rows().slice(-3)).toEqual(['The task asks for another command.', '', 'Type the command. Enter shows it.'])
+  guide.key(enter)
+  expect(guide.ghost).toBe('kill $old')
+  expect(rows()).toContain('      kill $old')
+  expect(guide.line('kill leader')).toBe(true)
+  player.take({ type: 'step-begun', at: BLOCK, line, command: 'kill leader' })
+  expect(rows().slice(-2)).toEqual(['  … kill leader', '  ❯ Another server leads, in a later term.'])
+})
+
+test('ctrl-o shows the checks line by line, and hides them again', () => {
+  const { guide, rows } = guided(...answered)
+  const folded = rows()
+  guide.key({ type: 'key', name: 'ctrl-o' })
+  expect(rows()).toContain('  ❯ expect healthy')
+  guide.key({ type: 'key', name: 'ctrl-o' })
+  expect(rows()).toEqual(folded)
+})
+
+test('a todo without a command says so at the first Enter, and gets no tick at the second', () => {
+  const lesson = lessonFrom('---\ntitle: T\nmode: raft\n---\n# T\n```lab todo it\n```\n```lab check it\n> get a\n```\n')
+  const player = new FakePlayer()
+  player.state = startPlay(lesson)
+  player.take({ type: 'opened' })
+  const guide = new LessonGuide(player)
+  const rows = (): string[] => guide.rows({ columns: 80, rows: 40 }, colour).map((row) => row.map(({ text }) => text).join(''))
+  expect(rows().at(-1)).toBe('Type the commands; Enter on an empty line says that you are done.')
+  guide.key(enter)
+  expect(rows().at(-1)).toBe('You have typed nothing yet: Enter again judges it as it is.')
+  guide.key(enter)
+  player.take({ type: 'block-ended', at: 1, result: passed })
+  expect(rows()).toContain('  · You typed nothing here.')
+  expect(rows().join('\n')).not.toContain('✓')
+})
+
+test('what the student changed is named, and two keys answer', () => {
+  const changes = { words: ['killed n3', 'made cut n1 | n2'], commands: ['heal', 'restart n3'] }
+  const { player, guide, rows } = guided(...answered, { type: 'go-on', changes })
+  expect(rows(40, 60).slice(-2)).toEqual(['You killed n3 and made cut n1 | n2.', 'Undo that and go on (Enter), or keep it (g Enter).'])
+  expect(['k', 'r', 'e'].map((line) => guide.line(line))).toEqual([false, false, false])
+  guide.line('g')
+  expect(player.state.phase).toEqual({ kind: 'running', at: FIRST })
+})
+
+test('letters belong to the prompt: any command can be typed while something is asked or has failed', () => {
+  const { player, guide } = guided(...answered)
+  for (const text of ['r', 'e', 'g', '1', 'a', 'kill n1']) expect(guide.key(letter(text))).toBe(false)
+  const question = guided(...asked)
+  question.rows()
+  for (const text of ['3', '0', 'k', 'ab', '12', 'a', 'b']) expect(question.guide.key(letter(text))).toBe(false)
+  expect(question.guide.key(letter('2'))).toBe(true)
+  expect(question.player.state.predictions.get(2)).toBe(1)
+  expect(guide.key({ type: 'key', name: 'up' })).toBe(false)
+  expect(player.said).toEqual([])
+  const broken = guided(...wrong)
+  for (const text of ['r', 'e', 'restart n1']) expect(broken.guide.key(letter(text))).toBe(false)
+  expect(['restart n1', 'g', 'rr', ''].map((line) => broken.guide.line(line))).toEqual([false, false, false, false])
+  expect(broken.player.said).toEqual([])
+})
+
+test('another size leaves the same words in sight', () => {
+  const { guide, rows } = guided(...second)
+  const all = rows()
+  const [first = ''] = rows(6)
+  expect(first).not.toBe(all[0])
+  expect(rows(7)).toContain(first)
+  expect(rows(6)).toContain(first)
+  for (const key of [enter, enter, enter]) if (rows(6).some((row) => row.includes('more rows'))) guide.key(key)
+  expect(rows(6).at(-1)).toBe(rows(9).at(-1))
+})
+
+test('Enter at a question says once more what is asked, in no more rows', () => {
+  for (const height of [40, 9]) {
+    const { player, guide, rows } = guided(...asked)
+    rows(height)
+    while (rows(height).some((row) => row.includes('more rows'))) guide.key(enter)
+    const before = rows(height)
+    for (const key of [enter, enter, enter]) guide.key(key)
+    expect(player.state.phase.kind).toBe('asking')
+    expect(rows(height)).toHaveLength(before.length)
+    expect(rows(height).filter((row) => row.includes('What do you expect') || row.includes('more rows'))).toEqual([])
+    expect(guide.keys).toContain('a guess is enough')
+  }
+})
+
+test('in a small pane Enter reads on before it does anything, and alt-up goes back', () => {
+  const { player, guide, rows } = guided(...answered)
+  expect(rows(4)).toEqual(['', '▸ First', '  ❯ put city Oslo', '↓ 2 more rows: Enter'])
+  expect(guide.keys).toBe('Enter reads on · alt-up back')
+  guide.key(enter)
+  expect(rows(4)).toEqual(['▸ First', '  ❯ put city Oslo', '  ❯ get city', '  ❯ 1 check (ctrl-o shows it)'])
+  expect(guide.keys).toBe('Enter runs the step · alt-up back')
+  guide.key({ type: 'key', name: 'alt-up' })
+  expect(rows(4).at(-1)).toMatch(/^↓/)
+  expect(player.said).toEqual([])
+  for (let pages = 0; pages < 3 && player.said.length === 0; pages++) {
+    guide.key(enter)
+    rows(4)
+  }
+  expect(player.said).toEqual(['go-on'])
+})
+
+test('how a block ended stays in sight when the next one comes up', () => {
+  const { rows } = guided(...second)
+  expect(rows(6).slice(0, 2)).toEqual(['  ✓ get city', '  ✓ 1 check'])
+})
+
+test('a question that is out of sight is brought there before a digit answers it', () => {
+  const { player, guide, rows } = guided(...asked)
+  expect(rows(4).at(-1)).toMatch(/^↓/)
+  expect(guide.key(letter('2'))).toBe(true)
+  expect(player.said).toEqual([])
+  expect(rows(4)).toEqual(['', '? What comes?', '   1 nothing', '   2 Oslo'])
+  guide.key(letter('2'))
+  expect(player.said).toEqual(['choose'])
+  // The keys are asked for before the rows are drawn.
+  expect(guide.keys).toBe('Enter reads on · alt-up back')
+})
+
+test('rows fit every pane, in ASCII too, and the summary says how to go on', () => {
+  const { guide, rows } = guided(...wrong)
+  for (const columns of [12, 30, 80])
+    for (const height of [1, 2, 9, 60]) {
+      const drawn = guide.rows({ columns, rows: height }, colour)
+      expect(drawn.length).toBeLessThanOrEqual(height)
+      expect(Math.max(...drawn.map(rowWidth))).toBeLessThanOrEqual(columns)
+    }
+  expect(rows(60, 60, { colour: false, ascii: true }).join('\n')).toMatch(/^[ -~\n]+$/)
+  expect(guide.summary()).toEqual(['1 of 2 steps of "The title"; on from here:', 'splitbrain play lesson.md --until Second'])
+  const elsewhere = new LessonGuide(guided(...wrong).player, ' --folder /runs')
+  expect(elsewhere.summary()[1]).toBe('splitbrain play lesson.md --until Second --folder /runs')
+})
+
+test('the line to go on with can be pasted as it stands, whatever the headings say, and leads back to where one was', () => {
+  const step = (at: number): readonly PlayInput[] => [
+    { type: 'go-on', changes: null },
+    { type: 'block-ended', at, result: passed },
+  ]
+  const left = (text: string, ...inputs: readonly PlayInput[]): readonly string[] => {
+    const player = new FakePlayer()
+    player.state = startPlay(lessonFrom(`---\ntitle: T\nmode: raft\n---\n${text}`))
+    player.take({ type: 'opened' }, ...inputs)
+    return new LessonGuide(player).summary()
+  }
+  const block = '```lab\n> get a\n```\n'
+  const named = (...names: readonly string[]): string => names.map((name) => `## ${name}\n${block}`).join('')
+  const until = (heading: string): string => `splitbrain play lesson.md --until ${heading}`
+  expect(left(named('One', 'It\'s `kill leader` "$(x)"'), ...step(1))[1]).toBe(until(`'It'\\''s \`kill leader\` "$(x)"'`))
+  expect(left(named('One', 'Two', 'Again', 'again'), ...step(1), ...step(3), ...step(5))[1]).toBe(until('Again'))
+  expect(left(named('One', 'Two'), ...step(1), ...step(3))[1]).toBe(until('Two'))
+  expect(left(named('One', 'Two', 'Three'), ...step(1), { type: 'go-on', changes: null }, { type: 'broke', why: 'x' })[1]).toBe(
+    until('Two'),
+  )
+  const anew = ['1 of 2 steps of "T"; again from the beginning:', 'splitbrain play lesson.md']
+  expect(left(block + block, ...step(0))).toEqual(anew)
+  expect(left(`# T\n${block}${block}`, ...step(1))).toEqual(anew)
+})
+
+test('a question that was answered wrongly comes back at the end, and its answer is told in its own terms', () => {
+  const lesson = lessonFrom(`---
+title: T
+mode: raft
+---
+\`\`\`predict
+Who leads?
+- [ ] nobody
+  no: a majority is up.
+- [x] one
+because: a majority has voted.
+\`\`\`
+\`\`\`lab
+> get a
+\`\`\`
+`)
+  const { player, guide, rows } = guided()
+  player.state = startPlay(lesson)
+  const block = lesson.parts.findIndex(({ kind }) => kind === 'lab')
+  player.take({ type: 'opened' }, { type: 'choose', choice: 0 }, { type: 'go-on', changes: null })
+  player.take({ type: 'block-ended', at: block, result: { ...passed, status: 'passed' } })
+  expect(rows()).toEqual(expect.arrayContaining(['  ✗ You said: nobody', '    A majority is up.', '    Right answer: one']))
+  guide.key(enter)
+  expect(rows().slice(-6)).toEqual([
+    'One question comes back',
+    '? Who leads?',
+    '   1 nobody',
+    '   2 one',
+    '',
+    'Press 1 or 2. Enter leaves it open.',
+  ])
+  guide.key(letter('1'))
+  expect(rows()).toContain('✗ Not that one. A majority is up.')
+  guide.key(letter('2'))
+  expect(player.state.phase.kind).toBe('judging')
+})
+
+test('while a step runs Enter does nothing, so the row that says how much is below does not offer it', () => {
+  const { guide, rows } = guided(...answered, { type: 'go-on', changes: null })
+  const before = rows(4)
+  expect(before.at(-1)).toMatch(/^↓ \d+ more rows$/)
+  guide.key(enter)
+  expect(rows(4)).toEqual(before)
+})
+
+test('after a failure the command that failed is in sight, not those that did not run', () => {
+  const { player, rows } = guided(...answered, { type: 'go-on', changes: null })
+  const part = LESSON.parts[FIRST]
+  const line = part?.kind === 'lab' ? (part.steps[0]?.line ?? 0) : 0
+  player.take({ type: 'step-ended', at: FIRST, line, passed: false, answer: ['fail no-leader'] })
+  expect(rows()).toContain('  ❯ get city')
+  player.take({ type: 'block-ended', at: FIRST, result: { ...passed, status: 'failed', why: 'put city Oslo: fail no-leader' } })
+  const block = rows().slice(rows().indexOf('✗ First') + 1)
+  expect(block.slice(0, 4)).toEqual([
+    '  ✗ put city Oslo → fail no-leader',
+    '  · 2 more commands did not run',
+    '',
+    '✗ put city Oslo: fail no-leader',
+  ])
+})
+
+test('an answer that only says the command again is left out', () => {
+  const { player, rows } = guided(...answered, { type: 'go-on', changes: null })
+  const part = LESSON.parts[FIRST]
+  const line = part?.kind === 'lab' ? (part.steps[0]?.line ?? 0) : 0
+  const said = (command: string, answer: string): string[] => {
+    player.take({ type: 'step-begun', at: FIRST, line, command }, { type: 'step-ended', at: FIRST, line, passed: true, answer: [answer] })
+    return rows().filter((row) => row.includes('✓'))
+  }
+  expect(said('set w=1', 'ok w=1')).toEqual(['  ✓ set w=1'])
+  expect(said('kill leader', 'ok killed n2')).toEqual(['  ✓ kill leader → killed n2'])
+  expect(said('insert users 1', 'ok, asked 2 of 2')).toEqual(['  ✓ insert users 1 → asked 2 of 2'])
+})
+
+test('a command and an answer of one sentence are told in full, over as many rows as they need', () => {
+  const { player, rows } = guided(...answered, { type: 'go-on', changes: null })
+  const part = LESSON.parts[FIRST]
+  const line = part?.kind === 'lab' ? (part.steps[0]?.line ?? 0) : 0
+  const command = 'put city "a town by the sea" as=c1 timeout=10s'
+  player.take(
+    { type: 'step-begun', at: FIRST, line, command },
+    { type: 'step-ended', at: FIRST, line, passed: true, answer: ['fail held: c2 has it, token 7, for 58 s more'] },
+  )
+  const block = rows().slice(rows().indexOf('▸ First') + 1)
+  expect(block.slice(0, 4)).toEqual([
+    '  ✓ put city "a town by the sea" as=c1',
+    '    timeout=10s',
+    '      fail held: c2 has it, token 7, for 58',
+    '      s more',
+  ])
+})
