@@ -1,4 +1,4 @@
-/** What a lab needs from the layers above it. Whoever opens the lab passes these in. */
+/** The services that a lab needs from higher layers. The code that opens the lab supplies them. */
 import type { RunEvent, RunResult } from '../report/result.ts'
 import type { CourseTerm } from './language/glossary-entry.ts'
 

@@ -1,4 +1,4 @@
-/** The view of a lab that its commands use. They depend on this interface, because `Lab` depends on them. */
+/** The interface through which commands use a lab. It avoids an import cycle, because `Lab` depends on the commands. */
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
 import type { CommandAuthor } from './commands/command-context.ts'
 import type { CommandOutcome } from './commands/command-outcome.ts'
@@ -11,7 +11,7 @@ import type { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import type { Session } from './session.ts'
 
-/** `Lab` documents the members. */
+/** The part of `Lab` that commands use. The members are documented there. */
 export interface LabPort {
   readonly run: Run
   readonly session: Session

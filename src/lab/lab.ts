@@ -38,7 +38,7 @@ import { Session } from './session.ts'
 import { endSession } from './suites/result-files.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Older run folders are pruned anyway. */
+/** Number of replaced clusters' run folders to remember. Older ones are pruned from disk anyway. */
 const MAX_EARLIER_FOLDERS = 20
 const COMPLETION_KEY_EVENTS = 500
 
@@ -47,12 +47,12 @@ export interface ExecuteOptions {
   readonly author?: CommandAuthor
   /** Whether the command comes from a lab file instead of being typed. Its events carry the flag too. */
   readonly scripted?: boolean
-  /** Identifies this execution in the `late` events that it causes. */
+  /** Identifies this execution in events that it causes after its answer (type `late`). */
   readonly commandId?: number
 }
 
 export class Lab implements LabPort {
-  /** Those of the first run, which also apply after a `reset`. */
+  /** The services given to the first run, which still apply after a `reset`. */
   readonly services: LabServices
   readonly session: Session
   readonly always: AlwaysMonitor
@@ -214,7 +214,7 @@ export class Lab implements LabPort {
     return this.do(`expect ${text}`)
   }
 
-  /** Rejects with UsageError for a checker that does not exist. */
+  /** Runs the named check. Rejects with UsageError if it does not exist. */
   check(name: string): Promise<Verdict> {
     return runCheck(this.#run, name)
   }
@@ -342,7 +342,7 @@ export class Lab implements LabPort {
     return { run: this.#run, session: this.session, signal, author }
   }
 
-  /** Registers a command for `await`. An `await`, even one nested in `at`, must not wait for itself. */
+  /** Registers a command as pending, so that `await` waits for it. An `await`, even one nested in `at`, must not wait for itself. */
   #trackPending(command: ParsedCommand, work: Promise<CommandOutcome>, author: CommandAuthor): Promise<CommandOutcome> {
     const inner = innermostCommand(command)
     if (author !== 'person' || inner.name === 'await') return work
@@ -353,7 +353,7 @@ export class Lab implements LabPort {
     return work
   }
 
-  /** Replays the run's earlier events first, because the initial election may finish before the subscription. */
+  /** Subscribes to a run's events and replays its earlier ones, because the initial election may already be over. */
   #subscribeTo(run: Run): void {
     const { event: elected } = leaderLabelsOf(run.mode)
     for (const event of run.events.recent()) this.session.onEvent(event, elected)

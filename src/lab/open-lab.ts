@@ -35,7 +35,7 @@ export interface LabRequest {
   readonly course?: Course
 }
 
-/** Rejects with UsageError for unknown or invalid settings, and with EnvironmentFailure if the host cannot run the cluster. */
+/** Opens a lab. Rejects with UsageError for bad settings, and with EnvironmentFailure if the host cannot run the cluster. */
 export async function openLabFor(request: LabRequest): Promise<Lab> {
   const { signal } = request
   const { resume, baseDir = process.cwd() } = request
@@ -50,13 +50,13 @@ export async function openLabFor(request: LabRequest): Promise<Lab> {
   return lab
 }
 
-/** Without `mode`, the request must name a built-in one. */
+/** Converts a request to run options. Unless a loaded `mode` is passed, the request must name a built-in mode. */
 export function runOptionsOf(
   request: LabRequest,
   goesOnFrom?: RecordedRun,
   mode: Mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? DEFAULT_MODE),
 ): RunOptions {
-  // A user's file may have been moved or renamed.
+  // The mode must match the resumed run's. For a user's protocol any file will do, since it may have been moved or renamed.
   if (goesOnFrom !== undefined && (goesOnFrom.source === undefined ? mode.name !== goesOnFrom.mode : mode.source === undefined)) {
     throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
   }

@@ -62,7 +62,7 @@ export class Session {
     return this.mark
   }
 
-  /** Starts a `check` block: counts continue from the baseline of its `todo` block, but its own commands are not recorded as used there. */
+  /** Starts a `check` block. It counts from the baseline of its `todo` block, without adding to that block's used commands. */
   beginCheck(todoMark: CountBaseline, ns: number): void {
     this.blockNs = ns
     this.mark = todoMark

@@ -1,4 +1,4 @@
-/** The one lookup of a mode, in every thread and process: a built-in mode by its name, or a user's protocol by its file. */
+/** Loads a mode, in any thread or process: a built-in mode by its name, or a user's protocol by its file. */
 import type { Mode, ModeSource } from '../protocol/mode.ts'
 import { displayPath } from '../util/io/user-files.ts'
 import { ModeLoadError } from './custom/loader/load-error.ts'
@@ -10,7 +10,7 @@ export { ModeLoadError }
 /** What another thread needs to load the same version of a mode, even if its file has changed since. */
 export type ModeHandle = string | ModeSource
 
-/** A path is relative to `baseDir`, by default the working directory, and is read afresh by each call. Rejects with ModeLoadError. */
+/** Loads a mode, or rejects with ModeLoadError. A path is relative to `baseDir`, and its file is read afresh on each call. */
 export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<Mode> {
   if (typeof nameOrPath !== 'string') return (await import('./custom/loader/evaluate-mode.ts')).evaluateMode(nameOrPath)
   if (isModePath(nameOrPath)) {
@@ -22,7 +22,7 @@ export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<M
   return mode
 }
 
-/** Runs a file that belongs to a protocol but is none, such as an exercise's rules. Rejects with ModeLoadError. */
+/** Returns the exports of a protocol's companion file, such as an exercise's rules. Rejects with ModeLoadError. */
 export async function loadExports(path: string): Promise<unknown> {
   const { compileProtocol } = await import('./custom/loader/module-graph.ts')
   return (await import('./custom/loader/evaluate-mode.ts')).evaluateExports(compileProtocol(path, '.', []))

@@ -24,7 +24,7 @@ export function parseRunResult(source: string): RunResult | null {
   return { ...result, suites: result.suites.map(upgradeSuite) }
 }
 
-/** Sorts the suites as a single machine would have run them. The duration is the maximum, because the slices ran in parallel. */
+/** Merges the results of parallel CI slices, with the suites in single-machine order and the longest slice's duration. */
 export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {
   const [first] = runs
   const distinctValues = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')

@@ -16,7 +16,7 @@ export interface CommandResult {
   /** The expected output, or null if the lab only expects `ok`. */
   readonly expected: string | null
   readonly actual: string
-  /** How long after its `at` time the command started. Zero if it was on time or had no `at`. */
+  /** Milliseconds by which the command missed the start time given with `at`. Zero if it was on time or had no `at`. */
   readonly lateMs: number
   readonly ms: number
 }
@@ -25,7 +25,7 @@ export interface Stall {
   /** Nanoseconds since the run began. */
   readonly time: number
   readonly ms: number
-  /** The stalled process: `lab`, `shim` or a node id. */
+  /** The stalled process: `lab`, `shim` (the network relay) or a node id. */
   readonly where: string
   /** Whether the user suspended the lab (ctrl-Z), as opposed to a host stall. */
   readonly stopped?: boolean
@@ -43,7 +43,7 @@ export interface Incident {
 
 /** Datagrams that the kernel dropped, as opposed to those dropped by the fault plan. */
 export interface HostLoss {
-  /** The affected process: `shim` or a node id. */
+  /** The affected process: `shim` (the network relay) or a node id. */
   readonly where: string
   readonly datagrams: number
 }
@@ -66,7 +66,7 @@ export interface CaseResult {
 
 export interface CheckResult extends Verdict {
   readonly name: string
-  /** If the lab expects a violation (`expect not linearizable`), an `invalid` verdict passes. */
+  /** Whether the check passed. An `invalid` verdict passes if the lab expects a violation (`expect not linearizable`). */
   readonly passed: boolean
 }
 
@@ -118,7 +118,7 @@ export interface RunResult {
   readonly version: string
   readonly node: string
   readonly platform: string
-  /** ISO 8601, UTC. */
+  /** The start time in ISO 8601, UTC. */
   readonly startedAt: string
   readonly patience: number
   readonly suites: readonly SuiteResult[]

@@ -1,4 +1,4 @@
-/** A mode gives the simulator a scenario, invariant checker, workload and recovery checks. The loop, faults and clock are shared. */
+/** The interfaces of a mode's simulator test: scenario, invariant checker, workload and recovery checks. */
 import type { HistoryEvent } from '../history/event-types.ts'
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import type { FaultView, Mode } from '../protocol/mode.ts'
@@ -36,7 +36,7 @@ export interface RecoveryPhase {
   faultView(): FaultView
 }
 
-/** What a test that observes the machines itself may know of its run. */
+/** Access to the simulated run, for a test that observes the machines itself. */
 export interface RunAccess {
   readonly bug: string
   readonly history: readonly HistoryEvent[]
@@ -53,11 +53,11 @@ export interface SimTest {
   readonly description: string
   readonly checker: InvariantChecker
   readonly workload: Workload
-  /** Number of operations that must succeed under faults, or the run is vacuous. */
+  /** Number of operations that must succeed under faults, or the run proves too little. */
   readonly minOkOps: number
   /** The fault phase is extended while fewer operations have succeeded. Default: `minOkOps`. */
   readonly wantedOkOps?: number
-  /** Returns the mode whose machines run. Called once, before the run. */
+  /** Lets the test wrap the mode's machines, and returns the mode to run. Called once, before the run. */
   instrument?(mode: Mode, run: RunAccess): Mode
   /** Returns the error to report in place of the one that ended the run. */
   explainError?(error: unknown): unknown

@@ -20,7 +20,7 @@ export interface SimOptions {
   readonly recorded?: SimRecording
   readonly changes?: ScenarioChanges
   onRecording?(recording: SimRecording): void
-  /** `witness` is empty unless a check of the history failed. */
+  /** Receives the run's history. `witness` holds the operations that prove a violation, and is empty if no history check failed. */
   onHistory?(history: readonly HistoryEvent[], witness: readonly HistoryEvent[]): void
   readonly observer?: WorldObserver
 }
@@ -48,7 +48,7 @@ export interface SimResult {
 const MAX_REASON_CHARS = 1_000
 const STEP_TAIL_ROWS = 60
 
-/** Deterministic: the same mode, seed and bug give the same result, byte for byte. */
+/** Runs one seed. The same mode, seed and bug give the same result, byte for byte. */
 export function simulate(options: SimOptions): SimResult {
   const result = runSeed(options)
   const { violation } = result
@@ -57,7 +57,7 @@ export function simulate(options: SimOptions): SimResult {
   return { ...result, violation: { ...violation, tail: rowsUpTo(options, violation.atUs, STEP_TAIL_ROWS).rows } }
 }
 
-/** Runs a seed, and returns its last rows up to a time, and how many came before them. */
+/** Runs a seed, and returns the last trace rows up to `untilUs` and the number of earlier rows omitted. */
 export function rowsUpTo(options: SimOptions, untilUs: number, maxRows: number): { rows: string[]; omitted: number } {
   const rows: string[] = []
   let count = 0

@@ -8,11 +8,13 @@ import type { SimTest, SimTestFactory } from './sim-test.ts'
 
 export interface Simulation {
   readonly drawTest: SimTestFactory
-  /** Replaces `Mode.situations`. */
+  /** The rare situations to count and aim faults at, in place of `Mode.situations`. */
   readonly situations?: readonly Situation[]
   /** Whether the trace shows every step. Such rows are costly, so they are made only for a run that is shown. */
   readonly showsSteps?: boolean
-  /** Scenarios that expose the known-bad variants that random seeds rarely catch, by variant. Each throws Violation if it does. */
+  /**
+   * Scripted scenarios for the known-bad variants that random seeds rarely catch, by variant. Each throws Violation on catching its bug.
+   */
   readonly directedScenarios?: Readonly<Record<string, (bug: string, seed: number) => void>>
   /** Compares a transcript's expected and actual rows. Default: they must be equal. */
   transcriptRowsMatch?(expected: readonly string[], actual: readonly string[]): boolean

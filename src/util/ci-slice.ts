@@ -23,7 +23,7 @@ export function ciSliceOfRange([from, to]: readonly [number, number], { part, of
   return first < next ? [first, next - 1] : null
 }
 
-/** Takes every n-th item. Neighbouring labs take similar time, so this balances the machines. */
+/** Returns this CI machine's items: every n-th one. Neighbouring labs take similar time, so this balances the machines. */
 export function ciSliceOf<T>(all: readonly T[], slice: CiSlice | undefined): readonly T[] {
   return slice === undefined ? all : all.filter((_, at) => at % slice.of === slice.part - 1)
 }

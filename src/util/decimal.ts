@@ -1,7 +1,7 @@
 /** Exact decimal arithmetic to six places, rounding half up. The stores and the checkers share it, so that they agree on every result. */
 import Big from 'big.js'
 
-/** A private constructor, so that no other user of the library can change the rounding mode. */
+/** This module's own big.js constructor, so that no other user of the library can change the rounding mode. */
 const Decimal = Big()
 Decimal.RM = Decimal.roundHalfUp
 
@@ -30,7 +30,7 @@ export function normalizeDecimal(text: string): string | null {
   return value === null ? null : formatDecimal(value)
 }
 
-/** Returns null unless the text is digits with an optional sign and point. Exponents and spaces are rejected. */
+/** Parses digits with an optional sign and point. Returns null for anything else, including exponents and spaces. */
 export function parseDecimal(text: string): Big | null {
   if (!isDecimal(text)) return null
   // The library does not accept a leading plus sign.

@@ -1,4 +1,4 @@
-/** Removal takes amortized constant time. An array's `shift` moves all elements, and a resumed node can have thousands queued. */
+/** A queue with amortized constant-time removal. An array's `shift` moves all elements, and a resumed node can have thousands queued. */
 export class Fifo<T> {
   #items: T[] = []
   #head = 0

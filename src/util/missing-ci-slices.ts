@@ -8,7 +8,7 @@ export interface ReportedSlices {
 }
 
 export interface SliceGaps {
-  /** One message for each split with missing slices, which make the overall result unknown. */
+  /** One message for each sharded job with missing slices, which make the overall result unknown. */
   readonly missing: readonly string[]
   /** Warnings that do not affect the result, such as a duplicate slice. */
   readonly notes: readonly string[]
@@ -16,7 +16,7 @@ export interface SliceGaps {
 
 const MAX_LISTED = 10
 
-/** `work` names what was split, such as `the labs`. Each split must be complete by itself, since two splits may cover different work. */
+/** Finds missing and duplicate CI slices. `work` names what was split (`the labs`). Each way of splitting must be complete by itself. */
 export function findSliceGaps(work: string, reported: readonly ReportedSlices[]): SliceGaps {
   const parts = reported.flatMap(({ file, shards }) =>
     shards.flatMap((text) => parseCiSlice(text) ?? []).map((shard) => ({ file, ...shard })),

@@ -7,7 +7,7 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return crc
 })
 
-/** `seed` is the CRC of the preceding bytes. */
+/** Computes the CRC-32 of the bytes. `seed` is the CRC of any preceding bytes. */
 export function portableCrc32(bytes: Uint8Array, seed = 0): number {
   let crc = ~seed
   for (const byte of bytes) crc = (crc >>> 8) ^ (TABLE[(crc ^ byte) & 0xff] ?? 0)

@@ -1,4 +1,4 @@
-/** A map ordered by each key's last update. Re-inserting in a plain Map makes V8 rebuild its table, and old tables retain new ones. */
+/** A map ordered by each key's last update. Re-inserting keys in a plain Map makes V8 rebuild its table, which can retain memory. */
 
 interface ListEntry<K, V> {
   readonly key: K

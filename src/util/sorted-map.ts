@@ -10,7 +10,7 @@ const MAX_BLOCK_ENTRIES = 256
 interface Entry<V> {
   readonly key: string
   value: V
-  /** The generation in which the entry was created. Older snapshots do not reference it. */
+  /** The snapshot generation in which the entry was created. Older snapshots do not reference it. */
   readonly since: number
 }
 

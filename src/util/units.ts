@@ -85,7 +85,7 @@ export function parseBitRate(text: string): number | null {
   return bytes > 0 ? bytes : null
 }
 
-/** Parses `200/s` to operations per second. `0` and `max` give 0, which means a closed loop. */
+/** Parses `200/s` to operations per second. `0` and `max` give 0: no limit, each client sends as soon as it is answered. */
 export function parseOpsRate(text: string): number | null {
   if (text === '0' || text === 'max') return 0
   const match = /^(\d{1,6}(?:\.\d{1,3})?)\/s$/.exec(text)

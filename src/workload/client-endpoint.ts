@@ -17,7 +17,7 @@ export interface ClientEndpointOptions {
   readonly machine: Machine
   /** The client's incarnation, from 1. Must be unique within a run, or two writes could get the same id. Default: a per-thread counter. */
   readonly incarnation?: number
-  /** Resolves to all virtual ports once the nodes know this client. `onAddresses` is called whenever an endpoint joins or leaves. */
+  /** Registers the client with the network, and resolves to all virtual ports. `onAddresses` gets them again on each join or leave. */
   connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
   onResult(result: OperationResult): void
   onPrint?(event: MachineEvent): void

@@ -22,7 +22,7 @@ export interface ClientOptions {
   readonly incarnation?: ClientEndpointOptions['incarnation']
   /** Records each operation when it starts, which for a queued operation is later than its submission. */
   readonly recorder?: OperationRecorder
-  /** Gets each line that a user's client role prints. */
+  /** Called with each line that the client code of a user's protocol prints. */
   onPrint?(id: EndpointId, event: MachineEvent): void
 }
 

@@ -18,7 +18,7 @@ export interface Client {
   /** Ends the in-flight operation with the outcome known so far, without further retries. */
   giveUp(): void
   set(name: string, value: string): void
-  /** Ends the in-flight operation as `info stopped` and closes the socket. */
+  /** Ends the in-flight operation with an unknown outcome (`info stopped`) and closes the socket. */
   close(): Promise<void>
 }
 
@@ -32,7 +32,7 @@ export interface KeyDistribution {
 export interface LoadPlan {
   readonly clients: readonly EndpointId[]
   readonly keys: number
-  /** Operations per second over all clients; 0 for a closed loop. */
+  /** Operations per second over all clients; 0 means that each client sends as soon as it is answered. */
   readonly rate: number
   readonly mix: Readonly<Record<string, number>>
   /** The key distribution. Default: uniform. */

@@ -43,13 +43,13 @@ export async function executeLearn({ services: { course } }: LabPort, theme: str
   return 'why' in overview ? refused(overview.why) : value(overview.lines.join('\n'))
 }
 
-/** Keeps the current settings, including changes by `set`, except those that the command names. A new mode starts from its own defaults. */
+/** Executes `reset`. Keeps the current settings, even from `set`, unless it names them. A new mode starts from its own defaults. */
 export async function executeReset(lab: LabPort, command: ResetCommand): Promise<CommandOutcome> {
   await lab.reset(() => optionsAfterReset(lab, command))
   return ok(`${lab.run.cluster.ids.length} fresh nodes, seed ${lab.run.options.seed}`)
 }
 
-/** A user's protocol is read again, so that `reset` takes over an edit. If it does not load, the cluster stays as it is. */
+/** Builds the options for `reset`. Reloads a user's protocol to pick up edits; if that fails, the cluster stays as it is. */
 async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
   const { options, changed } = lab.run
   const { baseDir, patience, holdFolder, files } = options
@@ -60,7 +60,7 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
       ? options.mode
       : await loadMode(wanted).catch((error) => Promise.reject(error instanceof ModeLoadError ? new Refusal(error.message) : error))
   const isSame = source === undefined ? mode === options.mode : mode.source?.path === source.path
-  // An edit may have removed a setting or a known-bad variant.
+  // Editing the protocol may have removed a setting or a deliberately buggy variant.
   const retained = isSame
     ? [...options.given, ...changed].filter(({ name, value }) => source === undefined || checkSetting(allSettings(mode), name, value).ok)
     : options.given.filter(({ name }) => name === 'sync' || (name === 'nodes' && mode.source === undefined))
@@ -93,7 +93,7 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   return ok(`wrote ${command.file}; ${commandHint(`splitbrain run ${shellQuote(command.file)}`)} plays it again${start}`)
 }
 
-/** A lab file names a user's protocol by its path from that file. */
+/** Returns the session as the text of a lab file. A user's protocol is named by its path relative to `file`. */
 function labTextOf(lab: LabPort, file: string): SaveResult {
   const { mode } = lab.run.options
   if (mode.source === undefined) return saveLab(sessionToSave(lab), labContext)
@@ -101,7 +101,7 @@ function labTextOf(lab: LabPort, file: string): SaveResult {
   return saveLab({ ...sessionToSave(lab), mode: path }, { ...labContext, protocolAt: () => mode })
 }
 
-/** A command that is still pending is saved with an unknown outcome. */
+/** Collects the session for `save`. A command that is still pending is saved with an unknown outcome. */
 function sessionToSave({ run, session, setup }: LabPort): SavedSession {
   const nowMs = run.clock.nowNs() / 1e6
   return {

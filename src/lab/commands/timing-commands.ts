@@ -75,7 +75,7 @@ async function repeat(scope: CommandScope, { ms, times, command }: EveryCommand,
   session.endSchedule(controller)
 }
 
-/** No caller awaits a scheduled command, so its outcome is reported as an event. */
+/** Runs a scheduled command and reports its outcome as an event, since no caller awaits it. */
 async function runAndReport(
   { run }: CommandScope,
   command: ParsedCommand,

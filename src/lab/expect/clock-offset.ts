@@ -15,7 +15,7 @@ export interface ClockOffset extends OffsetSample {
   readonly of: EndpointId
 }
 
-/** Throws Refusal if no round trip completes. */
+/** Estimates the offset between two processes' clocks. Throws Refusal if no round trip completes. */
 export async function measureClockOffset(scope: CommandScope, first: SetExpr, second: SetExpr): Promise<ClockOffset> {
   const from = await resolveOneNode(scope, first, 'offset')
   const of = await resolveOneNode(scope, second, 'offset')

@@ -97,7 +97,7 @@ async function expectSteady(
   return unknown('interrupted', `${text}: nobody waited to the end`)
 }
 
-/** The health timeline also omits states shorter than this. */
+/** The shortest health state that counts. The health timeline omits shorter ones too. */
 const MIN_HEALTH_STATE_MS = 1_000
 
 /** On a busy host, observed health may briefly contradict the prediction, so it is undecided until it lasts `MIN_HEALTH_STATE_MS`. */
@@ -220,7 +220,7 @@ function liveCheckEvaluator({ run }: CommandScope, name: string): ClaimEvaluator
   }
 }
 
-/** An `invalid` verdict without a witness counts as undecided, except that of a user's rule, which has none. */
+/** Whether a verdict is undecided: `unknown`, or `invalid` without a witness (except for a user's rule, which never has one). */
 function isUndecided(check: string, verdict: Verdict): boolean {
   if (check === HISTORY_CHECK || check === INVARIANTS_CHECK) return verdict.verdict === 'unknown'
   return verdict.verdict === 'unknown' || (verdict.verdict === 'invalid' && verdict.witness.length === 0)

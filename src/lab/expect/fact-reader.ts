@@ -22,7 +22,7 @@ export interface FactObservation {
 
 export type FactReader = () => Promise<readonly FactObservation[]>
 
-/** Resolves the fact's node set once. Throws Refusal. */
+/** Returns a reader of the fact's current value. Its node set is resolved only once, here. Throws Refusal. */
 export async function createFactReader(scope: CommandScope, fact: Fact): Promise<FactReader> {
   const { run } = scope
   switch (fact.kind) {
@@ -113,7 +113,7 @@ export type LocalCopy =
   | { readonly state: 'told'; readonly value: string | null; readonly hinted: string | null }
   | { readonly state: 'silent'; readonly why: string }
 
-/** A machine that has nothing to show for a query may say why. */
+/** Explains an empty answer to a query, with the node's own reason if it gave one. */
 export function whyNoAnswer(answer: unknown): string {
   return typeof answer === 'object' && answer !== null && 'why' in answer ? String(answer.why) : 'does not answer'
 }

@@ -33,7 +33,7 @@ export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
   return latencies
 }
 
-/** Binary search; the history is sorted by time. */
+/** Returns the index of the first event at or after `sinceNs`, by binary search. */
 function firstIndexSince(history: EventColumns, sinceNs: number): number {
   return partitionPoint(history.length, (index) => history.timeAt(index) < sinceNs)
 }

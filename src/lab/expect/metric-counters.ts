@@ -4,7 +4,7 @@ import type { HostStatus } from '../../runtime/process/ipc-messages.ts'
 
 export type MetricCounters = ReadonlyMap<string, number>
 
-/** `dropped` is the total of rejected datagrams; `dropped-REASON` and `messages-out-TYPE` appear after their first occurrence. */
+/** Flattens a node's counters. `dropped` totals rejected datagrams; `dropped-REASON` and `messages-out-TYPE` appear once they occur. */
 export function nodeCounters(host: HostStatus | null, protocolCounters: Readonly<Record<string, number>> = {}): MetricCounters {
   const counters = flattenCounters('', { ...protocolCounters, ...host })
   if (host !== null)

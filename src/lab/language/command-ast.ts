@@ -81,8 +81,8 @@ export interface Expectation {
   readonly claim: Claim
   /**
    * The time bound. `within`: must hold at some point before the deadline. `for`: must hold at every poll until then. `steadyMs` is the D
-   * of `within T for D`. Null for a checker verdict (evaluated once), a live check (the mode's default applies), or `always` without a
-   * grace period.
+   * of `within T for D`. The bound is null for a checker verdict (evaluated once), a live check (the mode's default applies), or `always`
+   * without a grace period.
    */
   readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null
   /** The text after `expect` or `always`, as typed. */
@@ -113,7 +113,7 @@ export interface LinkImpairmentChange {
   readonly rate?: number
 }
 
-/** `wipe` is not a chaos fault, because it is expected to lose acknowledged writes. */
+/** The faults that chaos can inject. `wipe` is left out, because it is expected to lose acknowledged writes. */
 export const CHAOS_FAULTS = [
   'kill',
   'sleep',
@@ -128,7 +128,7 @@ export const CHAOS_FAULTS = [
   'clock',
   'disk',
 ] as const
-/** The faults that `chaos start` injects without `faults=`. */
+/** The faults that `chaos start` injects unless the option `faults=` lists others. */
 export const DEFAULT_CHAOS_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'cut', 'one-way', 'loss', 'delay']
 export type ChaosFault = (typeof CHAOS_FAULTS)[number]
 

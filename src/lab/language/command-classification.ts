@@ -17,7 +17,7 @@ export function isReadOnlyCommand(line: string): boolean {
   return READ_ONLY_COMMANDS.includes(commandNameOfLine(line))
 }
 
-/** A record instead of a list, so that the compiler reports a missing name. */
+/** The set of data command names. It is a record, not a list, so that the compiler reports a missing name. */
 const DATA_COMMANDS: Readonly<Record<DataCommand['name'], true>> = {
   put: true,
   get: true,

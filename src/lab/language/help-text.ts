@@ -32,7 +32,7 @@ export function helpTopics(context: LanguageContext): string[] {
   return [...new Set([...commandsOf(context.mode).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
 }
 
-/** A null topic returns the overview. */
+/** Returns the help for a topic, or the overview if the topic is null. */
 export function helpFor(topic: string | null, context: LanguageContext): HelpResult {
   if (topic === null) return { ok: true, lines: overview(context.mode) }
   const word = topic.trim().toLowerCase()
@@ -78,7 +78,7 @@ function wordHelp(word: string, context: LanguageContext): readonly string[] {
   // If a check has the same name, its description follows the glossary entry.
   if (lines.length === 0) return [`${check.name}: ${check.help}`]
   if (check.name === 'linearizable') return [...lines, `check ${check.name} looks for this: ${check.help}`]
-  // Other checks merely share a name with an unrelated term, such as `availability` and `queue`.
+  // Here the check is unrelated to the glossary term and only shares its name, as with `availability` and `queue`.
   return [...lines, 'a check has this name too', `${check.name}: ${check.help}`]
 }
 

@@ -66,7 +66,7 @@ export type ProtocolLookup = (path: string) => ModeSyntax | string
 
 export interface LanguageContext {
   readonly mode: ModeSyntax
-  /** For `reset mode=FILE`. If omitted, the file and the settings are checked when the command runs. */
+  /** Looks up the protocol of `reset mode=FILE`. If omitted, the file and the settings are checked when the command runs. */
   readonly protocolAt?: ProtocolLookup
   /** All modes, for `reset mode=`. Defaults to the current mode alone. */
   readonly modes?: readonly ModeSyntax[]

@@ -23,7 +23,7 @@ export interface SetContext {
   variable(name: string): readonly EndpointId[] | string | number | null | undefined
   /** Helper processes such as `b0`. A set includes them only if it names them. */
   readonly helpers?: readonly EndpointId[]
-  /** Helpers that have a disk; `dead` and `asleep` include them. */
+  /** Helper processes that have a disk. The node sets `dead` and `asleep` include them. */
   readonly keepers?: readonly EndpointId[]
   /** Whether this helper reports that another one of its kind is the active one. */
   isStandby?(id: EndpointId): boolean
@@ -180,7 +180,7 @@ function pickGroup(name: string, { groups = new Map() }: SetContext): ItemResolu
   return nonEmpty(groups.get(name) ?? [], `there is no group ${name}; the groups are ${[...groups.keys()].join(' ')}`)
 }
 
-/** The only helper of a role is selected in any state, so that `restart monitor` undoes `kill monitor`. */
+/** Selects helper processes by role. A role's only helper is selected even if dead, so `restart monitor` undoes `kill monitor`. */
 function pickRole(
   { name, letter, all }: Extract<SetItem, { kind: 'role' }>,
   { helpers = [], state, isStandby }: SetContext,

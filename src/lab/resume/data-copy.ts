@@ -1,4 +1,4 @@
-/** Copies an earlier run's data for `--resume`. It is staged outside the runs folder, so an interruption leaves no partial run. */
+/** Copies an earlier run's data for `--resume`, first to a staging folder, so that an interruption leaves no partial run. */
 import { randomBytes } from 'node:crypto'
 import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -6,7 +6,7 @@ import type { RunPort } from '../run/run-interface.ts'
 /** One deadline for all reads, so that an unavailable store does not keep the user from the prompt. */
 const TOTAL_TIMEOUT_MS = 10_000
 
-/** Keys that could not be read in time are missing from the result. */
+/** Reads each key's current value. Keys that could not be read in time are missing from the result. */
 export async function readInitialValues(run: RunPort, keys: readonly string[]): Promise<ReadonlyMap<string, OperationResult>> {
   const found = new Map<string, OperationResult>()
   const waiting = [...keys]

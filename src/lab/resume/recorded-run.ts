@@ -135,7 +135,7 @@ function parseStartedEvent({ mode, source, nodes, seed, settings }: LabEvent): S
   return { mode, nodes, seed, settings: settings as Settings, ...(typeof source === 'string' && { source }) }
 }
 
-/** Reconstructs the members of a run from a version that stored no incarnation records, using the upper bound as each incarnation. */
+/** Reconstructs the members of an older run without incarnation records. Each gets the highest possible incarnation number. */
 function inferMembers(
   folder: string,
   { ids, lostDisk, maxIncarnations: deeds }: EventLogSummary,

@@ -13,7 +13,7 @@ import type { RecordedRun } from './recorded-run.ts'
 import { recordedWrites } from './recorded-writes.ts'
 import { buildInitialWrites } from './synthetic-initial-writes.ts'
 
-/** Rejects if the earlier history cannot be read, or a client cannot open a socket. */
+/** Reads the resumed store and seeds the history. Rejects if the earlier history is unreadable or a client cannot open a socket. */
 export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Promise<void> {
   const file = earlierHistoryPath(run.folder.path)
   const hasHistory = existsSync(file)
@@ -50,7 +50,7 @@ function summary({ cluster, mode }: RunPort, found: ReadonlyMap<string, Operatio
   return parts.join('; ')
 }
 
-/** Runs in the background while the user continues. */
+/** Reports acknowledged writes of the earlier run that are now missing. Runs in the background while the user continues. */
 async function reportLostWrites(run: RunPort, file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<void> {
   const { verdict, why, missed } = await checkEarlierWrites(file, found, endNs)
   rmSync(file, { force: true })

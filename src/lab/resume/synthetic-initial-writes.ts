@@ -11,8 +11,8 @@ export interface InitialReadResults {
 }
 
 /**
- * A key that was read starts with that value; an unread key may hold any value ever written to it. The earlier history in `file` is read
- * again for siblings, unread keys and queues, and the promise rejects if that fails.
+ * Builds the writes that start the history. A key that was read starts with that value; an unread key may hold any value ever written to
+ * it. Rereads the earlier history in `file` for siblings, unread keys and queues, and rejects if that fails.
  */
 export async function buildInitialWrites(file: string, { found, unread, queues }: InitialReadResults): Promise<EarlierWrite[]> {
   const writes: EarlierWrite[] = []

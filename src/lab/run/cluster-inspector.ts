@@ -1,4 +1,4 @@
-/** Adapts a run to `ClusterPort`, the read-only view that a mode's commands, key subjects and live checks use. */
+/** Adapts a run to the read-only interface through which a mode's commands, `expect` subjects and live checks see the cluster. */
 import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { RunPort } from './run-interface.ts'
 

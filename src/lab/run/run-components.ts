@@ -1,4 +1,4 @@
-/** Opens the components of a run in order: shim, node processes, clients, health monitor and load generator. */
+/** Opens the components of a run in order: network shim, node processes, clients, health monitor and load generator. */
 
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../cluster/cluster-types.ts'

@@ -1,4 +1,4 @@
-/** The view of a run that its own parts use. They depend on this interface, because `Run` depends on them. */
+/** The interface through which a run's components use it. It avoids an import cycle, because `Run` depends on them. */
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { Fault } from '../../history/event-types.ts'
@@ -14,7 +14,7 @@ import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
 import type { RunOptions } from './run-options.ts'
 
-/** `Run` documents the members. */
+/** The part of `Run` that its components use. The members are documented there. */
 export interface RunPort {
   readonly options: RunOptions
   readonly mode: Mode

@@ -39,7 +39,7 @@ import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunCo
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import type { RunOptions } from './run-options.ts'
 
-/** A stall of the lab this long indicates CPU contention, not its own work, so the nodes' priority is lowered. */
+/** If the lab stalls this long, the cause is CPU contention and not its own work, so the nodes' priority is lowered. */
 const LONG_STALL_MS = 200
 
 export class Run implements RunPort {
@@ -52,7 +52,7 @@ export class Run implements RunPort {
   readonly plan = new NetworkPlan()
   /** The seeded random stream that resolves sets such as `random(2)` and `follower`. */
   readonly random: Random
-  /** The nodes of the user's last fault command, for the set `last`. */
+  /** The nodes of the user's last fault command, which the node set `last` refers to. */
   last: readonly EndpointId[] = []
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
@@ -77,7 +77,7 @@ export class Run implements RunPort {
   #failure: Error | null = null
   #closing: Promise<void> | null = null
 
-  /** Rejects with EnvironmentFailure or ShimError, or if a node does not start, after closing everything that it opened. */
+  /** Opens a run. On failure (EnvironmentFailure, ShimError, a node that does not start), closes all it opened and rejects. */
   static async open(options: RunOptions, startedAt?: bigint): Promise<Run> {
     const { resumeFrom: goesOnFrom, baseDir } = options
     const data = goesOnFrom === undefined ? null : await DataCopy.of(goesOnFrom.folder, baseDir)
@@ -136,7 +136,7 @@ export class Run implements RunPort {
     return this.#openComponents.load
   }
 
-  /** Set when the shim, the probe or the load has failed and the lab cannot continue. */
+  /** Set when the network shim, the health probe or the load generator has failed and the lab cannot continue. */
   get failure(): Error | null {
     return this.#failure
   }
@@ -196,7 +196,7 @@ export class Run implements RunPort {
     return (await this.client(id)).invoke(about === undefined ? request : { ...request, about }, until === undefined ? {} : { until })
   }
 
-  /** Applies the fault plan to the shim atomically, records the fault, and updates the nodes that each client may contact. */
+  /** Applies the fault plan to the network shim atomically, records the fault, and updates which nodes each client may contact. */
   async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.shim.apply(this.plan.takeUpdates())
     this.history.recorder.fault(fault, atNs)

@@ -16,7 +16,7 @@ export interface HistoryPrefix {
 }
 
 const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
-/** Short enough for a stale read to show up quickly. */
+/** Minimum time between checks, short enough for a stale read to show up quickly. */
 const MIN_INTERVAL_MS = 1_500
 /** After a check, wait this many times its duration, so that checking takes at most 5 % of a core from the cluster. */
 const IDLE_FACTOR = 20

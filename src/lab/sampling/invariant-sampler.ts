@@ -71,7 +71,7 @@ export class InvariantSampler {
     return { type: 'invariants', rows }
   }
 
-  /** Returns the invariants violated since the last call. Findings and crashes are excluded, because they have their own events. */
+  /** Returns the invariants violated since the last call, except unexpected outages and crashes, which have their own events. */
   newlyBroken(): readonly InvariantRow[] {
     const broken = this.#checkedRows().filter(({ name, holds }) => holds === false && !this.#reportedViolations.has(name))
     for (const { name } of broken) this.#reportedViolations.add(name)

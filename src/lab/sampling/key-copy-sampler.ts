@@ -22,7 +22,7 @@ export class KeyCopySampler {
     run.cluster.watchKey(key)
   }
 
-  /** Returns null if nothing changed since the last sample. */
+  /** Samples the nodes' copies of the key. Returns null if nothing changed since the last sample. */
   sample(run: KeyCopySource): Extract<SampleEvent, { type: 'copies' }> | null {
     const { mode, settings, cluster } = run
     const key = this.#key
@@ -43,7 +43,7 @@ interface ReportedCopy {
   readonly elsewhere: boolean
 }
 
-/** Returns an empty list if the node has not reported this key yet. */
+/** Returns the node's reported copy of the key as a one-item list, or an empty list if it has not reported this key yet. */
 function copyOf(cluster: KeyCopySource['cluster'], id: EndpointId, key: string): readonly ReportedCopy[] {
   const copy = cluster.copyOf(id)
   return copy?.key === key ? [{ id, value: copy.value ?? copy.hinted, elsewhere: copy.elsewhere }] : []

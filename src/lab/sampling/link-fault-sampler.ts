@@ -4,7 +4,7 @@ import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { LinkRules } from '../../network/types.ts'
 import { formatShortDecimal } from '../../util/short-decimal.ts'
 
-/** A hundred nodes have 9,900 links, plus those of clients. The views need every blocked link to draw the partition groups. */
+/** Limit on links per sample. A hundred nodes have 9,900, plus the clients', and drawing a partition needs all blocked ones. */
 const MAX_LINKS = 12_000
 
 export class LinkFaultSampler {

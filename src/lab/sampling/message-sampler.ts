@@ -1,4 +1,4 @@
-/** Samples recent messages for the views. It polls the shim's trace a few times a second, off the packet path. */
+/** Samples recent messages for the views. It polls the network shim's trace a few times a second, off the packet path. */
 import { messageKind } from '../../events/causality/message-kind.ts'
 import type { MessageRecord } from '../../events/event-types.ts'
 import type { Shim, TraceRecord } from '../../network/types.ts'
@@ -30,7 +30,7 @@ export class MessageSampler {
     this.#timer = setInterval(() => void this.poll(), POLL_MS)
   }
 
-  /** At most one trace request is in flight, so a slow shim gets no extra load. */
+  /** Polls the message trace. At most one request is in flight, so a slow network shim gets no extra load. */
   poll(): Promise<void> {
     this.#polling ??= this.#fetchTrace().finally(() => {
       this.#polling = null
@@ -45,7 +45,7 @@ export class MessageSampler {
   }
 
   async #fetchTrace(): Promise<void> {
-    // A dead shim is reported through its failure listener, so ignore the error here.
+    // Ignore the error: a dead network shim is reported through its failure listener.
     const trace = await this.#shim.trace().catch(() => null)
     if (trace === null) return
     const { records, left } = sampleMessages(trace.records, trace.lost)

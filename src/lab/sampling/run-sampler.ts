@@ -1,4 +1,4 @@
-/** Emits a run's changes as events a few times a second. Only a user's view and rules query the nodes; the rest reads cached statuses. */
+/** Emits a run's changes as events a few times a second, from cached statuses. Only user-defined views and rules query the nodes. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
@@ -25,7 +25,7 @@ const TRAFFIC_MS = 1_000
 const IDLE_THROUGHPUT_MS = 2_000
 const SLACK_MS = 50
 
-/** Returns the interval of shim reports: 500 ms for smooth traffic charts, or 1 s for clusters with many links. */
+/** Returns the interval of network shim reports: 500 ms for smooth traffic charts, or 1 s for clusters with many links. */
 export function reportEveryMs(nodes: number): number {
   return nodes <= 25 ? 500 : 1_000
 }
@@ -90,7 +90,7 @@ export class RunSampler {
     for (const rule of this.#invariants.newlyBroken()) emitViolation(this.#events, rule)
   }
 
-  /** Emits throughput and traffic samples, paced by the shim's reports. */
+  /** Emits throughput and traffic samples on each report of the network shim. */
   onShimReport(report: ShimReport): void {
     const nowMs = performance.now()
     this.#traffic.update(report)

@@ -1,4 +1,4 @@
-/** Counts datagrams per link between reports of the shim. Probe traffic is excluded, since faults do not apply to it. */
+/** Counts datagrams per link between network shim reports. Health probe traffic is excluded: faults do not apply to it. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
 import { PROBE } from '../../protocol/endpoint-ids.ts'
@@ -48,7 +48,7 @@ export class TrafficMeter {
   }
 }
 
-/** The counters of an endpoint restart at zero if it rejoins under the same name. */
+/** Returns the increase in the counts, allowing for their restart at zero when an endpoint rejoins under the same name. */
 function deltaSince(before: DatagramCounts | undefined, current: DatagramCounts): DatagramCounts {
   if (before === undefined || current.passed < before.passed || current.dropped < before.dropped) return current
   return { passed: current.passed - before.passed, dropped: current.dropped - before.dropped }

@@ -95,7 +95,7 @@ export class BlockState {
     if (passed || cut) return result
     if (!this.wrong) this.#failedCommand = result
     const why = match.ok ? rephraseForDisplay(lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
-    // An `unknown` from `expect` or `check` is a verdict, not a failure.
+    // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
     this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${step.command.text}: ${why}`)
     return result
   }
@@ -107,7 +107,9 @@ export class BlockState {
     this.#why = why
   }
 
-  /** `begunNs` is on the events' clock. A block interrupted by `cut` is skipped, not failed, because the run's outcome reports that. */
+  /**
+   * Ends the block. If interrupted (`cut`) it is skipped, not failed: the run's outcome reports that. `begunNs` is on the events' clock.
+   */
   end(nowNs: number, events: readonly LabEvent[], begunNs: number, cut: string | null): void {
     this.#endNs = nowNs
     const withText = events.filter((event) => event.text !== undefined).slice(-MAX_KEPT_EVENTS)

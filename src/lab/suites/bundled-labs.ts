@@ -22,8 +22,8 @@ export function resolveLabPath(path: string): string {
 const EXPLICIT_PATH = /^\/|(?:^|\/)\.\.?(?:\/|$)|\/$/
 
 /**
- * A bundled lab must not replace a project's missing one, or its CI would pass on our lessons. So `labs/…` never resolves to a bundled
- * folder, and resolves to a bundled file only if the project has no `labs` folder.
+ * Finds a bundled lab by name. `labs/…` never resolves to a bundled folder, and to a bundled file only if the project has no `labs` folder.
+ * Otherwise a project's CI could pass on our lessons when its own lab is missing.
  */
 function findBundledLab(path: string): string | undefined {
   if (EXPLICIT_PATH.test(path)) return undefined

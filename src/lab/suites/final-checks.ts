@@ -28,7 +28,7 @@ export async function runFinalChecks(
   }
   if (modeChecks) {
     if (run.load.running) await lab.typeAs('lab', 'load stop')
-    // A known-bad variant may never become healthy, so skip the termination check unless there are faults to undo.
+    // A deliberately buggy variant may never become healthy, so skip the recovery check unless there are faults to undo.
     const hasFaults = run.chaos !== null || run.faults().length > 0
     const checks = checksInUse(run)
     onCheck('termination', 0, 1 + checks.length)
@@ -43,7 +43,7 @@ export async function runFinalChecks(
       await runWithTimeout(name, async () => {
         const verdict = await runCheck(run, name)
         const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
-        // Whether a snapshot catches a known-bad variant is a matter of timing.
+        // With a deliberately buggy variant, excuse the invariants check: whether a snapshot catches the bug depends on timing.
         const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && run.options.bug !== 'none'
         return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
       })
@@ -68,7 +68,7 @@ function timedOutResult(name: string, ms: number): CheckResult {
 
 /**
  * Whether the lab expects this checker to find a violation. Only `expect not` after the last `reset` counts. For a live check it counts
- * only with a known-bad variant, since a correct store may just not have converged yet.
+ * only with a deliberately buggy variant, since a correct store may just not have converged yet.
  */
 export function expectsViolation({ options }: Run, { parts }: LabRun, checker: string): boolean {
   const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))

@@ -5,7 +5,7 @@ import { withNestedCommands } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
 
-/** The limit applies separately to explained and to unexplained incidents. */
+/** Limit on recorded incidents, applied separately to explained and to unexplained ones. */
 const MAX_INCIDENTS = 100
 
 export class IncidentCollector {
@@ -69,7 +69,7 @@ export class IncidentCollector {
     if (sameCategory.length < MAX_INCIDENTS) this.incidents.push({ time: this.#nowNs(), kind, text, explained })
   }
 
-  /** Returns the explanation, or null. The lab's faults can explain a deliberate halt, but only a known-bad variant explains a crash. */
+  /** Explains a node's exit, or returns null. Injected faults can explain a deliberate halt; only a buggy variant explains a crash. */
   #explainExit(run: Run, node: string, halted: boolean): string | null {
     if (run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
     if (!halted) return null
@@ -84,7 +84,7 @@ function verdictValueOf(verdict: unknown): NamedVerdict['verdict'] | null {
   return verdictValue === 'valid' || verdictValue === 'invalid' || verdictValue === 'unknown' ? verdictValue : null
 }
 
-/** Health prediction ignores `bug` and `set`, so name them as likely causes. */
+/** Names a buggy variant or changed settings as the likely cause of an unexpected outage, since health prediction ignores both. */
 function explainFinding({ options, changed }: Run): string | null {
   if (options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
   return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`

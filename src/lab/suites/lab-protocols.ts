@@ -1,4 +1,4 @@
-/** Loads the protocol files that labs name. The parser is synchronous, so a lab is parsed again once the files that it asked for are loaded. */
+/** Loads the protocol files that labs name. The parser is synchronous, so each lab is reparsed once its files are loaded. */
 import { dirname, resolve } from 'node:path'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
@@ -23,7 +23,7 @@ export class LabProtocols {
       if (found === undefined) wanted.add(path)
       if (typeof found !== 'object') return found ?? `${written} is not loaded yet`
       const real = found.source?.path ?? path
-      // Results are listed by the mode's name, which two files may share.
+      // Two protocol files may give their modes the same name, which would clash because results are listed by that name.
       const isTaken = [...named.values()].some(({ name }) => name === found.name)
       const mode = named.get(real) ?? (isTaken ? { ...found, name: written } : found)
       named.set(real, mode)

@@ -1,4 +1,4 @@
-/** The client sends a job to a balancer and fails over to the next one on timeout. With `via` it uses only the given endpoint. */
+/** The jobs client: sends a job to a balancer and fails over on timeout. The option `via` pins it to one endpoint. */
 import { unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'
@@ -24,7 +24,7 @@ interface PendingOperation {
   request: JobSubmission | null
 }
 
-/** The value of a job without `for=`, whose duration comes from the setting `work`. */
+/** The operation value of a job without the duration option `for=`. Such a job lasts as long as the setting `work` says. */
 export const DEFAULT_WORK = 'usual'
 
 export class JobsClient extends DisklessMachine {

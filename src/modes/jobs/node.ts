@@ -15,7 +15,7 @@ import { type JobRefusalCode, type JobReply, type JobRequest, parseRpcBody, type
 import { LiveJobsOptions, valueForServer } from './settings.ts'
 import { situations } from './situations.ts'
 
-/** Timer lag up to this limit is credited to the next job. A longer lag means that the process was paused and did no work. */
+/** If a timer fires up to this late, the delay counts as work on the next job. A longer one means the process was paused. */
 const MAX_TIMER_LAG_US = 50 * MS
 
 interface QueuedJob extends JobRequest {
@@ -158,7 +158,7 @@ export class JobServer extends DisklessMachine {
     while ((this.#recentCompletionsUs[0] ?? Number.POSITIVE_INFINITY) <= this.nowUs - SECOND) this.#recentCompletionsUs.shift()
   }
 
-  /** `freeUs` is when the slot became free; 0 means now. */
+  /** Starts queued jobs in free slots. `freeUs` is when the slot became free; 0 means now. */
   #startQueuedJobs(freeUs = 0): void {
     while (this.#running.length < this.#options.now.slots) {
       const job = this.#waiting.shift()

@@ -111,7 +111,7 @@ export function jobsStatusRow({ id, state, status }: NodeView): NodeStatusRow {
     const reported = asBalancerStatus(live)
     return {
       ...shown,
-      // A balancer needs no role, because its helper kind already labels the row.
+      // A balancer needs no role, because its row is already labelled as a balancer.
       role: null,
       facts: [
         fact('waiting', reported?.waiting),

@@ -1,4 +1,4 @@
-/** The client sends requests to the primary as a Raft client does to the leader, and reads from other servers if `reads` allows it. */
+/** The client of primary mode. Like a Raft client it talks to the primary, but the `reads` setting may allow replica reads. */
 import type { EndpointId, OperationResult, Output, StepInput } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'
 import type { ClientProfile } from '../shared/client/client-profile.ts'

@@ -15,7 +15,7 @@ export type PrimaryRole = 'primary' | 'backup' | 'joining' | 'replica' | 'waitin
 export interface FollowerStatus {
   readonly id: EndpointId
   readonly match: number
-  /** Whether the follower replied within `silence`. */
+  /** Whether the follower replied within the failure timeout (setting `silence`). */
   readonly isHeard: boolean
   readonly copy: { readonly chunks: number; readonly of: number } | null
 }

@@ -19,7 +19,7 @@ export interface Ping {
   readonly life: number
   /** The send time on the server's clock, echoed in the reply. */
   readonly sentUs: number
-  /** The primary lists the backups with all entries from before this epoch, and in `near` the followers close enough to become one. */
+  /** From the primary only: the backups that have all entries of earlier epochs. `near`: followers almost ready to be backups. */
   readonly whole: readonly EndpointId[]
   readonly near: readonly EndpointId[]
   /** From the primary only: the latest incarnation that it has seen of each follower. */
@@ -31,8 +31,8 @@ export interface Ping {
 export type PrimaryPeerMessage =
   | Ping
   /**
-   * The monitor's reply to a ping. `leaseUs` is the lease granted, counted from when the ping was sent, or 0 for none. `confirms` lets the
-   * primary start serving: the monitor stops assuming that it has acknowledged nothing.
+   * The monitor's reply to a ping. `leaseUs` is the lease granted, counted from when the ping was sent, or 0 for none. `confirms` allows a
+   * newly appointed primary to start acknowledging writes.
    */
   | {
       readonly type: 'map'
@@ -70,7 +70,7 @@ export type PrimaryPeerMessage =
       readonly epoch: number
       readonly last: number
       readonly lastEpoch: number
-      /** Here `about.epochs` covers the primary's whole log, which ends at `upTo`. */
+      /** The snapshot's metadata. Its `epochs` cover the primary's whole log, which ends at `upTo`. */
       readonly about: SnapshotMetadata
       readonly upTo: number
       readonly number: number

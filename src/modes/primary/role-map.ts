@@ -8,7 +8,7 @@ export interface RoleMap {
   readonly epoch: number
   /** The primary, or null during a failover. */
   readonly primary: EndpointId | null
-  /** The appointed incarnation of the primary. A later one may have lost unsynced entries of this epoch that followers already have. */
+  /** The primary's incarnation when appointed. After a restart, it may lack entries of this epoch that followers have. */
   readonly life: number
   /** The servers that a write waits for under `replication=sync`. */
   readonly backups: readonly EndpointId[]

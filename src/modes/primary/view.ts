@@ -14,7 +14,7 @@ export const asPrimaryNodeStatus = statusWith<PrimaryNodeStatus>('role', 'settle
 
 export const asMonitorStatus = statusWith<MonitorStatus>('role', 'waitsFor')
 
-/** The active monitor's report of a state that needs an operator. Its advice is withheld until it knows of every lost disk. */
+/** The active monitor's report of a state that needs an operator. It is withheld until the monitor knows of every lost disk. */
 export function deadEnd({ members, isUp: up }: Pick<FaultView, 'members' | 'isUp'>, monitors: readonly NodeView[]): DeadEnd | null {
   const reported = monitors.flatMap(({ state, status }) => (state === 'live' ? (asMonitorStatus(status) ?? []) : []))
   const [active] = reported.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)

@@ -1,4 +1,4 @@
-/** Raft's messages are datagrams that may be lost, delayed, duplicated or reordered, so replies repeat what they respond to. */
+/** Raft's messages. Datagrams may be lost, delayed, duplicated or reordered, so each reply repeats what it responds to. */
 import { boolean, bytesField, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../util/schema.ts'
 import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../shared/client/messages.ts'
 import { nameField } from '../shared/message-field-schemas.ts'
@@ -8,7 +8,7 @@ import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot/snapsho
 export type RaftPeerMessage =
   /** PreVote (Raft dissertation §9.6). `term` is the term that the sender would campaign in; no node changes state. */
   | { readonly type: 'pre-vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }
-  /** `term` is the requested term if granted, and otherwise the voter's own, so that a candidate with a stale term can catch up. */
+  /** The reply to PreVote. `term` is the requested term if granted, else the voter's own, so a stale candidate can catch up. */
   | { readonly type: 'pre-vote-reply'; readonly term: number; readonly granted: boolean }
   /** RequestVote. `handed` marks a leadership transfer, for which voters ignore the current leader's lease (Raft dissertation §4.2.3). */
   | { readonly type: 'vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number; readonly handed?: boolean }
@@ -22,7 +22,7 @@ export type RaftPeerMessage =
       /** The encoded entries, exactly as stored in the WAL. */
       readonly entries: readonly Uint8Array[]
     }
-  /** If `ok`, the log matches up to `index`. Otherwise it differs at `index`, and may match at `hintIndex`, whose term is `hintTerm`. */
+  /** The append reply. If `ok`, the logs match up to `index`; else they differ there and may match at `hintIndex`/`hintTerm`. */
   | {
       readonly type: 'append-reply'
       readonly term: number
@@ -33,7 +33,7 @@ export type RaftPeerMessage =
       readonly life: number
       readonly lost: boolean
     }
-  /** `round` is the leader's heartbeat counter, or 0 for a commit index update that needs no reply. */
+  /** A heartbeat. `round` is the leader's heartbeat counter, or 0 for a commit index update that needs no reply. */
   | {
       readonly type: 'heartbeat'
       readonly term: number
@@ -71,7 +71,7 @@ export type RaftPeerMessage =
     }
   /** A follower's ReadIndex request. `id` is unique across the follower's incarnations. */
   | { readonly type: 'read-index'; readonly id: string }
-  /** `index` is null if the receiver of the request cannot provide a read index. */
+  /** The reply to a ReadIndex request. `index` is null if the replying node cannot provide a read index. */
   | { readonly type: 'read-index-reply'; readonly id: string; readonly index: number | null }
   /** Leadership transfer: the receiver should campaign at once, provided that it has the log up to `index`. */
   | { readonly type: 'timeout-now'; readonly term: number; readonly index: number; readonly indexTerm: number }

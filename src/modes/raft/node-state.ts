@@ -47,7 +47,7 @@ export interface WaitingClient {
   readonly client: EndpointId
   readonly request: string
   readonly attempt: number
-  /** The first attempt that arrived, if this one is a retry. */
+  /** If this attempt is a retry, the number of the first attempt that arrived. */
   readonly heard?: number
 }
 

@@ -55,7 +55,7 @@ export class RaftNode implements Machine {
     applyCommitted(raft)
     confirmReads(raft)
     startReadRound(raft)
-    // A cluster of one has confirmed the round by starting it.
+    // In a one-node cluster the leader alone is a quorum, so the heartbeat round is already confirmed.
     confirmReads(raft)
     installCompleteSnapshot(raft)
     serveFollowerReads(raft)
@@ -126,7 +126,7 @@ export class RaftNode implements Machine {
     this.handleSynced(raft.position)
     // A term below the log's last term means that the hard state was lost. Never vote in a term below the log's.
     if (raft.term < raft.log.lastTerm) raft.setHardState(raft.log.lastTerm, null)
-    // The host reports a lost disk in every later incarnation too, so record the loss only once.
+    // The runtime reports a lost disk in every later incarnation too, so record the loss only once.
     if ((lostDisk || hasLegacyLoss) && raft.lostIn === 0) {
       raft.recordDiskLoss()
       raft.emit('lost-disk')

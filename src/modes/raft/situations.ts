@@ -1,4 +1,4 @@
-/** The simulator counts these rare situations and starting points of multi-step procedures, and targets faults at them. */
+/** Rare situations in Raft, and the starts of multi-step procedures. The simulator counts them and aims faults at them. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('raft', {

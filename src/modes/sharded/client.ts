@@ -156,7 +156,7 @@ export class ShardClient extends DisklessMachine {
 
   #routeToGroup(active: ActiveOperation): void {
     const group = this.#groupFor(active.operation)
-    // A `via` request or a health probe has a fixed target, so a newer map would not help.
+    // A request sent to a chosen node (option `via`) or a health probe has a fixed target, so a newer map would not help.
     const isPinned = active.operation.via !== undefined || active.operation.key === PROBE_KEY
     const isMapSuspect = active.group !== null && !isPinned && this.nowUs - active.askedUs >= MAP_REFRESH_AFTER_US
     if (group === null || isMapSuspect) this.#requestMap(active)

@@ -80,7 +80,7 @@ export const commands: readonly ViewCommandSpec[] = [
   },
 ]
 
-/** Groups are numbered without gaps, so only the next one is started. A group that a killed lab left incomplete gets its missing servers. */
+/** Returns the servers to start for a group: only for the next group in order, or one that a killed lab left incomplete. */
 function missingServers(group: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[] {
   const { replicas } = parseShardOptions(settings)
   const groups = [...groupsOf(nodes, replicas).keys()]

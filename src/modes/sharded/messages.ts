@@ -10,7 +10,7 @@ export type ShardControllerRequest =
   | { readonly type: 'map-wanted'; readonly version: number }
   /** Looks up one key under directory placement. A write assigns the key to a group if it has none. */
   | { readonly type: 'row-wanted'; readonly request: string; readonly key: string; readonly f: string }
-  /** Applies only if `version` is current. `key` is a shard or group; `value` is the target group, split point or other shard. */
+  /** Requests a change to map `version`. `key` is a shard or group; `value` is the target group, split point or other shard. */
   | {
       readonly type: 'change'
       readonly request: string

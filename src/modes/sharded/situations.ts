@@ -1,4 +1,4 @@
-/** Coverage points for the rare situations of sharded mode. The simulator reports those of a group, once per committed entry. */
+/** The rare situations of sharded mode, for coverage. The simulator reports a group's situations once per committed entry. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('sharded', {

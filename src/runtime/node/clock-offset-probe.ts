@@ -1,9 +1,8 @@
 /**
  * Estimates another endpoint's clock offset as NTP does (RFC 5905, section 8). The request is sent at t1 and received at t2, the response
  * sent at t3 and received at t4, each by the local clock. The offset is ((t2 - t1) + (t3 - t4)) / 2. Its error is half the difference of
- * the two one-way delays, so at most half the round trip.
- *
- *   0 is response u8 · 1 round u16 · 3 t1 f64 · 11 t2 f64 · 19 t3 f64
+ * the two one-way delays, so at most half the round trip. Frame layout by byte offset: 0 response flag u8 · 1 round u16 · 3 t1 f64 · 11 t2
+ * f64 · 19 t3 f64
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 

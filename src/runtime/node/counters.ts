@@ -22,7 +22,7 @@ export interface CoreCounters {
    */
   readonly dropped: Readonly<Record<string, number>>
   readonly messagesOut: Readonly<Record<string, number>>
-  /** Datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time (0 with a correct clock). */
+  /** Count of datagrams that seem to arrive before they were sent, by wall clock and by Lamport time (the latter only with a clock bug). */
   readonly receivedBeforeSent: number
   readonly receivedBeforeSentLamport: number
 }

@@ -12,7 +12,7 @@ export interface HeldMessage {
   readonly upTo: number
 }
 
-/** The barrier of one stream. Messages leave in FIFO order, so one with a lower position can wait behind a higher one. */
+/** Holds the messages that wait for one stream's fsync. They leave in FIFO order, so a ready message can wait behind an unready one. */
 export class DurabilityBarrier {
   readonly #waiting = new Fifo<HeldMessage>()
   #bytes = 0

@@ -24,7 +24,7 @@ export interface DiskWrite {
   readonly mark: Uint8Array
 }
 
-/** Allows the host to delete the segments that start before this offset. It deletes them oldest first, each durably before the next. */
+/** Allows the host to delete the log segments that start before this offset: oldest first, each deletion durable before the next. */
 export interface SegmentDrop {
   readonly stream: Stream
   readonly before: number
@@ -58,7 +58,7 @@ export interface StoredStream {
 /** The stream that an endpoint without a disk recovers from. */
 export const EMPTY_STREAM: StoredStream = { segments: [], mark: null }
 
-/** A segment's byte offset, and the number of records before it, counted as this incarnation's positions. */
+/** A segment's byte offset, and the number of records before the segment, in this incarnation's numbering. */
 export interface SegmentStart {
   readonly offset: number
   readonly records: number

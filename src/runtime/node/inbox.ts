@@ -57,7 +57,7 @@ export class Inbox {
     }
   }
 
-  /** Moves queued messages into a step's inputs. Fragments start to age here, so those that arrived during a pause do not expire. */
+  /** Moves queued messages into a step's inputs. A fragment's timeout starts only now, so a pause does not make it expire. */
   drainInto(inputs: Input[], max: number, nowUs: number): void {
     this.#reassembly.expire(nowUs)
     while (inputs.length < max) {

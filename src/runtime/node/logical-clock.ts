@@ -36,11 +36,11 @@ const NUMBER_BITS = 11
 const NUMBERS = 2 ** NUMBER_BITS
 const LETTER_A = 'a'.charCodeAt(0)
 const MAX_ENTRY_BYTES = 24
-/** No lab has more endpoints, so further entries come from a malformed datagram and are ignored. */
+/** Limit on vector clock entries. No lab has more endpoints, so further entries come from a malformed datagram and are ignored. */
 const MAX_VECTOR_ENTRIES = 300
 const SAVED_HEADER = 22
 
-/** Returns an endpoint's 16-bit vector clock code, or null. The probe has none, since it carries no information between nodes. */
+/** Returns an endpoint's 16-bit code in vector clocks, or null. The health probe has none, as it carries no data between nodes. */
 export function vectorCodeOf(id: EndpointId): number | null {
   const number = Number(id.slice(1))
   if (number >= NUMBERS || !hasVectorEntry(id)) return null
@@ -189,7 +189,7 @@ export class LogicalClock {
       const count = reader.next()
       const previousCount = packed % 2 === 1 ? reader.next() : 0
       const entry = this.#table[code >>> NUMBER_BITS]?.[code % NUMBERS]
-      // Fast path: the entry is nothing new.
+      // Fast path: the local vector clock already covers this entry.
       if (entry !== undefined && entry.incarnation === packed >>> 1 && count <= entry.count && previousCount <= entry.previousCount)
         continue
       this.#mergeEntry(code, packed >>> 1, count, previousCount)
@@ -203,7 +203,7 @@ export class LogicalClock {
       return
     }
     const row = this.#table[code >>> NUMBER_BITS]
-    // The code is invalid, so the datagram is malformed.
+    // The entry's endpoint code is invalid, so the datagram is malformed.
     if (row === undefined) return
     const entry = row[code % NUMBERS]
     if (entry === undefined) {

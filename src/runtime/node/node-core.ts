@@ -33,7 +33,7 @@ import { decodeDatagram, readSendTimestamp } from './wire/envelope.ts'
 
 /** Limit on the inputs of a normal step. A node that wakes late takes all queued inputs in one step. */
 const MAX_INPUTS = 256
-/** Controls and completed writes come from the local host, which never queues this many. */
+/** Limit on queued control inputs and completed writes. They come from the local host, which never queues this many. */
 const MAX_PRIORITY_INPUTS = 65_536
 
 export interface NodeCoreOptions {
@@ -147,7 +147,7 @@ export class NodeCore {
     const disk = this.#recoveredStreams()[stream]
     const before = disk.durable
     disk.stored(upTo)
-    // A drop notice is a write without records, so the machine is not notified.
+    // A write without records only permits deleting old segments (a drop notice), so the machine is not notified.
     if (upTo > before) this.#pushPriorityInput({ kind: 'stored', stream, upTo })
   }
 
@@ -279,7 +279,7 @@ export class NodeCore {
     return turn
   }
 
-  /** Appends the logical clock to a sync mark, so that the next incarnation can restore it. */
+  /** Appends the logical clock to the sync mark (the record of the synced length), so that the next incarnation can restore it. */
   #withSavedClock(mark: Uint8Array): Uint8Array {
     const { runId, crc32 } = this.#options
     const saved = this.clock.save(runId, crc32)

@@ -102,7 +102,7 @@ export class Outbox {
     return queue
   }
 
-  /** Returns the time at which the rest may be sent; Infinity if the queue is empty. */
+  /** Sends what pacing allows from one queue. Returns when the rest may be sent; Infinity if the queue is empty. */
   #flushQueue(to: EndpointId, queue: DestinationQueue, nowUs: number, datagrams: Datagram[]): number {
     for (;;) {
       for (let bytes = queue.packed.peek(); bytes !== undefined; bytes = queue.packed.peek()) {

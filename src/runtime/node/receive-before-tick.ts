@@ -1,4 +1,6 @@
-/** Drains the socket before an overdue tick, or a resumed process would start an election while the leader's heartbeats wait. */
+/**
+ * Reads all waiting datagrams before an overdue timer fires, so that a resumed node sees the leader's heartbeats and starts no election.
+ */
 
 /** A tick that is later than this waits until the socket is empty. */
 const LATE_US = 50_000
@@ -12,7 +14,7 @@ export function isLate(nowUs: number, deadlineUs: number): boolean {
 export class DrainPolicy {
   #turns = 0
 
-  /** `hasNewInput` is whether anything arrived since the last decision. */
+  /** Decides whether to keep reading the socket or run a turn. `hasNewInput`: something arrived since the last decision. */
   decide(nowUs: number, deadlineUs: number, hasNewInput: boolean): 'drain' | 'turn' {
     const first = this.#turns === 0
     if (isLate(nowUs, deadlineUs) && (first || hasNewInput) && this.#turns < MAX_DRAIN_TURNS) {

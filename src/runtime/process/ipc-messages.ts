@@ -12,7 +12,7 @@ export interface NodeConfig {
   /** For a user's protocol: the file that holds its `ModeSource` as JSON. */
   readonly sourceFile?: string
   readonly id: EndpointId
-  /** A `helper` is a process beside the nodes (`Mode.createHelper`). */
+  /** Whether the process is a node or a helper that runs beside the nodes (`Mode.createHelper`). */
   readonly role: 'node' | 'helper'
   /** The initial members. A node is among them unless it joins a running cluster. */
   readonly members: readonly EndpointId[]
@@ -49,7 +49,7 @@ export const NO_CLOCK_FAULT: ClockFault = { skewMs: 0, drift: 0 }
 export const NO_DISK_FAULT: DiskFault = { slowMs: 0, full: false, fail: false }
 
 export type ToChild =
-  /** Addresses are virtual ports on 127.0.0.1. After the first `go` the node may send. */
+  /** Gives the node every endpoint's relay port on 127.0.0.1. After the first `go` message the node may send. */
   | { readonly type: 'go'; readonly addresses: Readonly<Record<EndpointId, number>> }
   | { readonly type: 'addresses'; readonly addresses: Readonly<Record<EndpointId, number>> }
   /** The processes to kill if the lab dies. */

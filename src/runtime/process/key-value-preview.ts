@@ -4,7 +4,7 @@ import type { WatchedKey } from './ipc-messages.ts'
 /** No view shows more characters of a value than this. */
 const MAX_VALUE_CHARS = 80
 
-/** Returns null if the machine stores no keys. */
+/** Converts a `peek` response for the status report. Returns null if the machine stores no keys. */
 export function toWatchedKey(key: string, answer: unknown): WatchedKey | null {
   if (typeof answer !== 'object' || answer === null || !('value' in answer)) return null
   const { value, hinted = null, elsewhere = false } = answer as Readonly<Record<string, unknown>>

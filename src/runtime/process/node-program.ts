@@ -55,7 +55,7 @@ export class NodeProgram {
   #tornBytes = 0
   #replayedBytes = 0
   #halted = false
-  /** Holds inspect requests until the first turn (then null), since the machine would report an empty state before replaying its log. */
+  /** Inspect requests that wait for the first turn, since the state is empty until the log is replayed. Null afterwards. */
   #earlyRequests: InspectRequest[] | null = []
 
   constructor(config: NodeConfig, openHostTasks?: OpenHostTasks) {
@@ -64,7 +64,7 @@ export class NodeProgram {
     this.#clock = new SkewedClock(config.clock)
   }
 
-  /** Opens the disk and the socket, reports `bound`, and waits for `go`. Any later failure halts the process. */
+  /** Opens the disk and the socket, sends `bound` to the lab, and waits for its `go`. Any later failure halts the process. */
   async start(mode: Mode): Promise<void> {
     // Ctrl-C and a closing terminal are handled by the lab, not by its nodes.
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
@@ -168,11 +168,11 @@ export class NodeProgram {
     }
   }
 
-  /** A halted node must not respond, since the lab takes a response as proof that the node is alive. */
+  /** Answers the lab's query, unless the node has halted: the lab takes a response as proof that the node is alive. */
   #answerInspect({ id, query }: InspectRequest): void {
     if (this.#core === null || this.#halted) return
     this.#parent.send({ type: 'inspected', id, answer: this.#core.inspect(query) })
-    // An offset query needs a turn to send its time request.
+    // A clock offset query needs a turn to send its time request.
     if (query.what === 'offset') this.#endpoint?.wake()
   }
 
@@ -185,7 +185,7 @@ export class NodeProgram {
     this.#statusTimer = setInterval(() => this.#sendStatus(), statusEveryMs)
   }
 
-  /** `leaderEvent` is the type of the event by which a node announces that it has become leader. */
+  /** Acts on a turn's output. `leaderEvent` is the type of the event by which a node announces that it has become leader. */
   #onTurn({ writes, drops, events, hostTasks }: Turn, leaderEvent: string): void {
     for (const task of hostTasks) this.#runHostTask(task)
     for (const drop of drops) this.#disk?.drop(drop)
@@ -194,7 +194,7 @@ export class NodeProgram {
     // The first turn has replayed the log.
     if (this.#replayedBytes > LONG_LOG_BYTES) void import('./gc-after-recovery.ts').then(({ collectGarbage }) => collectGarbage())
     this.#replayedBytes = 0
-    // Report a new leader immediately, so that the lab does not see its first reply while it still shows a follower.
+    // Send the status at once on becoming leader, or the lab could see this node's first reply while still showing it as a follower.
     if (this.#statusCount === 0 || events.some(({ type }) => type === leaderEvent)) this.#sendStatus()
     if (this.#earlyRequests === null) return
     for (const request of this.#earlyRequests) this.#answerInspect(request)

@@ -1,4 +1,4 @@
-/** Ends a node when its IPC channel to the lab closes. A paused node cannot notice, so running nodes first kill their siblings. */
+/** Ends a node when its IPC channel to the lab closes. Running nodes first kill the others, since a paused node cannot notice. */
 import { processState } from '../../util/io/process-identity.ts'
 
 interface Sibling {
@@ -16,7 +16,7 @@ export class OrphanGuard {
     if (process.connected !== true) this.#killSiblingsAndExit()
   }
 
-  /** Caches each pid's start time, because the whole list is resent whenever a node starts. */
+  /** Sets the processes to kill if the lab dies. Their start times are cached, as the whole list is resent whenever a node starts. */
   setSiblings(pids: readonly number[]): void {
     const byPid = new Map(this.#siblings.map((sibling) => [sibling.pid, sibling]))
     this.#siblings = pids.flatMap((pid) => {

@@ -1,4 +1,4 @@
-/** A node's IPC channel has a bounded buffer. If the lab is paused or overloaded, messages are dropped and lost events counted. */
+/** A node's IPC channel to the lab. If the lab is paused or overloaded, the bounded buffer drops messages and counts lost events. */
 import type { MachineEvent } from '../../protocol/machine.ts'
 import type { FromChild } from './ipc-messages.ts'
 
@@ -33,7 +33,7 @@ export class ParentChannel {
     })
   }
 
-  /** Calls `onSent` when the channel has accepted the message, or is closed. */
+  /** Tells the lab why the node halts. Calls `onSent` when the channel has accepted the message, or is closed. */
   sendHalt(reason: string, damaged: boolean, onSent: () => void): void {
     this.#post({ type: 'halt', reason, ...(damaged && { damaged }) }, onSent)
   }

@@ -55,7 +55,7 @@ export class UdpEndpoint {
     socket.on('error', (error) => this.#fail(error))
   }
 
-  /** The real port, which the shim maps to a virtual one. */
+  /** The socket's real port, which the network shim maps to a virtual one. */
   get port(): number {
     return this.#socket.address().port
   }
@@ -163,7 +163,7 @@ export class UdpEndpoint {
     if (error !== null) this.#dropped.add('code' in error ? String(error.code) : error.message)
   }
 
-  /** Keeps the running timer if the deadline moved later, as it does on every heartbeat. The timer rechecks it when it fires. */
+  /** Sets the wake-up timer. If the deadline moved later, as on every heartbeat, the old timer stays and rechecks it when it fires. */
   #armTimer(): void {
     const { deadlineUs } = this.#core
     if (deadlineUs === Number.POSITIVE_INFINITY || this.#state !== 'turning') return

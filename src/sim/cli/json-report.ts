@@ -16,7 +16,7 @@ export interface SimReport {
   readonly allSeeds?: string
   readonly done: number
   readonly valid: number
-  /** The failed, vacuous (`thin`) and undecided seeds. */
+  /** The seeds that failed. The next fields list those with too few successful operations (`thin`) and those left undecided. */
   readonly invalid: readonly number[]
   readonly thin: readonly number[]
   readonly unknown: readonly number[]
@@ -53,7 +53,7 @@ export const isSimReport = fields<SimReport>({
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
 })
 
-/** Checks each combination of mode, variant and seed range separately, since a slice of one cannot replace a slice of another. */
+/** Finds missing CI slices, separately for each combination of mode, known-bad variant and seed range. */
 export function findSimSliceGaps(given: readonly { readonly file: string; readonly report: SimReport }[]): readonly SliceGaps[] {
   const parts = given.flatMap(({ file, report: { mode, bug, shard, allSeeds } }) =>
     shard === undefined ? [] : [{ file, shards: [shard], work: `the seeds ${allSeeds} (${bug === 'none' ? mode : `${mode}, ${bug}`})` }],

@@ -7,7 +7,7 @@ interface MinimiseArgs {
   readonly mode: SimulatedMode
   readonly seed: number
   readonly bug?: string
-  /** Gets the smallest failing run, or the seed itself if it passes. */
+  /** Called with the smallest failing run, or with the original run if the seed passes. */
   onRun?(run: SimOptions): void
 }
 

@@ -20,9 +20,9 @@ export interface SimCommandArgs {
   /** An inclusive range `A..B`, or one seed. */
   readonly seeds: string
   readonly bug?: string
-  /** The size of a user's protocol. */
+  /** The number of nodes, for a user's protocol. */
   readonly nodes?: number
-  /** Saves the first failing seed, or the only seed. */
+  /** Where and how to save the run of the first failing seed, or of the only seed. */
   readonly out?: { readonly folder: string; save(run: RunDescription): void }
   readonly jobs?: number
   readonly trace?: boolean
@@ -41,7 +41,7 @@ const VIOLATION_FOUND = 1
 const USAGE = 2
 const UNKNOWN = 4
 const MAX_SEEDS = 10_000_000
-/** If more than this fraction of the seeds is vacuous, the result is undecided. */
+/** If too few operations succeeded in more than this fraction of the seeds, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
 
 /** Resolves to the exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a checker gave up, or too many vacuous seeds). */
@@ -102,7 +102,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   })
   const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
   args.onReport?.(simReport)
-  // Steps take many rows, and the first failure is the one to read.
+  // A trace of every step takes many rows, so only the first failure gets one.
   for (const [at, result] of summary.invalid.entries()) printViolation(args, result, at === 0 || mode.simulation.showsSteps !== true, print)
   const savedSeed = from === to ? from : summary.invalid[0]?.seed
   if (savedSeed !== undefined) save(seedOptions(savedSeed))
@@ -187,7 +187,7 @@ function formatSeedList(seeds: readonly number[]): string {
   return seeds.length === 0 ? '' : ` (${seeds.slice(0, 10).join(' ')}${seeds.length > 10 ? ' …' : ''})`
 }
 
-/** An undecided history never passes. A few vacuous seeds are expected, since some fault mixes prevent all progress. */
+/** Returns the exit code. An undecided history never passes, but a few seeds without progress do: some fault mixes prevent any. */
 export function simExitCode({
   done,
   invalid,

@@ -36,7 +36,7 @@ export function joinCoverage(
   return [...modes].map(([mode, { seeds, counts }]) => ({ mode, seeds, counts: [...counts.values()] }))
 }
 
-/** The rarest situations come last, next to the summary line. */
+/** Formats the coverage table. The rarest situations come last, next to the summary line. */
 export function coverageTable(mode: string, counts: readonly SituationCount[], seeds: number): string[] {
   const rows = counts
     .toSorted((a, b) => b.seeds - a.seeds)

@@ -46,7 +46,7 @@ export function checkPredictionUnderPartitions(phase: RecoveryPhase, options: Pr
   }
 }
 
-/** Retries on `expired`: a small session table may evict this client's session, and the next attempt opens a new one. */
+/** Requires a request to succeed. Retries on `expired`, since a small session table may evict this client's session. */
 function mustServe(phase: RecoveryPhase, options: PredictionCheckOptions, when: string): void {
   for (let tries = 1; tries < MAX_TRIES; tries++) {
     const { outcome, code } = phase.tryRequest(options.write(), AVAILABLE_WAIT_US)
@@ -56,7 +56,7 @@ function mustServe(phase: RecoveryPhase, options: PredictionCheckOptions, when: 
   phase.mustSucceed(options.write(), when)
 }
 
-/** Often targets the leader, since a leader that is cut off in one direction is the hard case. */
+/** Draws links to block, often the leader's, since a leader that is cut off in one direction is the hard case. */
 function drawCuts(ids: readonly EndpointId[], leader: EndpointId | null, random: Random): readonly DirectedLink[] {
   if (random.chance(0.3)) {
     const side = new Map(random.shuffle(ids).map((id, i) => [id, i < 2 ? i : random.between(0, 1)]))

@@ -39,7 +39,7 @@ export interface SimNodeView {
   inspect(query: InspectQuery): unknown
 }
 
-/** Every method throws Violation if an invariant is broken. */
+/** Observes a simulated run. Every method throws Violation if an invariant is broken. */
 export interface InvariantChecker {
   /** Whether the checker needs each node's status after each step, which is expensive. Also enables status rows in the trace. */
   readonly needsStatus: boolean

@@ -1,4 +1,4 @@
-/** Checks the clock condition in every mode: a receive is exactly one event, with a higher Lamport time than its send. */
+/** Checks Lamport's clock condition in every mode: a receive counts as one event, with a higher Lamport time than its send. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeCore } from '../../runtime/node/node-core.ts'
 import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'

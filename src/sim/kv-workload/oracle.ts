@@ -1,8 +1,7 @@
 /**
- * Checks client results online against the simulator's global order. Written values are unique, so no rule raises a false alarm; the full
- * linearizability check runs afterwards.
- *
- * The writes that a key has seen give its type, whatever its name. A key with writes of several types is left to the full check.
+ * Checks client results during the run against the simulator's global order. Written values are unique, so no rule raises a false alarm. A
+ * key's type follows from its writes, not its name. Keys with writes of several types are left to the full linearizability check, which
+ * runs afterwards.
  */
 import type { OperationResult } from '../../protocol/machine.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
@@ -167,7 +166,7 @@ export class KvOracle {
   }
 }
 
-/** The rules for lists need one token in each append, and those for counters adds of 1. */
+/** Returns the key type that a write implies. A list needs one token in each append, and a counter needs each add to be 1. */
 function keyTypeOf({ f, value }: KvInvocation): KeyType {
   if (f === 'put' || f === 'cas' || f === 'del') return 'register'
   if (f === 'append' && typeof value === 'string' && value.length > 1 && value.indexOf(TOKEN_END) === value.length - 1) return 'list'

@@ -20,7 +20,7 @@ const REGISTER_MIX = ['put', 'put', 'put', 'get', 'get', 'get', 'get', 'cas', 'c
 const APPENDS_PER_LIST = 25
 
 export interface KvWorkloadConfig {
-  /** The generator appends to keys that begin with `s`, and adds to those with `n`, if the mode can. No check depends on the names. */
+  /** The keys to use. Names starting with `s` get appends and with `n` adds, if the mode has them. No check depends on the names. */
   readonly keys: readonly string[]
   readonly operations: readonly string[]
   readonly nodes: readonly EndpointId[]

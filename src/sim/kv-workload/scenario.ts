@@ -51,7 +51,7 @@ function withShortTimeouts(scenario: KvScenario, mode: Mode, random: Random): Kv
 
 const STALE_LEADER_SHARE = 0.12
 
-/** Deposed leaders still get requests, and nodes switch to their side. Tests a leader's stale knowledge of its followers. */
+/** Varies a scenario so that deposed leaders still get requests and nodes switch to their side, to test stale follower knowledge. */
 function withStaleLeader(scenario: KvScenario, settings: Settings, random: Random): KvScenario {
   return {
     ...scenario,
@@ -73,7 +73,7 @@ function withStaleLeader(scenario: KvScenario, settings: Settings, random: Rando
   }
 }
 
-/** `staleLeaderSettings` are the settings under which a deposed leader does not step down by itself. */
+/** Draws a seed's scenario. `staleLeaderSettings` are the settings under which a deposed leader does not step down by itself. */
 export function drawKvScenario(mode: Mode, seed: number, staleLeaderSettings: Settings = {}): KvScenario {
   const random = seededRandom(`${seed}/scenario`)
   const base = drawBaseScenario(mode, seed, random)

@@ -25,7 +25,7 @@ import { drawKvScenario, type KvScenario } from './scenario.ts'
 
 /** Time limit of the recovery phase: many election timeouts of the slowest preset. */
 const SETTLE_US = 60 * SECOND
-/** Number of operations that must succeed under faults, or the run is vacuous. */
+/** Number of operations that must succeed under faults, or the run proves too little. */
 const MIN_OK_OPS = 5
 /** Sessions needed beyond the scenario's clients: one for the final reads and writes, and one for membership changes. */
 const FRESH_SESSIONS = 2

@@ -4,11 +4,11 @@ import type { Situation } from '../../protocol/situations.ts'
 import { MS } from '../../protocol/time.ts'
 import type { Scenario } from '../runner/scenario.ts'
 
-/** Swarm testing: the fraction of the situations that a seed targets. Some seeds target none, so that procedures also run undisturbed. */
+/** The fractions of rare situations that a seed may aim faults at (swarm testing). Zero lets procedures also run undisturbed. */
 const TARGETED_SHARES = [0, 0, 0.1, 0.25, 0.5] as const
-/** Without a limit, a frequent situation would attract all targeted faults and stop all progress. */
+/** Limit on the faults aimed at one situation. Without it, a frequent situation would attract them all and stop all progress. */
 const MAX_FAULTS_PER_SITUATION = 2
-/** Bounds on the delay from a situation to its fault: before its messages arrive, or some round trips into the procedure that it starts. */
+/** Maximum delays from a rare situation to the fault aimed at it: from before its messages arrive to a few round trips later. */
 const MAX_DELAYS_US = [0, 0, 2 * MS, 30 * MS] as const
 
 export class FaultTargeting {
@@ -21,7 +21,7 @@ export class FaultTargeting {
     this.#random = seededRandom(`${seed}/aim`)
     this.#gapUs = faultEveryUs
     const share = aimedShare ?? this.#random.pick(TARGETED_SHARES)
-    // Each situation has its own random stream, so that declaring a new one leaves the choice of the others as it is.
+    // Each situation has its own random stream, so that declaring a new one does not change which others are targeted.
     for (const situation of situations)
       if (seededRandom(`${seed}/aim/${situation.name}`).chance(share)) this.#faultsLeft.set(situation, MAX_FAULTS_PER_SITUATION)
   }

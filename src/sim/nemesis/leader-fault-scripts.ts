@@ -20,8 +20,8 @@ const SHORT_MS = [100, 900] as const
 const HEARTBEATS_MS = [50, 200] as const
 
 /**
- * Leaves the leader in a minority, where it keeps accepting writes. A node of the majority switches to its side, usually with a wiped disk,
- * and later returns to a new leader that remembers its old progress. Returns a trace row, or null if there is no suitable leader.
+ * Leaves the leader in a minority, where it keeps accepting writes. One majority node joins that minority, usually with a wiped disk, and
+ * later returns to a new leader that remembers the node's old progress. Returns a trace row, or null without a suitable leader.
  */
 export function switchPartitionSides({ injector, random, after, mayWipe }: FaultScriptContext): string | null {
   const leader = injector.leader()
@@ -55,7 +55,7 @@ export function switchPartitionSides({ injector, random, after, mayWipe }: Fault
   return `${minority.join(' ')} apart from ${majority.join(' ')}`
 }
 
-/** Pauses the leader while others elect a new one. On resuming, it handles queued client requests before the held stale replies. */
+/** Pauses the leader while others elect a new one. The old leader then resumes and sees client requests before its held replies. */
 export function delayRepliesToLeader({ injector, random, after }: FaultScriptContext): string | null {
   const leader = injector.leader()
   if (leader === null || leader.state !== 'up' || injector.nodes.length < 3) return null

@@ -1,4 +1,4 @@
-/** The nemesis injects and undoes random faults. It knows no protocol or known-bad variant; `Mode.summarize` tells it the leader. */
+/** The nemesis injects and undoes random faults. It is independent of protocol and bug, and finds the leader by `Mode.summarize`. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import type { Situation } from '../../protocol/situations.ts'
@@ -107,7 +107,7 @@ export class Nemesis {
     ]
   }
 
-  /** Called in the middle of a step of `process`, so any fault is scheduled for after that step. */
+  /** Aims a fault at a rare situation that `process` has just reached. The fault is scheduled for after the current step. */
   onReached(situation: Situation, process: SimEndpoint | null): void {
     if (this.#isStopped) return
     const now = this.#injector.now()
@@ -115,7 +115,7 @@ export class Nemesis {
       if (script.on !== situation || this.#isScriptRunning || !this.#random.chance(script.chance ?? 0.5)) continue
       this.#beginAt(now, () => this.#runModeScript(script, process?.id ?? null))
     }
-    // A random fault in the middle of a script would keep the script from reaching its state.
+    // A fault in the middle of a multi-step fault would keep that from reaching its target state.
     if (process === null || this.#isScriptRunning) return
     const delayUs = this.#targeting.delayUs(situation, now)
     if (delayUs !== null) this.#beginAt(now + delayUs, () => this.#injectTargeted(process, situation))
@@ -154,7 +154,7 @@ export class Nemesis {
     })
   }
 
-  /** Uses only kinds of fault that the seed's mix has, since a test omits those that its settings do not tolerate. */
+  /** Injects a fault aimed at a situation. Uses only the seed's kinds of fault, since the test's settings may not tolerate others. */
   #injectTargeted(process: SimEndpoint, situation: Situation): void {
     const { faults, clients } = this.#scenario
     const has = (...names: FaultName[]): boolean => names.some((name) => (faults[name] ?? 0) > 0)
@@ -202,7 +202,7 @@ export class Nemesis {
     this.#injector.log(text)
   }
 
-  /** Returns at most one running node to take down. If the protocol needs a majority of intact disks, an amnesiac counts as down. */
+  /** Returns at most one running node to take down. If the protocol needs a majority of intact disks, a wiped node counts as down. */
   #pickVictims(): SimEndpoint[] {
     const running = this.#nodes.filter((node) => node.state === 'up')
     const counting = this.#scenario.wipes === 'majority-remembers' ? running.filter((node) => !this.#injector.isAmnesiac(node)) : running
@@ -220,7 +220,7 @@ export class Nemesis {
     return Math.floor(this.#nodes.length / 2) + 1
   }
 
-  /** Respects the wipe budget: if a majority must keep its disks, one wipe too many would legitimately stall the protocol forever. */
+  /** Whether this node's disk may be wiped. If a majority must keep its disks, one wipe too many would rightly stall the protocol. */
   #mayWipe(node: SimEndpoint): boolean {
     const { wipes } = this.#scenario
     if (wipes !== 'majority-remembers') return this.counts.wipe < wipes
@@ -286,7 +286,7 @@ export class Nemesis {
     this.#count('leave', `leave ${node.id}`)
   }
 
-  /** Targets a random node, even one that is not eligible. */
+  /** Requests a promotion or leadership transfer for a random node, even one that is not eligible. */
   #requestRoleChange(what: 'promote' | 'transfer'): void {
     const node = this.#random.pick(this.#nodes)
     if (this.#injector.changeMembership(what, node, () => undefined)) this.#count(what, `${what} ${node.id}`)

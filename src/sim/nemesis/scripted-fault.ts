@@ -17,21 +17,23 @@ export type SendRequest = (
 ) => boolean
 
 export interface FaultScript extends FaultScriptContext {
-  /** The process that reached the situation `on`; null if the fault was drawn at a random time, or no process was running. */
+  /** The process whose rare situation (`on`) triggered this fault; null if the fault was drawn at random, or no process was running. */
   readonly trigger: EndpointId | null
   readonly ask: SendRequest
-  /** Like `after`, but other scripted faults may begin meanwhile. */
+  /** Schedules an undo step. Unlike with `after`, other scripted faults may begin meanwhile. */
   undoAfter(us: number, undo: () => void): void
 }
 
-/** One scripted fault runs at a time. When the fault phase ends, its remaining steps are dropped and everything is healed and restarted. */
+/**
+ * A mode's multi-step fault; one runs at a time. When the fault phase ends, remaining steps are dropped and all is healed and restarted.
+ */
 export interface ScriptedFault {
   /** The fault's weight in the random mix, on the scale of `Scenario.faults`. */
   readonly weight?: number
   /** The situation that triggers the fault, right after the step in which it occurs. */
   readonly on?: Situation
-  /** The probability that `on` triggers the fault. Default 0.5. */
+  /** The probability that the situation `on` triggers the fault. Default 0.5. */
   readonly chance?: number
-  /** Returns a line for the trace, or null if the cluster is in no state for this fault. */
+  /** Starts the fault. Returns a line for the trace, or null if the cluster's state does not allow it. */
   play(script: FaultScript): string | null
 }

@@ -73,7 +73,7 @@ class Sampler implements WorldObserver {
   servers: readonly string[] = []
   readonly #mode: Mode
   readonly #settings: Readonly<Record<string, string>>
-  /** The text of the last moment about each subject. */
+  /** The last text recorded about each subject. */
   readonly #last = new Map<string, string>()
   #shape = ''
   #sampledAtUs = 0

@@ -13,7 +13,7 @@ export interface SeedRange {
   readonly from: number
   readonly to: number
   readonly bug?: string
-  /** The size of a user's protocol. */
+  /** The number of nodes, for a user's protocol. */
   readonly nodes?: number | undefined
   /** Number of worker threads. Default: one per core. */
   readonly jobs?: number

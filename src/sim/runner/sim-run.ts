@@ -228,7 +228,7 @@ export class SimRun implements RecoveryPhase {
     this.#isLoadRunning = false
   }
 
-  /** Sends one change at a time through the admin client. Without membership in the log, a leave request may go to any node. */
+  /** Sends one membership change at a time through the admin client. If membership is not in the log, any node may get a leave request. */
   #changeMembership(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
     const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
     if (admin.pending !== null) return false

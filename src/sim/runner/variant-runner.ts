@@ -14,7 +14,7 @@ export interface VariantResult {
   readonly name: string
   /** The invariant that was violated; null if the variant was not caught. */
   readonly caughtBy: string | null
-  /** The first random seed that caught the variant; null if a directed scenario did, or nothing. */
+  /** The first random seed that caught the variant; null if a directed scenario caught it, or it was not caught. */
   readonly seed: number | null
   /** Number of seeds that ran, up to and including the one that caught the variant. */
   readonly seeds: number
@@ -48,7 +48,7 @@ async function runVariant({ mode, from, to, nodes, jobs, workerFile }: VariantRu
   return { name, caughtBy: first.violation.invariant, seed: first.seed, seeds: first.seed - from + 1 }
 }
 
-/** Runs before the random seeds, which would rarely catch such a variant. */
+/** Runs the variant's directed scenario, if any. It goes before the random seeds, which would rarely catch such a variant. */
 function tryDirectedScenario(mode: SimulatedMode, name: string): VariantResult | null {
   for (let seed = 1; seed <= SCENARIO_SEEDS; seed++) {
     const violation = runDirectedScenario(mode, name, seed)

@@ -1,6 +1,6 @@
 /** Delta debugging: the ddmin algorithm of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). */
 
-/** Returns a failing subsequence with no removable item, unless the budget ends. `stillFails` only gets lists shorter than `all`. */
+/** Shrinks `all` to a failing subsequence with no removable item, or until the budget ends. `stillFails` only gets shorter lists. */
 export function ddmin<T>(all: readonly T[], stillFails: (subset: readonly T[]) => boolean, hasBudget: () => boolean): readonly T[] {
   let current = all
   let chunks = 2

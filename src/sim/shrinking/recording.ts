@@ -74,7 +74,7 @@ export class RecordingInjector implements FaultInjector {
     return this.#injector.now()
   }
 
-  /** Attributes the scheduled actions to the fault that scheduled them. */
+  /** Schedules `run`, and attributes its actions to the fault that scheduled it. */
   at(atUs: number, run: () => void): void {
     const fault = this.#currentFault
     this.#injector.at(atUs, () => {

@@ -4,7 +4,7 @@ import { applyFaultAction, describeFaultActions } from '../nemesis/fault-actions
 import type { FaultInjector } from '../nemesis/fault-injector.ts'
 import type { RecordedAction, RecordedRequest, SimRecording } from './recording.ts'
 
-/** Returns false if the client is busy. */
+/** Sends a recorded request. Returns false if the client is busy. */
 export type TrySendRequest = (request: RecordedRequest) => boolean
 
 export class Replayer {

@@ -34,7 +34,7 @@ const MAX_RUNS = 500
 /** Virtual time to keep after the violation. */
 const MARGIN_US = 1_000
 
-/** Returns null if the seed violates no invariant. */
+/** Shrinks a failing seed. Returns null if the seed violates no invariant. */
 export function shrinkSeed(options: ShrinkOptions): ShrinkResult | null {
   let recorded: SimRecording = { actions: [], requests: [], recoveryAtUs: 0 }
   const { mode, seed, bug = 'none' } = options

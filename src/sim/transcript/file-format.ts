@@ -17,7 +17,7 @@ export interface Stanza {
 
 const DASHES = '----'
 
-/** Assigns every line to a stanza, so that `writeTranscript` reproduces the text. */
+/** Parses a transcript into stanzas. Every line belongs to one, so that `writeTranscript` reproduces the text. */
 export function readTranscript(text: string): readonly Stanza[] {
   const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/)
   const stanzas: Stanza[] = []

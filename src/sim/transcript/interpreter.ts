@@ -173,7 +173,7 @@ export class TranscriptInterpreter {
     if (!this.#world.runUntil(this.#world.now() + MAX_WAIT_US, holds)) this.#rows.push(`${node.id} does not come to "${words}"`)
   }
 
-  /** Makes this node time out first. The others keep a low minimum timeout, since lease-refusal delays their votes by that much. */
+  /** Makes this node's election timer fire first. The others keep a low minimum timeout, since they refuse to vote for that long. */
   #elect(node: SimEndpoint): void {
     const leads = (): boolean => this.#world.leader() === node
     const election = this.#settings.election ?? ''

@@ -1,4 +1,4 @@
-/** The monotonic clock has its own origin and rate, and the wall clock can also jump. As under SIGSTOP, a pause stops neither. */
+/** A simulated node's clocks. The monotonic one has its own origin and rate, and the wall clock can also jump. A pause stops neither. */
 import { MS } from '../../protocol/time.ts'
 
 export class SimClock {
@@ -16,7 +16,7 @@ export class SimClock {
     return Math.floor(this.#baseLocalUs + (trueUs - this.#baseTrueUs) * this.#rate)
   }
 
-  /** The first true microsecond at which the node's clock shows `localUs` or more. */
+  /** Returns the first simulator time, in microseconds, at which the node's clock shows `localUs` or more. */
   trueUs(localUs: number): number {
     let at = Math.max(0, Math.floor(this.#baseTrueUs + (localUs - this.#baseLocalUs) / this.#rate))
     while (this.localUs(at) < localUs) at++

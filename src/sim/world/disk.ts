@@ -1,4 +1,4 @@
-/** On this simulated disk, a kill preserves the page cache; a power cut preserves the synced data and a random prefix of the rest. */
+/** A simulated disk. A kill preserves the page cache; a power cut preserves the synced data and a random prefix of the rest. */
 import { assert } from '../../protocol/assert.ts'
 import type { Stream } from '../../protocol/machine.ts'
 import { STREAMS } from '../../protocol/machine.ts'
@@ -114,7 +114,7 @@ export class SimDisk {
     }
   }
 
-  /** Keeps only a random prefix of the unsynced data, which may end inside a record or be corrupt. Returns the number of bytes lost. */
+  /** Simulates a power cut: a random, possibly torn or corrupt prefix of the unsynced data survives. Returns the bytes lost. */
   powerCut(): number {
     this.kill()
     let lost = 0

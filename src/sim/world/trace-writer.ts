@@ -11,7 +11,7 @@ export interface TraceWriterOptions {
   now(): number
 }
 
-/** Number of characters of a value that a row shows. Results show their end, where lists grow. */
+/** Number of characters of a value that a trace row shows. A result shows its last characters, since lists grow at the end. */
 const MAX_VALUE_CHARS = 32
 
 export class TraceWriter {
@@ -68,7 +68,7 @@ export class TraceWriter {
     }
   }
 
-  /** `hashed` goes into the trace hash, so changing its wording changes the hash of every run. */
+  /** Hashes `hashed` and logs `shown`. Rewording `hashed` changes the trace hash of every run. */
   #hashAndLog(hashed: string, shown: string): void {
     this.hashEvent('fault', '', hashed)
     this.#row(shown)

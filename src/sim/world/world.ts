@@ -22,7 +22,7 @@ const MAX_PENDING_EVENTS = 200_000
 
 /** Watches a run without changing it. */
 export interface WorldObserver {
-  /** `arrival` is the time of arrival, or the reason for the drop. `bytes` are as sent. */
+  /** Called for each datagram, with its bytes as sent. `arrival` is the time of arrival, or the reason for the drop. */
   onDatagram(datagram: HeldDatagram, sentUs: number, arrival: number | 'cut' | 'loss' | 'down'): void
   afterEvent(world: World): void
 }
@@ -371,7 +371,7 @@ export class World implements SimEnvironment, FaultInjector {
       this.#options.observer?.onDatagram(datagram, this.#nowUs, this.network.isCut(from, to) ? 'cut' : 'loss')
   }
 
-  /** `bytes` may be a corrupted copy of the datagram. */
+  /** Schedules a datagram's delivery. `bytes` may be a corrupted copy. */
   #deliverAt(atUs: number, datagram: HeldDatagram, bytes: Uint8Array): void {
     const { from, to } = datagram
     const sentUs = this.#nowUs

@@ -1,7 +1,7 @@
 /** Sparklines and bars. A braille cell has 2 × 4 dots and block characters have eighths; the ASCII fallbacks are coarser. */
 import type { Style } from '../style/styled-text.ts'
 
-/** Null means no measurement, as opposed to zero. */
+/** One reading of a sparkline. Null means no measurement, as opposed to zero. */
 export type SparkValue = number | null
 
 /** Bits of the braille dots from bottom to top, for the left and right column (Unicode "Braille Patterns"). */

@@ -1,4 +1,4 @@
-/** Renders a block with a status mark per step. Consecutive checks share a row, and a task shows its description, not its command. */
+/** Renders a lesson block with a status mark per step. Consecutive checks share a row; a task shows its description, not its command. */
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
 import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'

@@ -22,7 +22,7 @@ const PAGE_OVERLAP_ROWS = 1
 const PREVIOUS_BLOCK_FRACTION = 1 / 3
 /** Rows shown above the running command if its block is taller than the viewport. */
 const CONTEXT_ROWS = 3
-/** Minimum viewport height for decorative rows. */
+/** Decorative rows are shown only if the viewport is at least this tall. */
 const ROOMY_ROWS = 16
 
 interface RenderedLesson {

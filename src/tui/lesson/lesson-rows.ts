@@ -37,7 +37,7 @@ export function currentPartIndex({ phase, lesson, until }: PlayState): number {
   }
 }
 
-/** `roomy` allows decorative rows; `open` expands all checks. */
+/** Renders the lesson so far. `roomy` allows decorative rows; `open` expands all checks. */
 export function lessonRows(
   state: PlayState,
   columns: number,

@@ -15,7 +15,7 @@ export function predictionRows(state: PlayState, at: number, isCurrent: boolean,
   return questionRows(state, at, false, chosen ?? null, columns, style)
 }
 
-/** `isRetry` is true if the question is being asked again, with its choices reordered. */
+/** Renders a question and its choices. `isRetry` is true if it is being asked again, with its choices reordered. */
 function questionRows(
   state: PlayState,
   at: number,

@@ -25,7 +25,7 @@ export class LessonLab implements LabPort {
     return this.#lab.do(line, options)
   }
 
-  /** Even while quiet, passes on failures and events without text (samples and command results), so that the scene stays current. */
+  /** Subscribes to events. During a silent replay only failures and events without text pass, which keep the screen's data current. */
   on(name: 'event', listener: (event: LabEvent) => void): void {
     this.#lab.on(name, (event) => {
       if (event.text === undefined || event.failed === true || !this.#isQuiet()) listener(event)
@@ -48,7 +48,7 @@ export class LessonLab implements LabPort {
     return this.#lab.close()
   }
 
-  /** Marks a violation as expected if the lesson sets out to demonstrate it. */
+  /** The checkers' verdicts, with a violation marked as expected if the lesson sets out to demonstrate it. */
   get judged(): readonly VerdictCoverage[] {
     return (this.#lab.judged ?? []).map((result) => ({
       ...result,

@@ -132,7 +132,7 @@ function failedRows(
   ]
 }
 
-/** Explains a failure: expected and actual result, the checker's witness if there is one, and the last events. */
+/** Explains a failure: expected and actual result, any operations that prove a violation, and the last events. */
 function explainRows(result: CaseResult, columns: number, style: Style): readonly StyledRow[] {
   const command = failedCommand(result)
   const label = (name: string, text: string): readonly StyledRow[] =>

@@ -28,7 +28,7 @@ export function headerRows({ scene, heldSeconds }: HeaderInput, columns: number,
   return [healthRow(scene, heldSeconds, columns, style), activityRow(scene, columns, style)]
 }
 
-/** If space is short, drops the node count first, then the prediction, to keep the reason for the observed health. */
+/** Renders the health row. If space is short, drops the node count, then the prediction, to keep the observed health's reason. */
 function healthRow(scene: Scene, heldSeconds: number | null, columns: number, style: Style): StyledRow {
   const whole = clusterLabel(scene, heldSeconds, style)
   const ends = heldSeconds === null ? [whole, modeLabel(scene, style)] : [whole]
@@ -39,7 +39,7 @@ function healthRow(scene: Scene, heldSeconds: number | null, columns: number, st
   return fitting === undefined ? [] : justifyRow(fitting.row, fitting.end, columns)
 }
 
-/** Leaves the last cell blank. `withPrediction` appends the predicted change; `whole` is false if the reason was truncated. */
+/** Renders health and reason, leaving the last cell blank. `withPrediction` adds the predicted change; `whole` is false if truncated. */
 function healthSpans(
   scene: Scene,
   withPrediction: boolean,
@@ -85,7 +85,7 @@ function modeLabel({ mode, bug }: Scene, style: Style): StyledRow {
   return [...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]), span(mode, 'bold')]
 }
 
-/** Active faults are always shown, in full or as a count. Throughput and latency are dropped to make room, sparklines first. */
+/** Renders leader, throughput and faults. Faults always show, at least as a count; sparklines, then figures, make room for them. */
 function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
   const leaderPart = leaderSpans(scene)
   const gap = span(`  ${style.ascii ? '|' : '│'}  `, 'dim')

@@ -1,9 +1,9 @@
-/** While observed health lags behind a new fault, the badge's reason comes from the prediction, to agree with the node table. */
+/** The health badge. While observed health lags behind a new fault, it shows the predicted reason, to agree with the node table. */
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
 import { glyphFor, healthBadges } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 
-/** An outage is observed within this time. A cluster that still responds after it has survived the faults. */
+/** Any outage is observed within this time, so a cluster that still responds afterwards has survived the faults. */
 const DETECTION_DELAY_NS = 3_000_000_000
 
 export interface HealthBadgeInput {

@@ -26,7 +26,7 @@ function stepNs(cells: number, nowNs: number): number {
   return span / Math.max(1, cells)
 }
 
-/** Returns the band and its marks. The caller must already have removed the startup period from `ribbon`. */
+/** Returns the health band and its fault marks. `ribbon`, the health intervals, must already exclude the startup period. */
 export function healthTimelineRows(scene: Pick<Scene, 'ribbon' | 'marks' | 'nowNs'>, columns: number, style: Style): readonly StyledRow[] {
   const cells = columns - LEFT_MARGIN - RIGHT_MARGIN
   if (cells < 10) return []

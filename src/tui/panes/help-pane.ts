@@ -19,7 +19,7 @@ export interface HelpInput {
   readonly views: readonly BodyView[]
   /** The current mode's banner, which supplies the example commands. */
   readonly banner: ModeBanner | null
-  /** The mode's terms for leader and term; null if it has no single leader and log. */
+  /** The mode's words for "leader" and "term"; null if it has no single leader and log. */
   readonly led: DisplayLabels | null
   /** The command that opens this lab's dashboard in another terminal, or null. */
   readonly dashboard: string | null

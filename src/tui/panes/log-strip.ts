@@ -30,7 +30,7 @@ export function logNameOf({ strip }: NodeScene): string {
   return strip?.name ?? ''
 }
 
-/** Returns the newest indexes of the longest log that fit in `cells` and that its node has reported. */
+/** Returns the log index range to show: the newest reported entries of the longest log that fit in `cells`. */
 export function stripWindow(nodes: readonly NodeScene[], cells: number): StripWindow {
   const longest = nodes.reduce<LogStrip | null>(
     (best, { strip }) => (strip !== null && strip.last > (best?.last ?? -1) ? strip : best),
@@ -42,8 +42,8 @@ export function stripWindow(nodes: readonly NodeScene[], cells: number): StripWi
 }
 
 /**
- * Committed entries are solid, uncommitted ones hollow, and recently overwritten ones a cross. The first cells of each term show its
- * number, if it fits. Each digit is coloured as an entry, so that adjacent terms 3, 6 and 9 do not read as 369.
+ * Draws a node's log: committed entries solid, uncommitted ones hollow, recently overwritten ones a cross. The first cells of each term
+ * show its number, if it fits. Each digit is coloured as an entry, so that adjacent terms 3, 6 and 9 do not read as 369.
  */
 export function logStripRow(node: NodeScene, window: StripWindow | undefined, nowNs: number, style: Style): StyledRow {
   const { strip } = node

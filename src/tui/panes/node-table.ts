@@ -77,8 +77,8 @@ function stripTitle({ nodes, ring }: NodeTableInput['scene'], first: number, cel
 }
 
 /**
- * Drops whole columns, because a truncated number would mislead: memory first, then facts from the right. `room` is the width that leaves
- * space for the strip. Facts are dropped for a log strip, which shows lag itself, but not for a ring strip.
+ * Fits the table by dropping whole columns, as a truncated number would mislead: memory first, then status facts from the right. `room` is
+ * the width that leaves space for the log or ring picture. Facts give way to a log, which shows lag itself, but not to a ring.
  */
 function fitColumns(columns: ColumnWidths, cells: number, room: number, hasLogs: boolean): ColumnWidths {
   const minimums = hasLogs ? [MIN_FACT_COLUMNS, 0] : [columns.facts.length]

@@ -17,7 +17,7 @@ const MIN_CHART_SAMPLES = 4
 const MIN_CHART_ROWS = 4
 const MAX_TOPOLOGY_ROWS = 10
 
-/** The charts get the height that the other sections leave. A section that does not fit is truncated with a count. */
+/** Renders the sidebar. The charts get the height that other sections leave; a section that does not fit is cut, with a count. */
 export function sidebarRows(scene: SidebarScene & TopologyScene, area: Area, style: Style): readonly StyledRow[] {
   const faults = faultRows(scene.faults, area.columns, style)
   const invariantLines = invariantRows(scene, area.columns, style)

@@ -15,7 +15,7 @@ export function appendCommandHistory(file: string, lines: readonly string[]): bo
   try {
     makeFolder(dirname(file), 0o700)
     appendFileSync(file, lines.map((line) => `${line}\n`).join(''), { mode: 0o600 })
-    // Truncate rarely, because a concurrent append by another lab would be lost.
+    // Truncate the history file only rarely, because a concurrent append by another lab would be lost.
     if (readLines(file).length > 2 * MAX_HISTORY) truncateHistory(file)
     return true
   } catch {

@@ -5,7 +5,7 @@ import { insertText, nextGrapheme, nextWordEnd, previousGrapheme, previousWordSt
 import { normaliseInputLine } from './input-line.ts'
 
 export type EditorEffect =
-  /** `follows` is true if the line must wait for the previously submitted lines. */
+  /** A submitted line. `follows` is true if it must wait for the previously submitted lines. */
   | { readonly type: 'submit'; readonly line: string; readonly follows: boolean }
   /** Ctrl-c. `cleared` is true if it emptied the line or ended a search. */
   | { readonly type: 'interrupt'; readonly cleared: boolean }
@@ -24,14 +24,14 @@ export interface HistorySearch {
 export interface CompletionMenu {
   readonly from: number
   readonly candidates: readonly string[]
-  /** Index of the candidate in the line; -1 while only the common prefix is inserted. */
+  /** Index of the completion candidate now in the line; -1 while only the common prefix is inserted. */
   readonly chosen: number
 }
 
 export interface EditorState {
   readonly line: string
   readonly cursor: number
-  /** Oldest first. */
+  /** The previously entered lines, oldest first. */
   readonly history: readonly string[]
   /** Index of the history entry being shown; `history.length` means the new line. */
   readonly at: number

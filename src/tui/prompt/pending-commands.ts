@@ -30,7 +30,7 @@ export interface PendingCommandsOptions {
   /** Commands handled by the prompt itself; each returns its output lines. */
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
   readonly tally: SessionCounts
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   now(): number
   remember(line: string): void
   started(command: PendingCommand): void
@@ -58,7 +58,7 @@ export class PendingCommands {
     })
   }
 
-  /** Oldest first. */
+  /** The commands that have not ended yet, oldest first. */
   get list(): readonly PendingCommand[] {
     return this.#list
   }

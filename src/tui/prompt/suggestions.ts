@@ -32,7 +32,7 @@ export function tourSteps(scene: Scene): readonly TourStep[] {
   return [...fixedLines.map((line) => ({ id: line, line })), ...conflictingWriteSteps(scene)]
 }
 
-/** Uses two clients, because one would supersede its own write. There are no steps if a third node connects the partition's sides. */
+/** Tour steps that write on both sides of a partition, with two clients so that the writes conflict. Empty if a node bridges the sides. */
 function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly TourStep[] {
   if (banner?.partsApart !== true) return []
   const cut = new Set(bent.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))
@@ -54,7 +54,7 @@ function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly TourSte
   ]
 }
 
-/** Returns the tour's next command, or null: the banner's three, a partition, recovery if needed, and `check` once all is repaired. */
+/** Returns the tour's next command, or null. Order: the banner's three commands, a partition, `recover` if needed, then `check`. */
 export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgress): string | null {
   const { banner, faultCount, faults, observed, predicted } = scene
   if (lesson !== null) return `play ${lesson}`

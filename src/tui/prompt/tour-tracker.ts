@@ -5,7 +5,7 @@ import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operatio
 type VerdictName = VerdictCoverage['verdict']
 
 export interface TourStep {
-  /** A step whose command never varies uses that command as its id. */
+  /** Identifies the tour step. A step whose command never varies uses that command as its id. */
   readonly id: string
   readonly line: string
 }
@@ -14,7 +14,7 @@ export interface TourProgress {
   readonly tried: ReadonlySet<string>
   /** Whether any check has run since the last fault. */
   readonly checked: boolean
-  /** The worst verdict of a plain `check`, which runs all checkers. Cleared by the next command, which the verdict does not cover. */
+  /** The worst verdict of the last `check` of all checkers. Any later command clears it, since the verdict does not cover that command. */
   readonly verdict: VerdictName | null
   /** The next lesson to suggest; set only directly after `learn`. */
   readonly lesson: string | null

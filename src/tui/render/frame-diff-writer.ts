@@ -25,7 +25,7 @@ export interface FrameSinkPort {
   write(text: string): void
   /** False while earlier output is still buffered. A slow connection then gets fewer frames, never stale ones. */
   readonly ready: boolean
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   now(): number
 }
 
@@ -81,7 +81,7 @@ export class FrameSink extends EventEmitter {
     this.#paint()
   }
 
-  /** Skips the last frame if the terminal is backed up, so that it is restored sooner. */
+  /** Stops painting. Skips the last frame if output is backed up, so that the terminal is restored sooner. */
   close(): void {
     if (this.#port.ready) this.flush()
     clearTimeout(this.#timer ?? undefined)
@@ -115,7 +115,7 @@ export class FrameSink extends EventEmitter {
   }
 }
 
-/** Erases the line before writing it. Erasing afterwards would remove the last cell of a full-width row. */
+/** Returns the escape sequence that writes one row. It erases first: erasing afterwards would remove a full row's last cell. */
 function rowAt(at: number, text: string): string {
   return `\x1b[${at + 1};1H${ERASE_LINE}${text}`
 }

@@ -5,7 +5,7 @@ import { Component, type ReactNode } from 'react'
 import type { FrameSink } from './frame-diff-writer.ts'
 
 export interface MountedInk {
-  /** Renders synchronously. */
+  /** Renders the tree synchronously. */
   show(tree: ReactNode): void
   unmount(): void
 }
@@ -33,8 +33,8 @@ class ErrorBoundary extends Component<ErrorBoundaryProps, { readonly broken: boo
 }
 
 /**
- * Ink's `debug` option makes it write each frame whole. The stream casts are safe, because Ink uses only the members that the sink has.
- * `failed` receives any render error, after which nothing is shown.
+ * Mounts the tree with Ink's `debug` option, which writes each frame whole. The stream casts are safe, because Ink uses only members that
+ * the sink has. `failed` receives any render error, after which nothing is shown.
  */
 export function mountInk(sink: FrameSink, tree: ReactNode, failed: (error: unknown) => void): MountedInk {
   const stdout = sink as unknown as NodeJS.WriteStream

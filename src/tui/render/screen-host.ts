@@ -16,7 +16,7 @@ export interface ScreenDelegate {
   hungUp(): void
   /** Called if a frame cannot be drawn. The delegate should exit, because nothing more will be shown. */
   failed(error: unknown): void
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   now(): number
 }
 

@@ -16,7 +16,7 @@ export interface Landmark {
 
 /** Limit on failure landmarks, and separately on all others. Later events can still be played, but not jumped to. */
 export const MAX_LANDMARKS = 20_000
-/** A block failure this soon after another failure has the same cause, and gets no landmark. */
+/** A lab block that fails this soon after another failure has the same cause, and gets no jump target (landmark). */
 const SAME_FAILURE_NS = 1_000_000_000
 /** Jumping to the first failure lands this long before it. */
 const FAILURE_LEAD_NS = 100_000_000
@@ -49,7 +49,7 @@ export function landmarksOf(before: Scene, after: Scene, event: LabEvent, previo
   }
 }
 
-/** A check runs long after the violation, so add a landmark at the last response in its witness, which is the first wrong one. */
+/** A check runs long after the violation, so add a jump target at the last response in its evidence, which is the first wrong one. */
 function witnessLandmarks({ type, name, verdict }: LabEvent, atNs: number): readonly Landmark[] {
   if (type !== 'check' || typeof verdict !== 'object' || verdict === null || !('witness' in verdict)) return []
   const times = Array.isArray(verdict.witness) ? verdict.witness.map((line: unknown) => timeOf(line)).filter((ns) => ns !== null) : []

@@ -145,7 +145,7 @@ function jumpToFirstFailure(state: PlaybackState, context: RunBounds): PlaybackS
     : seekTo(state, ns, context)
 }
 
-/** Playing from the end restarts at the beginning. */
+/** Toggles playback. Playing from the end restarts at the beginning. */
 function playOrPause(state: PlaybackState, { endNs }: RunBounds): PlaybackState {
   if (state.playing) return { ...state, playing: false }
   return { ...state, playing: true, cursorNs: state.cursorNs >= endNs ? 0 : state.cursorNs }

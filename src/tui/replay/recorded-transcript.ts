@@ -21,7 +21,7 @@ export function recordedTranscript({ events, commands }: Pick<Scene, 'events' | 
   return items
 }
 
-/** The scene keeps fewer commands than events, so an old command is shown without its result. */
+/** Builds a command's transcript entry. The scene keeps fewer commands than events, so an old command has no result. */
 function commandItem(event: LabEvent, command: CommandScene | undefined): readonly TranscriptItem[] {
   if (typeof event.author === 'string' && !SHOWN_AUTHORS.includes(event.author)) return []
   if (command === undefined) return [{ type: 'event', event, others: [] }]

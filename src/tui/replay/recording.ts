@@ -1,4 +1,4 @@
-/** A seek replays events from the nearest of a bounded number of scene checkpoints, so the events need not fit in memory. */
+/** A seekable recorded run. A seek replays events from the nearest of a bounded set of checkpoints, so they need not fit in memory. */
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
 import type { LabEvent } from '../../events/event-types.ts'
 import { emptyScene, type Scene, startingNode } from '../../events/scene/scene.ts'
@@ -13,7 +13,7 @@ export interface RecordingLimits {
   readonly spacing: number
   /** Maximum number of checkpoints. Beyond it, every second one is dropped and the spacing doubles. */
   readonly places: number
-  /** Events between waypoints, the finer checkpoints in the current segment that make stepping back cheap. */
+  /** Number of events between waypoints: finer checkpoints within the current segment, which make stepping back cheap. */
   readonly waypoint: number
 }
 
@@ -75,7 +75,7 @@ export class Recording implements SceneSource {
     return this.#index.end
   }
 
-  /** Sorted by time. */
+  /** The moments that the replay can jump to, sorted by time. */
   get landmarks(): readonly Landmark[] {
     return this.#index.landmarks
   }
@@ -212,7 +212,7 @@ class IndexBuilder {
     this.#spacing = limits.spacing
   }
 
-  /** `next` is the byte offset of the following line. */
+  /** Indexes one line of the event file. `next` is the byte offset of the following line. */
   addLine(text: string | null, next: number): void {
     if (text?.trim() === '') return
     const event = text === null ? null : parseEventLine(text)

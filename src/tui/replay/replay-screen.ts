@@ -26,7 +26,7 @@ export interface ReplayScreenOptions {
   readonly notice: string | null
   /** Called with any read or render error. Nothing is drawn afterwards. */
   failed(error: unknown): void
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   now(): number
 }
 

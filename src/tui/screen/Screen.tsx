@@ -1,4 +1,4 @@
-/** The screen's panes are memoised on their slice of the scene, so that a keystroke does not redraw the charts. */
+/** The screen's React components. Each pane is memoised on the data it shows, so that a keystroke does not redraw the charts. */
 import { Box, Text } from 'ink'
 import { memo } from 'react'
 import { withoutStartup } from '../../events/health-intervals.ts'
@@ -133,7 +133,7 @@ function alignBottom(rows: readonly StyledRow[], area: Area): readonly StyledRow
   return [...Array.from({ length: Math.max(0, area.rows - rows.length) }, (): StyledRow => []), ...rows]
 }
 
-/** Returns 0 unless an overwritten log entry is highlighted, so that time alone does not re-render the node table. */
+/** Returns the time while an overwritten log entry is highlighted, and 0 otherwise, so that time alone re-renders no node table. */
 function flashClockNs({ nodes, nowNs }: Scene): number {
   return nodes.some(({ overwritten }) => overwritten !== null) ? nowNs : 0
 }
@@ -232,7 +232,7 @@ const VerticalRule = memo(function VerticalRule({ rows, style }: { rows: number;
   )
 })
 
-/** Always fills the whole area, so that the panes below do not move. */
+/** Renders rows and fills the rest of the area, so that the panes below do not move. */
 function Rows({ rows, area, style }: { rows: readonly StyledRow[]; area: Area; style: Style }) {
   if (area.rows <= 0 || area.columns <= 0) return null
   return (

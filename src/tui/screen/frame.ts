@@ -25,7 +25,7 @@ export interface ScreenModel {
   readonly done: TourProgress
   readonly views: readonly BodyView[]
   readonly guide: Guide | null
-  /** Monotonic milliseconds. */
+  /** The current monotonic time in milliseconds. */
   readonly nowMs: number
 }
 
@@ -61,7 +61,7 @@ export interface ScrollRange {
 /** A scroll offset larger than any transcript. */
 const ALL_ROWS = 1_000_000
 
-/** `hidden` is the number of rows of the newest result that have scrolled off the top. */
+/** Returns the tip below the prompt. `hidden` is the number of rows of the newest result that have scrolled off the top. */
 function currentTip({ scene, state, done, guide }: ScreenModel, hidden: number, { ascii }: Style): string {
   const { filter } = viewState(state)
   if (filter !== '' && state.focus !== 'filter') return `only what has: ${filter} · / changes it, Esc there shows everything`

@@ -52,7 +52,7 @@ export class LabScreen {
   #resolveExit: (code: number) => void = () => {}
   #state: ScreenState
   #frozenScene: Scene | null = null
-  /** Run time of the last drawn scene. */
+  /** Time since the start of the run, in nanoseconds, of the last drawn scene. */
   #drawnNs = 0
   #guideView: string | null = null
   #drawnItems: readonly TranscriptItem[] = []
@@ -256,7 +256,7 @@ export class LabScreen {
     this.#drawnNs = nowNs
   }
 
-  /** Lines submitted in one burst run in order, as a script. Lines typed separately run concurrently. */
+  /** Carries out the editor's effects. Lines submitted in one burst run in order; lines typed separately run concurrently. */
   #perform(effects: readonly EditorEffect[]): void {
     const lines: string[] = []
     const first = effects.find((effect) => effect.type === 'submit')
@@ -306,7 +306,7 @@ export class LabScreen {
     this.#drawnItems = items
   }
 
-  /** Switches views only when the guide's request changes, so that the user can still choose another view. */
+  /** Shows the view that the lesson requests, but only when the request changes, so that the user can still choose another. */
   #followGuide(): void {
     const view = this.#options.guide?.view ?? null
     if (view === this.#guideView) return

@@ -1,4 +1,4 @@
-/** Each hotkey submits an ordinary command for the selected node, to teach the language. Heuristics detect a user typing a command. */
+/** Node hotkeys. Each submits an ordinary command, to teach the language. Heuristics tell a hotkey from the start of a typed command. */
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import type { Completer } from '../prompt/line-editor.ts'
 
@@ -6,7 +6,7 @@ export interface HotkeyContext {
   readonly complete: Completer
   readonly nodes: readonly Pick<NodeScene, 'id' | 'state' | 'weight'>[]
   readonly bent: Scene['bent']
-  /** Monotonic milliseconds. Absent in a replay. */
+  /** The current monotonic time in milliseconds. Absent in a replay. */
   readonly nowMs?: number
 }
 
@@ -15,7 +15,7 @@ export interface PendingHotkey {
   readonly char: string
   /** The command to run if no other key follows; null if the key has already taken effect. */
   readonly command: string | null
-  /** Monotonic milliseconds. */
+  /** When the key was pressed, in monotonic milliseconds. */
   readonly atMs: number
 }
 

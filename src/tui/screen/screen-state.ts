@@ -1,4 +1,4 @@
-/** The screen's state is a pure reducer that returns its side effects, so that a burst of keys in one tick never sees stale state. */
+/** The screen's state and its pure reducer, which returns side effects, so that a burst of keys in one tick never sees stale state. */
 import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-line.ts'
 import { type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
 import type { Tone } from '../style/styled-text.ts'
@@ -72,7 +72,7 @@ export function reduceScreen(before: ScreenState, key: Key, context: KeyContext)
   return after.hint === null ? { ...after, hint: syntaxHint(after, context) } : after
 }
 
-/** Recomputed on every key, so that the error stays visible for as long as it applies. */
+/** Returns the syntax error to show below the prompt. Recomputed on every key, so that it stays visible while it applies. */
 function syntaxHint({ focus, editor }: ScreenState, context: KeyContext): PromptHint | null {
   if (focus !== 'prompt' || editor.search !== null || editor.line === '') return null
   if (isQuitCommand(normaliseInputLine(editor.line))) return null
@@ -214,7 +214,7 @@ function resolveHotkey(before: ScreenState, pending: PendingHotkey, key: Key, co
   return handleKey(commitHotkey(before), key, context)
 }
 
-/** `i` switched to the prompt, but is restored if it turns out to start a command such as `isolate`. */
+/** After the hotkey `i` has focused the prompt, inserts the `i` if it turns out to start a command such as `isolate`. */
 function resolvePromptHotkey(state: ScreenState, pending: PendingHotkey, key: Key, context: KeyContext): ScreenState {
   const after = handleKey(state, key, context)
   const { line, cursor } = after.editor

@@ -5,7 +5,7 @@ import type { Key } from '../terminal/key-parser.ts'
 
 export interface SceneSource {
   readonly scene: Scene
-  /** Returns a function that unsubscribes. */
+  /** Subscribes to changes. Returns a function that unsubscribes. */
   listen(changed: () => void): () => void
 }
 
@@ -53,7 +53,7 @@ export interface Guide {
   line(text: string): boolean
   /** Offers a ctrl-c on an empty line. Returns true if the guide stopped a step, so that the user's commands keep running. */
   interrupt(): boolean
-  /** Returns a function that unsubscribes. */
+  /** Subscribes to changes. Returns a function that unsubscribes. */
   listen(changed: () => void): () => void
   summary(): readonly string[]
 }
@@ -76,6 +76,6 @@ export interface LabScreenOptions {
   remember(line: string): void
   /** Called with any render error. Nothing is drawn afterwards. */
   failed(error: unknown): void
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   now(): number
 }

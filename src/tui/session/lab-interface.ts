@@ -25,7 +25,7 @@ export interface LabPort {
    * error (see `isUsageError`) or if the lab itself fails. After `signal` aborts, the result is unspecified.
    */
   do(line: string, options?: { readonly signal?: AbortSignal }): Promise<Answer>
-  /** An event with `failed: true` reports a violated `always` assertion. */
+  /** Subscribes to the lab's events. An event with `failed: true` reports a violated `always` assertion. */
   on(name: 'event', listener: (event: LabEvent) => void): unknown
   /** The current scene. Immutable: every change produces a new object. */
   readonly scene: Scene
@@ -39,7 +39,7 @@ export interface LabPort {
   readonly opened?: Promise<unknown>
   /** How to attach the dashboard from another terminal. Null or absent until that is known. */
   readonly dashboard?: LabDashboard | null
-  /** Null until the lab is open. */
+  /** The lab's mode, size, seed and settings; null until the lab is open. */
   readonly setup?: LabSetup | null
   /** The latest verdict of each checker for this cluster. */
   readonly judged?: readonly VerdictCoverage[]

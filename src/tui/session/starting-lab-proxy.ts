@@ -4,7 +4,7 @@ import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { Completion, LabDashboard, LabPort, LabSetup } from './lab-interface.ts'
 
 export class OpeningLab implements LabPort {
-  /** Never settles if opening fails; `onFailure` reports that. */
+  /** Resolves to the lab once it is open. Never settles if opening fails; `onFailure` reports that. */
   readonly opened: Promise<LabPort>
   readonly #opening: Promise<LabPort>
   readonly #listeners: ((event: LabEvent) => void)[] = []

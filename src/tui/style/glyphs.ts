@@ -93,7 +93,7 @@ export function hueBadge(number: number): Tone {
 
 const hues = ['hue0', 'hue1', 'hue2', 'hue3', 'hue4', 'hue5'] as const
 
-/** Derives the hue from the node's number, so that it survives membership changes. */
+/** Derives a node's colour from its number, so that the colour survives membership changes. */
 export function nodeHue(id: EndpointId): Tone {
   return hue(Number(id.slice(1)) - 1)
 }

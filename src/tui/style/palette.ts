@@ -1,4 +1,4 @@
-/** The tones use the fixed part of the 256-colour palette, with a contrast of at least 4.5:1 (WCAG 2) to be legible on a projector. */
+/** The colour palettes. They use the fixed part of the 256 colours, with a contrast of at least 4.5:1 (WCAG 2) for projectors. */
 
 /** Hues only distinguish things such as terms and nodes, and imply neither good nor bad. */
 type Hue = `hue${0 | 1 | 2 | 3 | 4 | 5}`

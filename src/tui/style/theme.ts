@@ -24,7 +24,7 @@ function paletteOf(env: Environment): PaletteName {
   return isLightByColorFgBg(env.COLORFGBG) === true ? 'light' : 'dark'
 }
 
-/** An unrecognised value of `SPLITBRAIN_THEME` means `auto`. */
+/** Reads the theme from `SPLITBRAIN_THEME`. An unrecognised value means `auto`. */
 function themeOf({ SPLITBRAIN_THEME: requested }: Environment): Theme {
   return themes.find((theme) => theme === requested) ?? 'auto'
 }

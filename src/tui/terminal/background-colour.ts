@@ -1,4 +1,4 @@
-/** Detects the background by an OSC 11 query or else `COLORFGBG`. The reply is mixed with keys, and may be late, split or missing. */
+/** Detects the terminal's background colour by an OSC 11 query, or else `COLORFGBG`. The reply may be late, split, missing or amid keys. */
 
 export const BACKGROUND_QUERY = '\x1b]11;?\x07'
 

@@ -28,7 +28,7 @@ export class BackgroundQuery {
     write(BACKGROUND_QUERY)
   }
 
-  /** Returns the input without the reply. `changed` is true if the reply was in it, so the palette may have changed. */
+  /** Removes the terminal's background-colour reply from the input. `changed` is true if it was there, so the palette may differ. */
   filterInput(bytes: Uint8Array): { readonly keys: Uint8Array; readonly changed: boolean } {
     if (this.#sentMs === null) return { keys: bytes, changed: false }
     const { keys, ground } = this.#parser.feed(bytes)

@@ -1,4 +1,4 @@
-/** Every `start` of a terminal needs a `stop`, or raw mode and the alternate screen outlive the process. */
+/** Takes over and restores the terminal. Every `start` needs a `stop`, or raw mode and the alternate screen outlive the process. */
 import type { ReadStream, WriteStream } from 'node:tty'
 import type { Area } from '../screen/types.ts'
 import type { TerminalTheme } from '../style/theme.ts'
@@ -16,7 +16,7 @@ export interface Terminal {
   readonly ready: boolean
   write(text: string): void
   start(handlers: TerminalHandlers): void
-  /** Restores the terminal; idempotent. With `isSuspending`, releases the input at once instead of awaiting an outstanding reply. */
+  /** Restores the terminal; idempotent. With `isSuspending`, releases the input without awaiting the background-colour reply. */
   stop(isSuspending?: boolean): void
   /** Suspends the process like ctrl-z. `resumed` runs when it continues, or shortly afterwards if it cannot be stopped. */
   suspend(resumed: () => void): void
@@ -46,7 +46,7 @@ export class TtyTerminal implements Terminal {
     this.#backgroundQuery = theme === null ? null : new BackgroundQuery(theme)
   }
 
-  /** Falls back to 80 × 24 if the terminal reports a size of 0. */
+  /** The terminal's size, or 80 × 24 if it reports a size of 0. */
   get size(): Area {
     return { columns: this.#output.columns || 80, rows: this.#output.rows || 24 }
   }

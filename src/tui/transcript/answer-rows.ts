@@ -25,7 +25,7 @@ export function labelCommand(label: string, command: string, columns: number): r
   return textWidth(oneLine) <= columns ? [oneLine] : [label, command]
 }
 
-/** A usage error is shown as it is; any other error is reported as a failure of the lab. */
+/** Formats a command's error. A usage error is shown as it is; any other is reported as a failure of the lab. */
 export function commandErrorText(error: unknown): string {
   if (isUsageError(error)) return error.beside ?? error.message
   return `the lab failed: ${messageOf(error)}`

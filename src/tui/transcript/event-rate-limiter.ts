@@ -1,7 +1,7 @@
 /** Limits event lines to keep the prompt usable in a storm, and counts the rest. Verdicts, health changes and faults always pass. */
 import type { LabEvent } from '../../lab/answer-types.ts'
 
-/** Bucket size: enough lines for an election among nine nodes. */
+/** The number of event lines allowed in one burst: enough for an election among nine nodes. */
 const BURST = 60
 const PER_SECOND = 8
 const REPORT_INTERVAL_MS = 1000

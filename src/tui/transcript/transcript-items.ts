@@ -21,5 +21,5 @@ export interface EventItem {
 export type TranscriptItem =
   | CommandItem
   | EventItem
-  /** `command` is a shell command to copy, shown after the text. */
+  /** A note in the transcript. `command` is a shell command to copy, shown after the text. */
   | { readonly type: 'note'; readonly text: string; readonly command?: string }

@@ -28,7 +28,7 @@ export class TranscriptLog {
     this.#onScriptedAnswer = onScriptedAnswer
   }
 
-  /** Immutable: every change produces a new array. */
+  /** The transcript's entries. Every change produces a new array. */
   get items(): readonly TranscriptItem[] {
     return this.#items
   }
@@ -49,7 +49,7 @@ export class TranscriptLog {
     this.#add({ type: 'note', text, ...(command === undefined ? {} : { command }) })
   }
 
-  /** Returns whether the screen needs a redraw. */
+  /** Adds a lab event to the transcript. Returns whether the screen needs a redraw. */
   addEvent(event: LabEvent, nowMs: number): boolean {
     if (isCommandEcho(event)) return this.#addCommandEvent(event, nowMs)
     if (event.text === undefined || isSmallStall(event)) return false

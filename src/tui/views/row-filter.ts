@@ -1,4 +1,4 @@
-/** In a filter like `/vote n3 !append`, every word must occur and no `!word` may. Ids match whole words, so `n1` excludes `n12`. */
+/** Row filters: in `/vote n3 !append`, every word must occur and no `!word` may. Ids match whole words, so `n1` excludes `n12`. */
 
 interface FilterTerm {
   readonly word: string

@@ -22,7 +22,7 @@ export type BundleName =
   | 'puts.js'
   | 'etcd.js'
 
-/** Prefers the bundle next to this file, so that a lab's programs come from one build. Tests fall back to their fresh `dist/`. */
+/** Returns a bundle's path, preferably next to this file so that a lab's programs come from one build. Tests fall back to `dist/`. */
 export function bundlePath(name: BundleName): string {
   // Inside a build's folder, ES modules have the extension `.mjs`.
   const sibling = fileURLToPath(new URL(name.replace(/\.js$/, '.mjs'), import.meta.url))

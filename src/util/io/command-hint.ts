@@ -29,7 +29,7 @@ function currentInvocation(): ProcessInvocation {
   return { script: process.argv[1] ?? '', folder: currentFolder(), path: process.env.PATH ?? '' }
 }
 
-/** Returns null if the working directory was deleted. The program is then named by its absolute path. */
+/** Returns the working directory, or null if it was deleted. Hints then name the program by its absolute path. */
 function currentFolder(): string | null {
   try {
     return process.cwd()

@@ -4,16 +4,16 @@ import { isUtf8 } from 'node:buffer'
 export type UnicodeEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
 export type FileFormat =
-  /** `bomBytes`: the length of the byte-order mark, 0 without one. */
+  /** A text file. `bomBytes` is the length of the byte-order mark, 0 without one. */
   | { readonly kind: 'text'; readonly encoding: UnicodeEncoding; readonly bomBytes: number }
   | { readonly kind: 'gzip' }
   | { readonly kind: 'utf-32' }
-  /** `name`: such as "a PDF file", if the format has a signature. */
+  /** A binary file. `name` describes a format recognised by its signature, such as "a PDF file". */
   | { readonly kind: 'binary'; readonly name: string | null }
 
 export const HEAD_BYTES = 4096
 
-/** Text may hold a stray control byte. Random bytes hold about 10 %. */
+/** The largest share of control bytes that still counts as text. Random bytes have about 10 %. */
 const MAX_CONTROL_SHARE = 0.02
 /** Control characters other than bell, backspace, white space, ctrl-Z and escape, which logs and DOS files hold. */
 const CONTROLS = /[\0-\x06\x0e-\x19\x1c-\x1f]/g
@@ -28,7 +28,7 @@ const SIGNATURES: readonly (readonly [RegExp, string])[] = [
   [/^[\s\S]{257}ustar(?:\0| {2}\0)/, 'a tar archive'],
 ]
 
-/** `bytes`: the first HEAD_BYTES of the file, or all of a shorter one. Text in a one-byte encoding counts as UTF-8 here, and fails in decoding. */
+/** Detects a file's format from its first HEAD_BYTES. Text in a one-byte encoding counts as UTF-8 here, and fails in decoding. */
 export function detectFormat(bytes: Uint8Array): FileFormat {
   const head = Buffer.from(bytes.subarray(0, HEAD_BYTES))
   const latin1 = head.toString('latin1')
@@ -57,17 +57,17 @@ function isUtf32(head: Buffer): boolean {
 }
 
 /**
- * UTF-16 without a byte-order mark shows in its ASCII characters, each a byte beside a zero. In a Latin script they are a large share. In other
- * scripts they may be only the blanks and line ends; then the bytes must also be implausible as UTF-8 with a stray zero.
+ * Detects UTF-16 without a byte-order mark by its ASCII characters, each a byte beside a zero. In non-Latin scripts these may be only
+ * spaces and line ends; the bytes must then also be implausible as UTF-8 with a stray zero.
  */
 function detectUtf16(head: Buffer): UnicodeEncoding | null {
-  // An odd length is acceptable in a longer head, which may be the start of a stream or a truncated file.
+  // Accept an odd length unless the sample is very short: it may be the start of a stream or a truncated file.
   if (head.length % 2 === 1 && head.length < 8) return null
   const even = head.subarray(0, head.length & ~1)
   const [little, big] = [even.toString('utf16le'), Buffer.from(even).swap16().toString('utf16le')]
   const ascii = (text: string): number => count(text, /[\t\n\r -~]/g)
   const [encoding, text] = ascii(little) >= ascii(big) ? (['utf-16le', little] as const) : (['utf-16be', big] as const)
-  // The head may end inside a surrogate pair.
+  // The sample may end inside a surrogate pair.
   if (!looksLikeText(text) || /\p{Surrogate}/u.test(text.replace(/[\ud800-\udbff]$/, ''))) return null
   if (ascii(text) * 3 > text.length) return encoding
   const asUtf8 = head.subarray(0, head.lastIndexOf(0))

@@ -4,7 +4,7 @@ import { closeSync, fsync, fsyncSync, openSync } from 'node:fs'
 /** Error codes of file systems that cannot fsync a folder, such as some network shares and shared folders of virtual machines. */
 const UNSUPPORTED_CODES = ['EINVAL', 'EBADF', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EISDIR']
 
-/** Rejects on a disk error, but not if the file system does not support the call. */
+/** Fsyncs a folder. Rejects on a disk error, but not if the file system does not support the call. */
 export async function syncFolder(path: string): Promise<void> {
   const fd = openSync(path, 'r')
   try {

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 
-/** Follows its parents until `release`. `AbortSignal.any` would leave a listener per command on a long-lived parent. */
+/** A signal that aborts with its parents until `release`. `AbortSignal.any` would leak a listener per command on a long-lived parent. */
 export class LinkedAbortSignal {
   readonly #controller = new AbortController()
   readonly #parents: readonly AbortSignal[]

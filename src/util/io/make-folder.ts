@@ -2,7 +2,7 @@
 import { mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** Avoids Node's `recursive` option, which loops forever under an existing folder that rejects every name, such as /proc. */
+/** Like `mkdir -p`. Node's `recursive` option would loop forever under a folder that rejects every name, such as /proc. */
 export function makeFolder(path: string, mode = 0o777): void {
   if (isFolder(path)) return
   const parent = dirname(path)

@@ -6,10 +6,10 @@ import { processStat, procPath, readProc } from './procfs.ts'
 
 export type ProcessState =
   | { readonly alive: false }
-  /** `start` is in clock ticks since boot, as text; null if the system does not provide it. */
+  /** A running process. `start` is its start time in clock ticks since boot, as text; null if the system does not provide it. */
   | { readonly alive: true; readonly start: string | null }
 
-/** A zombie counts as dead, since it holds no resources. */
+/** Returns whether a process is alive, and its start time. A zombie counts as dead, since it holds no resources. */
 export function processState(pid: number, folder?: string): ProcessState {
   const stat = processStat(pid, folder)
   if (stat === null) return processExists(pid) ? { alive: true, start: null } : { alive: false }
@@ -26,7 +26,7 @@ export function processExists(pid: number): boolean {
   }
 }
 
-/** Identifies the boot and container in which pids are valid, as folders can be shared. Eight characters keep socket paths short. */
+/** Identifies this boot and container, since a shared folder may hold pids of others. Eight characters keep socket paths short. */
 export function pidNamespaceId(): string {
   cachedNamespaceId ??= createHash('sha256').update(describePidNamespace()).digest('hex').slice(0, 8)
   return cachedNamespaceId
@@ -53,10 +53,10 @@ export function startTimeOf(pid: number): string {
   return (state.alive ? state.start : null) ?? 'unknown'
 }
 
-/** `elsewhere`: the owner ran on another machine, in another container or before a reboot, so its state is unknown. */
+/** The state of the process that owns a folder. `elsewhere`: unknown, as it ran on another machine or container, or before a reboot. */
 export type OwnerState = 'running' | 'gone' | 'elsewhere'
 
-/** Also accepts a mark that is only a pid, as earlier versions wrote it. */
+/** Returns the state of the process that wrote an owner mark. Also accepts a bare pid, as earlier versions wrote it. */
 export function ownerStateOf(mark: string): OwnerState {
   const [pid = '', start, namespace] = mark.trim().split(' ')
   const id = Number(pid)
@@ -64,7 +64,7 @@ export function ownerStateOf(mark: string): OwnerState {
   if (namespace !== undefined && namespace !== pidNamespaceId()) return 'elsewhere'
   const state = processState(id)
   if (!state.alive) return 'gone'
-  // This process writes full marks, so a bare mark with its pid came from an earlier process. That is common for pid 1 in containers.
+  // This process never writes a bare pid, so a mark with only its pid is from an earlier process, as is common for pid 1 in containers.
   if (start === undefined) return id === process.pid ? 'gone' : 'running'
   return state.start === null || start === 'unknown' || state.start === start ? 'running' : 'gone'
 }

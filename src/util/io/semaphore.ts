@@ -63,7 +63,7 @@ export class KeyedMutex {
   }
 }
 
-/** Joins all queues in one step, so that every queue has the tasks in the same order and no deadlock is possible. */
+/** Runs `work` holding all the semaphores. It joins their queues in one step, so all have the same order and cannot deadlock. */
 async function runHolding<T>(semaphores: readonly Semaphore[], work: () => Promise<T>): Promise<T> {
   const releases = await Promise.all(semaphores.map((semaphore) => semaphore.acquire()))
   try {

@@ -8,7 +8,7 @@ export function stateFolder(env: Readonly<Record<string, string | undefined>>): 
   return join(isAbsolute(configured) ? configured : join(homeOrRoot(), '.local', 'state'), 'splitbrain')
 }
 
-/** Falls back to `/` for a user without a home directory, as login does. A lab still opens if its state cannot be saved. */
+/** Returns the home directory, or `/` for a user without one, as login does. A lab still opens if its state cannot be saved. */
 function homeOrRoot(): string {
   try {
     return homedir()

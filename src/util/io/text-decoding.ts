@@ -16,7 +16,7 @@ export { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding }
 
 export type Encoding = UnicodeEncoding | 'windows-1252'
 
-/** Invalid UTF-8 does not identify its one-byte encoding (F8 may be ø or ř), so the fallback suits prose only, never names or data. */
+/** What to do with invalid UTF-8. Windows-1252 is only a guess (F8 may be ø or ř), so it suits prose, never names or data. */
 export type InvalidUtf8Policy = 'refuse' | 'windows-1252'
 
 export interface DecodedText {

@@ -16,7 +16,7 @@ export async function readKernelDrops(ports: ReadonlySet<number>, table = PROC_N
   }
 }
 
-/** Returns null without a `drops` column. Parses only matching rows, since every node polls hundreds of sockets once a second. */
+/** Sums the `drops` column for these ports; null without it. Parses only matching rows, as each node polls hundreds every second. */
 export function countDrops(table: string, ports: ReadonlySet<number>): number | null {
   const headerEnd = table.indexOf('\n')
   if (headerEnd < 0 || !table.slice(0, headerEnd).trimEnd().endsWith('drops')) return null

@@ -9,7 +9,7 @@ import ParserBlock from 'markdown-it/lib/parser_block.mjs'
 import htmlBlock from 'markdown-it/lib/rules_block/html_block.mjs'
 import type Token from 'markdown-it/lib/token.mjs'
 
-/** `line` is the block's first line and `end` the line after its last, both from 1. */
+/** A Markdown block. `line` is its first line and `end` the line after its last, both from 1. */
 export type MarkdownBlock = { readonly line: number; readonly end: number } & (
   | { readonly kind: 'heading'; readonly level: number; readonly text: string }
   /** `tooDeep` marks a line nested at `MAX_DEPTH`, which is kept as plain text. */
@@ -19,7 +19,7 @@ export type MarkdownBlock = { readonly line: number; readonly end: number } & (
   /** An HTML comment or raw block, whose content is hidden. `closed` is false if the end marker is missing. */
   | { readonly kind: 'html'; readonly text: string; readonly closed: boolean }
   | { readonly kind: 'quote'; readonly blocks: readonly MarkdownBlock[] }
-  /** An item's `marker` is `-`, or `2.` in a numbered list. */
+  /** A list. Each item's `marker` is `-`, or a number such as `2.` in a numbered list. */
   | {
       readonly kind: 'list'
       readonly ordered: boolean
@@ -67,7 +67,7 @@ parser.ruler.before('table', 'too_deep', (state, line) => {
 /** The part of a MarkdownIt instance that the block rules use. */
 const library = { options: { html: true, maxNesting: Number.POSITIVE_INFINITY }, block: parser } as unknown as MarkdownIt
 
-/** The lines must not contain line terminators. */
+/** Parses lines into Markdown blocks. The lines must not contain line terminators. */
 export function readBlocks(lines: readonly string[]): readonly MarkdownBlock[] {
   const tokens: Token[] = []
   parser.parse(`${lines.join('\n')}\n`, library, {}, tokens)

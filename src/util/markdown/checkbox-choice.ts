@@ -2,7 +2,7 @@
 export interface CheckboxChoice {
   readonly text: string
   readonly ticked: boolean
-  /** The content of the brackets, if it is neither empty nor a known tick. */
+  /** The text between the checkbox's brackets, if it is neither empty nor a known tick. */
   readonly unclear?: string
 }
 

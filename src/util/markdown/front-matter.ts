@@ -23,7 +23,7 @@ const KEY = /^\s*[\w-]+\s*[:：]/
 export function findFrontMatter(lines: readonly string[]): FrontMatterLines | null {
   const first = firstContentLine(lines)
   const plain = lines[0]?.trimEnd() === '---'
-  // Any other delimiter must be followed by a `key:` line, since a line of dashes can also be a horizontal rule.
+  // A delimiter other than a plain `---` must be followed by a `key:` line, since it could also be a horizontal rule.
   if (!plain && !(DELIMITER.test(lines[first] ?? '') && lines.slice(first + 1, first + 4).some((line) => KEY.test(line)))) return null
   const start = plain ? 1 : first + 1
   const close = lines.findIndex((line, i) => i >= start && DELIMITER.test(line))

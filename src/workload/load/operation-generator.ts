@@ -14,7 +14,7 @@ export interface OperationGeneratorOptions {
   readonly seed: string
   /** The number of this load within the run, from 1. A second `load start` must not repeat the values of the first. */
   readonly epoch: number
-  /** The mode's own requests. Null leaves a request to this generator. */
+  /** Draws a mode-specific request. If it returns null, this generator draws the request. */
   readonly draw?: ((context: Omit<LoadContext, 'nodes'>) => GeneratedOperation | null) | undefined
 }
 
@@ -33,7 +33,7 @@ type KeyFamily = 'k' | 'sum' | 'list'
 const KEY_FAMILY: Readonly<Record<string, KeyFamily>> = { put: 'k', del: 'k', cas: 'k', add: 'sum', mul: 'sum', append: 'list' }
 /** Appends move to a new list before the old one reaches the size limit of a value. */
 const APPENDS_PER_LIST = 200
-/** Products must stay within a decimal's digits however long the load runs. */
+/** The factors for `mul`, chosen so that products stay within the digit limit however long the load runs. */
 const FACTORS = ['-1', '1'] as const
 
 export class OperationGenerator {
@@ -116,7 +116,7 @@ export class OperationGenerator {
   }
 }
 
-/** Distributes reads over the key families in proportion to the writes. Without writes, all reads go to the text keys. */
+/** Distributes reads over text, number and list keys in proportion to the writes. Without writes, all reads go to text keys. */
 function weighFamilies(operations: readonly (readonly [string, number])[]): (readonly [KeyFamily, number])[] {
   const weights: (readonly [KeyFamily, number])[] = []
   for (const family of ['k', 'sum', 'list'] as const) {

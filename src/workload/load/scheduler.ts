@@ -23,7 +23,7 @@ interface LoadClient {
   readonly id: EndpointId
   readonly sink: OperationSink
   readonly generator: OperationGenerator
-  /** End of the backoff after a failed operation. Without it, a closed loop would spin against a store that rejects at once. */
+  /** End of the backoff after a failed operation. Without it, an unthrottled client would spin against a store that rejects at once. */
   backoffUntilNs: number
   current: { readonly id: number; readonly choice: GeneratedOperation; readonly request: OperationRequest; readonly startNs: number } | null
 }
@@ -116,7 +116,7 @@ export class LoadScheduler {
     return { events, ...this.#counts, latency: this.#latencies.summary(), upToNs }
   }
 
-  /** Caps the backlog at one second's worth of operations (at least one), so that a slow period is not followed by a burst. */
+  /** Whether the rate allows another operation. The backlog is capped at one second's worth (at least one), to avoid bursts. */
   #isDue(nowNs: number): boolean {
     const { rate } = this.#options.plan
     if (rate === 0) return true

@@ -78,7 +78,7 @@ async function addClient(id: EndpointId): Promise<void> {
     id,
     runId,
     machine: mode.createClient({ id, nodes, settings, random, bug }),
-    // Each load runs in a new thread and reuses the client ids, so its epoch serves as the incarnation.
+    // Each load runs in a new thread and reuses the client ids, so the load's number (`epoch`) serves as the incarnation.
     incarnation: epoch,
     connect: (client, realPort, onAddresses) =>
       new Promise((resolve, reject) => {

@@ -41,7 +41,7 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   return ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
 }
 
-/** Returns a description of the data lost by `powercut`, and an empty string for other commands. */
+/** Applies the command to the nodes. Returns a description of the data lost by `powercut`, or else an empty string. */
 async function apply({ cluster }: Run, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
   switch (command.name) {
     case 'kill':

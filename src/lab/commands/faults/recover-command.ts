@@ -10,7 +10,7 @@ import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcom
 import { faultRecord } from './fault-classification.ts'
 
 const RECOVER_TIMEOUT_MS = 20_000
-/** The wait for a protocol that does not promise to recover. */
+/** How long to wait for health if the protocol does not promise to recover. */
 const EXCUSED_TIMEOUT_MS = 5_000
 /** A halting node exits within this time, even on a busy host. */
 const HALT_TIMEOUT_MS = 3_000
@@ -53,7 +53,7 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   return fail(state, summary(`still ${state} after ${timeoutMs / 1000} s: ${why}`))
 }
 
-/** Returns why the mode need not serve again, or null. A process that stays down has no excuse. */
+/** Returns why the mode is not required to serve again, or null. A process that stays down is never such a reason. */
 export function outageExcuseOf(run: Run): string | null {
   if (run.mode.excuseOutage === undefined || run.processViews().some(({ state }) => state !== 'live')) return null
   return run.mode.excuseOutage(processesOf(run).some((id) => run.cluster.lostDisk(id)))
@@ -120,7 +120,7 @@ function activeFaultsOf(run: Run): ActiveFaults {
   }
 }
 
-/** Describes the repairs, not the faults: "n1 dead" in the output would suggest that it still is. */
+/** Describes what was repaired. Listing the faults instead ("n1 dead") would suggest that they are still active. */
 function describeRepairs({ dead, asleep, clocks, disks, network }: ActiveFaults, stillDead: readonly string[]): readonly string[] {
   const restarted = dead.filter((id) => !stillDead.includes(id))
   return [
@@ -145,7 +145,7 @@ async function undoFaults(run: Run, { disks }: ActiveFaults): Promise<void> {
   await Promise.all(disks.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
 }
 
-/** Returns the error of each node that could not restart, for example because its disk is corrupt. */
+/** Restarts the dead nodes. Returns the error of each that could not start, for example because its disk is corrupt. */
 async function restartAll(run: Run, dead: readonly EndpointId[]): Promise<readonly string[]> {
   const starts = await Promise.allSettled(dead.map((id) => run.cluster.restart([id])))
   run.recordFault(faultRecord('recover'))

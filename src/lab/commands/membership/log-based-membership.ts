@@ -10,7 +10,7 @@ import { type CommandScope, resolveOneNode } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
 import { errorCodeOf, errorReasonOf, refuseExistingNode, resolveJoiningNode, retireUnderLock } from './membership-helpers.ts'
 
-/** A joining node may have to copy a log of many megabytes before it can vote. */
+/** Timeout of a membership change. A joining node may have to copy a log of many megabytes before it can vote. */
 const TIMEOUT_MS = 30_000
 /** Without a majority, only a background restart or heal can let the change succeed, so give up sooner. */
 const TIMEOUT_WITHOUT_MAJORITY_MS = 5_000

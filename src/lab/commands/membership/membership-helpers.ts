@@ -13,7 +13,7 @@ export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
   })
 }
 
-/** Reads a variable directly, because it may name a node that has left, which set resolution would reject. */
+/** Returns the node to join. Reads a variable directly, as set resolution would reject a node that has left. */
 export function resolveJoiningNode({ session }: CommandScope, named: string | { readonly variable: string }): EndpointId {
   if (typeof named === 'string') return named
   const { variable } = named

@@ -29,7 +29,7 @@ export async function executeLeave(scope: CommandScope, command: LeaveCommand): 
   if (typeof result === 'string') return outcomeOfLeave(scope, node, result)
   if (result.outcome === 'ok') return outcomeOfLeave(scope, node, 'left')
   if (result.code === 'silent') return outcomeOfLeave(scope, node, 'silent')
-  // Trust `no-member` only from the node itself: another node may not have learned of its join yet.
+  // Trust the error `no-member` only from the leaving node itself: another node may not have learned of its join yet.
   if (result.code === 'no-member' && result.outcome === 'fail' && contact === node) {
     await retireUnderLock(run, node)
     return ok(`${node} was not in the ring; its process is stopped`)
@@ -80,7 +80,7 @@ export async function executeRemove(scope: CommandScope, command: LeaveCommand):
   return failed ?? ok(`removed ${node} without its data: a write that no other node has is lost; undo: join ${node}`)
 }
 
-/** Returns null on success. Holds the node's lock, so that no restart overlaps the removal. */
+/** Removes the node while holding its lock, so that no restart overlaps the removal. Returns null on success. */
 function removeNow(
   scope: CommandScope,
   node: EndpointId,

@@ -1,4 +1,4 @@
-/** Runs a checker on the history or a live check on the cluster. A truncated history, or one with no acknowledgement, never passes. */
+/** Runs a history checker or a live cluster check. A history that is truncated or has no acknowledged operation never passes. */
 import type { CheckContext, Checker, Verdict } from '../../../checkers/checker.ts'
 import { storeOfOperation } from '../../../checkers/history-filter.ts'
 import { checkers } from '../../../checkers/registry.ts'
@@ -28,14 +28,14 @@ export function checksInUse(run: Run): readonly string[] {
   const hasOwn = history.length > 0 && isOwnOperation(run.mode, history.fAt(0))
   if (usedStores.size === 0 && !hasOwn) usedStores.add('keys')
   return run.mode.finalChecks.filter((name) => {
-    // Invariants that no snapshot could judge are left to the simulator, and fail no lab.
+    // If no snapshot could judge the invariants, skip this check: they are left to the simulator.
     if (name === INVARIANTS_CHECK) return run.picture.modeInvariants.some(({ holds }) => holds !== null)
     const store = checkers.get(name)?.of
     return name === HISTORY_CHECK || (store === undefined && hasOwn) || usedStores.has(store ?? 'keys')
   })
 }
 
-/** Rejects with UsageError for a checker that does not exist. */
+/** Runs the named check. Rejects with UsageError if it does not exist. */
 export async function runCheck(run: Run, name: string): Promise<Verdict> {
   const checked = await judge(run, name)
   const { verdict } = checked
@@ -124,7 +124,7 @@ function withAdvice(verdict: Verdict, advice: string | null): Verdict {
   return verdict.verdict !== 'unknown' || advice === null ? verdict : { ...verdict, why: `${verdict.why}; ${advice}` }
 }
 
-/** A write that the final read missed may be safe across a partition, so the verdict is `unknown` until the replicas converge. */
+/** Turns a missed write into `unknown` while the replicas differ, since the write may be safe on a partition's other side. */
 function unknownWhileUnconverged({ why, operations, open }: Verdict, divergence: string): Verdict {
   const reason = `what a read missed may be on a copy that it did not reach: ${divergence}; until then: ${why}`
   return { verdict: 'unknown', why: reason, witness: [], operations, open }

@@ -16,7 +16,7 @@ const MAX_REUSABLE_CHECK_MS = 200
 
 let idleWorker: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null = null
 
-/** Resolves to `unknown` if the worker fails or times out; not every checker enforces its time limit, and none limits its memory. */
+/** Runs a check in a worker; `unknown` if that fails or times out. Not all checkers limit their time, and none limits memory. */
 export function checkInThread(request: CheckRequest, onStart: () => void = () => {}): Promise<Verdict> {
   const { checker, limits } = request
   const worker = takeIdleWorker() ?? newThread()

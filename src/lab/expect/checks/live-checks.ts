@@ -17,7 +17,7 @@ export function liveCheckTimeoutMs({ settings, cluster, options }: Run, spec: Li
   return spec.withinMs(settings, cluster.ids.length) * options.patience
 }
 
-/** Polls until the check passes (`valid`) or times out (`invalid`). Under faults or load it need not pass, so a miss is `unknown`. */
+/** Polls until the check passes (`valid`) or times out (`invalid`). Under faults or load, a timeout gives `unknown` instead. */
 export async function runLiveCheck(run: Run, spec: LiveCheckSpec): Promise<Verdict> {
   const ms = liveCheckTimeoutMs(run, spec)
   const endNs = run.clock.nowNs() + ms * 1e6

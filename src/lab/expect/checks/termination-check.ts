@@ -22,7 +22,7 @@ export async function checkTermination(lab: Lab): Promise<CheckResult> {
   }
 }
 
-/** Returns null if nothing that the lab did explains the failure. With damaged nodes down, health must still match the prediction. */
+/** Returns the damage by the lab that explains a failed recovery, or null. With damaged nodes down, health must match the prediction. */
 function explainFailedRecovery(run: Run): string | null {
   const { damaged, health, options } = run
   if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, may do so`

@@ -38,7 +38,7 @@ function formatOk(answer: Answer, command: string): string[] {
   return [text === undefined || text === '' ? 'ok' : `ok ${stripControls(text)}`]
 }
 
-/** A verdict other than `valid` keeps its line breaks, because the lines hold the witness. */
+/** Formats the answer to a check. A verdict other than `valid` keeps its line breaks, because the lines hold the witness. */
 function formatVerdicts(status: string, { code, text = '' }: Answer): string[] {
   const [first = '', ...more] = text.split('\n')
   return [withCode(status, code, first), ...more.map(stripControls)]

@@ -62,7 +62,7 @@ function globMatches(pattern: string, text: string): boolean {
   return p === parts.length
 }
 
-/** Escapes an answer line as a pattern. Returns `*` for a line that a lab block would not read back as an answer. */
+/** Escapes an answer line as a pattern. Returns the wildcard `*` if a lab block would misread the line, e.g. as a command. */
 export function asPattern(line: string): string {
   if (line.trim() === '' || /^\s*(?:>|`{3}|~{3})/.test(line)) return '*'
   return escapeControls(line).replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')

@@ -2,7 +2,7 @@
 import { type AnswerMatch, matchAnswer } from './answer-matching.ts'
 import { withLegacyTerms } from './legacy-terms.ts'
 
-/** No mode runs more checks at once. The limit matters because every permutation is tried. */
+/** The most checks that any mode runs at once. The limit matters because every order of their verdicts is tried. */
 const MAX_CHECKS = 4
 /** The width at which Dynamo mode wrapped its answers when it used the earlier terms. */
 const LEGACY_LINE_WIDTH = 80
@@ -15,7 +15,7 @@ export function matchWithLegacyForms(expected: readonly string[], actual: readon
   return forms.some((lines) => matchAnswer(expected, lines).ok) || matchesLegacyLayout(expected, actual) ? { ok: true } : match
 }
 
-/** The earlier terms had other lengths, so lines wrapped at other words and the columns of tables had other widths. */
+/** Matches an answer despite other line breaks and column widths, which the terms of earlier versions produced. */
 function matchesLegacyLayout(expected: readonly string[], actual: readonly string[]): boolean {
   if (actual.every((line) => withLegacyTerms(line) === line)) return false
   const lines = actual

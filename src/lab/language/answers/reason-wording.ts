@@ -1,6 +1,6 @@
 /**
- * Rewords the reasons of failed operations for display. The reasons of sharded mode say "part" for a shard. They are hashed into the
- * simulator's traces, so a change at their source would change the run of every recorded seed.
+ * Rewords the reasons of failed operations for display, such as sharded mode's "part" for a shard. They cannot be changed at the source:
+ * they are hashed into the simulator's traces, so every recorded seed would run differently.
  */
 
 const PART_AS_SHARD =

@@ -80,7 +80,7 @@ function parseLet(cursor: ArgumentCursor, inner: NestedParser): CommandBody {
   return { name: 'let', variable: name.text, value }
 }
 
-/** A word that is both set and fact (`leader`) binds as a set, which works in both positions. A call like `last(n1)` is a fact. */
+/** Parses the right side of `let`. A word like `leader` binds as a node set, usable as a fact too; a call like `last(n1)` is a fact. */
 function parseLetValue(
   cursor: ArgumentCursor,
   expression: ExpressionLexer,

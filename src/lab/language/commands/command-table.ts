@@ -29,7 +29,7 @@ const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
 /** Commands that a client sends. A mode has only those that it lists in `operations`. */
 const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
 
-/** The built-in commands adapted to the mode, plus its own. Its administrative and own operations replace built-ins of the same name. */
+/** The built-in commands adapted to the mode, plus the mode's own. A mode's operation replaces a built-in of the same name. */
 export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
   const clusterCommands = modeClusterCommands(mode)
   const has = (name: string): boolean =>

@@ -5,7 +5,7 @@ import type { Token } from '../parser/tokenizer.ts'
 import type { CommandSpec } from './command-spec.ts'
 
 export interface CoreCommand extends CommandSpec {
-  /** `free` treats unknown options as settings, `raw` leaves parsing to the command, and `wraps` takes a duration and a command. */
+  /** How arguments are parsed. `free`: unknown options are settings. `raw`: by the command itself. `wraps`: a duration, then a command. */
   readonly reads?: 'free' | 'raw' | 'wraps'
   parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody
 }

@@ -18,7 +18,7 @@ export const CLIENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'how long to try; 3s by default' },
 ]
 
-/** A free-form command may expand to several operations, so `via=` does not apply to it. */
+/** Options of a free-form command. It may expand to several operations, so `via=` (the node to contact) does not apply. */
 const OPTIONS_WITHOUT_VIA = CLIENT_OPTIONS.filter(({ name }) => name !== 'via')
 
 const KEY: ArgSpec = { name: 'K', kind: 'key' }

@@ -122,7 +122,7 @@ function rejectOverlap(groups: readonly SetExpr[], { context }: ArgumentCursor):
   }
 }
 
-/** Returns null for a set item that can only be resolved against the running cluster. */
+/** Returns a set item's name as known at parse time, or null if only the running cluster can resolve it. */
 function staticNameOf(item: SetItem, { leaderLabels: led }: ModeSyntax): string | null {
   if (item.kind === 'node' || item.kind === 'client') return item.id
   if (item.kind === 'lead') return led?.lead ?? null

@@ -20,7 +20,7 @@ export interface LabContext {
   readonly modes: readonly ModeSyntax[]
   /** Checkers in addition to those of the modes. */
   readonly checkers?: readonly CheckDescription[]
-  /** If omitted, the lab may name no protocol file, so that parsing and running it executes nobody's code. */
+  /** Looks up a user's protocol by path. If omitted, the lab may name no protocol file, so it can execute no user code. */
   readonly protocolAt?: ProtocolLookup
 }
 
@@ -127,7 +127,7 @@ function readRun(
   }
 }
 
-/** Any other fenced block is treated as prose. */
+/** Converts a fenced block that is neither `lab` nor `predict` to prose. */
 function fenceAsProse({ info, line, body }: Fence): LabPart {
   return { kind: 'prose', text: [`~~~~~~${info}`, ...body, '~~~~~~'].join('\n'), line }
 }
@@ -154,7 +154,7 @@ interface StepComment {
   readonly view?: ViewName
 }
 
-/** `# you: Kill the leader.` is a task for the student, and `# view: log` selects a view. Other consecutive comment lines are joined. */
+/** Parses a comment in a lab block. `# you: …` is a student's task and `# view: log` selects a view; other lines are joined. */
 function parseStepComment(source: string, line: number, before: StepComment | null, modes: readonly ModeSyntax[]): StepComment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
   if (words === '') return before
@@ -203,7 +203,7 @@ class BlockParser {
     this.#initialNodeCount = nodes
   }
 
-  /** Returns null for a block that is restricted to another mode. */
+  /** Parses one lab block. Returns null if it is restricted to another mode. */
   block(fence: Fence, heading: string, modes: readonly string[]): LabBlock | null {
     const [, ...words] = fence.info.split(/\s+/)
     const all = this.#context.modes.flatMap(({ name, synonyms = [] }) => [name, ...synonyms])

@@ -53,7 +53,7 @@ export interface LabBlock {
   readonly steps: readonly LabStep[]
 }
 
-/** A student fills in a `todo`, and the `check` of the same name tests it for `points`. The handout omits a `hidden` check. */
+/** A block's role in an exercise: a student fills in a `todo`, and the same-named `check` scores it. Handouts omit `hidden` checks. */
 export type BlockRole =
   | { readonly kind: 'steps' }
   | { readonly kind: 'todo'; readonly name: string }

@@ -34,7 +34,7 @@ export function isLabFence(piece: MarkdownPiece): piece is Fence {
   return piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info)
 }
 
-/** Only command and answer lines count: elsewhere a wrongly decoded character cannot affect the run. */
+/** Finds the first command or answer line with non-ASCII text. Elsewhere a wrongly decoded character cannot affect the run. */
 export function firstNonAsciiCommandLine(text: string): number | null {
   for (const piece of readMarkdown(text)) {
     if (!isLabFence(piece)) continue
@@ -58,7 +58,7 @@ class PieceCollector {
     this.#at = offset
   }
 
-  /** `inside` a quote or list, only lab and predict blocks become pieces; other code and headings stay part of the prose. */
+  /** Collects pieces from the blocks. In a quote or list (`inside`), only lab and predict blocks count; the rest stays prose. */
   take(blocks: readonly MarkdownBlock[], inside: boolean): void {
     for (const block of blocks) {
       const line = block.line + this.#offset
@@ -91,7 +91,7 @@ class PieceCollector {
   }
 }
 
-/** Matches case-insensitively, so that a typo such as `Lab` is reported later instead of ignored. */
+/** Whether a fence is `lab` or `predict`, ignoring case, so that a typo such as `Lab` is reported later instead of skipped. */
 function isLabOrPredict(info: string): boolean {
   return /^(?:lab|predict)(?:\s|$)/i.test(info)
 }
@@ -126,7 +126,7 @@ export interface RawSteps {
   readonly stray: readonly { readonly line: number; readonly text: string }[]
 }
 
-/** Matches the possibly indented `>` before a command. No expected answer starts with it, because `asPattern` writes `*` instead. */
+/** Matches the possibly indented `>` before a command. `asPattern` replaces an answer line that starts so with the wildcard `*`. */
 const COMMAND_PREFIX = /^\s*>(?:\s|$)/
 
 export function readSteps(fence: Fence): RawSteps {

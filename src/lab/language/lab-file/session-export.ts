@@ -97,7 +97,7 @@ function scriptOf(
   return { lines, lengthMs }
 }
 
-/** Commands that order or configure the script are never saved as background commands. */
+/** Whether the command may be saved as a background command. Those that order or configure the script may not. */
 function mayOverlap(command: ParsedCommand): boolean {
   return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always'].includes(command.name)
 }

@@ -7,7 +7,7 @@ export interface SkippedBlock {
   /** The line number, from 1. */
   readonly line: number
   readonly why: string
-  /** Whether Markdown renders the block as an example, which may be intended. Such a block gets a note; the others are errors. */
+  /** Whether Markdown renders the block as an example, which may be intended. If so it gets a note; otherwise it is an error. */
   readonly shown: boolean
 }
 
@@ -33,7 +33,7 @@ export function findSkippedBlocks(text: string): readonly SkippedBlock[] {
   return findIn(readBlocks(lines), false).map((skipped) => ({ ...skipped, line: skipped.line + offset }))
 }
 
-/** `block` must be a leaf block. Line numbers in `block` and in the result count from the end of the front matter. */
+/** Finds skipped lab blocks in a leaf Markdown block. All line numbers count from the end of the front matter. */
 function skippedInLeaf(block: MarkdownBlock, lines: readonly string[], nested: boolean, offset: number): readonly SkippedBlock[] {
   const error = (line: number, why: string): SkippedBlock => ({ line, why, shown: false })
   const note = (line: number, why: string): SkippedBlock => ({ line, why, shown: true })
@@ -91,7 +91,10 @@ function explainReadAsProse(block: MarkdownBlock, text: string): string {
 
 type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
 
-/** An outer fence may quote a lab block on purpose, so it counts only if it never closes or a fence of its kind opens inside it. */
+/**
+ * Returns the lab blocks that a fence swallowed by mistake: it never closes, or a fence of its kind opens inside it. Others quote on
+ * purpose.
+ */
 function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
   const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
   return closed && !reopened ? [] : openings

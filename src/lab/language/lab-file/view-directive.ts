@@ -13,7 +13,7 @@ export function viewKeyOf(name: ViewName): string {
   return SHARED_VIEW_KEYS.get(name) ?? MODE_VIEW_KEY
 }
 
-/** Returns null for any other comment, including ordinary prose that starts with `view:`. */
+/** Parses a `# view: NAME` comment. Returns null for any other, including ordinary prose that starts with `view:`. */
 export function parseViewDirective(comment: string, modes: readonly ModeSyntax[]): ViewName | null {
   const written = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
   // `parts` is the earlier name of the view `shards`.

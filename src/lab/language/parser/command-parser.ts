@@ -122,7 +122,7 @@ function parseModeCommand(spec: CommandSpec, line: TokenizedLine, rest: readonly
   return { name: 'mode-command', word: spec.name, args, options: cursor.options() }
 }
 
-/** A node set takes all remaining words if it is the last argument, otherwise one word: `merkle n1 n2`. */
+/** Reads one argument. A node set takes all remaining words if it comes last, otherwise one word: `merkle n1 n2`. */
 function readArgument(arg: ArgSpec, cursor: ArgumentCursor, last: boolean): ArgValue {
   const chosen = arg.choices?.find((word) => cursor.takeWord(word))
   if (chosen !== undefined) return chosen

@@ -25,7 +25,7 @@ import { reject, rejectUnavailable } from './parse-errors.ts'
 import { normalizeKey } from './unicode-normalizer.ts'
 
 export const DEFAULT_WITHIN_MS = 2000
-/** Health claims get a longer default: a probe response stays valid for two seconds, so an outage shows only after that. */
+/** Default deadline of health claims. It is longer because an outage shows only once the last probe reply is two seconds old. */
 const HEALTH_WITHIN_MS = 4000
 
 const HEALTH_STATES = ['healthy', 'degraded', 'unhealthy'] as const
@@ -117,7 +117,7 @@ function exampleComparison(fact: Fact, { leaderLabels: led }: ModeSyntax): strin
   return fact.kind === 'mode' && fact.name === led?.lead ? '!= none' : '= 1'
 }
 
-/** Rejects an unknown command name, for which `not used` would always hold. */
+/** Parses the claim `used COMMAND`. Rejects an unknown command, for which `not used` would always hold. */
 function parseUsed(expression: ExpressionLexer, commands: readonly string[]): Statement {
   const token = expression.next()
   if (token.kind !== 'word') reject('used which command? For example: expect not used restart', token.column)

@@ -21,7 +21,7 @@ export function normalizeKeywords(line: NormalizedLine, specOf: (name: string) =
   return { text, columnOf }
 }
 
-/** Returns a stateful function to call on each word in order, because the command decides which words may be changed. */
+/** Returns a normalizer to call on each word in order. It is stateful, because the command decides which words may change. */
 function createWordNormalizer(specOf: (name: string) => CommandSpec | undefined): (word: string) => string {
   let spec: CommandSpec | undefined
   let place: 'command' | 'duration' | 'inside' = 'command'

@@ -92,7 +92,7 @@ export interface SetRules {
   readonly context: LanguageContext
   /** Whether clients are allowed. They are network endpoints, but not processes. */
   readonly clients: boolean
-  /** Whether `rest` is allowed, which needs other groups to complement. */
+  /** Whether the set `rest` (all nodes not in the other groups) is allowed. */
   readonly rest: boolean
   /** Keywords that may follow the set, offered as spelling suggestions. */
   readonly after?: readonly string[]

@@ -25,7 +25,7 @@ export interface TokenizedLine {
   readonly end: number
 }
 
-/** Large enough for a 64 kB value with every character escaped. */
+/** Limit on a command line, large enough for a 64 kB value with every character escaped. */
 const MAX_LINE_LENGTH = 450_000
 
 const OPTION = /^([A-Za-z][A-Za-z0-9-]*)=/
@@ -97,12 +97,12 @@ function readWord(source: string, start: number): Token {
   return { kind: 'option', name, value: text.slice(name.length + 1), valueStart: start + name.length + 1, start, end: at }
 }
 
-/** Only the end of a long word is tested, so that `f(((…` does not take quadratic time. */
+/** Whether the text ends in a call's name. Only the end of a long word is tested, so `f(((…` does not take quadratic time. */
 function isCallName(before: string): boolean {
   return CALL.test(before.length > 50 ? `.${before.slice(-50)}` : before)
 }
 
-/** A call such as `replica(my key, 1)` is one token despite its spaces. An unclosed bracket is an ordinary character. */
+/** Finds the end of a call such as `replica(my key, 1)`, which is one token. An unclosed bracket is an ordinary character. */
 function endOfCall(source: string, open: number): number {
   let depth = 0
   let at = open

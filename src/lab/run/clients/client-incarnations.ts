@@ -1,4 +1,4 @@
-/** Client incarnations and load epochs persist on resume: Dynamo write ids derive from them, and equal ids count as one write. */
+/** Keeps client incarnations and load epochs across a resume. Dynamo write ids derive from them, and must not repeat. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../util/error-message.ts'

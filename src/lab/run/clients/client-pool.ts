@@ -24,7 +24,7 @@ export class ClientPool {
     return [...this.#clients.keys()]
   }
 
-  /** Rejects if the client's socket cannot be opened. */
+  /** Returns the client, opening it on first use. Rejects if its socket cannot be opened. */
   get(id: EndpointId): Promise<Client> {
     const existing = this.#clients.get(id)
     if (existing !== undefined) return existing

@@ -27,7 +27,7 @@ export class LoadRunner {
     this.#nextEpoch = nextEpoch
   }
 
-  /** Stays true while the load is stopping, because its last operations are not yet in the history. */
+  /** Whether a load is running or still stopping, in which case its last operations are not yet in the history. */
   get running(): boolean {
     return this.#active !== null
   }

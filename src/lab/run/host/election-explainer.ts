@@ -1,4 +1,4 @@
-/** Explains elections that happen without any fault. They look like a bug, so a host stall at the same time is reported as the cause. */
+/** Explains elections that happen without any fault, and so look like a bug, by reporting a host stall at the same time. */
 import type { LabEvent } from '../../../events/event-types.ts'
 import { commandNameOfLine } from '../../language/command-classification.ts'
 import { typeOfNodeEvent } from '../../session.ts'
@@ -12,7 +12,7 @@ export interface ElectionExplainerContext {
   readonly elected: string
   minStallMs(): number
   hasActiveFault(): boolean
-  /** Events cannot supply this time: they are emitted when the command ends, and `recover` ends after the elections that it caused. */
+  /** When the faults last changed. Events would be too late: `recover` emits its event after the elections that it caused. */
   lastFaultChangeNs(): number
   /** Whether the command changes roles on purpose, as `transfer` does. */
   changesRoles(word: string): boolean
@@ -21,7 +21,7 @@ export interface ElectionExplainerContext {
 
 export class ElectionExplainer {
   readonly #context: ElectionExplainerContext
-  /** Starts at infinity, because the initial election needs no explanation. */
+  /** When elections were last explained. Starts at infinity, because the initial election needs no explanation. */
   #explainedNs = Number.POSITIVE_INFINITY
   #electionNs = Number.NEGATIVE_INFINITY
   /** Whether this mode's nodes report the start of an election. Otherwise an election is detected by its end. */

@@ -1,4 +1,4 @@
-/** Polls for host problems that no fault explains: stalls of the shim's thread, and datagrams dropped by the kernel. */
+/** Polls for host problems that no fault explains: stalls of the network shim's thread, and datagrams dropped by the kernel. */
 import type { Cluster } from '../../../cluster/cluster.ts'
 import type { FaultEvent } from '../../../history/event-types.ts'
 import type { Shim, ShimReport } from '../../../network/types.ts'
@@ -9,7 +9,7 @@ import { formatStall, wasContinuedWithin } from './stall-detector.ts'
 const POLL_MS = 1_000
 /** Shorter delays are normal scheduling jitter. */
 const STALL_MS = 50
-/** A node reads its drop counter with every tenth status report, which in the largest cluster is every 13 s. */
+/** How late a node may report dropped datagrams. It checks with every tenth status report: every 13 s in the largest cluster. */
 const DROP_REPORT_DELAY_NS = 20e9
 const PAUSE_ENDING_KINDS: readonly string[] = ['wake', 'kill', 'restart', 'powercut', 'wipe', 'retired']
 
@@ -41,12 +41,12 @@ export class HostMonitor {
 
   async poll(): Promise<void> {
     this.#pollNodeDrops()
-    // A dead shim is reported through its failure listener, so ignore the error here.
+    // Ignore the error: a dead network shim is reported through its failure listener.
     const report = await this.#shim.report().catch(() => null)
     if (report === null) return
     this.#onReport(report)
     const { stallMs, kernelDrops } = report
-    // If the whole process was suspended, the lab reports that stall itself, and it includes the shim's.
+    // If the whole process was suspended, the lab reports that stall itself, which covers the network shim's stall too.
     const wasStopped = wasContinuedWithin(performance.now() - this.#reportedMs)
     this.#reportedMs = performance.now()
     if (stallMs > STALL_MS && !wasStopped) this.#events.emit('stall', formatStall(stallMs, 'the network'), { where: 'shim', ms: stallMs })
@@ -55,7 +55,7 @@ export class HostMonitor {
     this.#shimDrops = kernelDrops
   }
 
-  /** Subscribes to the shim's reports. Each report resets the stall measurement, so only this class polls for them. */
+  /** Subscribes to the network shim's reports. Each report resets the stall measurement, so only this class polls for them. */
   onReport(listener: (report: ShimReport) => void): void {
     this.#onReport = listener
   }

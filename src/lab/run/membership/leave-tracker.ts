@@ -1,4 +1,4 @@
-/** Reports what each node leaving the ring is waiting for, and stops it after its handoff, even if no command is still waiting. */
+/** Tracks nodes that leave the ring: reports what each waits for, and stops it after its handoff, even if no command waits. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, NodeView } from '../../../protocol/mode.ts'
 import type { RunPort } from '../run-interface.ts'

@@ -22,7 +22,7 @@ export interface MembershipRequest {
 export class MembershipClient {
   readonly #run: RunPort
   readonly #pendingCounts = new Map<EndpointId, number>()
-  /** Causal context of each node's last membership change, sent with the next request, whose receiver may not know of it yet. */
+  /** Causal context of each node's last membership change. It goes with the next request, as the receiver may lack that change. */
   readonly #lastContext = new Map<EndpointId, string>()
 
   constructor(run: RunPort) {

@@ -15,7 +15,7 @@ export function emitSample(events: EventStream, { type, ...fields }: SampleEvent
   events.emit(type, undefined, fields)
 }
 
-/** A violated live invariant does not fail a script or lab: those request their own verdict, and may expect the violation. */
+/** Emits a violated invariant as an event. It fails no script or lab: those request their own verdict, and may expect it. */
 export function emitViolation(events: EventStream, { name, why }: InvariantRow): void {
   events.emit('broken', `BROKEN ${name}: ${why}`)
 }

@@ -52,7 +52,7 @@ export class HistoryLog {
     return this.#bytes
   }
 
-  /** Throws if the remaining lines cannot be written. */
+  /** Writes the remaining lines and closes the file. Throws on a write error. */
   close(): void {
     clearInterval(this.#timer)
     this.recorder.close()

@@ -65,7 +65,7 @@ export function removeRunFolder(path: string): void {
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
 
-/** Returns what selects this run in `replay` and `report`: nothing for the latest, else its name, or its path if it is elsewhere. */
+/** Returns the argument that names this run in `replay` and `report`: none for the latest, its name, or its path if elsewhere. */
 export function runArgumentFor(path: string, cwd = process.cwd()): string {
   const base = baseOfRun(path)
   if (base === null) return basename(path)

@@ -1,4 +1,4 @@
-/** Maintains the current scene of a run by reducing its events, and owns the sampler that feeds them. */
+/** Maintains a run's current view model (the scene) from its events, and owns the sampler that produces them. */
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'

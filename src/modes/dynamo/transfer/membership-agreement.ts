@@ -31,7 +31,7 @@ export class MapWitnesses {
     this.#inFlight.clear()
   }
 
-  /** Returns the most nodes that had the map at once. A single one among several counts as 0, since one disk loss would erase it. */
+  /** Returns the peak number of nodes that had the map at once. One out of several counts as 0: a disk loss would erase it. */
   countSimultaneous(nodes: readonly EndpointId[]): number {
     const intervals = nodes.flatMap((node) => this.#witnesses.get(node) ?? [])
     const overlaps = intervals.map(({ sinceUs: at }) => intervals.filter(({ sinceUs, untilUs }) => sinceUs <= at && at <= untilUs).length)
@@ -39,7 +39,7 @@ export class MapWitnesses {
     return max === 1 && nodes.length > 1 ? 0 : max
   }
 
-  /** Asks each node whose confirmed interval does not yet overlap the latest one. */
+  /** Asks for the membership map of each node not yet known to have had it at the same time as the latest confirmed node. */
   poll(nodes: readonly EndpointId[]): void {
     const latestUs = Math.max(0, ...[...this.#witnesses.values()].map(({ sinceUs }) => sinceUs))
     for (const node of nodes) if (!this.#inFlight.has(node) && (this.#witnesses.get(node)?.untilUs ?? -1) < latestUs) this.#pollNode(node)

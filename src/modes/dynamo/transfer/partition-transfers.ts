@@ -75,8 +75,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
   begin(lostDisk: boolean): void {
     const { membership, id } = this.#ctx
     this.#incoming.lostDisk = lostDisk
-    // After a disk loss the node must not count towards read quorums until it is refilled. A map record written since then has the
-    // progress.
+    // After a disk loss, count towards no read quorum until refilled. A membership record written since holds the progress.
     if (lostDisk && !this.#hasMap && membership.ring.members.length > 0) {
       reached(situations.refillStarted)
       this.#incoming.reset(incompleteAfterDiskLoss(id, membership.ring))
@@ -98,7 +97,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     this.#schedulePoll()
   }
 
-  /** With W = 1, a write may exist only on a former replica that is handing it off. With a larger W, a current replica knows of it. */
+  /** Returns earlier rings to search for data. Only with a strict W = 1 can a write be known solely to a former replica. */
   #ringsToSearch(): readonly PartitionedRing[] {
     const { options, membership } = this.#ctx
     return options.quorum === 'strict' && options.w === 1 ? membership.previousRings() : []
@@ -129,7 +128,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     return this.#incoming.countsInSloppyRead(partition)
   }
 
-  /** A completed sync session confirms the map, because both sides must have the same digest. */
+  /** Whether the membership map can be trusted. A completed sync session confirms it, since both sides need the same map. */
   get isMapConfirmed(): boolean {
     const { all, lostDisk } = this.#incoming
     const { membership, options } = this.#ctx
@@ -221,7 +220,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     return replicas.filter((replica) => nowUs - (this.#confirmed.get(`${name} ${replica}`)?.atUs ?? 0) > CONFIRMATION_TTL_US)
   }
 
-  /** Drops fully confirmed partitions. The handoff is persisted first, so a node asking under a later ring does not think them empty. */
+  /** Drops fully confirmed partitions. The handoff is persisted first, so that later readers do not take them for empty. */
   #scheduleDrop(): void {
     if (this.#isDropScheduled) return
     this.#isDropScheduled = true

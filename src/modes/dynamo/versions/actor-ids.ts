@@ -1,6 +1,7 @@
 /**
- * Chooses the actor id for a key's next dot. A reused counter loses acknowledged writes, because replicas treat the new dot as already
- * seen. So each incarnation has its own actor id, and switches to a new one when it has dropped a copy that it wrote to.
+ * Chooses the actor id (vector clock entry) for a key's next version. Reusing a counter loses acknowledged writes, because replicas treat
+ * the new version as already seen. So each incarnation has its own actor id, and switches to a new one after dropping a copy that it wrote
+ * to.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -13,13 +14,12 @@ import type { Dot, KeyCopy } from './version-types.ts'
 /** Number of keys whose last dot is remembered. On overflow the table is cleared and a new actor id begins. */
 const MAX_KEYS = 50_000
 
-/** Whether an actor whose last dot was `dot` can safely create its next on this copy. Last-write-wins (no counters) always can. */
+/** Whether the actor whose last version was `dot` can safely number the next one on this copy. Always so for last-write-wins. */
 export function canContinueActor(copy: KeyCopy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
   if (versions === 'lww' || hasDot(copy.seen, dot)) return true
   // A classic vector clock only needs an unused counter, since it covers all earlier events of its actor anyway.
   if (versions === 'classic') return mayBeTruncated(copy.seen, dot, clockCap)
-  // A full clock may have pruned the dot or never seen it. The next counter would cover that dot, and so discard a write that nothing
-  // superseded.
+  // A clock at its size cap may lack this dot. The next counter would cover the dot, discarding a write never superseded.
   return copy.versions.some((version) => isSameDot(version.dot, dot))
 }
 

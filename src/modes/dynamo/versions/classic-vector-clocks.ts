@@ -38,7 +38,7 @@ function writeTo(
   const clientContext = unionOfClocks([context?.clock ?? {}])
   const existing = findVersionOfWrite(copy, op)
   if (existing !== undefined) return { copy, context: advanceTo(clientContext, existing.dot) }
-  // In this scheme `seen` only supplies the next counter. It remembers the counters of superseded versions.
+  // In this scheme the copy's history (`seen`) only supplies the next counter, so it keeps superseded versions' counters.
   const history = truncateContext(unionContexts(copy.seen, clientContext), clockCap)
   const dot = { actor, n: pruneOwnDot ? counterOf(history.clock, actor) + 1 : nextCounter(history, actor, clockCap) }
   const newContext = advanceTo(clientContext, dot)

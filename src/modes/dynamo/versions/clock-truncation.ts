@@ -42,7 +42,7 @@ export function nextCounter(seen: CausalContext, actor: string, cap: number): nu
   return Math.max(lastCounterOf(seen, actor), truncationFloorOf(seen.clock, cap)) + 1
 }
 
-/** Whether a dot that the clock lacks may have been truncated. If its counter is above the floor, the clock never had it. */
+/** Whether a dot missing from the clock may have been truncated. Not if its counter is above the clock's smallest one. */
 export function mayBeTruncated({ clock }: CausalContext, { n }: Dot, cap: number): boolean {
   return truncationFloorOf(clock, cap) >= n
 }

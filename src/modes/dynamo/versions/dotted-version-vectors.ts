@@ -43,7 +43,7 @@ function write(copy: KeyCopy, { context, value, op, actor, wallMs }: VersionedWr
   }
 }
 
-/** A retried write can get two dots, and a client may have seen only one. Superseding either supersedes the write, so both go. */
+/** A retried write can have two versions, and a client may have seen only one. If either is superseded, drops both. */
 function withoutSupersededDuplicates(kept: ValueVersion[], a: KeyCopy, b: KeyCopy): ValueVersion[] {
   const isSuperseded = (version: ValueVersion): boolean => !kept.some((other) => isSameVersion(other, version))
   const hasSupersededDuplicate = ({ op }: ValueVersion): boolean => {

@@ -1,4 +1,4 @@
-/** The last write by the coordinators' wall clocks wins. There are no siblings, and a lagging clock can silently lose a write. */
+/** Last-write-wins versioning, by the coordinators' wall clocks. No siblings, but a lagging clock can silently lose a write. */
 import { byActor, byText, NO_EVENTS } from './causal-context.ts'
 import { digestCopy, EMPTY_COPY, type VersioningFactory } from './version-helpers.ts'
 import type { ValueVersion, Versioning } from './version-types.ts'

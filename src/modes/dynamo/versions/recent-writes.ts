@@ -1,4 +1,4 @@
-/** Tracks recent writes by id, since a duplicated request can get two dots and a write that supersedes one must supersede both. */
+/** Tracks recent writes by id: a duplicated request can create two versions, and superseding one must supersede both. */
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readList, readPair } from '../../../util/schema.ts'

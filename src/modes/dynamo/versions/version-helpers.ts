@@ -40,7 +40,7 @@ export function trimContext(set: CausalContext, readDots: readonly Dot[]): Causa
   return { clock: set.clock, dots: kept.sort(byDot) }
 }
 
-/** Orders dots by rank within their actor, since counters of different actors are not comparable: n1:2 may be newer than n2:25. */
+/** Sorts dots by recency within each actor, since counters of different actors are not comparable: n1:2 may follow n2:25. */
 function newestFirst(dots: readonly Dot[]): readonly Dot[] {
   const counted = new Map<string, number>()
   const ranked = [...dots]

@@ -153,7 +153,7 @@ function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly Endpoin
   return [...down].sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
 }
 
-/** Returns the node involved in every suspicion among the reporting nodes if it is cut off from several of them, or else null. */
+/** Returns the one node that is party to every suspicion, if it is cut off from several reporting nodes; otherwise null. */
 function findIsolatedNode(statuses: readonly DynamoStatus[]): EndpointId | null {
   const reporting = new Set(statuses.map(({ id }) => id))
   const pairs = statuses.flatMap(({ id, down }) => down.filter((peer) => reporting.has(peer)).map((peer) => [id, peer]))

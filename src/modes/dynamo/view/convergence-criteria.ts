@@ -6,7 +6,7 @@ import type { DynamoStatus, MerkleRootsPage } from './node-status.ts'
 import { plural } from './text-format.ts'
 
 const MARGIN = 3
-/** A longer repair interval counts as `SHORT_ROUND_US` in the quiet period, so that checks do not wait too long. */
+/** When waiting for repairs to stop, a longer repair interval counts as `SHORT_ROUND_US`, so that checks end sooner. */
 const MAX_ROUND_US = 5_000_000
 const SHORT_ROUND_US = 2_000_000
 
@@ -15,7 +15,7 @@ export type RootsByNode = ReadonlyMap<EndpointId, MerkleRootsPage['roots']>
 
 type RepairIntervals = Pick<DynamoOptions, 'gossipUs' | 'hintScanUs' | 'antiEntropy' | 'antiEntropyUs'>
 
-/** Three gossip rounds, one hint scan and two anti-entropy rounds, times the safety factor. */
+/** Time allowed for convergence: three gossip rounds, one hint scan and two anti-entropy rounds, times a safety factor. */
 export function convergenceBoundUs({ gossipUs, hintScanUs, antiEntropy, antiEntropyUs }: RepairIntervals, nodes: number): number {
   // Each round involves one random peer, so beyond five nodes a given pair meets less often.
   const sizeFactor = Math.max(1, nodes / 5)
@@ -70,7 +70,9 @@ export function findMisplacedCopies(ring: PartitionedRing, copies: DigestsByNode
   return null
 }
 
-/** Call only when all copies are equal. A differing root then means a stale tree, which anti-entropy would repair forever. */
+/**
+ * Describes replicas whose Merkle roots differ, or returns null. Call only when all copies are equal: a mismatch then means a stale tree.
+ */
 export function findUnequalTrees(ring: PartitionedRing, roots: RootsByNode): string | null {
   const first = new Map<number, { readonly id: EndpointId; readonly root: string }>()
   for (const [id, found] of roots) {

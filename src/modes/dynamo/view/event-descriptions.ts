@@ -41,7 +41,7 @@ function formatNodes(members: unknown): string {
   return members.length <= 12 ? members.join(' ') : `${members.length} nodes`
 }
 
-/** The failure detector words its reason for one peer, but a line may list several. */
+/** Adapts the failure detector's reason, which is worded for one peer, to a line that lists several. */
 function pluralizeReason(peers: unknown, why: string): string {
   return Array.isArray(peers) && peers.length > 1 ? why.replace('hear it', 'hear them').replace(/\bit\b/g, 'they') : why
 }

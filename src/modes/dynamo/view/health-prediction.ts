@@ -162,12 +162,12 @@ function whyUncounted(coordinators: readonly Coordinator[], counting: string): s
   return `${counting} do not count ${abbreviateIds([...empty])} without ${abbreviateIds([...unreachable])}`
 }
 
-/** The prediction is for the worst coordinator. If others still serve, the probe observes `degraded`, which "only" explains. */
+/** Names the worst coordinators, which the prediction is for. Says "only" if others serve, as the probe then sees `degraded`. */
 function formatVia(by: readonly EndpointId[], only: boolean): string {
   return `${only ? 'only ' : ''}via ${by.length <= 2 ? by.join(' ') : `${by.length} nodes`}`
 }
 
-/** Returns at most nine words, to leave room for the suffix `diverging`. */
+/** Describes the health in at most nine words, to leave room for the suffix `diverging`. */
 function describeHealth(health: Exclude<PartitionHealth, 'uncounted'>, partitions: string, via: string, spare: number, n: number): string {
   switch (health) {
     case 'healthy':

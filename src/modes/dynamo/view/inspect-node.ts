@@ -18,7 +18,7 @@ const MAX_REPLY_BYTES = 60_000
 const MAX_LINES = 200
 /** Number of partitions whose replica lists are checked for duplicates in each status. */
 const MAX_CHECKED_PARTITIONS = 64
-/** A peek lists at most this many versions, and only counts the rest. */
+/** An inspection of one key (`peek`) lists at most this many versions, and only counts the rest. */
 const MAX_VERSIONS = 50
 
 export interface VersionLine {

@@ -67,7 +67,7 @@ function rootsPage({ id, membership, copies, transfers }: InspectedNode, from: n
   return { mapDigest: ring.digest, roots: found, next: null }
 }
 
-/** Answers for as many of the paths as fit in a page, in order, and for at least one. */
+/** Returns the Merkle tree children of as many of the paths as fit in a page, in order, and of at least one. */
 function childrenPage({ copies }: InspectedNode, partition: number, paths: string): MerkleChildrenPage {
   const tree = copies.tree(partition)
   const answers: { hashes: readonly string[]; keys: readonly (readonly [string, string])[] }[] = []

@@ -104,7 +104,7 @@ async function checkConverged({ port, ring, members, copies, roots }: ClusterSna
   return { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
 }
 
-/** Describes the newest repair in the quiet period, or returns null. Only updates that changed a copy count as repairs. */
+/** Describes the newest repair in the period that must be free of repairs, or returns null. Only actual changes count. */
 async function findRecentRepair(port: ClusterInspector, members: readonly EndpointId[]): Promise<string | null> {
   const quietMs = quietPeriodMs(port.settings)
   const answers = await Promise.all(members.map(async (id) => ({ id, healed: await fetchRepairs(port, id, null) })))

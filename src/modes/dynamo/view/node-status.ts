@@ -57,7 +57,7 @@ export interface KeyPeekSummary {
   readonly hinted: string | null
 }
 
-/** The reply to `about: 'digests'`. The optional arguments `partition` and `after` (a key) select the page. */
+/** A page of key digests, the reply to the query `about: 'digests'`. Optional `partition` and `after` (a key) select it. */
 export interface DigestsPage {
   readonly mapDigest: string
   /** Sorted by partition, then by key. */
@@ -66,7 +66,7 @@ export interface DigestsPage {
   readonly next: { readonly partition: number; readonly after: string } | null
 }
 
-/** The reply to `about: 'roots'`. The argument `partition` (default 0) selects the first partition of the page. */
+/** A page of Merkle roots, the reply to the query `about: 'roots'`. It starts at the argument `partition` (default 0). */
 export interface MerkleRootsPage {
   readonly mapDigest: string
   /** The partitions that the node replicates or stores keys in. `arriving` marks an incomplete one. */
@@ -89,7 +89,7 @@ export function asDynamoStatus(value: unknown): DynamoStatus | null {
   return typeof value === 'object' && value !== null && 'mapDigest' in value && 'hints' in value ? (value as DynamoStatus) : null
 }
 
-/** Returns the word for the operations in which an `uncounted` replica is left out, for use in messages. */
+/** Returns the word that messages use for what a refilling replica does not count towards: reads only, or all quorums. */
 export function affectedQuorumLabel(settings: Settings): 'reads' | 'quorums' {
   return parseDynamoOptions(settings).quorum === 'strict' ? 'quorums' : 'reads'
 }

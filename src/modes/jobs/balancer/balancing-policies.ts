@@ -1,4 +1,4 @@
-/** The policies (round robin, random, least request, power of two choices, EWMA latency) use only this balancer's local view. */
+/** Balancing policies: round robin, random, least request, two choices, EWMA latency. Each uses only one balancer's view. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'

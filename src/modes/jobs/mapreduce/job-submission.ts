@@ -9,7 +9,7 @@ import { BUILT_IN_JOB_NAMES } from './map-reduce-functions.ts'
 import { MAX_MAPS, MAX_REDUCERS, type MessageToCoordinator, parseJobStatusReply } from './messages.ts'
 import { situations } from './situations.ts'
 
-/** Limit on `lines=`, because the input is stored in the coordinator's task table along with the results. */
+/** Maximum size of input given inline with the option `lines=`, which is stored in the task table along with the results. */
 const MAX_INLINE_INPUT_BYTES = 16_000
 const DEFAULT_REDUCERS = 2
 /** Coordinators that have all lost their disks bootstrap a new Raft group well within this time. */

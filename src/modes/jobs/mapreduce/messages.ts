@@ -38,7 +38,7 @@ export interface TaskAssignment {
 export type JobConfig = Omit<JobSpec, 'lines'>
 
 export type MessageToCoordinator =
-  /** Submits a job; the client repeats it until the job ends. The type is `change`, as for every request to a controller. */
+  /** Submits a job; the client resends it until the job ends. All requests to a coordinator or controller have type `change`. */
   | { readonly type: 'change'; readonly request: string; readonly attempt: number; readonly f: string; readonly spec: JobSpec }
   | { readonly type: 'drop-job'; readonly request: string }
   /** A worker's heartbeat reply. `life` is its incarnation, and `missing` lists map attempts whose output it could not fetch. */
@@ -65,9 +65,9 @@ export type AssignmentsMessage = {
 
 export type MessageToWorker =
   /**
-   * The coordinator's heartbeat, answered by a report. `over` lists attempts to cancel or forget, and `terms` is null if no job runs.
-   * `retired` names an execution that has ended for good: a worker drops its execution for no other reason, since orders may be late or
-   * come from a deposed coordinator.
+   * The coordinator's heartbeat, which a worker answers with a report. `over`: attempts to cancel or forget. `terms`: the job's
+   * configuration, or null if none runs. `retired`: an execution that has ended for good. Only `retired` makes a worker drop its execution,
+   * since heartbeats may be late or come from a deposed coordinator.
    */
   | (AssignmentsMessage & { readonly retired: string | null })
   /** Requests partition `piece` of a map attempt's output from another worker, starting at byte `at`. */

@@ -6,7 +6,7 @@ export class BadOutput extends Error {}
 const MAX_DEPTH = 200
 const PREVIEW_CHARACTERS = 40
 
-/** `Set`, `Promise`, `Object`, … */
+/** Returns the name of the value's built-in type, such as `Set`, `Promise` or `Object`. */
 export function typeTag(value: unknown): string {
   return Object.prototype.toString.call(value).slice(8, -1)
 }

@@ -40,7 +40,10 @@ export class RpcCaller {
     this.#options = options
   }
 
-  /** Returns a cancel function. `done` gets the reply, or null on timeout. Set `neverTimesOut` if no other receiver can be tried. */
+  /**
+   * Sends a request and returns its cancel function. `done` gets the reply, or null on timeout (unless `neverTimesOut`, for a sole
+   * receiver).
+   */
   call(to: EndpointId, body: RpcBody, done: PendingCall['done'], neverTimesOut = false): () => void {
     const id = `${this.#options.token}.${++this.#lastCallId}`
     const sinceUs = this.#options.timers.nowUs

@@ -82,7 +82,7 @@ function drawScenario(mode: Mode, seed: number): Scenario {
     wipes: 0,
     ...drawFaultTiming(random),
     keepMajority: random.chance(0.6),
-    // Do not change `queue` live: lowering it below the current queue length would be a false violation.
+    // Do not change the `queue` limit mid-run: a limit below the current queue length would be reported as a violation.
     liveSettingValues: { work: ['5ms', '20ms,40ms'], broken: ['none', 'n1', 'n1,n2'] },
     faultPhaseUs: chaosUs,
     maxFaultPhaseUs: 30 * SECOND,

@@ -24,7 +24,7 @@ import { MapReduceInvariantChecker } from './mapreduce-invariants.ts'
 
 const FLOOR_OPS = 4
 const SETTLE_US = 60 * SECOND
-/** Longer than the run, so that a hung job is still open at the end instead of being hidden by a timeout. */
+/** A client timeout longer than the run, so that a hung job is still open at the end instead of timing out. */
 const UNBOUNDED_TIMEOUT_US = 600 * SECOND
 const WORDS = ['aba', 'abc', 'cd', 'b', 'dada', 'ecce', 'zz'] as const
 

@@ -4,7 +4,7 @@ import { drawBalancingSimTest } from './balancing-sim-test.ts'
 import { mapIsLost, mapRunsTwice, pausedWorkerFinishesLate, workerCrashesAfterReduce } from './directed/mapreduce-scenarios.ts'
 import { drawMapReduceSimTest } from './mapreduce-sim-test.ts'
 
-/** The mode has two workloads; the seed's parity selects one. */
+/** Picks one of the mode's two tests, load balancing or MapReduce, by the seed's parity. */
 export const drawTest: SimTestFactory = (mode, seed, changes) =>
   (seed % 2 === 0 ? drawMapReduceSimTest : drawBalancingSimTest)(mode, seed, changes)
 

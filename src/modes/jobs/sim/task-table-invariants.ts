@@ -6,7 +6,7 @@ function nameOf({ kind, number }: TaskStatus): string {
   return `${kind} ${number}`
 }
 
-/** `before` is the table of the same execution after this process's previous step, or null if it had none. */
+/** Checks the task table `now` against `before`, the same execution's table after this process's previous step (or null). */
 export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus | null, hasBackups: boolean): void {
   const busy = new Set<string>()
   for (const task of now.tasks) {
@@ -27,7 +27,7 @@ export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus
   }
 }
 
-/** Once a worker reports this incarnation, no unfinished reduce task may depend on an earlier one, whose work is lost. */
+/** Checks that no unfinished reduce task depends on the lost work of a worker's incarnations before the reported one. */
 export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
   const needsMaps = tasks.some(({ kind, isDone }) => kind === 'reduce' && !isDone)
   if (jobState === 'failed' || !needsMaps) return

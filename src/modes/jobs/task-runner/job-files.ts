@@ -50,7 +50,7 @@ function removeByPrefix(folder: string, prefix: string): void {
   try {
     for (const name of readdirSync(folder)) if (name.startsWith(prefix)) rmSync(join(folder, name), { force: true })
   } catch {
-    // The folder of a mistaken out= may be missing, unreadable or a file. The job has reported that, and the server must live on.
+    // Ignore the error: the output folder may be missing, unreadable or a file, and the job has already reported that.
   }
 }
 

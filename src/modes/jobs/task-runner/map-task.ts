@@ -15,7 +15,7 @@ const SPILL_BYTES = 48 * 1_048_576
 /** Number of keys per task for which the combiner is verified by a second call of reduce. */
 const VERIFIED_KEYS = 1_000
 
-/** Returns the number of values that are shuffled to the reduce tasks. */
+/** Runs a map task, and returns the number of values that are shuffled to the reduce tasks. */
 export async function runMapTask({ terms, order, folders }: FileTask, functions: UserFunctions, spillBytes = SPILL_BYTES): Promise<number> {
   const { reducers, combine, request } = terms
   const runs: string[][] = Array.from({ length: reducers }, () => [])

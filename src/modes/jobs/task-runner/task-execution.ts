@@ -11,7 +11,7 @@ import { valuesByKey } from './reduce-values.ts'
 import { reduceKey } from './user-function-calls.ts'
 import { loadFunctions, type UserFunctions } from './user-function-loader.ts'
 
-/** Returns the task's output for the coordinator's task table. Throws an Error that says why the task failed. */
+/** Runs a task and returns its output for the coordinator's task table. Throws an Error that says why the task failed. */
 export async function executeTask(task: FileTask, load = loadFunctions): Promise<string | null> {
   const { terms, order, folders } = task
   const draftSuffix = `part-${order.attempt}`
@@ -30,7 +30,7 @@ export async function executeTask(task: FileTask, load = loadFunctions): Promise
   }
 }
 
-/** Returns the number of keys reduced. */
+/** Runs a reduce task, and returns the number of keys reduced. */
 async function runReduceTask({ terms, order, folders }: FileTask, functions: UserFunctions, draftSuffix: string): Promise<number> {
   const files = order.sources.map((_, map) => fetchedPartitionFile(folders, order.attempt, map))
   const path = reduceOutputFile(folders, terms.request, order.number)

@@ -1,7 +1,7 @@
 /**
- * The child process in which a server runs the tasks of a job. A thread of the server would not do: V8 aborts the whole process when one large
- * allocation passes the heap limit, so a growing array in map would crash one server after another. The functions run in a thread of this
- * process, so that it still notices when its server dies.
+ * The child process in which a server runs a job's tasks. A thread is not enough: V8 aborts the whole process when one allocation passes
+ * the heap limit, so a faulty map would crash server after server. User code runs in a thread of the child, so that the child still notices
+ * when its server dies.
  */
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'

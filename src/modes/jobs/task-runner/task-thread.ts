@@ -25,7 +25,7 @@ process.exit = () => {
   throw new Error('process.exit() cannot end a job: return from the function, or throw an error')
 }
 
-// Write console output synchronously. A worker thread buffers it until idle, which would fill memory and lose it when the job fails.
+// Write console output synchronously. A worker thread would buffer it until idle, filling memory and losing it on failure.
 for (const level of ['log', 'info', 'debug', 'warn', 'error'] as const)
   console[level] = (...items: unknown[]) => void writeSync(2, `${format(...items)}\n`)
 

@@ -22,7 +22,7 @@ export function mapLine(functions: UserFunctions, line: string, emit: EmitPair):
 
 function emitAll({ map }: UserFunctions, pairs: unknown, emit: EmitPair): Promise<void> | undefined {
   if (pairs === undefined && lacksReturn(map)) throw new BadOutput(`nothing, because it has no return. ${PAIRS_HINT}`)
-  // A bare `return`, and `condition && pairs`, skip the line.
+  // A falsy result, as from a bare `return` or `condition && pairs`, skips the line.
   if (!pairs) return undefined
   if (typeof pairs === 'object' && Symbol.iterator in pairs) {
     const iterator = (pairs as Iterable<unknown>)[Symbol.iterator]()

@@ -16,7 +16,7 @@ type Exports = Partial<UserFunctions> & { readonly default?: Partial<UserFunctio
 
 const SCRIPT_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '.cjs']
 
-/** Throws an Error that says what is wrong with the file. The calling thread must have registered `import-hooks.ts`. */
+/** Loads map and reduce, or throws an Error that explains why not. The thread must have registered `import-hooks.ts`. */
 export async function loadFunctions(name: string): Promise<UserFunctions> {
   const builtInFunctions = findBuiltInJob(name)
   if (builtInFunctions !== undefined) return builtInFunctions

@@ -43,7 +43,7 @@ export class FailoverController implements ControllerLogic {
   #leaseBoundUs = 0
   /** The primary being replaced. Null if an earlier monitor began the failover: then any server may hold a lease. */
   #outgoing: { readonly id: EndpointId; readonly incarnation: number } | null = null
-  /** The servers in sync when the primary was appointed. It acknowledges nothing until confirmed, so until then they may take over. */
+  /** The servers in sync when the primary was appointed. They may still take over until the primary is confirmed and serves. */
   #previousInSync: readonly EndpointId[] = []
   #wasStateLost = false
   #blockedReason: string | null = 'the servers have not been heard yet'
@@ -74,7 +74,7 @@ export class FailoverController implements ControllerLogic {
     this.#outgoing = null
     this.#blockedReason = 'the servers have not been heard yet'
     this.#failureDetector.reset()
-    // Without a record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits until all possible holders step down.
+    // Without a record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits for all lease holders to step down.
     this.#leaseBoundUs = newest?.leaseUs ?? 0
     this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs))
     if (newest !== null) reached(situations.monitorRestored)
@@ -195,8 +195,8 @@ export class FailoverController implements ControllerLogic {
       return
     }
     reached(situations.monitorRebuilt)
-    // Maps of the former monitor may still be in flight, and their epochs must not be used again. It can have been ahead of every server by one
-    // appointment, one removal for each backup, and the removal of the primary.
+    // Skip epochs that the former monitor may have used in role maps still in flight: it can be ahead of every server by one appointment,
+    // one removal for each backup, and the removal of the primary.
     const inFlight = this.#servers.length + 1
     // The in-sync set is unknown until the old primary has stepped down and the logs can be compared.
     this.#publishRoleMap(null, candidates, newest + inFlight + 1, [])
@@ -259,7 +259,7 @@ export class FailoverController implements ControllerLogic {
     }
     const wanted = candidates.find((id) => id === this.#promoteTarget)
     const chosen = wanted !== undefined && this.#isSafeToPromote(wanted, best) ? wanted : best
-    // A promotion target that is behind must first catch up with `chosen`. The client keeps retrying, so it is promoted then.
+    // A requested primary that lags must first catch up with `chosen`. The client's retries then get it promoted.
     const inSync = this.#inSync.filter((id) => id === chosen || id !== wanted)
     this.#host.emit('appoints', { primary: chosen, epoch: epoch + 1 })
     if (epoch > 1) reached(situations.primaryAppointed)
@@ -284,7 +284,7 @@ export class FailoverController implements ControllerLogic {
     return true
   }
 
-  /** On a tie the outgoing primary wins, so that a mere restart does not move the role. */
+  /** Returns the candidate with the most complete log. The outgoing primary wins ties, so a restart does not move the role. */
   #mostComplete(candidates: readonly EndpointId[]): EndpointId | undefined {
     const [best] = [...candidates].sort((a, b) => this.#failureDetector.compare(b, a))
     const outgoing = candidates.find((id) => id === this.#outgoing?.id)
@@ -295,8 +295,8 @@ export class FailoverController implements ControllerLogic {
   }
 
   /**
-   * Under replication=sync a promotion must keep every acknowledged write, also if a power cut took some from `wanted`. A shorter log will do only
-   * if the outgoing primary says that it acknowledged nothing beyond it. Without sync the operator's choice stands.
+   * Whether promoting `wanted` keeps every acknowledged write, as `replication=sync` requires even after a power cut. A log shorter than
+   * that of `best` suffices only if the outgoing primary acknowledged nothing beyond it. Always true in other replication modes.
    */
   #isSafeToPromote(wanted: EndpointId, best: EndpointId): boolean {
     if (this.#options.replication !== 'sync' || this.#failureDetector.compareLogs(wanted, best) === 0) return true
@@ -365,7 +365,7 @@ export class FailoverController implements ControllerLogic {
     const result = this.#promote(change)
     if (result.state === 'refused') reached(situations.promoteRefused)
     if (result.state === 'done') reached(situations.promoteDone)
-    // A request takes effect only if it names the current epoch, so a refusal is definite until the client is told an epoch.
+    // A request takes effect only if it names the current epoch, so refusals are definite until the client learns an epoch.
     const term = result.state === 'ask-again' || change.term > 0 ? this.#map.epoch : 0
     this.#send(client, { type: 'change-reply', request, attempt, ...result, term, index: 0 }, true)
   }

@@ -12,7 +12,7 @@ interface LastPing {
 
 export class FailureDetector {
   readonly #lastPings = new Map<EndpointId, LastPing>()
-  /** Each server's last ping from the earlier incarnation that had the most complete log. */
+  /** Each server's last ping before a restart, taken from the incarnation that had the most complete log. */
   readonly #beforeRestart = new Map<EndpointId, Ping>()
   #nowUs = 0
   #listeningSinceUs = 0
@@ -45,7 +45,7 @@ export class FailureDetector {
     return this.#nowUs - this.#listeningSinceUs
   }
 
-  /** Returns false for a ping that is older than one already recorded. */
+  /** Records a ping. Returns false if it is older than one already recorded. */
   recordPing(from: EndpointId, ping: Ping): boolean {
     const previous = this.pingOf(from)
     if (previous !== null && (ping.life < previous.life || (ping.life === previous.life && ping.sentUs < previous.sentUs))) return false
@@ -95,7 +95,7 @@ export class FailureDetector {
   }
 }
 
-/** Compares by the last entry's epoch first, because a deposed primary may have appended any number of unacknowledged entries. */
+/** Compares two logs, by last epoch before length: a deposed primary may have appended many unacknowledged entries. */
 function compareLogEnds(a: Ping | null, b: Ping | null): number {
   return (a?.lastEpoch ?? 0) - (b?.lastEpoch ?? 0) || (a?.last ?? 0) - (b?.last ?? 0)
 }

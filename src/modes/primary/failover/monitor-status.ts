@@ -9,7 +9,7 @@ export interface MonitorStatus {
   readonly map: RoleMap
   /** The in-sync set: servers that have every acknowledged write. */
   readonly whole: readonly EndpointId[]
-  /** Whether `map` and `whole` are durable. */
+  /** Whether the role map (`map`) and the in-sync set (`whole`) are durable. */
   readonly isSafe: boolean
   readonly silent: readonly EndpointId[]
   /** Suspected servers, silent for at least half the timeout. */

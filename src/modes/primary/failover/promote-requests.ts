@@ -28,7 +28,7 @@ export const waiting = (why: string): ChangeProgress => ({ state: 'waiting', why
 export class PromoteRequests {
   readonly #requestFirstSeenUs = new BoundedMap<string, number>(MAX_TRACKED_REQUESTS)
 
-  /** Returns null if the switchover should begin now. */
+  /** Returns the reply to a `promote` request, or null if the switchover should begin now. */
   answer({ request, f, node, term }: ChangeRequest, state: PromotionState): ChangeProgress | null {
     const { map, failureDetector, confirmedInSync, nowUs } = state
     const { primary, epoch, life } = map
@@ -47,7 +47,7 @@ export class PromoteRequests {
       reached(situations.promoteAwaitedCatchUp)
       return waiting(`${node} does not have the whole log yet`)
     }
-    // Wait for a fresh ping: a target that has just crashed must neither be reported as the primary nor cost the current one its role.
+    // Wait for a fresh ping: a target that has just crashed must not be reported as primary, nor depose the current one.
     if (failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not been heard since`)
     if (node === primary)
       return ping?.epoch === epoch && ping.life === life ? { state: 'done', why: '' } : waiting(`${node} is taking over`)

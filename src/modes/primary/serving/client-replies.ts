@@ -10,7 +10,7 @@ import type { PrimaryState } from './primary-volatile-state.ts'
 /** How long a refused client is remembered, so that it can be told of a new primary. */
 const REDIRECT_WINDOW_US = 2_000_000
 
-/** `definite` means that this attempt will certainly never take effect. */
+/** Refuses a client's request. `definite` means that this attempt will certainly never take effect. */
 export function refuseClient(state: ServerState, origin: ClientAttempt, code: RefusalCode, definite: boolean): void {
   const { map, incarnation, nowUs } = state
   const { client, request, attempt } = origin

@@ -54,7 +54,7 @@ export function handleWrite(state: ServerState, client: EndpointId, write: Messa
 
 function serviceRefusal(state: ServerState): 'no-leader' | 'no-lease' | 'overloaded' | null {
   const { primaryState, map, id } = state
-  // This also covers a restarted primary that the monitor has not reappointed yet.
+  // Refuse on any server that is not the primary, including a restarted one that the monitor has not reappointed yet.
   if (primaryState === null) return 'no-leader'
   if (!canServe(state, 'request')) return map.primary === id ? 'no-lease' : 'no-leader'
   return primaryState.pending.length >= MAX_PENDING_REPLIES ? 'overloaded' : null
@@ -121,7 +121,7 @@ export function handleRead(state: ServerState, client: EndpointId, { request, at
   }
   const isProbe = key === PROBE_KEY
   if (isProbe && nowUs - state.lastServingHeartbeatUs < options.silenceUs) {
-    // The health probe asks whether a server is doing its job, which a backup does while it follows a serving primary.
+    // Answer the health probe: a backup counts as healthy while it follows a serving primary.
     state.send(client, replyOf(state, origin, result))
     return
   }

@@ -15,7 +15,7 @@ export function renewLease(state: ServerState, leaseUs: number, pingSentUs: numb
   if (state.primaryState !== null && leaseUs > 0) state.leaseUntilUs = Math.max(state.leaseUntilUs, fromUs + Math.floor(leaseUs * fraction))
 }
 
-/** Whether the primary may serve clients. `lease-check` and `when` decide whether it reads the clock or relies on the expiry timer. */
+/** Whether the primary may serve. The `lease-check` setting and `when` decide between reading the clock and the expiry timer. */
 export function canServe(state: ServerState, when: 'request' | 'answer'): boolean {
   const { primaryState, options, leaseUntilUs, nowUs } = state
   if (primaryState === null || !primaryState.isConfirmed) return false

@@ -26,7 +26,7 @@ export class PrimaryState {
   nextRoundUs = 0
   readRoundStartUs = -1
   readonly pending: PendingReply[] = []
-  /** The highest index replicated as the mode requires. It never decreases: a backup added later must catch up before promotion. */
+  /** The highest index replicated as the `replication` setting requires. It never decreases; a new backup must catch up to it. */
   commitIndex = 0
   /** With `replication=semi`, since when an entry has been waiting for a backup. */
   waitingSinceUs: number | null = null

@@ -216,7 +216,7 @@ function isSnapshotChunk(input: Input): boolean {
   return input.kind === 'message' && (input.message as { readonly type?: unknown } | null)?.type === 'state'
 }
 
-/** Returns null for an entry older than the tail whose epochs a status includes. */
+/** Returns the epoch of the entry at `index`, or null if it is older than the log tail that the status includes. */
 function epochAt({ tail, last }: PrimaryNodeStatus, index: number): number | null {
   let first = last + 1
   for (const [epoch, count] of tail.toReversed()) {

@@ -140,7 +140,7 @@ export const backupFallsBehind: PrimaryFaultScript = (script, settings) => {
   return `${id} falls behind, and is promoted when it is back`
 }
 
-/** Partitions the primary together with the active monitor of three, which gets lease requests while the others elect a new leader. */
+/** Partitions the primary together with the leading monitor, which gets lease requests while the other two elect a leader. */
 export const monitorSplitsOff: PrimaryFaultScript = ({ injector: arena, after }, settings) => {
   const [monitor, primary] = [activeMonitor(arena), servingPrimary(arena)]
   if (monitor === undefined || primary === null) return null
@@ -189,7 +189,7 @@ function allProcesses({ nodes, helpers }: FaultInjector): readonly SimEndpoint[]
   return [...nodes, ...helpers]
 }
 
-/** A process that is down or paused misses the change, so processes may disagree on the setting. */
+/** Changes a setting on all processes. One that is down or paused misses the change, so they may disagree. */
 function setEverywhere(arena: FaultInjector, name: string, value: string): void {
   for (const endpoint of allProcesses(arena)) if (endpoint.state === 'up') arena.set(endpoint, name, value)
 }

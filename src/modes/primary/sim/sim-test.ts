@@ -1,4 +1,4 @@
-/** The simulator tests `replication=sync`, which must be linearizable; the other replication modes lose writes by design. */
+/** The simulator test of primary mode. It covers only `replication=sync`, since the other modes lose writes by design. */
 import { seededRandom } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'
@@ -37,7 +37,7 @@ export const drawPrimarySimTest: SimTestFactory = (mode, seed, changes) => {
   const extraFaults = [...HELPER_FAULTS, 'promote'].map((name) => [name, random.chance(0.6) ? random.between(1, 4) : 0] as const)
   const isScriptedOnly = random.chance(SCRIPTED_ONLY_SHARE)
   const faults: Record<string, number> = isScriptedOnly ? { settings: 1 } : { ...drawFaults(random), ...Object.fromEntries(extraFaults) }
-  // Stray clients open their own sessions, which would evict those of the workload when the session limit is low.
+  // The clients of scripted faults open their own sessions, which would evict the workload's if the session limit is low.
   const hasSpareSessions = settings.sessions === '4096'
   const plays = [
     scripts.leaseShortened,
@@ -47,7 +47,7 @@ export const drawPrimarySimTest: SimTestFactory = (mode, seed, changes) => {
     ...(hasSpareSessions ? [scripts.deposedPrimaryIsAsked] : []),
   ].filter(() => random.chance(isScriptedOnly ? 2 * SCRIPT_SHARE : SCRIPT_SHARE))
   if (settings.controller === 'raft' && random.chance(2 * SCRIPT_SHARE)) plays.push(scripts.monitorSplitsOff)
-  // Never combine these two: wiping one of three monitors while they re-bootstrap could leave them without a majority for good.
+  // Never combine these two faults: wiping one of three monitors as they re-form their group could cost its majority for good.
   if (hasSpareSessions && random.chance(0.5)) plays.push(scripts.monitorWipedAfterFailover)
   else if (!isScriptedOnly) faults['helper-wipe'] = random.pick([0, 1, 2])
   // Leases tolerate a clock drift of 10 %, and the clock faults exceed that.

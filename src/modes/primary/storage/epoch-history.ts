@@ -3,7 +3,7 @@ import { assert } from '../../../protocol/assert.ts'
 
 export type EpochStart = readonly [epoch: number, index: number]
 
-/** Older epochs are forgotten; a follower that far behind gets a snapshot. */
+/** Maximum number of epochs remembered. A follower that is further behind gets a snapshot. */
 export const MAX_EPOCHS = 200
 
 export class EpochHistory {

@@ -51,7 +51,7 @@ export class ServerLog {
     return this.#marks
   }
 
-  /** Returns null for an index beyond the log, or one whose epoch has been forgotten. */
+  /** Returns the entry's epoch, or null if the index is beyond the log or its epoch has been forgotten. */
   epochAt(index: number): number | null {
     return index > this.#last ? null : this.#epochs.at(index)
   }

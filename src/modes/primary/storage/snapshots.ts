@@ -52,8 +52,8 @@ function isSnapshotNeeded(state: ServerState): boolean {
 }
 
 /**
- * A snapshot is usable if the log continues from it and it covers the prefix that both logs share. The follower may hold the only other
- * copy of an acknowledged write, and must not give it up even briefly.
+ * Whether the snapshot can be sent: the log must continue from it, and it must cover the prefix that both logs share. The follower may hold
+ * the only other copy of an acknowledged write, and must not give it up even briefly.
  */
 function isUsableFor({ log, bug }: ServerState, { end }: FollowerProgress, snapshot: PrimarySnapshot | null): snapshot is PrimarySnapshot {
   const shared = bug === 'old-copy' ? 0 : Math.min(end.last, log.epochs.lastIndexThroughEpoch(end.lastEpoch, log.last))
@@ -169,7 +169,7 @@ export function handleSnapshotChunk(state: ServerState, from: EndpointId, messag
   else state.drop('store-hash')
 }
 
-/** Discards entries that the primary lacks. `primaryEpochs` and `upTo` describe its log, and must come from the same message. */
+/** Installs a snapshot, discarding entries that the primary lacks. `primaryEpochs` and `upTo` must come from one message. */
 function installSnapshot(
   state: ServerState,
   { about: received, chunks, series, firstAt }: IncomingSnapshot,

@@ -26,7 +26,7 @@ export interface SnapshotMetadata {
 
 export type ServerRecord =
   | { readonly kind: 'entry'; readonly entry: PrimaryLogEntry }
-  /** `lost` is true if the server has lost its disk and the monitor has not yet acknowledged that. */
+  /** A stored role map. `lost` is true if the server has lost its disk and the monitor has not yet acknowledged that. */
   | { readonly kind: 'map'; readonly map: RoleMap; readonly lost: boolean }
   | { readonly kind: 'chunk'; readonly series: number; readonly bytes: Uint8Array }
   /** The primary has acknowledged writes up to this index without requiring all backups to have them. */

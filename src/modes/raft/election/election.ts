@@ -92,7 +92,7 @@ function recordVote(raft: RaftState, from: EndpointId, granted: boolean): void {
   becomeFollower(raft, raft.term, null, 'refused by a majority')
 }
 
-/** Drops a vote request while a lease promise holds and no leader is known. It is resent; a rejection would delay the election. */
+/** Drops a vote request while this node has promised not to vote and knows no leader. A rejection would delay the election. */
 function dropIfPromised(raft: RaftState): boolean {
   if (!hasActivePromise(raft) || raft.leader !== null) return false
   raft.drop('vote-while-bound')

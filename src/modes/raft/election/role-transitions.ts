@@ -62,7 +62,7 @@ function stepDown(raft: RaftState, why: string): void {
   raft.leadership = null
   raft.leader = null
   if (leadership.waiters.size > 0) reached(situations.writesOrphaned)
-  // The refusal is not definite: the entries may still commit under the next leader.
+  // Fail the pending writes as indeterminate: their entries may still commit under the next leader.
   for (const waiter of leadership.waiters.values()) refuseClient(raft, waiter, 'stepped-down', false)
   for (const pending of leadership.reads.drain()) refuseRead(raft, pending)
 }

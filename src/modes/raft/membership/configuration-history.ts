@@ -1,4 +1,4 @@
-/** The configurations in a Raft log, by entry index. The newest is in effect, committed or not, unless it is truncated. */
+/** The configurations in a Raft log, by entry index. The newest one in the log is in effect, committed or not. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Membership } from './membership.ts'
 

@@ -18,7 +18,7 @@ export class LearnerCatchUp {
     this.#startedUs = nowUs
   }
 
-  /** True once a round was short enough. Only acknowledgements since the round began count: an older one may be from a dead node. */
+  /** Returns true once a catch-up round was short enough. Acks from before the round do not count: the node may have died. */
   advance({ match, lastAckUs }: FollowerProgress, last: number, nowUs: number, maxRoundUs: number): boolean {
     if (match < this.#target || lastAckUs <= this.#startedUs) return false
     this.#lastRoundUs = lastAckUs - this.#startedUs

@@ -68,7 +68,7 @@ export class Membership implements Required<MembershipFields> {
     return this.voters.includes(id) || this.outgoing.includes(id)
   }
 
-  /** Whether a node that lost its disk in this incarnation has been readmitted. False while it is still among the outgoing voters. */
+  /** Whether a node whose disk was lost in `incarnation` has been readmitted. False while it is among the outgoing voters. */
   trusts(id: EndpointId, incarnation: number): boolean {
     const isBeingRenewed = this.outgoing.includes(id) && this.learners.includes(id)
     return !isBeingRenewed && (this.since[id] ?? 0) >= incarnation

@@ -65,7 +65,7 @@ function stepDownAfterRemoval(raft: RaftState): void {
   becomeFollower(raft, raft.term, null, 'it is no member any more')
 }
 
-/** Returns a configuration that readmits a wiped follower as a learner, since it has forgotten its votes and acknowledgements; or null. */
+/** Returns a configuration that readmits a wiped follower as a learner (it forgot its votes and acks), or null if none. */
 function nextReadmission(raft: RaftState): Membership | null {
   for (const peer of raft.leadership?.progress.values() ?? []) {
     // A readmitted follower keeps reporting a lost disk until it receives the new configuration.

@@ -19,7 +19,7 @@ export function requestLeasePromise(raft: RaftState): number {
   return options.electionMinUs
 }
 
-/** The lease is shorter than the promise, as a margin for clock drift. */
+/** Returns the lease duration, which is shorter than the voters' promise as a margin for clock drift. */
 function leaseLengthUs({ options, bug }: RaftState): number {
   const percent = bug === 'no-lease-margin' ? 100 : options.leasePercent
   return Math.floor((options.electionMinUs * percent) / 100)

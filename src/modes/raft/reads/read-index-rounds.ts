@@ -1,10 +1,10 @@
-/** A ReadIndex round needs only a quorum and messages cost wake-ups, so it goes to the fastest followers, or to all if they lag. */
+/** Picks the followers for a ReadIndex round: only the fastest quorum, to save messages, or all if those are slow to reply. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'
 import type { RaftOptions } from '../settings.ts'
 
-/** A shorter delay would trigger the fallback whenever a process has to wait for the CPU. */
+/** Minimum wait before a read round goes to all followers. A shorter one would trigger whenever a process waits for the CPU. */
 const MIN_FALLBACK_DELAY_US = 2_000
 
 interface LeaderView {

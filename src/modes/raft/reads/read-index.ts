@@ -105,7 +105,7 @@ function serveReads(raft: RaftState, reads: readonly PendingRead[], index: numbe
   }
 }
 
-/** Also sends the commit index, because the follower must apply up to the read index before it serves its clients. */
+/** Sends a follower its read index, and the commit index too, since the follower must apply that far before it serves reads. */
 function sendReadIndex(raft: RaftState, { peer, id }: Extract<PendingRead, { kind: 'peer' }>, index: number): void {
   raft.send(peer, { type: 'read-index-reply', id, index })
   const progress = raft.leadership?.progress.get(peer)

@@ -69,7 +69,7 @@ function refusalCodeFor(raft: RaftState, message: MessageOf<'write'>): RefusalCo
   return 'no-leader'
 }
 
-/** Returns true for a retry. It is answered from the session if already applied, or waits for the pending entry of the first copy. */
+/** Returns true if the write is a retry, which is then answered from the session or waits for its pending log entry. */
 function handleDuplicate(raft: RaftState, waiter: WaitingClient, session: number, serial: number): boolean {
   if (raft.bug === 'no-sessions' || serial === NO_SERIAL) return false
   const clientSession = raft.store.session(session)

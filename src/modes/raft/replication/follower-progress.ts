@@ -27,7 +27,7 @@ export class FollowerProgress {
   trackedSinceUs = Number.NEGATIVE_INFINITY
   /** Whether the follower lost its disk. It then receives the log but does not count towards a quorum. */
   lost = false
-  /** The incarnation known to be trusted by this leader's configuration. A `lost` flag from that incarnation is a delayed message. */
+  /** The follower's incarnation that is known to be readmitted. A disk loss reported by that incarnation is a delayed message. */
   trustedIncarnation = 0
   /** The newest heartbeat round that the follower acknowledged. Used to confirm reads. */
   round = 0

@@ -17,7 +17,7 @@ import { reportLateCommits, reportOverwritten } from './write-outcome-events.ts'
 /** The appends built in this step. Followers at the same index share one object, so that it is encoded only once. */
 type AppendCache = MessageOf<'append'>[]
 
-/** Limit per follower, regardless of the in-flight window. */
+/** Maximum appends sent to one follower in one step, regardless of the in-flight window. */
 const MAX_APPENDS_PER_STEP = 64
 
 export function replicate(raft: RaftState): void {
@@ -119,14 +119,14 @@ export function handleAppendReply(raft: RaftState, from: EndpointId, reply: Mess
     return
   }
   if (reply.ok) {
-    // An entry of this term rules out later configurations from earlier leaders, so `lost` was computed from this leader's configuration.
+    // Once the follower has an entry of this term, its disk-loss flag (`lost`) reflects this leader's configuration, not another's.
     const hasConfiguration = reply.index >= raft.log.configurations.index && raft.log.termAt(reply.index) === raft.term
     if (hasConfiguration && !reply.lost) peer.trustedIncarnation = reply.life
     peer.handleAck(reply.index, reply.life)
     return
   }
-  // Acknowledged entries were durable, so a later incarnation that rejects them has lost data (wiped, or never synced). Index 0 rejects a
-  // stale term, not a log position.
+  // Acknowledged entries were durable, so a later incarnation that rejects them has lost data (wiped, or never synced). A rejection with
+  // index 0 is about a stale term, and says nothing about the log.
   if (reply.index > 0 && reply.index <= peer.match && reply.life > peer.matchIncarnation) {
     reached(situations.followerLostLog)
     raft.emit('follower-lost-log', { follower: peer.id, had: peer.match })
@@ -175,7 +175,7 @@ function minorityMatchIndex(raft: RaftState, own: number): number {
   return highestReachedBy([own, ...matches], Math.max(1, Math.floor((matches.length + 1) / 2)))
 }
 
-/** Only client commands of the current term count towards the limit on uncommitted bytes. */
+/** Returns what the entry counts towards the limit on uncommitted bytes: only client commands of the current term count. */
 function uncommittedBytesOf(raft: RaftState, index: number): number {
   const { log, term } = raft
   if (log.termAt(index) !== term) return 0
@@ -237,7 +237,7 @@ function truncateConflict(raft: RaftState, index: number, byTerm: number): void 
   raft.log.truncateFrom(index)
 }
 
-/** Returns null unless the entries are consecutive, with terms that never decrease and never exceed the leader's. */
+/** Decodes an append's entries. Returns null unless they are consecutive, with non-decreasing terms up to the leader's. */
 function decodeEntries(append: MessageOf<'append'>): readonly DecodedEntry[] | null {
   const out: DecodedEntry[] = []
   let term = append.prevTerm

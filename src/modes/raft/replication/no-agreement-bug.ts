@@ -9,7 +9,7 @@ import type { StoreResult } from '../../shared/replication/replicated-store.ts'
 import type { RaftMessage } from '../messages.ts'
 import type { RaftState } from '../node-state.ts'
 
-/** Returns false for messages that this variant does not intercept, such as those of elections. */
+/** Handles a message without consensus. Returns false for those left to normal Raft, such as election messages. */
 export function handleWithoutConsensus(raft: RaftState, from: EndpointId, message: RaftMessage): boolean {
   switch (message.type) {
     case 'open':

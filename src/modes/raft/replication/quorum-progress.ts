@@ -13,7 +13,7 @@ export function quorumProgress(raft: RaftState, own: number, read: (peer: Follow
     : raft.membership.quorumValue(valueFor)
 }
 
-/** A follower that lost its disk does not count, whatever it acknowledged before. */
+/** Returns a follower's progress for quorum purposes. One that lost its disk does not count, whatever it acknowledged. */
 function peerValue(peer: FollowerProgress | undefined, read: (peer: FollowerProgress) => number): number {
   return peer === undefined || peer.lost ? Number.NEGATIVE_INFINITY : read(peer)
 }

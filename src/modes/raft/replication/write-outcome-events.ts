@@ -4,7 +4,7 @@ import type { RaftState } from '../node-state.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 import { formatWrite } from '../view/command-format.ts'
 
-/** Called on a follower before it truncates its log at `from`. */
+/** Reports the writes that a follower is about to lose by truncating its log at `from`. */
 export function reportOverwritten(raft: RaftState, from: number, byTerm: number): void {
   const { log, leader } = raft
   const count = log.last - from + 1
@@ -12,7 +12,7 @@ export function reportOverwritten(raft: RaftState, from: number, byTerm: number)
 }
 
 /**
- * Called on the leader before it commits up to `upTo`. A write is late if it is from an earlier term or waited longer than an election
+ * Reports late writes just before the leader commits up to `upTo`: those from an earlier term, or that waited longer than an election
  * timeout. Load generator clients are excluded: after a fault, hundreds of their writes are late.
  */
 export function reportLateCommits(raft: RaftState, upTo: number): void {

@@ -20,7 +20,7 @@ import {
   restartSnapshotReceiver,
 } from './scripted-faults.ts'
 
-/** The fraction of seeds that use each scripted fault, and that draw transfers and membership changes from the cluster's state. */
+/** The fraction of seeds that use each scripted fault, and also of those that draw requests which the leader can grant. */
 const SCRIPT_SHARE = 0.5
 const MEMBERSHIP_REQUEST_SHARE = 0.55
 const LIMIT_SHARE = 0.12
@@ -73,7 +73,7 @@ function drawScriptedFaults(settings: Settings, checker: RaftInvariantChecker, r
   return [delayTimeoutNow(settings, checker), ...scripts.filter(() => random.chance(SCRIPT_SHARE))]
 }
 
-/** Draws a request that the leader can grant. Most transfers and promotions of the shared fault mix are refused. */
+/** Draws a membership request that the leader can grant, unlike most transfers and promotions that random faults request. */
 function drawMembershipRequest(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'leader'>): ClientRequest | null {
   const leader = cluster.leader()
   if (leader?.state !== 'up') return null

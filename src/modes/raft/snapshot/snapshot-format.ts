@@ -7,7 +7,7 @@ import { decodeList, encode } from '../../../protocol/codec.ts'
 import { formatDigest, isDigest, type LogPoint, parseDigest } from '../../shared/replication/hash-chain.ts'
 import { Membership } from '../membership/membership.ts'
 
-/** A datagram holds 7.8 kB, which must also fit the message around the chunk. */
+/** Maximum size of a snapshot chunk. A datagram of 7.8 kB must hold the chunk and the message around it. */
 export const MAX_CHUNK_BYTES = 6 * 1_024
 
 /** Identifies a snapshot: snapshots with equal metadata are identical. */

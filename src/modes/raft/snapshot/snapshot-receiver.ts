@@ -1,4 +1,4 @@
-/** A follower accepts snapshot chunks only in order and requests the next, so an interrupted transfer resumes (Raft paper §7). */
+/** Receives a snapshot on a follower (Raft paper §7). Chunks are requested in order, so an interrupted transfer can resume. */
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -88,8 +88,8 @@ export function installCompleteSnapshot(raft: RaftState): void {
   const { incoming } = snapshots
   if (incoming === null || !incoming.isComplete || raft.bulkDurable < raft.bulkPosition) return
   if (raft.role !== 'follower' || leader === null) return
-  // Wait for a leader to resend a chunk. A power loss can drop the sender's term, which is in the other stream, and the current leader may
-  // then be an older one with a different log.
+  // Wait until a leader resends a chunk. Chunks and terms are in separate WAL streams, so a power loss can lose the sender's term, and the
+  // current leader may then be an older one with a different log.
   if (incoming.term === null) {
     reached(situations.snapshotAwaitsLeader)
     return

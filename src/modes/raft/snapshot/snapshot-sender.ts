@@ -47,7 +47,7 @@ export function handleSnapshotReply(
   transfer.acknowledge(reply.next, reply.missing, raft.nowUs)
 }
 
-/** A follower needs the entries after the snapshot it is receiving. Transfers too slow to catch up get a newer snapshot instead. */
+/** Returns how far the log may be compacted: followers need the entries after a snapshot in transit, unless it is too slow. */
 export function compactionLimit({ leadership, nowUs, options, snapshots }: RaftState): number {
   let limit = Number.POSITIVE_INFINITY
   for (const { snapshotTransfer: transfer, lastAckUs } of leadership?.progress.values() ?? []) {

@@ -12,7 +12,7 @@ import type { SnapshotInProgress } from './snapshot-state.ts'
 /** Bytes written per step: about a millisecond of work. */
 const WRITE_BATCH_BYTES = 64 * 1_024
 
-/** Called after each applied entry, so that all nodes snapshot at the same indexes and one leader can resume another's transfer. */
+/** Starts a snapshot if due. Runs per applied entry, so all nodes snapshot at the same indexes and transfers survive failover. */
 export function startSnapshotIfDue(raft: RaftState, index: number): void {
   const { snapshots } = raft
   snapshots.appliedBytes += raft.log.sizeAt(index)

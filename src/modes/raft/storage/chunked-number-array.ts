@@ -21,7 +21,7 @@ export class NumberColumn {
     this.#length++
   }
 
-  /** Returns undefined if the index is out of range or was dropped. */
+  /** Returns the number at `index`, or undefined if the index is out of range or was dropped. */
   at(index: number): number | undefined {
     if (index < this.#first || index >= this.#length) return undefined
     return this.#chunks[Math.floor(index / CHUNK_LENGTH) - this.#droppedChunks]?.[index % CHUNK_LENGTH]

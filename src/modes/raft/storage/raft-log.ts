@@ -84,7 +84,7 @@ export class RaftLog {
     this.commands[index - this.first] = null
   }
 
-  /** Returns null for an index past the end or before the last compacted entry. Index 0 of an uncompacted log has term 0. */
+  /** Returns the entry's term, or null past the end or before the last compacted entry. Index 0 (if not compacted) has term 0. */
   termAt(index: number): number | null {
     if (index === this.compacted.index) return this.compacted.term
     return this.terms.at(index - 1) ?? null
@@ -155,7 +155,7 @@ export class RaftLog {
     }
   }
 
-  /** Returns true if the commit index advanced. It never decreases. */
+  /** Raises the commit index, which never decreases. Returns true if it advanced. */
   commitTo(index: number): boolean {
     if (index <= this.commitIndex) return false
     assert(index <= this.last, () => `commit ${index} is beyond the last entry ${this.last}`)

@@ -1,4 +1,4 @@
-/** Packs small records into large buffers, as an object each would cost several times its payload. Dropping a prefix keeps indexes. */
+/** Packs small records into large buffers (slabs) to avoid per-object overhead. Dropping a prefix keeps the other indexes. */
 import { NumberColumn } from './chunked-number-array.ts'
 
 const SLAB_BYTES = 65_536

@@ -22,7 +22,7 @@ interface ChunkSeries {
   readonly chunks: Uint8Array[]
 }
 
-/** Returns whether the WAL has a disk-loss record in the format of earlier versions, without an incarnation. */
+/** Restores the node's state from its WAL. Returns whether it has an old-format disk-loss record, without an incarnation. */
 export function recoverFromWal(raft: RaftState, log: readonly Uint8Array[], bulk: readonly Uint8Array[]): boolean {
   const markerAt = log.findLastIndex(isSnapshotMarker) + 1
   const marker = markerAt === 0 ? null : decodeMarker(log[markerAt - 1])
@@ -30,7 +30,7 @@ export function recoverFromWal(raft: RaftState, log: readonly Uint8Array[], bulk
   if (marker !== null) recoverStore(raft, marker, series.named)
   if (series.coming?.isCorrupt === false) raft.snapshots.incoming = series.coming
   const entriesFrom = marker === null ? 1 : firstRetainedPosition(log, markerAt, marker)
-  // Earlier versions compacted the entries after the snapshot if they had been overwritten by then.
+  // Earlier releases compacted away the entries after the snapshot if those had been overwritten by then.
   const areReplaced = entriesFrom === markerAt && marker?.before.index === marker?.about.index
   // Position of the last hard state before the snapshot marker. Older hard states may be compacted.
   let hardStateAt = markerAt

@@ -50,7 +50,7 @@ function commandFields(command: RaftCommand): unknown[] {
   return command.kind === 'members' ? [...command.membership.serialized] : encodeCommandFields(command)
 }
 
-/** Returns null for malformed bytes. The caller decides whether that means a bad message or disk corruption. */
+/** Decodes a WAL record. Returns null if malformed; the caller decides whether that is a bad message or disk corruption. */
 export function decodeRaftRecord(bytes: Uint8Array): RaftWalRecord | null {
   const items = decodeList(bytes)
   if (items === null) return null

@@ -16,7 +16,7 @@ export function formatCommandValue(command: RaftCommand): string | null {
   return command.kind === 'write' ? withFence(formatValue(command.value), command.fence) : null
 }
 
-/** Returns text such as `late (fence printer:1)`. */
+/** Appends a write's fencing token to its value for display, as in `late (fence printer:1)`. */
 function withFence(value: string | null, fence: string | undefined): string | null {
   return fence === undefined ? value : `${value ?? ''} (fence ${fence})`.trimStart()
 }

@@ -53,7 +53,7 @@ function degradationReason(view: FaultView, { ids, promotable }: Membership, lin
   return promotable.length === 0 ? null : `${abbreviateIds(promotable)} ${promotable.length === 1 ? 'does' : 'do'} not vote yet`
 }
 
-/** In a joint configuration, the message describes the voter set that lacks its majority. */
+/** Explains why there is no quorum. In a joint configuration, describes the voter set that lacks its majority. */
 function noQuorumReason({ voterSets }: Membership, up: readonly EndpointId[]): string {
   const missing = voterSets.find(({ voters, quorum }) => voters.filter((id) => up.includes(id)).length < quorum)
   if (missing === undefined) return `nobody reaches ${voterSets[0]?.quorum} of ${voterSets[0]?.voters.length}`

@@ -191,7 +191,7 @@ function statusOf(raft: RaftState): RaftStatus {
   }
 }
 
-/** Enough entries to fill a status row on a wide screen. */
+/** Number of log entries in a status: enough to fill a status row on a wide screen. */
 const MAX_TAIL_ENTRIES = 64
 
 function standingOf({ id, membership }: RaftState): RaftStatus['standing'] {

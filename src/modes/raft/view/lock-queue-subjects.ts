@@ -3,7 +3,7 @@ import type { ResultFacts } from '../../../protocol/machine.ts'
 import type { ClusterInspector, KeySubjectSpec } from '../../../protocol/mode.ts'
 import { findRaftLeader } from './cluster-view.ts'
 
-/** Distinct from `none`, which would mean that the lock is free. */
+/** The answer when there is no leader. It differs from `none`, which would mean that the lock is free. */
 const UNKNOWN = 'unknown: nobody leads'
 
 async function inspectLeader(port: ClusterInspector, about: 'locks' | 'queues', key: string): Promise<ResultFacts | null> {

@@ -47,7 +47,7 @@ export function hasDisruptiveNode(
   return up.some((a) => up.some((b) => a !== b && view.isOpen(a, b) && sideOf.get(a) !== sideOf.get(b)))
 }
 
-/** An unaware removed node can disrupt the leader unless `pre-vote` or `lease-refusal` is on (Raft dissertation §4.2.3). */
+/** Whether a node unaware of its removal can disrupt the leader, lacking `pre-vote` and `lease-refusal` (dissertation §4.2.3). */
 export function hasDisruptiveRemovedNode(view: FaultView, members: readonly EndpointId[], { preVote, leaseRefusal }: RaftOptions): boolean {
   if (preVote || leaseRefusal) return false
   return view.nodes.some(({ id }) => !members.includes(id) && view.isUp(id))

@@ -51,7 +51,7 @@ function clampToLeader(status: RaftStatus | null, nodes: readonly NodeView[]): R
   return { ...status, last, tail, commit, applied: Math.min(status.applied, commit) }
 }
 
-/** Counts the leader's entries that this node lacks. Its own status is used too, as a new leader may have no match index for it. */
+/** Counts the leader's entries that this node lacks. Also uses the node's own status, as a new leader may not know its log. */
 function lagOf({ id, state }: NodeView, reported: RaftStatus | null, nodes: readonly NodeView[]): Omit<StatusFact, 'name'> {
   const leader = findRaftLeader(nodes)
   if (leader === null) return { value: UNKNOWN }

@@ -57,7 +57,7 @@ export class GroupCommandSender {
     return Math.min(...[...this.#clients.values()].map((client) => client.deadlineUs))
   }
 
-  /** Drops callbacks and queued commands, which must not start after another controller was active. One in flight may still apply. */
+  /** Drops callbacks and queued commands, since another controller may have been active. A command in flight may still apply. */
   reset(): void {
     this.#steps.clear()
     if (this.#operations > 0) this.#clients = this.#newClients()

@@ -20,7 +20,7 @@ import type { ClusterLayout } from './change-planner.ts'
 import type { GroupCommandSender } from './group-command-sender.ts'
 import { decodeShard, EMPTY_CONTROLLER_STATE, type ShardControllerState } from './persistent-state.ts'
 
-/** A claim's version is the next multiple of this. Adding 1 is not enough: clients may know map versions that no group has seen. */
+/** A recovering controller jumps to the next multiple of this map version, as clients may know versions that no group has seen. */
 const VERSION_LEAP = 1_000_000
 
 /** Shard states in order of precedence for ownership. */
@@ -43,7 +43,7 @@ export class ShardMapRecovery {
   readonly #options: ShardMapRecoveryOptions
   #version = 0
   #reported: ReportedShard[] = []
-  /** One entry for each outstanding reply. */
+  /** What the recovery is waiting for: one entry for each outstanding reply. */
   #waitsFor: readonly string[] = []
 
   constructor(options: ShardMapRecoveryOptions) {
@@ -67,7 +67,7 @@ export class ShardMapRecovery {
     }
   }
 
-  /** Sends a command, and ignores its reply if a newer claim has been made since. */
+  /** Sends a command to a group, and ignores its reply if the recovery has since restarted with a higher map version. */
   #sendCommand(group: string, f: string, command: ShardCommand, after: (value: string | null) => void): void {
     const ifNewest = (act: () => void): void => {
       if (command.version === this.#version) act()

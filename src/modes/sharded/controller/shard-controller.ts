@@ -72,7 +72,7 @@ export class ShardController implements ControllerLogic {
     this.#host = host
     this.#random = random
     this.#bug = bug
-    // During recovery, send only after a leadership check: a deposed controller's claim would fence out the current one.
+    // During recovery, check leadership before sending: a deposed controller's command could fence out the current controller.
     const send = (to: EndpointId, message: Message): void => host.sendWhenDurable(to, message, this.#recovery !== null)
     this.#commandSender = new GroupCommandSender({ id, groups, settings, random, send })
     this.#migrator = new ShardMigrator({
@@ -92,7 +92,7 @@ export class ShardController implements ControllerLogic {
     if (this.#state.moves.length > 0) reached(situations.moveResumed)
     if (this.#state.reshape !== null) reached(situations.reshapeResumed)
     this.#commandSender.reset()
-    // A standby may take over a map with a new group before it is told of that group's servers.
+    // A standby controller may take over a map that has a new group before being told of that group's servers.
     this.#connectGroups(this.#state.map.groups)
     this.#pendingLookups.clear()
     this.#migrator.reset()
@@ -169,7 +169,7 @@ export class ShardController implements ControllerLogic {
     else if (!this.#sendDirectoryEntry(to, key)) this.#pendingLookups.set(to, key)
   }
 
-  /** Returns false if the key has no shard yet, or its group has not opened that shard. */
+  /** Sends a client the key's directory entry. Returns false if the key has no shard yet, or the shard is not open yet. */
   #sendDirectoryEntry(to: EndpointId, key: string): boolean {
     const { map, fresh } = this.#state
     const shard = shardAt(map, key)
@@ -242,7 +242,7 @@ export class ShardController implements ControllerLogic {
     this.#send(client, { type: 'changed', request: change.request, version, ...result }, true)
   }
 
-  /** A disk loss made the outcome unknown. The reply echoes the client's map version, so retries are still seen to predate the loss. */
+  /** Replies to a change whose outcome a disk loss made unknown. Echoes the client's map version, so retries stay recognisable. */
   #replyAfterDiskLoss(change: MapChangeRequest): MapChangeResult | null {
     const { version } = change
     if (this.#recovery !== null) {

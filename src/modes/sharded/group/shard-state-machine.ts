@@ -30,17 +30,17 @@ interface OwnedShard extends HeldShard {
 
 export interface ShardCommand extends Shard {
   readonly version: number
-  /** The chunk's offset, for `part-take` and `part-give`. */
+  /** The chunk's offset, in the commands that read (`part-take`) and install (`part-give`) a chunk of a shard. */
   readonly at?: number
   readonly text?: string
-  /** The length of the whole serialized shard, for `part-give`. */
+  /** The length of the whole serialized shard, in the command that installs a chunk (`part-give`). */
   readonly length?: number
   /** The first position of a split's new shard, whose id is `next`. In a merge, `next` is the shard that is absorbed. */
   readonly place?: string
   readonly next?: string
   /** Further shards to open, for `part-open`. */
   readonly more?: readonly Shard[]
-  /** The claiming controller's incarnation token, for `part-claim`. */
+  /** The incarnation token of a recovering controller, in the command that fences out earlier ones (`part-claim`). */
   readonly by?: string
 }
 
@@ -132,7 +132,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  /** Returns the shard's key count, also on a retry, because the keys cannot be counted once they are dropped. */
+  /** Freezes a shard and returns its key count, also on a retry, because keys cannot be counted once they are dropped. */
   #freeze({ id, version }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
     if (existing === undefined) return { status: 'gone', value: null }
     if (existing.standing === 'open') this.#shards.set(id, { ...existing, version, standing: 'frozen' })
@@ -183,7 +183,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  /** A duplicate split is recognised by its version. The new shard's presence proves nothing, as it may have migrated since. */
+  /** Splits a shard. A duplicate command is recognised by its version, not by the new shard, which may have migrated since. */
   #split({ id, version, place = '', next = '' }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
     if (existing === undefined) return { status: 'gone', value: null }
     if (existing.version === version) return OK
@@ -192,7 +192,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  /** A duplicate merge is recognised by its version, since a later split may have reused the id `next`. */
+  /** Merges two shards. A duplicate command is recognised by its version, since a later split may have reused the id `next`. */
   #merge({ id, version, next = '' }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
     const other = this.#shards.get(next)
     if (existing === undefined || existing.version === version || other === undefined) return OK
@@ -228,7 +228,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  /** Read by the simulator's invariants. A shard that changes is replaced by a new object. */
+  /** The group's shards, for the simulator's invariants. A shard that changes is replaced by a new object. */
   get heldShards(): readonly HeldShard[] {
     return [...this.#shards.values()]
   }
@@ -283,5 +283,5 @@ export class ShardStateMachine implements ShardOwner {
   }
 }
 
-/** A group's reply to a claim: its shards by state or, if the claim is too old, the newest version that it knows. */
+/** A group's reply to a recovering controller: its shards by state or, if the request is stale, its newest map version. */
 export type ClaimReply = { readonly [standing in ShardState]: readonly EncodedShard[] } | { readonly newest: number }

@@ -29,7 +29,7 @@ export class FaultScriptRunner {
     this.controllers = script.injector.helpers.map(({ id }) => id)
   }
 
-  /** Runs the steps, and heals their partitions however they end. */
+  /** Runs the script's steps, and afterwards heals the network partitions that they made, however the script ends. */
   run(steps: FaultScriptSteps<void>, done: () => void): void {
     const step = steps.next()
     if (step.done !== true) {
@@ -64,7 +64,7 @@ export class FaultScriptRunner {
     return heal
   }
 
-  /** Returns false if the condition does not become true in time. */
+  /** Waits for the condition. Returns false if it does not become true in time. */
   *until(condition: () => boolean): FaultScriptSteps<boolean> {
     for (let waitedUs = 0; !condition(); waitedUs += POLL_US) {
       if (waitedUs >= STEP_TIMEOUT_US) return false

@@ -39,7 +39,7 @@ export class MapChangeGenerator {
     const shard = shardAt(map, this.#lastPosition) ?? random.pick(map.parts)
     const kind = random.pick(this.#kinds)
     if (kind === 'blind') return this.#drawUnchecked(shard, random)
-    // A single slot cannot be split, but two that were merged can.
+    // A shard of one hash slot cannot be split, so fall back to a merge, whose result can be split later.
     const choices = [kind, kind === 'split' ? 'merge' : 'move', 'move', 'rebalance'] as const
     const possible = choices.map((choice) => this.validChanges(choice, map, shard, positions)).find((changes) => changes.length > 0)
     return possible === undefined ? null : random.pick(possible)

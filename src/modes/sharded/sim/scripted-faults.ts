@@ -85,7 +85,7 @@ export class ShardedFaults {
     return change !== null && runner.script.ask(ADMIN_CLIENT, change, 2 * SECOND, next) ? `${count} orders in a row` : null
   }
 
-  /** Writes a new key and returns it with its shard. `kind` is the oracle's key prefix: `r` for a register, `s` for a list. */
+  /** Writes a new key and returns it with its shard. `kind` is the key's prefix: `r` for a register, `s` for a list. */
   *#newKey(
     runner: FaultScriptRunner,
     kind: 'r' | 's',
@@ -158,7 +158,7 @@ export class ShardedFaults {
     if (move !== null) runner.begin(ADMIN_CLIENT, move)
   }
 
-  /** Crashes the active controller. Only a single controller may also be wiped here; of three, the random fault mix wipes at most one. */
+  /** Crashes the active controller. A sole controller may also be wiped; with three, wiping (at most one) is left to random faults. */
   *#killController(runner: FaultScriptRunner): FaultScriptSteps<void> {
     const { arena, random } = runner
     const controller = arena.helpers.find(({ id }) => id === this.#checker.activeController?.id)
@@ -195,7 +195,7 @@ export class ShardedFaults {
     yield 320 * MS
   }
 
-  /** A crashed controller's commands arrive after its successor has finished the change or recovered, and has moved the shard again. */
+  /** Delays a crashed controller's commands until its successor has finished the change or recovered, and moved the shard again. */
   *#delayCommands(runner: FaultScriptRunner): FaultScriptSteps<void> {
     const { arena, random } = runner
     const { activeController: decider } = this.#checker
@@ -203,7 +203,7 @@ export class ShardedFaults {
     const servers = arena.nodes.map(({ id }) => id)
     for (const id of servers) arena.network.hold(decider.id, id)
     yield random.between(20, 200) * MS
-    // Held datagrams arrive as soon as released, so duplicate each with a long delay and drop the prompt copy in a brief partition.
+    // Released datagrams arrive at once, so to delay them, add a late duplicate of each and drop the original in a brief partition.
     arena.network.setProfile({ ...FAULT_FREE_NETWORK, duplicate: 1, lateCopies: 1, lateUs: MAX_DELAY_US })
     arena.releaseHeld()
     arena.network.setProfile(this.#network)

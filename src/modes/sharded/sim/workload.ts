@@ -64,7 +64,7 @@ export class ShardedWorkload implements Workload {
     return { f: index < this.#newKeys.length && random.chance(0.3) ? 'del' : 'get', key: this.#keyAt(index), value: null }
   }
 
-  /** The oracle treats keys that start with `r` as registers. The second letter spreads them under range placement. */
+  /** Returns a key name. The prefix `r` marks a register for the checker; the second letter spreads keys over range shards. */
   #keyAt(index: number): string {
     return `r${'mcxhq'.charAt(index % 5)}${index}`
   }

@@ -33,7 +33,7 @@ export type BatchRead =
       readonly crc: number
       readonly previousCrc: number
       readonly records: readonly Uint8Array[]
-      /** The offset in a drop notice; 0 for a normal batch. */
+      /** In a drop notice (a batch without records), the offset before which segments may be deleted; 0 in a normal batch. */
       readonly dropped: number
     }
   | { readonly ok: false; readonly reason: string }

@@ -25,7 +25,7 @@ export class DamagedStream extends Error {
   }
 }
 
-/** Throws DamagedStream. An unreadable sync mark counts as absent; a bad last batch is then taken for a torn write. */
+/** Recovers a stream, or throws DamagedStream. If the sync mark file is unreadable, a bad last batch is taken for a torn write. */
 export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32): RecoveredStream {
   const { segments } = stored
   const mark = stored.mark === null ? null : decodeSyncMark(stored.mark, crc32)
@@ -64,7 +64,7 @@ function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Cr
     while (length < end) {
       const batch = readBatch(segment, length, crc32)
       if (!batch.ok) return read(batch.reason)
-      // Both batches are intact, so no torn write explains a broken CRC chain. The oldest is exempt if its predecessor was deleted.
+      // No torn write explains a broken CRC chain between intact batches. Skip the oldest batch if its predecessor was deleted.
       if (batch.previousCrc !== lastCrc && (length > begin || begin === 0)) {
         throw new DamagedStream(stream, length, 'the batch does not follow the one before it')
       }

@@ -1,4 +1,4 @@
-/** One write per stream is in flight at a time, and records that arrive meanwhile join the next one (group commit). */
+/** Batches records into log writes. Each stream has one write in flight; records that arrive meanwhile join the next (group commit). */
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { Fifo } from '../../../util/fifo-queue.ts'
@@ -27,7 +27,7 @@ export class WalWriter {
   #inFlight: DiskWrite | null = null
   /** Data before this offset has been compacted and may be deleted. */
   #obsoleteBefore: number
-  /** The offset in the latest drop notice, and whether that notice is durable. */
+  /** The offset before which the latest drop notice allows deletion. The next field tells whether that notice is durable. */
   #noticeOffset: number
   #noticeDurable = true
 
@@ -68,7 +68,7 @@ export class WalWriter {
   /** Returns the next batch, or null if a write is in flight or nothing is queued. */
   nextWrite(): DiskWrite | null {
     if (this.#inFlight !== null) return null
-    // A drop notice goes first: it is short, and occurs at most once per segment.
+    // The notice that allows deleting old segments goes first: it is short, and occurs at most once per segment.
     if (this.#obsoleteBefore > this.#noticeOffset) return this.#writeDropNotice()
     if (this.#queued.length === 0) return null
     const records: Uint8Array[] = []
@@ -90,7 +90,7 @@ export class WalWriter {
     this.#noticeDurable = true
   }
 
-  /** Returns a new offset to delete up to, or null. The drop notice must be durable first, or recovery would see data loss. */
+  /** Returns a new offset to delete up to, or null. The log must first durably record the deletion, or recovery would see data loss. */
   takeDropOffset(): number | null {
     if (!this.#noticeDurable || this.#segments.startOffset >= this.#noticeOffset) return null
     this.#segments.drop(this.#noticeOffset)

@@ -19,7 +19,7 @@ export function describeDatagram(head: Uint8Array, bytes: number): string {
   return kind !== 'messages' ? kind : `${typeOfMessage(head, payloadAt + 2)}${formatExtraCount(head, payloadAt, bytes)}`
 }
 
-/** Returns the logical timestamp of the datagram's send event, or null if the head is foreign or too short. */
+/** Returns the logical timestamp of a datagram's send event, or null if its first bytes (`head`) are too few or not in our format. */
 export function stampOfDatagram(from: EndpointId, head: Uint8Array): string | null {
   return readEnvelopeKind(head) === null || payloadStart(head) > head.length ? null : formatStamp(from, readSendTimestamp(head))
 }

@@ -15,7 +15,7 @@ import type { Crc32 } from '../crc32-type.ts'
 import type { SendTimestamp } from '../logical-clock.ts'
 import { SlabAllocator } from '../slab-allocator.ts'
 
-/** By default macOS rejects datagrams over 9,216 bytes. On Linux, one over 7,808 bytes takes 16 KiB of socket buffer instead of 8. */
+/** Maximum datagram size. macOS by default rejects over 9,216 bytes; on Linux, over 7,808 take 16 KiB of socket buffer instead of 8. */
 export const MAX_DATAGRAM_BYTES = 7800
 
 /** A `time` envelope is a request or response of the clock offset probe. */
@@ -68,7 +68,7 @@ export function payloadStart(bytes: Uint8Array): number {
   return FIXED_HEADER_BYTES + (bytes[22] ?? 0) + (bytes[23] ?? 0) + u16(bytes, 32)
 }
 
-/** Returns how many leading bytes a trace needs to show a datagram's type and stamp. Accepts foreign datagrams. */
+/** Returns how many leading bytes a trace needs to show a datagram's type and logical timestamp. Accepts bytes in any format. */
 export function headLength(bytes: Uint8Array): number {
   return Math.min(
     bytes.length,
@@ -123,7 +123,7 @@ export function sealEnvelope(bytes: Uint8Array, crc32: Crc32): Uint8Array {
 export function decodeDatagram(bytes: Uint8Array, expected: ExpectedEnvelope, crc32: Crc32): DecodedDatagram {
   if (bytes.length < FIXED_HEADER_BYTES) return { ok: false, reason: 'short' }
   if (u16(bytes, 0) !== MAGIC || bytes[2] !== VERSION) return { ok: false, reason: 'version' }
-  // Verify the CRC first, so that a flipped bit counts as corruption and not as a foreign run.
+  // Verify the CRC first, so that a flipped bit counts as corruption and not as a datagram from another run.
   if (u32(bytes, CRC_AT) !== checksum(bytes, crc32)) return { ok: false, reason: 'crc' }
   const runId = u32(bytes, 8)
   if (runId !== expected.runId) return { ok: false, reason: 'run' }

@@ -57,7 +57,7 @@ interface Assembly {
   bytes: number
 }
 
-/** `discarded` counts the messages that expired, were evicted, or had inconsistent fragments. */
+/** Reassembles fragmented messages. `discarded` counts those that expired, were evicted, or had inconsistent fragments. */
 export class Reassembler {
   readonly #limits: ReassemblyLimits
   /** Incomplete messages, oldest first. */

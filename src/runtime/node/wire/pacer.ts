@@ -10,9 +10,9 @@ export interface PacerLimits {
   readonly bytesPerUs: number
 }
 
-/** Four simultaneous bursts fill the relay's socket buffer for one receiver. The relay does little but read, so it drains quickly. */
+/** Pacing from an endpoint to the relay, which drains quickly. Four simultaneous bursts fill its socket buffer for one receiver. */
 export const SENDER_PACE: PacerLimits = { burstBytes: 106_496, bytesPerUs: 40 }
-/** Only the relay sends to an endpoint. These limits let the endpoint stall for three milliseconds in a long burst. */
+/** Pacing from the relay to an endpoint, which has no other sender. It tolerates a 3 ms stall of the endpoint in a long burst. */
 export const RECEIVER_PACE: PacerLimits = { burstBytes: 212_992, bytesPerUs: 64 }
 
 /** The kernel's minimum allocation for a datagram, and its overhead for headers and bookkeeping. */

@@ -1,6 +1,6 @@
 /** Unsigned variable-length integers (LEB128): seven bits per byte, lowest first, with the high bit set if more follow. */
 
-/** Returns the offset after the written value. */
+/** Writes a varint at `at`, and returns the offset after it. */
 export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
   let end = at
   let rest = value

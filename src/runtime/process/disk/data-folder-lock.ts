@@ -35,7 +35,7 @@ function createExclusive(path: string, text: string): boolean {
   }
 }
 
-/** A lock with this process's own pid is stale, since a process locks its folder only once. */
+/** Whether the lock's holder is running. A lock with this process's own pid is stale, since a process locks its folder only once. */
 function isHolderAlive(lock: string): boolean {
   return Number.parseInt(lock, 10) !== process.pid && ownerStateOf(lock) === 'running'
 }

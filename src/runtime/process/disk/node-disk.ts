@@ -26,9 +26,9 @@ export interface NodeDiskOptions {
   onFailure(failure: DiskFailure): void
 }
 
-/** In `batch` mode, the minimum interval between fsyncs of one stream. Writes that arrive meanwhile share the next fsync. */
+/** In the sync mode `batch`, the minimum interval between fsyncs of one stream. Writes that arrive meanwhile share the next. */
 const BATCH_MS = 10
-/** Interval of the background fsync in `never` mode. */
+/** Interval of the background fsync in the sync mode `never`. */
 const LAZY_SYNC_MS = 5_000
 const LATENCY_SAMPLES = 256
 
@@ -43,7 +43,7 @@ interface StreamState {
   syncedLength: number
 }
 
-/** Records both streams' lengths at the request, as the replacement data may be in either and in `never` mode is not yet synced. */
+/** A segment deletion that waits until both streams are synced to their lengths at the request, as either may hold the replacement data. */
 interface PendingDrop extends SegmentDrop {
   readonly lengths: Readonly<Record<Stream, number>>
 }
@@ -76,7 +76,7 @@ export class NodeDisk {
     return { log: this.#streams.log.file.read(), bulk: this.#streams.bulk.file.read() }
   }
 
-  /** Truncates, fsyncs and marks both streams. Call after recovery and before the first turn. */
+  /** Truncates and fsyncs both log streams, and writes their sync marks. Call after recovery and before the first turn. */
   finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
     for (const stream of STREAMS) {
       this.#streams[stream].file.finishRecovery(keep[stream], marks[stream])
@@ -137,7 +137,7 @@ export class NodeDisk {
     if (!this.#failed) this.#options.onStored(stream, upTo)
   }
 
-  /** Writes the sync mark after the fsync and before reporting it, so acknowledged data never lies above the mark. */
+  /** Fsyncs, writes the synced length to the mark file, and only then reports, so acknowledged data never lies above the mark. */
   async #sync(lane: StreamState, mark: Uint8Array): Promise<void> {
     const startMs = performance.now()
     const { length } = lane.file
@@ -180,7 +180,7 @@ export class NodeDisk {
       .catch((error: unknown) => this.#fail(next.stream, error))
   }
 
-  /** Makes each deletion durable before the next; otherwise a power cut could undo some of them and leave a gap. */
+  /** Deletes old segments, each durably before the next; otherwise a power cut could undo some deletions and leave a gap. */
   async #delete({ stream, before }: SegmentDrop): Promise<void> {
     const { file } = this.#streams[stream]
     while (!this.#failed && file.startOffset < before) {

@@ -32,7 +32,7 @@ export function listSegmentFiles(dataDir: string, stream: Stream): SegmentFile[]
     })
 }
 
-/** Returns the remaining segments. Deletes the newest first, so that a crash leaves no gap, and keeps the oldest even if empty. */
+/** Truncates a stream and returns the segments left. Deletes the newest first, so a crash leaves no gap; always keeps the oldest. */
 export function truncateSegments(segments: readonly SegmentFile[], length: number): readonly SegmentFile[] {
   const kept = segments.filter(({ offset }, i) => i === 0 || offset < length)
   for (const { path } of segments.slice(kept.length).reverse()) unlinkSync(path)

@@ -70,7 +70,9 @@ export class StreamFile {
     this.writeMark(mark)
   }
 
-  /** Writes synchronously, which is safe as batches are bounded. Returns true if it created a file, so the folder needs an fsync. */
+  /**
+   * Appends a batch synchronously, which is safe as batches are bounded. Returns true if it created a file, so the folder needs an fsync.
+   */
   append({ segment, offset, bytes }: Pick<DiskWrite, 'segment' | 'offset' | 'bytes'>): boolean {
     const isNewFile = this.#open.at(-1)?.offset !== segment && this.#openSegment(segment)
     const fd = this.#open.at(-1)?.fd ?? -1

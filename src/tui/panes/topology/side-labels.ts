@@ -31,7 +31,7 @@ export interface ReadLabel {
 export interface SideLabels {
   /** Whether clients on this side get responses; null if unknown. */
   readonly answers: boolean | null
-  /** Null if nothing is known about responses. */
+  /** What a read on this side of the partition returns; null if nothing is known about responses. */
   readonly answer: ReadLabel | null
   /** Further labels, most important first. */
   readonly more: readonly LabelVariants[]
@@ -59,7 +59,7 @@ export function sideLabels(side: NetworkSide, scene: TopologyScene, style: Style
   }
 }
 
-/** Returns no label for modes without a single leader. */
+/** Returns the labels about this side's leader; none in a mode without a single leader. */
 function leaderLabels({ facts, led }: TopologyScene, { leads }: SideAvailability): readonly LabelVariants[] {
   if (facts !== null) return []
   const word = printable(led.lead)

@@ -14,7 +14,7 @@ const BORDER_CELLS = 4
 const MIN_BOX_CELLS = 9 + BORDER_CELLS
 const MAX_LABEL_ROWS = 3
 
-/** Returns at most `area.rows` rows. Two rows are enough for a few sides. */
+/** Draws the topology diagram in at most `area.rows` rows. Two rows are enough for a few sides. */
 export function topologyRows(scene: TopologyScene, area: Area, style: Style): readonly StyledRow[] {
   const { sides, between } = networkSidesOf(
     scene.nodes.map(({ id }) => id),
@@ -90,7 +90,7 @@ interface SideBox {
   readonly tone: Tone
 }
 
-/** Returns null if the node list or the read result would be truncated. */
+/** Builds the box for one side of a partition. Returns null if its node list or read result would be truncated. */
 function boxOf(
   { side, words: labels }: LabelledSide,
   nodes: readonly NodeScene[],

@@ -1,4 +1,4 @@
-/** The view of the nodes' stored state: the hash ring, the shards, the tasks or its own lines if the mode has them, or else the replicated logs. */
+/** The view of the nodes' stored state: a hash ring, shards, tasks or mode-specific text if the mode has any, or else the logs. */
 import { printable } from '../../../util/text-width.ts'
 import type { BodyView } from '../../screen/types.ts'
 import { span } from '../../style/styled-text.ts'

@@ -14,7 +14,7 @@ import { type Sheet, type SheetRequest, sheetTitle } from '../scrollable-sheet.t
 const MIN_CIRCLE_ROWS = 13
 const MAX_CIRCLE_ROWS = 21
 const GAP = 2
-/** Share bars shrink on narrow screens, to leave room for the facts. */
+/** Width of the bar for a node's share of the ring. It shrinks on narrow screens, to leave room for the status columns. */
 const WIDE_BAR = 10
 const NARROW_BAR = 5
 const WIDE_COLUMNS = 100
@@ -150,7 +150,7 @@ const MIN_FACT_CELLS = 10
 /** Maximum fraction of the screen width for one fact, because lists of nodes or repairs can be very long. */
 const MAX_FACT_FRACTION = 1 / 8
 
-/** Returns the fact columns in the order reported. The last one takes the remaining width, leaving room for the circle if possible. */
+/** Returns the status columns in the order reported. The last takes the remaining width, leaving room for the ring if possible. */
 function factColumns(nodes: readonly NodeScene[], room: number, before: number): TableLayout['facts'] {
   const most = Math.max(MIN_FACT_CELLS, Math.floor(room * MAX_FACT_FRACTION))
   const columns = new Map<string, number>()

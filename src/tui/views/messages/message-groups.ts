@@ -40,7 +40,7 @@ interface MessageClass {
 /** A message type that occurs more often than this is grouped over whole time slots. */
 const FREQUENT_COUNT = 30
 const FREQUENT_SLOT_US = 3_000_000
-/** Less frequent types are grouped only within a burst of this length. */
+/** Infrequent message types are grouped only within a burst of this many microseconds. */
 const BURST_US = 40_000
 /** Number of groups of one frequent type per time slot, e.g. for the heartbeats of two leaders. */
 const MAX_PARALLEL_GROUPS = 2
@@ -66,7 +66,7 @@ export function groupMessages(records: readonly MessageRecord[]): readonly Messa
   return groups
 }
 
-/** Also caches the class under the raw type, so that each type string is parsed only once. */
+/** Returns the class for a message type and fate, cached under the raw type so that each type string is parsed only once. */
 function classOf(classes: Map<string, MessageClass>, type: string, fate: string): MessageClass {
   const key = `${type} ${fate}`
   const cached = classes.get(key)
@@ -110,7 +110,7 @@ function addToGroup(
   return null
 }
 
-/** Whether the group would still have a single sender or a single receiver. */
+/** Whether the message may join the group, which must keep a single sender or a single receiver. */
 function fits({ from, to }: OpenGroup, sender: EndpointId, receiver: EndpointId): boolean {
   const sameSender = from.length === 1 && from[0] === sender
   const sameReceiver = to.length === 1 && to[0] === receiver

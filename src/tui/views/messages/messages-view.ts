@@ -209,7 +209,7 @@ function kindText({ kind, count }: MessageGroup, style: Style): string {
   return count > 1 ? `${kind} ${style.ascii ? 'x' : '×'}${count}` : kind
 }
 
-/** Chosen so that the most common message types get different hues. */
+/** Seed of the hash that colours message types, chosen so that the most common types get different hues. */
 const HASH_SEED = 1810
 
 /** Returns a stable hue for a message type, shared with its reply type. */
@@ -249,7 +249,7 @@ function formatEndpoints(ids: readonly EndpointId[], { nodes }: Scene, cells: nu
   return `${names.length}`
 }
 
-/** Formats `+12.345s`, because election messages are milliseconds apart. Long runs get fewer decimals. */
+/** Formats a send time as `+12.345s`, because election messages are milliseconds apart. Long runs get fewer decimals. */
 function formatSendTime(us: number): string {
   const room = TIME_CELLS - '+.s'.length - String(Math.floor(us / 1e6)).length
   const digits = Math.min(3, Math.max(0, room))

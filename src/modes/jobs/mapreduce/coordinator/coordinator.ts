@@ -34,7 +34,7 @@ export interface MapReduceCoordinatorOptions {
   set(name: string, value: string): void
 }
 
-/** A job is cancelled when its client has not polled for this multiple of `silence`. Clients poll four times per `silence`. */
+/** A job is cancelled after this many `silence` timeouts without a client poll. Clients poll four times per timeout. */
 const CLIENT_TIMEOUT_FACTOR = 10
 const MAX_CANCELLED_REQUESTS = 1_000
 /** Number of job results cached for clients whose reply was lost before the next job began. */
@@ -230,7 +230,7 @@ export class MapReduceCoordinator implements ControllerLogic {
     const table = this.#runningJob
     if (table === null || report.execution !== table.execution) {
       if (report.execution === null) return
-      // An execution is persisted before any worker learns of it, so one that is not running now will never run again.
+      // An execution (one run of a job) is persisted before workers learn of it, so if it is not running now, it never will be.
       reached(situations.executionRetired)
       this.#staleExecutions.set(from, report.execution)
       this.#workersToNotify.add(from)
@@ -386,7 +386,7 @@ export class MapReduceCoordinator implements ControllerLogic {
     for (const id of this.#workersToNotify) {
       const orders = assignmentsFor(this.#runningJob, id, this.#workers.incarnationOf(id), this.#closedAttempts.get(id) ?? [])
       const stale = this.#staleExecutions.get(id)
-      // A deposed coordinator would mistake its successor's execution for a stale one, so retiring it needs a leadership check first.
+      // Tell a worker to drop an execution only after a leadership check: a deposed coordinator would drop its successor's.
       const message: MessageToWorker = { ...orders, retired: stale ?? this.#lastEndedExecution }
       this.#host.sendWhenDurable(id, message, stale !== undefined)
       this.#staleExecutions.delete(id)

@@ -49,7 +49,7 @@ interface StoredTaskTable {
 
 export class TaskTable {
   readonly spec: JobSpec
-  /** The unique id of this run. A lost job restarts with attempt 1, so an attempt number is meaningful only with this id. */
+  /** The unique id of this run of the job. A restarted job numbers its attempts from 1 again, so they need this id too. */
   readonly execution: string
   readonly tasks: MapReduceTask[] = []
   failure: string | null = null

@@ -30,7 +30,7 @@ export class WorkerPool {
     this.#listeningSinceUs = nowUs
   }
 
-  /** Returns false for a stale report from an earlier incarnation. */
+  /** Records a worker's report. Returns false if it is a stale one from an earlier incarnation. */
   recordReport(id: EndpointId, incarnation: number, atUs: number): boolean {
     if (incarnation < (this.incarnationOf(id) ?? 0)) return false
     this.#lastReports.set(id, { incarnation, atUs })

@@ -1,4 +1,4 @@
-/** Runs jobs with `lines=` inside the machine. The real work is negligible, so each task is delayed by the `work` setting. */
+/** Runs jobs with inline input (`lines=`) in memory. The real work is negligible, so the `work` setting delays each task. */
 import type { Timers } from '../../../shared/timers.ts'
 import { findBuiltInJob, MapOutputBuffer, type MapReduceFunctions, reducePartitionOf, reducePartitions } from '../map-reduce-functions.ts'
 import type { JobConfig, TaskAssignment } from '../messages.ts'
@@ -32,7 +32,7 @@ export class InMemoryExecutor implements TaskExecutor {
     })
   }
 
-  /** Returns the number of values to shuffle. */
+  /** Runs a map task, and returns the number of values to shuffle. */
   #map(functions: MapReduceFunctions, { reducers, combine }: JobConfig, { attempt, before, lines }: TaskAssignment): string {
     // The variant `random-map` is nondeterministic: each attempt partitions the same pairs differently.
     const shift = this.#options.bug === 'random-map' ? before : 0

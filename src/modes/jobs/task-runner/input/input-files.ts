@@ -1,4 +1,4 @@
-/** Turns the text of `files=` into a list of files. Only hidden files are left out silently; whatever else cannot be read is an error. */
+/** Expands the option `files=` into a file list. Only hidden files are skipped silently; any unreadable file is an error. */
 import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { displayPath, withPathInErrors } from '../../../../util/io/user-files.ts'
@@ -26,7 +26,7 @@ export function listInputFiles(list: string): string[] {
   return files
 }
 
-/** Here and in `pathsOf`, a name that exists as it is typed is taken literally, whatever commas, blanks or wildcards it holds. */
+/** Splits the list into names. As in `pathsOf`, an existing name is taken literally, even with commas, blanks or wildcards. */
 function namesIn(list: string): readonly string[] {
   const names = (pathExists(list) ? [list] : splitAtCommas(list))
     .map((name) => (pathExists(name) ? name : name.trim()))
@@ -64,7 +64,7 @@ function withSubfolders(folders: readonly string[], seen: Set<string>): string[]
   )
 }
 
-/** Compares real paths, which also stops cycles of symbolic links. */
+/** Whether the path has not been visited yet. Real paths are compared, which also stops symlink cycles. */
 function isFirstVisit(path: string, seen: Set<string>): boolean {
   const real = withPathInErrors(path, () => realpathSync.native(path))
   const isFirst = !seen.has(real)
@@ -80,7 +80,7 @@ function visibleChildren(folder: string): string[] {
   return entriesOf(folder).flatMap((entry) => (entry.startsWith('.') ? [] : [join(folder, entry)]))
 }
 
-/** Follows symbolic links. Returns null for a link that dangles or points to itself. */
+/** Returns the stats of the path's target, following symlinks; null for a link that dangles or points to itself. */
 function statTarget(path: string): Stats | null {
   return withPathInErrors(path, () => (lstatSync(path).isSymbolicLink() && !existsSync(path) ? null : statSync(path)))
 }
@@ -89,7 +89,7 @@ function isFolder(path: string): boolean {
   return statTarget(path)?.isDirectory() === true
 }
 
-/** Also returns true for a dangling link and on EACCES, so that the later read reports the real error. */
+/** Whether the path exists. Also true for a dangling link and on EACCES, so that the later read reports the real error. */
 export function pathExists(path: string): boolean {
   try {
     lstatSync(path)

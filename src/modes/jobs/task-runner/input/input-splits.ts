@@ -35,7 +35,7 @@ export async function splitInput(
   })
 }
 
-/** Validates `out=` up front, so that a job does not fail only when it writes its result. */
+/** Validates the output path (option `out=`) up front, so that a job does not fail only when it writes its result. */
 function checkOutput(out: string | null): void {
   if (out === null) throw new Error('say where the result goes: out=result.txt')
   if (out.endsWith('/')) throw new Error(`out=${out} names a folder, but the result is one file: out=${out}result.txt`)
@@ -50,7 +50,7 @@ function checkOutput(out: string | null): void {
   if (pathExists(out)) throw new Error(`${out} is there already: delete it, or give another name as out=`)
 }
 
-/** Throws BadText if the first bytes are neither text nor gzip. */
+/** Returns an input range that covers the whole file. Throws BadText if the first bytes are neither text nor gzip. */
 function wholeRange(path: string): InputRange {
   const file = openSync(path, 'r')
   try {

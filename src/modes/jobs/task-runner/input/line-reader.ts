@@ -88,7 +88,7 @@ async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<readonl
   if (last !== '') yield [last]
 }
 
-/** Files that were joined with `cat` have a byte-order mark at the start of later lines too. */
+/** Strips a line's byte-order mark. Files that were joined with `cat` have one on later lines too. */
 function withoutBom(line: string): string {
   return line.startsWith('\ufeff') ? line.slice(1) : line
 }

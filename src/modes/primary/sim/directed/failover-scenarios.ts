@@ -74,7 +74,7 @@ export function onlyLaggingBackupSurvives(bug: string, seed: number): void {
   // Use large values, so that the entries cannot all be shipped at once.
   for (const id of [2, 3, 4, 5]) put(world, id, String(id).repeat(50_000))
   setLinks(world, [away.id], [MONITOR, first.id], 'join')
-  // The primary reaches the server, and loses it again before it has every entry.
+  // Let the primary reach the lagging server, then cut the link again before that server has every entry.
   runUntilOrFail(world, 'the third is heard', () => statusOf(first)?.followers.find(({ id }) => id === away.id)?.isHeard === true)
   world.network.cut(first.id, away.id)
   runUntilOrFail(world, 'the third counts again', () => statusOf(away)?.role === 'backup')
@@ -133,7 +133,7 @@ export function outdatedSnapshotInstalled(bug: string, seed: number): void {
   world.runUntil(world.now() + 10 * SECOND)
 }
 
-/** A deposed primary that does not know it briefly reaches its successor while a client writes to it. */
+/** A deposed primary, unaware of its replacement, briefly reaches its successor while a client writes to the old one. */
 export function deposedPrimaryReachesSuccessor(bug: string, seed: number): void {
   const world = startCluster(seed, bug, { lease: 'off' })
   const old = awaitServingPrimary(world, world.nodes)

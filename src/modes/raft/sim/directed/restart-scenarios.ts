@@ -70,7 +70,7 @@ export function truncatedTailReturns(bug: string, seed: number): void {
 
 const DUPLICATE_DELAY_US = 3 * SECOND
 
-/** A follower definitely refuses a write, restarts, and becomes leader while a duplicate is in flight. It must never be applied. */
+/** A follower definitely refuses a write, restarts, and becomes leader. A delayed duplicate of the write must not be applied. */
 export function duplicateForOldIncarnation(bug: string, seed: number): void {
   const outcomes: string[] = []
   const world = raftWorld(seed, bug, ['n1', 'n2'], (_client, { outcome }) => outcomes.push(outcome))

@@ -63,7 +63,7 @@ export class RaftGhostState {
     return this.#leaders.size
   }
 
-  /** Election Safety (Raft paper §5.2): at most one leader per term; a restarted node counts as another. True for a new leader. */
+  /** Checks Election Safety (§5.2): one leader per term, where a restarted node counts as another. True if the leader is new. */
   recordLeader(node: EndpointId, incarnation: number, term: number, voter: string = node): boolean {
     const leader = { node, incarnation }
     const recorded = this.#leaders.get(term)

@@ -31,7 +31,7 @@ interface ObservedNode {
   /** Last indexes of the snapshots of which this incarnation has received a chunk. */
   readonly offeredSnapshots: Set<number>
   incarnation: number
-  /** The durable log before a disk loss; null once readmitted. Its acknowledgements were valid, so it still counts in quorum checks. */
+  /** The node's durable log before a disk loss, which still counts in quorum checks since its acks were valid. Null once readmitted. */
   logBeforeWipe: RaftLogModel | null
   /** Number of disks that the node has had. With each new disk it counts as a new voter. */
   disks: number
@@ -271,7 +271,7 @@ export class RaftInvariantChecker implements InvariantChecker {
   }
 
   #recordStart(node: ObservedNode, start: Extract<Input, { kind: 'start' }>): void {
-    // The host reports a lost disk in every later incarnation too, so also require an empty log.
+    // The runtime reports a lost disk in every later incarnation too, so also require an empty log.
     const lostDisk = start.log.length === 0 && (start.lostDisk || node.logBeforeWipe !== null)
     if (lostDisk) this.#recordDiskLoss(node)
     node.records.recordStart({ ...start, lostDisk })
@@ -317,7 +317,7 @@ export class RaftInvariantChecker implements InvariantChecker {
 
   #checkSnapshotInstall({ id, offeredSnapshots }: ObservedNode, after: RaftStatus): void {
     this.#installed++
-    // A power loss can keep the chunks but drop their sender's term. The node would then acknowledge them to an older leader.
+    // A power loss can keep snapshot chunks but lose their sender's term, so the node might acknowledge them to an older leader.
     if (!offeredSnapshots.has(after.snapshot)) {
       throw new Violation('snapshot', `${id} installs a snapshot up to entry ${after.snapshot} that no leader has sent it since it started`)
     }

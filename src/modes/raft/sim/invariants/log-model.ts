@@ -88,7 +88,7 @@ export class RaftLogModel {
     const markerAt = records.findLastIndex(({ kind }) => kind === 'snapshot')
     const newest = records[markerAt]
     const { last, before } = newest?.kind === 'snapshot' ? newest.note : { last: 0, before: { index: 0 } }
-    // The first retained entry is the last record with its index before the marker. Earlier entry records were compacted or overwritten.
+    // Find the first retained entry: the last record with its index before the snapshot marker. Earlier entries are obsolete.
     const isFirst = (record: RaftWalRecord): boolean => record.kind === 'entry' && record.entry.index === before.index + 1
     const firstAt = last > before.index ? records.findLastIndex((record, i) => i < markerAt && isFirst(record)) : markerAt
     model.entries.push(...committed(before.index))

@@ -68,7 +68,7 @@ export class MembershipInvariants {
   }
 }
 
-/** Independent of `Membership.hasQuorum`, so that a quorum bug in the nodes does not also affect the checker. */
+/** Whether the matching nodes form a quorum. Avoids `Membership.hasQuorum`, so that a bug there cannot fool the checker. */
 export function isQuorum({ voters, outgoing }: Membership, predicate: (id: EndpointId) => boolean): boolean {
   const isMajority = (ids: readonly EndpointId[]): boolean => 2 * ids.filter(predicate).length > ids.length
   return isMajority(voters) && (outgoing.length === 0 || isMajority(outgoing))

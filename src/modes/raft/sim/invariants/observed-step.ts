@@ -17,7 +17,7 @@ export interface RaftStep {
   /** Time on the node's own monotonic clock, which continues across restarts. */
   readonly nowUs: number
   readonly received: readonly ObservedMessage[]
-  /** Includes messages that are still waiting for an fsync. */
+  /** The messages sent in this step, including those still waiting for an fsync. */
   readonly sent: readonly ObservedMessage[]
   readonly events: readonly MachineEvent[]
   readonly appended: readonly DecodedEntry[]

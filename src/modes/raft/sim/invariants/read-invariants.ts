@@ -1,4 +1,4 @@
-/** Checks each read as the node replies (Raft dissertation §6.4). A client notices an unsafe read only if the key just changed. */
+/** Checks each read at the node (Raft dissertation §6.4), since clients notice an unsafe read only if the key just changed. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { RaftGhostState } from './ghost-state.ts'
@@ -77,7 +77,7 @@ export class ReadInvariants {
     this.#arrivals.set(read, { committed, newestTerm, ledTerm: wasLeaderThroughout(step) ? step.after.term : null })
   }
 
-  /** `index` is the log index whose state the reply reflects. */
+  /** Checks the reply to a read. `index` is the log index whose state the reply reflects. */
   #checkReadReply(read: string, index: number, { id, after, log }: RaftStep): void {
     const arrival = this.#arrivals.get(read)
     if (arrival === undefined) return

@@ -77,7 +77,7 @@ export class VoteInvariants {
   }
 }
 
-/** Whether the node's WAL records a disk loss for which its configuration has not yet readmitted it. */
+/** Whether the node's WAL records a disk loss, and the node has not been readmitted since. */
 function isUntrusted({ id, log: { lostIn }, memberships }: RaftStep): boolean {
   return lostIn > 0 && memberships.every((membership) => membership.has(id) && (membership.since[id] ?? 0) < lostIn)
 }

@@ -20,7 +20,7 @@ interface ShardSceneOptions {
   readonly nodes?: readonly EndpointId[]
   readonly settings?: Readonly<Record<string, string>>
   readonly network?: NetworkProfile
-  /** Also checks the ownership and controller invariants. Without them, a known-bad variant runs until a client sees the damage. */
+  /** Whether to check the ownership and controller invariants too. If not, a bug goes unnoticed until a client sees damage. */
   readonly allInvariants?: boolean
 }
 
@@ -57,7 +57,7 @@ export class ShardScene extends DirectedCluster {
     this.until(`${group} has the part`, () => this.#shardOf(KEY)?.group === group)
   }
 
-  /** Also returns null while the controller is down. */
+  /** Returns the key's shard in the controller's map, or null if there is none or the controller is down. */
   #shardOf(key: string): AssignedShard | null {
     return shardAt(this.map, keyPosition(key, this.#placement))
   }

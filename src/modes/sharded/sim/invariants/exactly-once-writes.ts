@@ -61,7 +61,7 @@ export class WriteLedger {
     this.#failed.add(name)
   }
 
-  /** A key's owner must not reapply a client's last write of the key, and must keep its result while the client may be waiting. */
+  /** Checks that a key's owner would not reapply a client's last write, and keeps its result while the client may be waiting. */
   checkDeduplication(group: string, owner: ShardOwner, key: string): void {
     for (const [client, { change, answer }] of this.#last.get(key) ?? []) {
       const retryResult = owner.intercept(change)

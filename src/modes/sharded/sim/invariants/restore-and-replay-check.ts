@@ -15,7 +15,7 @@ export interface GroupShardState {
   readonly parts: ShardStateMachine
 }
 
-/** A rebalancing is dozens of similar migrations, so after this many changes of a group only a sample is probed. */
+/** After this many changes of a group only a sample is probed, since a rebalancing has dozens of similar migrations. */
 const ALWAYS_PROBED = 16
 /** An odd stride, so that the sample includes every step of a migration. */
 const SAMPLE_EVERY = 7

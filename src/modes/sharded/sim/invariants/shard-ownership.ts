@@ -43,7 +43,7 @@ export class ShardLedger {
     return this.#opened.has(`${group} ${part}`)
   }
 
-  /** Returns null while the key's shard is migrating, or if the key has no shard. */
+  /** Returns the key's current owner, or null while its shard is migrating or if it has no shard. */
   ownerOf(key: string): ShardHolding | null {
     return this.#openShardAt(this.#positionOf(key))
   }
@@ -132,7 +132,7 @@ export class ShardLedger {
       throw new Violation('one owner', `${group} opened ${part.id}, while ${rival.group} serves the same places as ${rival.part.id}`)
   }
 
-  /** Every position of a replaced or dropped shard must still be in a complete shard of some group. */
+  /** Checks that the whole key range of a replaced or dropped shard is still in a complete shard of some group. */
   #checkNoShardLost(group: string, { id, from, to }: Shard): void {
     let position: string | null = from
     while (position !== null && (to === null || position < to)) {

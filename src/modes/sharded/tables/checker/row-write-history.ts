@@ -62,7 +62,7 @@ export class RowWriteHistory {
     const agrees = ({ sets }: RowWrite): boolean =>
       [...sets].every(([column, value]) => !unexplained.has(column) || row.get(column) === value)
     for (let earliestEnd = Number.POSITIVE_INFINITY; ; ) {
-      // An acknowledged update that the row contradicts must come before the next one that is taken.
+      // An acknowledged update whose values the row lacks must have happened before the update that is chosen next.
       const contradicted = updates.filter((write) => write.operation.outcome === 'ok' && !agrees(write))
       const after = latestBegin(contradicted)
       const candidates = updates.filter((write) => {

@@ -2,7 +2,7 @@
 import { shardNumberInKey } from '../../shard-map/placement.ts'
 import { type FragmentedTable, isValueLess, type TableFragment } from '../schema/table-schema.ts'
 
-/** `row` is the primary key as encoded by `encodePrimaryKey`. */
+/** Returns a row's store key. `row` is the primary key as encoded by `encodePrimaryKey`. */
 export function rowKey({ name }: Pick<FragmentedTable, 'name'>, { part }: Pick<TableFragment, 'part'>, row: string): string {
   return `${name}@${part}/${row}`
 }

@@ -1,4 +1,4 @@
-/** A stored row has a line of columns and a JSON line of update metadata, which never-updated rows and older formats lack. */
+/** The stored form of a row: a line of columns, then a JSON line of update metadata (absent if never updated, or in old data). */
 
 export interface RowRecord {
   /** The columns as encoded by `encodeColumns`; null if the row is absent or has moved away and left a tombstone. */
@@ -7,7 +7,7 @@ export interface RowRecord {
   readonly version: number
   /** Set while the row is moving away. `to` is the shard of its new fragment, and `id` is the version that took the lock. */
   readonly lock?: { readonly to: string; readonly id: number } | undefined
-  /** The id of the newest lock whose move was committed here, by the source fragment's shard. */
+  /** For each source shard, the lock id of the newest row move from there that was committed here. */
   readonly commits?: Readonly<Record<string, number>> | undefined
 }
 
@@ -18,7 +18,7 @@ export function parseRowRecord(text: string | null): RowRecord {
     const { version, lock, commits, tombstone } = JSON.parse(text.slice(at + 1))
     if (Number.isSafeInteger(version)) return { columns: tombstone === true ? null : text.slice(0, at), version, lock, commits }
   } catch {
-    // Earlier versions let `put` write any text under a row's key.
+    // Ignore malformed metadata: earlier releases let `put` write any text under a row's key.
   }
   return { columns: text, version: 0 }
 }

@@ -7,7 +7,7 @@ import { BUILT_IN_TABLE_NAMES, builtInTable } from './built-in-tables.ts'
 import { parseTableDefinitions } from './definition-parser.ts'
 import { buildTable, type FragmentedTable, fitsPlacement, type TableDefinition } from './table-schema.ts'
 
-/** Returns no tables for invalid definitions, which are rejected when a cluster starts. */
+/** Returns the tables that the settings define, or none if the definitions are invalid (a cluster rejects those at startup). */
 function userTablesIn(settings: Settings): readonly TableDefinition[] {
   const tables = parseTableDefinitions(definitionsTextIn(settings))
   return typeof tables === 'string' ? [] : tables
@@ -29,7 +29,7 @@ export function findTable(name: string, settings: Settings, placement: Placement
   return definition === null ? null : buildTable(definition, placement)
 }
 
-/** Rebuilds a table from a history's `cut` fact: a built-in table's fragmentation or a whole definition. Null if it is neither. */
+/** Rebuilds a table from a history's `cut` field: a built-in fragmentation's name or a whole definition. Null if neither. */
 export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTable | null {
   const declared = parseTableDefinitions(String(cut))
   const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)

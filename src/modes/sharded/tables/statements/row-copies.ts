@@ -51,7 +51,7 @@ export function casRequest(
   return { fragment: copy.fragment, f: 'cas', key: copy.key, value: [copy.text, encodeNextVersion(copy, changes)] }
 }
 
-/** Rows are stored under composed keys (NFC). Earlier versions stored a key as it was typed, so one with accents may be there decomposed (NFD). */
+/** Returns the Unicode forms that a row's key may be stored in: composed (NFC), or decomposed (NFD) by earlier releases. */
 export function keySpellingsOf({ table }: StatementContext, key: string): readonly string[] {
   const decomposed = normalizePrimaryKey('NFD', key)
   const isPossible =

@@ -74,7 +74,7 @@ function* unlock(locked: RowCopy, columns: string | null): StatementSteps<Statem
   return null
 }
 
-/** A metadata write changes no column, so the update has certainly failed even if that write's outcome is unknown. */
+/** Reports a failed metadata write as a definite failure of the update: whatever its outcome, it changed no column. */
 function definiteFailure({ outcome, code = 'timeout', why = 'no answer' }: StatementResult): StatementResult {
   return { outcome: 'fail', code, why: outcome === 'info' ? 'no answer in time; nothing was changed' : why }
 }

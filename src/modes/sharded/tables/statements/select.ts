@@ -62,7 +62,7 @@ export function* select(context: StatementContext, text: string): StatementRun {
   return { outcome: 'ok', value: [...lines, count].join('\n'), facts: factsOf(rows, show, count) }
 }
 
-/** A partial result has the outcome `info`, so that it is never taken for a complete one. */
+/** Builds the result of a select that missed fragments. Its outcome is `info` (unknown), so it never passes as complete. */
 function partialResult(why: string, rows: readonly KeyedRow[], show: readonly string[], count: string): StatementResult {
   const shown = rows.map(([, row]) => formatTableRow(row, show))
   const more = shown.length > MAX_PARTIAL_ROWS ? `; and ${shown.length - MAX_PARTIAL_ROWS} more` : ''

@@ -10,7 +10,7 @@ export interface FragmentRequest extends Pick<Operation, 'f' | 'key' | 'value'> 
 
 export type StatementResult = Omit<OperationResult, 'id' | 'attempts'>
 
-/** Results are passed back in the order of the requests. */
+/** A running statement: it yields batches of requests, and gets their results back in the same order. */
 export type StatementSteps<Result> = Generator<readonly FragmentRequest[], Result, readonly StatementResult[]>
 
 export type StatementRun = StatementSteps<StatementResult>
