@@ -1,11 +1,11 @@
 /** Executes a transcript's commands, written in the style of the lab language, on a simulated cluster, and collects the output rows. */
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId, InspectQuery, OperationResult } from '../../protocol/machine.ts'
+import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { parseDuration } from '../../util/units.ts'
 import { applyFaultAction, type FaultAction } from '../nemesis/fault-actions.ts'
 import { defaultSettings } from '../runner/scenario.ts'
-import type { ClientRequest, SimTest } from '../sim-test.ts'
+import type { ClientRequest } from '../sim-test.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { drawSimTest } from '../simulation.ts'
 import { SentMessages } from '../world/datagram-decoder.ts'
@@ -36,7 +36,6 @@ const NODE_ACTIONS = ['kill', 'restart', 'sleep', 'wake', 'wipe'] as const
 export class TranscriptInterpreter {
   readonly #world: World
   readonly #mode: SimulatedMode
-  readonly #test: SimTest
   readonly #checker: QuietChecker
   readonly #clients = new Set<EndpointId>()
   readonly #settings: Readonly<Record<string, string>>
@@ -57,14 +56,13 @@ export class TranscriptInterpreter {
     this.#mode = mode
     this.#settings = { ...defaults, ...given }
     const faultFree = { network: CONSTANT_DELAY_NETWORK, syncUs: [100, 100], timerLateUs: 0 } as const
-    this.#test = drawSimTest(mode, Number(seed), { nodes: ids, spares: [], settings: this.#settings, ...faultFree })
-    const { scenario, checker, workload } = this.#test
+    // The workload's oracle is not used: it relies on unique values, and a transcript may repeat one.
+    const { scenario, checker } = drawSimTest(mode, Number(seed), { nodes: ids, spares: [], settings: this.#settings, ...faultFree })
     checker.skipEarlyChecks?.()
     this.#checker = new QuietChecker(checker)
     const trace = new SimTrace((row) => this.#addRow(row.trim().replace(/^[\d.]+ ?/, '')))
-    const onResult = (client: EndpointId, result: OperationResult): void => {
+    const onResult = (): void => {
       this.#answered++
-      workload.onResult(client, result)
     }
     this.#world = new World({ mode, bug, scenario, checker: this.#checker, trace, onResult })
     this.#world.network.shouldDrop = (from, to, bytes) => this.#shouldDrop(from, to, bytes)
@@ -160,7 +158,6 @@ export class TranscriptInterpreter {
     const value = f === 'cas' ? ([noneOr(rest[0]), noneOr(rest[1])] as const) : rest.length === 0 ? null : rest.join(' ')
     const timeoutUs = (parseDuration(timeout) ?? this.#fail(`timeout is a time, as 3s, not ${timeout}`)) * MS
     const request: ClientRequest = { f, key, value, options: modeOptions, ...(via === undefined ? {} : { via: this.#node(via).id }) }
-    this.#test.workload.onRequest(as, request, this.#world.now())
     this.#world.invoke(as, { id: ++this.#operations, ...request, timeoutUs })
     const before = this.#answered
     this.#world.runUntil(this.#world.now() + timeoutUs + MS, () => this.#answered > before)

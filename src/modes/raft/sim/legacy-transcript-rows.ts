@@ -2,7 +2,11 @@
 
 const COMMITTED_LATE = /^\w+ committed "/
 
-export function rowsMatch(expected: readonly string[], actual: readonly string[]): boolean {
+/** Earlier versions judged the reads of a key that began with r. */
+const STALE_READ = /^broken: read safety: \w+ r\S* showed /
+
+export function rowsMatch(written: readonly string[], actual: readonly string[]): boolean {
+  const expected = written.filter((row) => !STALE_READ.test(row))
   // Transcripts of earlier versions have no `committed` rows.
   const rows = expected.some((row) => COMMITTED_LATE.test(row)) ? actual : actual.filter((row) => !COMMITTED_LATE.test(row))
   return rows.length === expected.length && expected.every((row, at) => isSameRow(upgradeWording(row), rows[at] ?? ''))
