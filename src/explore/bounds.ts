@@ -16,7 +16,7 @@ export interface Bounds {
   readonly crashes: number
   readonly timers: number
   readonly depth: number
-  /** The search goes no deeper once it holds this many states. Infinity if the user chose a depth. */
+  /** The search goes no deeper once it holds this many states. Infinity if the user gave a flag or a depth. */
   readonly states: number
 }
 
@@ -37,7 +37,8 @@ export function planSearches(program: Program, flags: BoundFlags): Bounds[] {
     crashes: crashes ?? (faults.crash === false && faults.wipe !== true ? 0 : 1),
     timers: timers ?? 2,
     depth: depth ?? DEFAULT_DEPTH,
-    states: depth === undefined ? DEFAULT_STATES : Number.POSITIVE_INFINITY,
+    // A user who widens a bound must not get a shallower search that passes. Such a search runs until a limit, and is then undecided.
+    states: depth === undefined && Object.keys(flags).length === 0 ? DEFAULT_STATES : Number.POSITIVE_INFINITY,
   }
   const clients = flags.clients ?? explore.clients
   const operations = flags.operations ?? explore.operations

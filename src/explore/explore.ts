@@ -91,6 +91,9 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
   for (const name of Object.keys(program.definition.sometimes ?? {}))
     say(results.every(({ search }) => search.unreached.has(name)) ? 'never' : 'reached', name)
   const stoppedBy = results.at(-1)?.stoppedBy ?? null
+  const depths = results.flatMap(({ search }) => (search.cuts.includes('states') ? [search.depth] : []))
+  if (depths.length > 0)
+    say('note', `traces of more than ${Math.min(...depths)} steps were not all searched. To search on, give a bound, such as --depth 30`)
   if (stoppedBy === null) say('passed', `no violation within these bounds. Checked: ${checkedRules(program).join(', ')}`)
   else say('unknown', `no violation so far. Lower a bound${stoppedBy === 'signal' ? '' : `, or raise --${stoppedBy}`}`)
   return { code: stoppedBy === null ? exit.passed : stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null }
@@ -118,7 +121,7 @@ function describeEnd({ search, stoppedBy }: SearchResult, bounds: Bounds): strin
     timers: `--timers ${bounds.timers}`,
     prune: 'prune',
     depth: `--depth ${bounds.depth}`,
-    states: 'the number of states (--depth lifts it)',
+    states: 'the default number of states',
   }
   const { cuts } = search
   return cuts.length === 0 ? `exhausted at depth ${search.depth}` : `${complete}, cut by ${cuts.map((cut) => texts[cut]).join(' and ')}`

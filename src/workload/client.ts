@@ -54,7 +54,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     machine: mode.createClient({ id, nodes, settings, random, bug }),
     onPrint: (event) => options.onPrint?.(id, event),
     onResult: (result) => queue.finish(result),
-    onFailure: (error) => queue.stop(`the client broke: ${messageOf(error)}`),
+    onFailure: (error) => queue.stop(`the client broke: ${messageOf(error)}; reset starts a new one`),
   })
   queue.start(endpoint)
   return {

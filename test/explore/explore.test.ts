@@ -29,6 +29,11 @@ describe('a bug that needs', () => {
     expect((await runExplore(safe)).code).toBe(0)
   })
 
+  it('a bound that the user gives lifts the default bound on states, which could hide a longer trace', async () => {
+    expect((await runExplore(vote('disk'))).text).toContain('300k states')
+    expect((await runExplore(vote('disk'), { crashes: 1 })).text).not.toContain('300k states')
+  })
+
   it('reordering is found on a reliable network', async () => {
     expect((await runExplore(twoNotes((got) => got[0] !== 2, reliable))).steps).toBe(1)
   })

@@ -196,7 +196,10 @@ function checkRoles({ roles, nodes, client = {}, operations = ['put', 'get'] }: 
   if ('kind' in client || Object.keys(operations).length === 0) return
   const servers = Object.entries(roles).filter(([id]) => client.route !== undefined || !isHelper(id))
   if (!servers.some(([, { handlers }]) => Object.hasOwn(handlers, 'request')))
-    refuse(['roles'], 'has no node with the handler request(me, op). Add it, or write operations: [] if there are no clients')
+    refuse(
+      ['roles'],
+      'has no node with the handler request(me, op). Add it, or name your client role as client, or write operations: [] if there are no clients',
+    )
 }
 
 /** Throws ProtocolMistake. */

@@ -80,16 +80,19 @@ function reproductionHelp(recording: ReportData): Html {
   const command = reproductionCommand(recording)
   const isResumed = command.startsWith('splitbrain --resume ')
   const isLab = result?.kind === 'lab'
+  const isSimulated = /^splitbrain (?:sim|explore) /.test(command)
   const about = isLab
     ? 'Run this lab again:'
-    : isResumed
-      ? 'Let the cluster go on once more from the same data:'
-      : `Open a new lab with the same ${result === null && recording.story.started.seed === null ? 'settings' : 'seed'}. It is empty, without ${lab === null ? 'your' : 'these'} commands:`
+    : isSimulated
+      ? 'Find this run again:'
+      : isResumed
+        ? 'Let the cluster go on once more from the same data:'
+        : `Open a new lab with the same ${result === null && recording.story.started.seed === null ? 'settings' : 'seed'}. It is empty, without ${lab === null ? 'your' : 'these'} commands:`
   const replayHint = isLab
     ? EMPTY_HTML
     : html`<p class="note">See this run again, step by step:</p>${commandBox(`splitbrain replay ${shellQuote(name)}`)}`
   return html`${replayHint}<p class="note">${about}</p>${commandBox(command)}
-<p class="note">Type it in the folder of Splitbrain. If Splitbrain is installed, <code>splitbrain</code> is enough in place of <code>${PROGRAM}</code>.</p>`
+<p class="note">Type it in the folder where the run was started. If Splitbrain is installed, <code>splitbrain</code> is enough in place of <code>${PROGRAM}</code>.</p>`
 }
 
 const PROGRAM = 'node bin/splitbrain.js'

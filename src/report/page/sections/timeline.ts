@@ -136,7 +136,7 @@ function blockRow(blocks: readonly BlockMark[], axis: TimeAxis): ChartRow {
 }
 
 function faultList({ marks, marksLeft, faults }: EventSummary): Html {
-  if (marks.length === 0) return html`<p class="note">Nothing was broken in this run.</p>`
+  if (marks.length === 0) return html`<p class="note">No fault was injected in this run.</p>`
   const all = marks.length + marksLeft
   return html`<details${marks.length <= 12 ? html` open=""` : EMPTY_HTML}><summary>${plural(faults, 'fault')}, ${all - faults} undone${marksLeft > 0 ? `; the newest ${marks.length} of ${all}` : ''}</summary>
 <ol class="faults"${marksLeft > 0 ? html` start="${marksLeft + 1}"` : EMPTY_HTML}>${marks.map(
