@@ -12,6 +12,8 @@ const compute = files(
   'dynamo-node-integration',
   '*-seeds',
   'known-bad-variants-sim',
+  'linearizability-complexity',
+  'pbs-checker',
   'power-cuts',
   'report-size',
   'ring-efficiency',

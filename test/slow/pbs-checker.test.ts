@@ -1,9 +1,9 @@
 /** Freshness against its prediction, on histories whose delays are known: drawn here, and told to the checker or kept from it. */
 import { describe, expect, test } from 'vitest'
-import type { Verdict } from '../../../src/checkers/checker.ts'
-import { pbsChecker } from '../../../src/checkers/staleness/pbs-checker.ts'
-import type { HistoryEvent } from '../../../src/history/event-types.ts'
-import { type Random, seededRandom } from '../../../src/protocol/random.ts'
+import type { Verdict } from '../../src/checkers/checker.ts'
+import { pbsChecker } from '../../src/checkers/staleness/pbs-checker.ts'
+import type { HistoryEvent } from '../../src/history/event-types.ts'
+import { type Random, seededRandom } from '../../src/protocol/random.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 const MEAN_MS = 50
