@@ -89,7 +89,8 @@ async function staticChecksAndSeeds() {
 }
 
 async function slowClusterTests() {
-  await Promise.all([labs('all labs', allLabs()), slowTests('soaks'), slowTests('clusters')])
+  // The soaks follow the labs: side by side they overload two cores, and labs fail from stalls.
+  await Promise.all([labs('all labs', allLabs()).then(() => slowTests('soaks')), slowTests('clusters')])
   await slowTests('timing')
 }
 

@@ -41,7 +41,7 @@ class LongestFirst extends BaseSequencer {
 
 const projects = [
   { name: 'compute', include: compute, maxWorkers: 2, isolate: false },
-  { name: 'clusters', include: files('**/*'), exclude: [...compute, ...soaks, ...timing], maxWorkers: 2 },
+  { name: 'clusters', include: files('**/*'), exclude: [...compute, ...soaks, ...timing], maxWorkers: 1 },
   { name: 'soaks', include: soaks, maxWorkers: 2 },
   { name: 'timing', include: timing, maxWorkers: 1 },
 ]
