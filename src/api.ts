@@ -42,7 +42,7 @@ export const openLab: typeof Api.openLab = async (options = {}) => {
   }
 }
 
-/** Each method builds the command line that a user would type, so the API and the prompt share one code path. */
+/** Creates the API object for one client. Each method builds the command that a user would type, so both share one code path. */
 function createLabClient(lab: Lab, id: string): Api.LabClient {
   const runTyped = (words: readonly string[], options: Api.OperationOptions = {}): Promise<Api.Answer> => {
     const optionArgs = Object.entries(options).flatMap(([name, value]) => formatOption(name, value))
@@ -70,7 +70,7 @@ function createLabClient(lab: Lab, id: string): Api.LabClient {
   }
 }
 
-/** A boolean option is a bare word if true, and omitted if false. */
+/** Formats an API option as command-line words. A boolean option is just its name if true, and omitted if false. */
 function formatOption(name: string, value: unknown): readonly string[] {
   if (value === true) return [name]
   return value === false || value === undefined ? [] : [`${name}=${quoteIfNeeded(String(value))}`]

@@ -2,7 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-/** Resolves a path from the package root: the nearest ancestor with a package.json, as sources and bundles lie at different depths. */
+/**
+ * Resolves a path from the package root. The root is found by searching upwards for package.json, as sources and bundles differ in depth.
+ */
 export function packagePath(name: string): string {
   let folder = new URL('.', import.meta.url)
   while (!existsSync(new URL('package.json', folder))) {

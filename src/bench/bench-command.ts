@@ -1,4 +1,4 @@
-/** The `splitbrain bench` command prints measurements and enforces no thresholds. */
+/** The `splitbrain bench` command: runs a benchmark and prints its measurements, without any pass/fail threshold. */
 import { UsageError } from '../lab/usage-error.ts'
 import { benchDynamo } from './dynamo-throughput.ts'
 import { benchExplore } from './explore/search-speed.ts'

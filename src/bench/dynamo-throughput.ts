@@ -1,4 +1,4 @@
-/** Compares Dynamo mode's throughput and latency with the baseline store, in turns on one machine and one network shim. */
+/** Compares Dynamo mode's throughput and latency with a minimal baseline store, alternating on one machine and one network shim. */
 import { Lab } from '../lab/lab.ts'
 import { runOptionsOf } from '../lab/open-lab.ts'
 import { type BaselineCluster, openBaselineCluster } from './baseline/baseline-cluster.ts'
@@ -40,7 +40,7 @@ interface Sample {
   readonly notOk: number
 }
 
-/** Measures the default cluster: 5 nodes, N=3, W=2, fsync before each acknowledgement. Takes about two minutes with the defaults. */
+/** Benchmarks Dynamo's default cluster (5 nodes, N=3, W=2, fsync before each acknowledgement). Takes about two minutes by default. */
 export async function measureDynamo({
   mode = 'dynamo',
   rounds = 3,

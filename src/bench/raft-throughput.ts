@@ -27,7 +27,7 @@ const NODES = RAFT_PUT.nodes
 const VALUE_BYTES = 64
 const KEYS = 10
 
-/** Calls `onRow` with each result as soon as it is measured. Takes about three minutes with the defaults, or two without etcd. */
+/** Runs the Raft benchmark and passes each result to `onRow` at once. Takes about three minutes by default, or two without etcd. */
 export async function measureRaft(
   { rounds = 5, slices = 3, ms = 500, clients = [1, 32, 256] }: RaftBenchOptions,
   etcd: ReturnType<typeof findEtcd>,

@@ -14,9 +14,9 @@ import {
 import { clientOperations } from './operation-helpers.ts'
 
 const NS_PER_MS = 1e6
-/** The report has one phase per fault, and shows only the last ones if there are more than this. */
+/** Maximum number of phases (one per fault) in the report. If there are more, only the last ones are shown. */
 const MAX_PHASES = 12
-/** Clients with the same network conditions share a row if there are more than this many. */
+/** Up to this many clients get a report row each. With more, clients under the same network conditions share a row. */
 const MAX_UNGROUPED_CLIENTS = 3
 
 export interface AvailabilityCell {
@@ -31,7 +31,10 @@ export interface AvailabilityCell {
   readonly firstOkNs: number | null
 }
 
-/** Computes availability per interval and client group (`groupOf`). `starts` ascends from at or before the first operation. */
+/**
+ * Computes availability per time interval and client group. `starts` holds the intervals' ascending start times; the first must not be
+ * after the first operation.
+ */
 export function availabilityOf(
   operations: readonly HistoryOperation[],
   starts: readonly number[],

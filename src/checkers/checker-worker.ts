@@ -8,7 +8,7 @@ import { checkers } from './registry.ts'
 
 export interface CheckRequest {
   readonly path: string
-  /** Number of bytes to read from a file that is still growing, at least 1. Defaults to the whole file. */
+  /** How many bytes of the history file to check (at least 1), for a file that is still growing. Defaults to the whole file. */
   readonly bytes?: number
   readonly checker: string
   readonly limits: CheckLimits

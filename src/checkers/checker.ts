@@ -9,7 +9,7 @@ export interface CheckContext {
   /** The time of the check, on the history's clock. Pending operations may still complete. */
   readonly atNs: number
   readonly settings: Readonly<Record<string, string>>
-  /** `sinceMs` is the run time of the last change to the link rules. `samplesMs` holds the node-to-node delays measured since. */
+  /** Node-to-node message delays (`samplesMs`), measured since the network faults last changed (`sinceMs`, from the start of the run). */
   readonly delays: { readonly sinceMs: number; readonly samplesMs: readonly number[] }
 }
 
@@ -22,7 +22,7 @@ export interface Verdict {
   readonly witness: readonly HistoryEvent[]
   /** Set if the only violation is a read that missed an acknowledged write, which an unreachable replica may still hold. */
   readonly missed?: true
-  /** Number of operations checked. `open` counts the indeterminate ones among them. */
+  /** Number of operations checked. `open` counts those among them whose outcome is unknown. */
   readonly operations: number
   readonly open: number
   /** The key that decided the verdict, for checkers that work per key. */
@@ -34,9 +34,9 @@ export interface Verdict {
 }
 
 export interface CheckLimits {
-  /** The check returns `unknown` after this time. */
+  /** Time limit of the check. When it is exceeded, the verdict is `unknown`. */
   readonly timeMs: number
-  /** The check returns `unknown` when the search holds more configurations than this. */
+  /** Maximum number of search states held in memory. When it is exceeded, the verdict is `unknown`. */
   readonly configurations: number
 }
 
@@ -53,11 +53,11 @@ export type ValueLayout = 'register' | 'siblings' | 'set' | 'queue' | 'fixed'
 export interface Checker {
   readonly name: string
   readonly help: string
-  /** The store that this checker applies to. The checker is skipped if a history uses only other stores. */
+  /** The kind of store (such as key-value, lock or queue) that this checker judges. Histories of other stores alone are skipped. */
   readonly of?: CheckedStore
-  /** What the lab reads before the check: all written keys, those unread since a write, all queues, or all of a mode's objects. */
+  /** The final reads that the lab makes before the check: all written keys, keys unread since a write, all queues, or all mode objects. */
   readonly wantsReads?: 'every-key' | 'unread-keys' | 'every-queue' | 'every-thing'
-  /** The location of comparable values in a history file. Defaults to `fixed`. */
+  /** Which parts of a history file's events hold values that the checker compares. Defaults to `fixed` (none). */
   readonly values?: ValueLayout
   /** Set if `check` needs its `context` argument. */
   readonly wantsScene?: true

@@ -1,4 +1,4 @@
-/** Lifts a checker of one object to a history with many independent keys, like Jepsen's `independent/checker`. */
+/** Applies a single-object checker to each key of a history separately, like Jepsen's `independent/checker`. */
 import type { HistoryEvent } from '../history/event-types.ts'
 import { groupBy } from '../util/group-by.ts'
 import type { Checker, Verdict } from './checker.ts'
@@ -7,7 +7,7 @@ import { checkSubhistory } from './history-filter.ts'
 /** Operations of single-object workloads. Checkers handle the keys of key-value operations themselves. */
 const SINGLE_OBJECT_OPERATIONS: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])
 
-/** Applies `checker` to each key separately. Ignores undecided keys that satisfy `isUnused`, unless that leaves no key. */
+/** Applies `checker` to each key separately. A key with verdict `unknown` is ignored if `isUnused` holds, unless no key would remain. */
 export function perKey(checker: Checker, isUnused: (events: readonly HistoryEvent[]) => boolean = () => false): Checker {
   return {
     ...checker,

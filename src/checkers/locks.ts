@@ -58,7 +58,7 @@ function tokenObservationsOf(operations: readonly HistoryOperation[]): TokenObse
   })
 }
 
-/** An operation must see a token at least as new as any returned before its invocation, and no token may be granted twice. */
+/** Finds a fencing token that was granted twice, or that is older than one returned before the operation was invoked. */
 function findStaleToken(lock: string, observations: readonly TokenObservation[]): LockVerdict | null {
   const byEnd = observations.toSorted((a, b) => a.operation.end - b.operation.end)
   let ended = 0
@@ -107,7 +107,7 @@ interface Lease {
   readonly operations: readonly HistoryOperation[]
 }
 
-/** `indeterminate` holds this lock's operations with unknown outcome, in invocation order. */
+/** Derives a lock's leases from its observed tokens. `indeterminate` holds its operations with unknown outcome, in invocation order. */
 function leasesOf(observations: readonly TokenObservation[], indeterminate: readonly HistoryOperation[]): Lease[] {
   const lastIndeterminate = new Map(indeterminate.map(({ invoke, begin }) => [invoke.client, begin]))
   const tokens = groupBy(

@@ -9,7 +9,7 @@ import { parseDecimal } from '../util/decimal.ts'
 import type { Verdict } from './checker.ts'
 import { eventsOfOperations, formatHistoryValue } from './explain/value-format.ts'
 
-/** Pairs events into operations, drops cluster administration, and computes the counts for a verdict. */
+/** Pairs a history's events into operations, drops cluster administration, and counts the operations for the verdict. */
 export function dataOperations(history: readonly HistoryEvent[]): {
   operations: HistoryOperation[]
   counts: Pick<Verdict, 'operations' | 'open'>
@@ -28,7 +28,7 @@ function countsOf(operations: readonly HistoryOperation[]): Pick<Verdict, 'opera
   return { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
 }
 
-/** Converts an element to text. Lookalikes such as "1" and 1 stay distinct, because `normalizeValues` has marked them. */
+/** Converts a collection's element to text. "1" and 1 stay distinct, because `normalizeValues` has already marked such lookalikes. */
 export function elementOf(value: unknown): string {
   return typeof value === 'string' ? value : canonicalText(value)
 }
@@ -39,7 +39,7 @@ export function elementsOf(read: HistoryOperation): string[] {
   return value.map(elementOf)
 }
 
-/** Parses the invocation's value as a number. Quoted digits are accepted, as needed beyond 2^53. */
+/** Parses the operation's argument as a number. Digits in quotes are accepted too, because numbers beyond 2^53 need them. */
 export function invokedNumber(operation: HistoryOperation): Big {
   return parseBig(operation.invoke.value, operation.f, operation.begin + 1)
 }

@@ -26,10 +26,10 @@ export interface CliContext {
   readonly errorTerminal?: { readonly columns: number } | undefined
   readonly modules: Partial<CliModules>
   readonly isInteractive?: boolean
-  /** Aborted when the reader of standard output has gone away. */
+  /** Aborted when the program that reads standard output closes the pipe. */
   readonly stdoutClosed: AbortSignal
   onInterrupt(listener: () => void): () => void
-  /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. Used by work that saves its results before exiting. */
+  /** Registers a listener for SIGINT, SIGTERM and SIGHUP, for work that saves its results before exiting. Returns its remover. */
   onStop(listener: (signal: StopSignal) => void): () => void
   exit(code: number): void
 }
@@ -54,7 +54,7 @@ export function withWorkflowGuard(context: CliContext): CliContext {
   return { ...context, stdout: guard(stdout), stderr: guard(stderr), workflow: { stdout, stderr } }
 }
 
-/** Wraps copyable commands to the terminal width. In a pipe each command stays on one line, for scripts. */
+/** Wraps suggested shell commands to the terminal width. In a pipe each command stays on one line, for scripts. */
 export function fitToTerminal({ terminal }: Pick<CliContext, 'terminal'>, lines: readonly string[]): readonly string[] {
   return terminal === null ? lines : wrapShellCommands(lines, terminal.output.columns || 80)
 }
@@ -68,7 +68,7 @@ export function printLines(output: TextOutput, lines: readonly string[]): void {
   for (const text of lines) printLine(output, text)
 }
 
-/** Runs work that needs no cleanup. On ctrl-c this returns 130 at once, and process exit then ends the work's threads and nodes. */
+/** Runs work that needs no cleanup. On ctrl-c, returns exit code 130 at once; exiting then ends the work's threads and nodes. */
 export async function untilInterrupt(context: CliContext, work: () => Promise<number>): Promise<number> {
   let unsubscribe = (): void => {}
   const interrupted = new Promise<number>((resolve) => {

@@ -9,7 +9,7 @@ import { fromWindows1252 } from '../util/io/windows-1252.ts'
 /** Limit on one input line, far above any valid command, whose value is at most 64 kB. */
 const MAX_LINE_BYTES = 1_000_000
 
-/** Accepts LF, CRLF and CR, and an unterminated last line. Throws UsageError for a command that is not valid UTF-8. */
+/** Yields the input's lines, ended by LF, CRLF, CR or the end of input. Throws UsageError for a command that is not valid UTF-8. */
 export async function* readLines(input: Readable): AsyncGenerator<string> {
   let number = 0
   const decode = (bytes: Buffer): string => decodeLine(bytes, ++number)
@@ -46,7 +46,7 @@ async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** Decodes a line as UTF-8. Only comment lines may use another encoding. */
+/** Decodes a line as UTF-8. Invalid UTF-8 is an error, except in a comment line. */
 function decodeLine(bytes: Buffer, number: number): string {
   if (isUtf8(bytes)) return number === 1 ? bytes.toString().replace(/^\ufeff/, '') : bytes.toString()
   const decoded = fromWindows1252(bytes)

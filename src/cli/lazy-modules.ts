@@ -1,4 +1,4 @@
-/** Implements `CliModules` with dynamic imports. Each import path is a literal, so that the bundler puts it in a chunk of its own. */
+/** Loads the implementations of the CLI's commands on demand. Each import path is a literal, so the bundler gives it its own chunk. */
 
 import type { Course } from '../lab/injected-services.ts'
 import { UsageError } from '../lab/usage-error.ts'

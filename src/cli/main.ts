@@ -61,7 +61,7 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
     command.exitOverride().configureOutput({
       writeOut: (text) => void context.stdout.write(text),
       writeErr: (text) => void context.stderr.write(printable(text)),
-      // Commander puts its suggestion on a line of its own; here an error is one line.
+      // The commander library prints its "Did you mean" hint on a second line. Join the lines, so that every error is one line.
       outputError: (text, write) =>
         write(
           `splitbrain: ${text
@@ -98,7 +98,7 @@ function checkWorkingDirectory(): void {
   }
 }
 
-/** Reads a flag's value before full parsing, which is needed because the mode determines the other flags. The last occurrence wins. */
+/** Reads a flag's last value before full parsing. This is needed because the mode determines which other flags exist. */
 function flagValue(flag: string, argv: readonly string[]): string | null {
   const at = argv.findLastIndex((word) => word === flag || word.startsWith(`${flag}=`))
   if (at < 0) return null
@@ -147,7 +147,7 @@ export function launch(argv: readonly string[]): void {
   }
   const end = (code: number): void => {
     const open = [...(stdoutClosed.signal.aborted || stdout.destroyed ? [] : [stdout]), ...(stderr.isTTY ? [stderr] : [])]
-    // Wait for the flush, even on a stopped terminal. No signal handlers remain, so any signal still ends the process at once.
+    // Exit once the output is flushed, even if the terminal is paused. No signal handlers remain, so any signal still ends the process.
     whenFlushed(open, () => process.exit(code))
   }
   process.on('uncaughtException', (error) => {

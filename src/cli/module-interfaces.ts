@@ -17,7 +17,7 @@ export interface OpenLabRequest {
   readonly mode: string
   /** The number of nodes; null selects the mode's default. */
   readonly nodes: number | null
-  /** Null selects a random seed. */
+  /** The random seed of the run; null picks one at random. */
   readonly seed: string | null
   /** Unparsed setting values, including `bug` and `preset`. The lab rejects a bad value with a usage error. */
   readonly settings: Readonly<Record<string, string>>
@@ -41,14 +41,14 @@ export interface SimRequest {
   readonly seeds: string
   /** The deliberately buggy protocol variant to run, or `none`. */
   readonly bug: string
-  /** Worker threads; null for all cores. */
+  /** Number of worker threads; null for one per core. */
   readonly jobs: number | null
   readonly trace: boolean
   readonly minimise: boolean
   readonly mutants: boolean
   readonly coverage: boolean
   readonly nodes?: number
-  /** The folder in which a seed is saved. */
+  /** The folder in which to save the simulated run of a single seed (`--out`). */
   readonly out?: string
   readonly shard?: CiSlice
 }
@@ -78,7 +78,7 @@ export interface CliModules {
   /** Writes a run's HTML page and returns its size in bytes. */
   writePage(folder: string, file: string): Promise<number>
   indexPage(run: RunResult, pages: readonly SuitePage[]): Promise<string>
-  /** Marks submissions. A bad answer key or missing path is a UsageError up front; a bad submission becomes a result row. */
+  /** Marks student submissions. A bad answer key or missing path throws UsageError at the start; a bad submission gets a result row. */
   markLabs(
     request: MarkRequest,
     report: (event: StudentMarked) => void,

@@ -1,4 +1,4 @@
-/** The virtual ports of all endpoints. Each is opened only once, even by concurrent callers. */
+/** Tracks each endpoint's virtual port: its address on the network shim. Each is opened only once, even by concurrent callers. */
 import type { Shim } from '../network/types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { messageOf } from '../util/error-message.ts'

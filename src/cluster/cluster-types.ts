@@ -6,7 +6,7 @@ import type { Mode, Settings } from '../protocol/mode.ts'
 import type { SyncMode } from '../runtime/process/ipc-messages.ts'
 import type { IncarnationRecord } from './incarnation-record.ts'
 
-/** `time` is in nanoseconds since the run began. */
+/** An event that a cluster emits. `time` is in nanoseconds since the run began. */
 export type ClusterEvent =
   | { readonly type: 'node'; readonly time: number; readonly node: EndpointId; readonly event: MachineEvent }
   /** A process exited without being killed by the lab. */
@@ -26,20 +26,20 @@ export interface ClusterOptions {
   readonly seed: string
   /** The run folder, created if needed. It holds `data/ID/` and `nodes/ID.log`. */
   readonly runDir: string
-  /** The records of the run that is being resumed from `runDir`. `nodes` is then that run's initial size. */
+  /** When resuming the run in `runDir`: the saved record of each of its processes. `nodes` is then that run's initial size. */
   readonly before?: ReadonlyMap<EndpointId, IncarnationRecord>
   readonly runId: number
   readonly clock: RunClock
   /** The network shim. The caller owns it; the cluster does not close it. */
   readonly shim: Shim
-  /** Endpoints whose addresses the nodes must know from the start, such as the prompt's client and the probe. */
+  /** Endpoints whose addresses the nodes must know from the start, such as the interactive client and the health probe. */
   readonly endpoints?: readonly EndpointId[]
   /** The program and arguments of a node, to which its config is appended. Defaults to the mode's bundle. */
   readonly command?: readonly string[]
   onEvent(event: ClusterEvent): void
 }
 
-/** Milliseconds from `open` until all nodes had bound their ports, and until all were allowed to send. */
+/** Startup times: milliseconds from `open` until all nodes had bound their ports, and until all were allowed to send. */
 export interface StartReport {
   readonly boundMs: number
   readonly readyMs: number

@@ -111,8 +111,8 @@ export class Cluster extends ReadOnlyCluster {
   }
 
   /**
-   * Starts a node that is not an initial member, and resolves when all endpoints know its address. A retired node gets its old folder back.
-   * Rejects with RangeError if the name is taken, and otherwise like `open`; the cluster is then unchanged.
+   * Adds and starts a new node, and resolves when all endpoints know its address. A node removed earlier gets its old folder back. Rejects
+   * with RangeError if the name is taken, and otherwise like `open`; the cluster is then unchanged.
    */
   async add(id: EndpointId): Promise<void> {
     const member = this.roster.admit(id)
@@ -152,7 +152,7 @@ export class Cluster extends ReadOnlyCluster {
     })
   }
 
-  /** Simulates a simultaneous power failure: kills the nodes and drops a seeded amount of their unsynced writes. */
+  /** Simulates a simultaneous power failure: kills the nodes and drops a random (seeded) amount of their unsynced writes. */
   async powerCut(ids: readonly EndpointId[], { torn = false }: { readonly torn?: boolean } = {}): Promise<PowerLoss[]> {
     const fault = ++this.#diskFaultCount
     // Pause all nodes first, so that none writes or sends after another has died.
@@ -166,7 +166,7 @@ export class Cluster extends ReadOnlyCluster {
   }
 
   /**
-   * Flips one bit in the synced part of each node's log, noticed on restart. If any log has no such part, rejects with NothingSynced and
+   * Flips one bit in the fsynced part of each node's log, noticed on restart. If a log has no such part, rejects with NothingSynced and
    * damages none.
    */
   async flip(ids: readonly EndpointId[]): Promise<void> {
@@ -205,7 +205,7 @@ export class Cluster extends ReadOnlyCluster {
     for (const { nodeProcess, role } of this.roster.all) if (role === 'node') nodeProcess?.post({ type: 'watch-key', key })
   }
 
-  /** Attaches a client and, once the live nodes know it, returns all virtual ports. `onAddresses` reports joins and leaves. */
+  /** Attaches a client to the network and, once the live nodes know it, returns all addresses. `onAddresses` gets later changes. */
   connect(id: EndpointId, realPort: number, onAddresses: AddressListener = () => {}): Promise<Addresses> {
     return this.#addressBroadcaster.connect(id, realPort, onAddresses)
   }
@@ -239,7 +239,7 @@ export class Cluster extends ReadOnlyCluster {
     const started = this.#options.before === undefined ? launches : await withoutHalted(launches)
     // Wait for every launch even if one fails, so that `close` finds all processes.
     await settleAll<unknown>([...addresses, ...started])
-    // Release the nodes together once all are attached. A vote request to an unattached node would be lost.
+    // Let the nodes start sending only once all are attached to the network. A vote request to an unattached node would be lost.
     for (const { member, life: nodeProcess } of await Promise.all(started)) this.#launcher.release(member, nodeProcess)
     this.#broadcastPids()
     this.#start = { boundMs, readyMs: since() }
@@ -252,7 +252,7 @@ export class Cluster extends ReadOnlyCluster {
     this.#emit({ type: 'exit', time: this.#now(), node: member.id, reason: exit.reason, why: exit.why })
   }
 
-  /** Sends each node the pids of the others, which it kills if the lab dies. */
+  /** Sends each node the pids of the other nodes, so that it can kill them if the lab dies. */
   #broadcastPids(): void {
     if (this.#closing !== null) return
     const pids = [...this.pids().values()]
@@ -314,7 +314,7 @@ export class Cluster extends ReadOnlyCluster {
     })
   }
 
-  /** Each node gets its own random stream, so that its data loss does not depend on the order of the exits. */
+  /** Returns a random generator for one fault on one node, so that the node's data loss does not depend on the order of the exits. */
   #faultRandom(fault: number, id: EndpointId): Random {
     return seededRandom(`${this.#options.seed}/disk-fault/${fault}/${id}`)
   }
@@ -333,7 +333,7 @@ function dataDirOf({ id, dataDir }: Member): string {
   return dataDir
 }
 
-/** Leaves out nodes that halted on an earlier run's data, so the rest can start. If all halted, keeps them to surface the error. */
+/** Filters out nodes that halted on a resumed run's data, so the rest can start. If all halted, keeps them to surface the error. */
 async function withoutHalted<T>(launches: readonly Promise<T>[]): Promise<readonly Promise<T>[]> {
   const results = await Promise.allSettled(launches)
   const remaining = launches.filter((_, at) => {

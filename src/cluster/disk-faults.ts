@@ -25,7 +25,7 @@ export interface StreamExtent {
 
 export interface PowerLoss {
   readonly node: EndpointId
-  /** Bytes written to both write-ahead log streams before the power failure. `lostBytes` of them were dropped. */
+  /** Total bytes in the node's two write-ahead log streams before the power failure. `lostBytes` of them were dropped. */
   readonly writtenBytes: number
   readonly lostBytes: number
 }
@@ -35,7 +35,10 @@ export class NothingSynced extends Error {
   readonly code = 'nothing-synced'
 }
 
-/** Picks how much of a stream survives a power cut: all synced data, up to a batch end or, with `torn`, into an unsynced batch. */
+/**
+ * Picks how many bytes of a log stream survive a power cut: at least the synced ones, ending at a batch boundary or, with `torn`,
+ * mid-batch.
+ */
 export function survivingLength({ begin, size, mark, ends }: StreamExtent, torn: boolean, random: Random): number {
   const syncedEnd = Math.max(begin, Math.min(mark, size))
   const boundaries = [syncedEnd, ...ends.filter((end) => end > syncedEnd && end <= size)]

@@ -1,4 +1,4 @@
-/** Per-process metadata (`nodes/n3.json`) from which a resumed cluster continues, so incarnation numbers are never reused. */
+/** Saves each process's restart count (incarnation) in a file such as `nodes/n3.json`, so a resumed cluster never reuses a number. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -20,7 +20,7 @@ export function saveIncarnationRecord(runDir: string, id: EndpointId, record: In
   writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
 }
 
-/** Reads a run's incarnation records; older versions wrote none. Throws RangeError, naming the file, for a malformed one. */
+/** Reads a run's incarnation records (older releases wrote none). Throws RangeError, naming the file, for a malformed record. */
 export function readIncarnationRecords(runDir: string): Map<EndpointId, IncarnationRecord> {
   const names = readdirSync(join(runDir, 'nodes')).filter((name) => name.endsWith(SUFFIX))
   return new Map(names.map((name) => name.slice(0, -SUFFIX.length)).map((id) => [id, readRecord(fileOf(runDir, id))]))

@@ -1,4 +1,4 @@
-/** The current members of a cluster: its nodes and helpers. */
+/** The current members of a cluster: its nodes, and its helpers (auxiliary processes such as monitors or balancers). */
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
@@ -8,10 +8,10 @@ import { Member, type MemberRole } from './member.ts'
 export interface RosterOptions {
   readonly nodes: readonly EndpointId[]
   readonly helpers: readonly EndpointId[]
-  /** Whether this helper has a disk. Nodes always have one. */
+  /** Whether this auxiliary process has a disk. Nodes always have one. */
   hasDisk(helper: EndpointId): boolean
   readonly runDir: string
-  /** The records of the run that is being resumed. If given, they determine the nodes instead of `nodes`. */
+  /** When resuming a run: the saved record of each of its processes. These then determine the nodes, instead of `nodes`. */
   readonly before?: ReadonlyMap<EndpointId, IncarnationRecord> | undefined
 }
 
@@ -29,7 +29,7 @@ export class Roster {
     for (const id of [...current, ...helpers]) this.#members.set(id, this.#createMember(id, before?.get(id)))
     // Save all records before any process starts, so that a node that fails to start remains a member.
     if (before !== undefined) for (const member of this.all) member.saveRecord()
-    // Keep the incarnation numbers of removed nodes and of helpers that the settings no longer need.
+    // Keep the incarnation numbers of removed nodes, and of auxiliary processes that the settings no longer need.
     for (const [id, record] of records) if (!this.#members.has(id)) this.#markRetired(this.#createMember(id, record))
   }
 
@@ -37,7 +37,7 @@ export class Roster {
     return [...this.#members.values()]
   }
 
-  /** Returns the ids in numeric order. */
+  /** Returns the ids of the members with this role, in numeric order. */
   ids(role: MemberRole): EndpointId[] {
     return this.#withRole(role).map(({ id }) => id)
   }
@@ -74,7 +74,7 @@ export class Roster {
     return member
   }
 
-  /** Throws RangeError for the last node, and for a helper, which the settings require. */
+  /** Throws RangeError if the member cannot be removed: it is the last node, or an auxiliary process that the settings require. */
   assertRetirable(member: Member): void {
     if (member.role === 'helper') throw new RangeError(`${member.id} is no node`)
     if (this.#withRole('node').length === 1) throw new RangeError(`${member.id} is the last node`)

@@ -26,13 +26,13 @@ export interface MemberOptions {
 export class Member {
   readonly id: EndpointId
   readonly role: MemberRole
-  /** The folder of the write-ahead log; null for a helper without a disk. */
+  /** The folder of the write-ahead log; null for an auxiliary process without a disk. */
   readonly dataDir: string | null
   readonly logFile: string
   readonly #runDir: string
   incarnation = 0
   joined = false
-  /** Whether the node knows that its disk was wiped (not so with `amnesiac`). It must not vote until removed and added again. */
+  /** Whether the node was told that its disk was wiped (an `amnesiac` wipe hides it). It must not vote until removed and added again. */
   lostDisk = false
   /** Whether the data folder should hold files: a process has run on it, and the lab has not wiped it since. */
   hasFiles = false
@@ -40,7 +40,7 @@ export class Member {
   clock: ClockFault = NO_CLOCK_FAULT
   disk: DiskFault = NO_DISK_FAULT
   nodeProcess: NodeProcess | null = null
-  /** The exit of the last process; null if the lab killed it. */
+  /** How the member's last process exited; null if the lab killed it. */
   lastExit: NodeExit | null = null
   #commandQueue: Promise<unknown> = Promise.resolve()
   /** The latest status from this or an earlier incarnation. */
@@ -48,7 +48,7 @@ export class Member {
   /** The process whose status no longer describes the disk, after a wipe or power failure. */
   #discardedProcess: NodeProcess | null = null
 
-  /** Creates `nodes` and, for a member with a disk, `data/ID` in the run folder. Throws EnvironmentFailure. */
+  /** Creates the folders `nodes/` and, for a member with a disk, `data/ID/` in the run folder. Throws EnvironmentFailure. */
   constructor({ id, role, hasDisk, runDir, before }: MemberOptions) {
     this.id = id
     this.role = role

@@ -16,12 +16,14 @@ export class ReadOnlyCluster {
     this.roster = roster
   }
 
-  /** The ids of the nodes, without helpers. */
+  /** The ids of the nodes, without auxiliary processes such as monitors or balancers. */
   get ids(): readonly EndpointId[] {
     return this.roster.ids('node')
   }
 
-  /** The ids of the helpers (`Mode.helpers`). All faults apply to them too, except disk faults if they have no disk. */
+  /**
+   * The ids of the auxiliary processes (`Mode.helpers`), such as balancers. All faults apply to them; disk faults only if they have a disk.
+   */
   get helperIds(): readonly EndpointId[] {
     return this.roster.ids('helper')
   }
@@ -38,7 +40,10 @@ export class ReadOnlyCluster {
     return this.roster.get(id).lostDisk
   }
 
-  /** Returns a token that changes on each kill, restart, pause or resume, so a delayed undo can detect them. Null if removed. */
+  /**
+   * Returns a token that changes whenever the node is killed, restarted, paused or resumed, so a delayed undo can tell. Null if it was
+   * removed.
+   */
   stateTokenOf(id: EndpointId): string | null {
     const member = this.roster.all.find((candidate) => candidate.id === id)
     return member === undefined ? null : `${member.incarnation} ${member.state} ${member.nodeProcess?.resumedAtMs}`

@@ -1,4 +1,4 @@
-/** The bundled lessons and glossary, in the form that a lab takes them. */
+/** Packages the bundled lessons and glossary as the `Course` object that is passed to a lab. */
 import type { Course } from '../lab/injected-services.ts'
 import { COURSE_TERMS } from './glossary/course-terms.ts'
 import { lessonNames } from './lessons/catalogue.ts'

@@ -14,7 +14,7 @@ export function shippedExercises(): string[] {
     .map((folder) => basename(folder))
 }
 
-/** Returns the folder's absolute path. The user's own folder comes before a shipped exercise of that name. */
+/** Returns the exercise's absolute path, or null. A user's folder takes precedence over a bundled exercise of the same name. */
 export function findExercise(given: string): string | null {
   if (given === '') return null
   if (basename(given) === RULES && pathKindOf(given) === 'file') return resolve(dirname(given))

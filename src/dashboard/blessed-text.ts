@@ -1,7 +1,7 @@
-/** Converts styled rows to text with the escape sequences that blessed understands. */
+/** Converts styled rows to text with the escape sequences that the terminal UI library `blessed` understands. */
 import { renderRow, type Style, type StyledRow, toDisplayable } from '../tui/style/styled-text.ts'
 
-/** blessed does not support the dim attribute, which the 16-colour palette uses for grey text. */
+/** Escape code for grey text. It replaces the dim attribute of the 16-colour palette, which blessed does not support. */
 const GREY = '\x1b[90m'
 const RESET = '\x1b[0m'
 

@@ -68,7 +68,7 @@ export class DashboardScreen {
     this.#screen = blessed.screen({
       input,
       output,
-      // Force this terminfo entry: blessed fails to compile some others (screen-256color), or uses fewer features with them.
+      // Always use this terminal type: blessed fails on some others (screen-256color), or uses fewer features with them.
       terminal: 'xterm-256color',
       forceUnicode: !style.ascii,
       fullUnicode: !style.ascii,
@@ -117,7 +117,7 @@ export class DashboardScreen {
     const { program } = this.#screen
     const output = this.#output
     const { write } = output
-    // Write unbuffered: blessed would hold the writes until the next tick, by when it has muted its output.
+    // Flush now: blessed would buffer the writes until the next tick, and by then it has muted its output.
     program.flush()
     program.useBuffer = false
     program.pause()

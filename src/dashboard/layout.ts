@@ -10,18 +10,18 @@ export interface DashboardLayout {
   readonly title: Rect
   readonly throughput: Rect
   readonly latency: Rect
-  /** The resource charts are null if there is no room; the node table still shows their current values. */
+  /** The CPU chart. Like the other resource charts, it is null if there is no room. */
   readonly cpu: Rect | null
   readonly memory: Rect | null
   readonly lag: Rect | null
   readonly nodes: Rect
   readonly messages: Rect
-  /** The list of active faults, on tall and wide screens only. Otherwise only the title shows them. */
+  /** The pane that lists active faults; null unless the screen is tall and wide. The title bar shows the faults in any case. */
   readonly faults: Rect | null
   readonly log: Rect
   readonly ribbon: Rect
   readonly keys: Rect
-  /** Whether the node table has a titled rule above its header row. */
+  /** Whether a horizontal line with a title is drawn above the node table. */
   readonly ruled: boolean
 }
 
@@ -29,16 +29,16 @@ export const MIN_TERMINAL_SIZE = { columns: 60, rows: 20 } as const
 const WIDE_COLUMNS = 120
 const TALL_ROWS = 30
 const TITLE_ROWS = 3
-/** The health timeline and the row of fault marks below it. */
+/** Height of the health timeline, including the row of fault markers below it. */
 const RIBBON_ROWS = 2
 /** Chart height including the frame. Below eight rows there is no room for the curve. */
 const CHART_ROWS = { least: 8, most: 18 } as const
 /** Minimum chart height when charts are stacked in two rows. */
 const MIN_STACKED_CHART_ROWS = 10
-/** A rule and three log lines. */
+/** Height of the log pane: a divider line and three log lines. */
 const LOG_ROWS = 4
 
-/** Returns null if the terminal is too small. */
+/** Computes the position and size of every pane. Returns null if the terminal is too small. */
 export function dashboardLayout(columns: number, rows: number, nodes: number): DashboardLayout | null {
   if (columns < MIN_TERMINAL_SIZE.columns || rows < MIN_TERMINAL_SIZE.rows) return null
   const ruled = rows >= TALL_ROWS
@@ -55,7 +55,7 @@ export function dashboardLayout(columns: number, rows: number, nodes: number): D
 
 type MiddlePanes = Omit<DashboardLayout, 'title' | 'ribbon' | 'keys' | 'ruled'>
 
-/** From top to bottom: charts, the node table, then message rates beside the log. */
+/** Layout for narrow terminals, from top to bottom: charts, the node table, then message rates beside the log. */
 function narrowLayout(columns: number, rows: number, table: number): MiddlePanes {
   const half = Math.floor(columns / 2)
   const tableRows = Math.min(table, Math.max(4, rows - CHART_ROWS.least - LOG_ROWS))
@@ -81,7 +81,7 @@ function narrowLayout(columns: number, rows: number, table: number): MiddlePanes
   }
 }
 
-/** From top to bottom: charts and message rates, resource charts, then the node table and active faults beside the log. */
+/** Layout for wide terminals, in three bands: charts and message rates; resource charts; node table and faults beside the log. */
 function wideLayout(columns: number, rows: number, table: number): MiddlePanes {
   const third = Math.floor(columns / 3)
   const free = rows - Math.max(table + LOG_ROWS, LOG_ROWS * 2)

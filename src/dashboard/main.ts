@@ -1,4 +1,7 @@
-/** Entry point of `splitbrain top`, a separate process. Bundled separately: blessed is CommonJS and loads files relative to itself. */
+/**
+ * Entry point of the dashboard process, `splitbrain top`. It has its own bundle, as the CommonJS library blessed loads files by relative
+ * path.
+ */
 import type { ReadStream, WriteStream } from 'node:tty'
 import { exit, SIGNAL_EXIT_CODES } from '../report/exit-codes.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
@@ -25,7 +28,7 @@ export interface DashboardExit {
   readonly words: string
 }
 
-/** Silence after which the title warns. A busy lab may skip a snapshot or two. */
+/** The title bar shows a warning after this long without a snapshot. A busy lab may skip one or two. */
 const SILENT_MS = 2_500
 const REDRAW_INTERVAL_MS = 1_000
 
@@ -72,7 +75,10 @@ export async function runDashboard(options: DashboardOptions): Promise<Dashboard
   return result
 }
 
-/** Hides the terminal's background-colour reply, whose ESC blessed would take as quit. Returns a function that ends the filter. */
+/**
+ * Filters the terminal's reply to the background-colour query out of the input, or its ESC would quit the dashboard. Returns a function
+ * that stops filtering.
+ */
 function filterBackgroundReply(input: ReadStream, query: BackgroundQuery, changed: () => void): () => void {
   const emit = input.emit as (event: string | symbol, ...args: unknown[]) => boolean
   const filtered = (event: string | symbol, ...args: unknown[]): boolean => {
@@ -86,7 +92,7 @@ function filterBackgroundReply(input: ReadStream, query: BackgroundQuery, change
   return () => void Object.assign(input, { emit })
 }
 
-/** A separate function, because TypeScript does not see the assignment inside the promise and narrows the variable to null. */
+/** Closes the screen, if any. Inlined, this would not compile: TypeScript misses the assignment in the promise and assumes null. */
 function closeScreen(screen: DashboardScreen | null): void {
   screen?.close()
 }

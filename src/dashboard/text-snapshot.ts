@@ -20,7 +20,7 @@ export interface TextSnapshotOptions {
 const COLUMNS = 110
 const LINES = { messages: 12, log: 20, nodes: 130 } as const
 const SECONDS = 10
-/** A lab sends a snapshot right after its hello, so one that stays silent this long is stopped. */
+/** How long to wait for the first snapshot. A lab sends one right after its hello, so a longer silence means that it is paused. */
 const SNAPSHOT_TIMEOUT_MS = 5_000
 
 export async function snapshotText({

@@ -1,4 +1,4 @@
-/** Validates events from a possibly damaged or older file. Unknown event types and fields that no view uses are not checked. */
+/** Validates events read from a file that may be damaged or old. Only known event types and displayed fields are checked. */
 import {
   anything,
   boolean,

@@ -7,7 +7,7 @@ import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protoco
 /** One line of events.jsonl. `time` is in nanoseconds since the run began. */
 export interface LabEvent {
   readonly time: number
-  /** The event type, such as `command answer fault node health finding stall note check`. The set is open. */
+  /** The event type, such as `command`, `answer`, `fault` or `health`. Readers must allow for types that they do not know. */
   readonly type: string
   /** A line of text for display; absent if the event is only for programs. */
   readonly text?: string
@@ -27,7 +27,7 @@ export interface SampledStatusRow extends NodeStatusRow {
   readonly clock: string | null
 }
 
-/** A recently used key, with its replicas (`homes`) and fallback nodes. */
+/** Where a recently used key is stored: its regular replicas (`homes`) and its fallback nodes. */
 export interface KeyPlacement {
   readonly key: string
   readonly homes: readonly EndpointId[]
@@ -41,14 +41,14 @@ export interface ReplicaValues {
   readonly held: readonly (readonly [node: EndpointId, value: string | null])[]
 }
 
-/** A traced datagram. Times are microseconds since the run began. */
+/** One datagram in the message trace. Times are microseconds since the run began. */
 export type MessageRecord = readonly [
   atUs: number,
   from: EndpointId,
   to: EndpointId,
   /** The type of the datagram's first message, with a suffix such as `+2` if it carries more. `?` if it cannot be decoded. */
   type: string,
-  /** `passed`, or the reason for the drop. */
+  /** What the network did with the datagram: `passed`, or the reason why it was dropped. */
   fate: string,
   /** The transit time; 0 if dropped. */
   tookUs: number,
@@ -62,18 +62,18 @@ export interface ImpairedLink {
   readonly to: EndpointId
   readonly cut: boolean
   readonly words: string
-  /** Whether the link holds messages back. Absent on cut links and in older recordings, as is the probability `loss`. */
+  /** Whether the link holds messages back until released. This field and `loss` are absent on cut links and in older recordings. */
   readonly held?: boolean
   readonly loss?: number
 }
 
-/** A sample of one aspect of the cluster's state. It leaves all other aspects unchanged. */
+/** An event that updates one aspect of the displayed cluster state, such as links or throughput, and leaves the rest unchanged. */
 export type SampleEvent =
-  /** The run has started. `tolerates`: node failures tolerated, or null if not applicable. `banner` shows until the first fault. */
+  /** The run has started. `tolerates` is the number of node failures tolerated, if any. `banner` is shown until the first fault. */
   | {
       readonly type: 'started'
       readonly mode: string
-      /** The absolute path of a user's protocol. Only `--resume` loads it. */
+      /** The absolute path of the user-written protocol file, if any. Only `--resume` loads the file from this path. */
       readonly source?: string
       readonly nodes: number
       readonly seed: number
@@ -85,7 +85,7 @@ export type SampleEvent =
       /** The observed health when monitoring began. */
       readonly observed?: { readonly state: HealthState; readonly why: string; readonly since: number }
     }
-  /** All ids in row order with helpers last, and the status rows that changed. */
+  /** A node status update: `ids` lists all processes in display order (helpers last), and `faces` holds the rows that changed. */
   | { readonly type: 'faces'; readonly ids: readonly EndpointId[]; readonly faces: readonly SampledStatusRow[] }
   | {
       readonly type: 'cluster'
@@ -119,7 +119,7 @@ export type SampleEvent =
   | {
       readonly type: 'traffic'
       readonly ms: number
-      /** Number of less busy links that were omitted. Defaults to 0. */
+      /** Number of links left out of `links`, which keeps only the busiest. Defaults to 0. */
       readonly left?: number
       readonly links: readonly (readonly [from: EndpointId, to: EndpointId, passed: number, dropped: number])[]
     }
@@ -128,7 +128,7 @@ export type SampleEvent =
   | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
   | { readonly type: 'ring'; readonly ring: RingLayout | null; readonly keys: readonly KeyPlacement[] }
   | { readonly type: 'parts'; readonly parts: ShardLayout | null }
-  /** The lines of a view that the mode draws itself. */
+  /** The text lines of the mode's custom view. */
   | { readonly type: 'drawn'; readonly lines: readonly string[] }
   | { readonly type: 'tasks'; readonly tasks: JobProgress | null }
   /** The replicas' values of the most recently used key. */
@@ -145,7 +145,7 @@ export type SampleType = SampleEvent['type']
 
 /** A displayable event that has structured fields besides its text. */
 export type NoticeEvent =
-  /** For observed health, `fromNs` is when the state actually began. */
+  /** A change of health. If the health is observed (not predicted), `fromNs` is when the new state actually began. */
   | {
       readonly type: 'health'
       readonly which: 'observed' | 'predicted'
@@ -153,11 +153,11 @@ export type NoticeEvent =
       readonly why: string
       readonly fromNs?: number
     }
-  /** `command` has its targets resolved to node ids: `kill n3`. */
+  /** A fault was injected or undone. `command` names the actual nodes: `kill n3` for `kill leader`. */
   | { readonly type: 'fault' | 'undone'; readonly command?: string }
-  /** `scripted` is set if a lab file issued the command on the user's behalf. */
+  /** A command was issued. `scripted` is set if it came from a lab file instead of the user. */
   | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
-  /** `sinceNs` is the `time` of the command that this event answers. */
+  /** A command was answered. `sinceNs` is the time at which the command was issued. */
   | {
       readonly type: 'answer'
       readonly command: string

@@ -1,4 +1,4 @@
-/** The health timeline as a list of intervals, oldest first. The live monitor and the scene reducer share these rules. */
+/** Builds the health timeline, a list of intervals with the oldest first. Used by both the live monitor and the view model. */
 import type { HealthState } from '../protocol/mode.ts'
 
 export interface OpenHealthInterval {
@@ -11,7 +11,7 @@ export interface ClosedHealthInterval extends OpenHealthInterval {
   readonly toNs: number
 }
 
-/** States shorter than this, such as the gap of an election, are hidden. */
+/** The timeline hides health states shorter than this, such as the brief outage during an election. */
 export const FLICKER_NS = 1_000_000_000
 /** A cluster that has never replied is shown as starting, not unhealthy, for this long. */
 const STARTUP_GRACE_NS = 10_000_000_000
@@ -50,7 +50,7 @@ export function healthIntervalsSince(
   return intervals.map((interval, i) => ({ ...interval, toNs: intervals[i + 1]?.fromNs ?? Math.max(interval.toNs, nowNs) }))
 }
 
-/** Hides the initial unhealthy interval, unless startup took too long or a fault came first and lasting silence followed it. */
+/** Drops the unhealthy interval of startup from the timeline, unless startup took too long or an early fault caused a lasting outage. */
 export function withoutStartup<T extends OpenHealthInterval>({ ribbon: timeline, marks, nowNs }: HealthTimelineView<T>): readonly T[] {
   const [first, ...rest] = timeline
   if (first?.state !== 'unhealthy' || timeline.length >= MAX_INTERVALS) return timeline

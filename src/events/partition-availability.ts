@@ -8,7 +8,7 @@ import type { Scene } from './scene/scene.ts'
 export interface SideAvailability {
   /** Whether a server or proxy on this side serves clients; null if not known since the last change. */
   readonly answers: boolean | null
-  /** Whether something just changed and no probe result has come in since. */
+  /** Whether the cluster has just changed and the health probe has no new result yet. */
   readonly asking: boolean
   /** Live servers that do not serve clients although others on this side do. */
   readonly except: readonly EndpointId[]
@@ -43,7 +43,7 @@ export function sideAvailabilityOf({ groups, reachableHelpers: doors }: NetworkS
   const servers = new Set(groups.flat())
   const up = nodes.filter(({ id, state }) => state === 'live' && (servers.has(id) || doors.includes(id)))
   const live = up.filter(({ id }) => servers.has(id))
-  // Count only live endpoints: a dead server's last reply stays recent for a moment, and a balancer replies even with no server behind it.
+  // Count only live endpoints: a server that just died still has a recent reply, and a load balancer replies even without servers.
   const serving = answering === null ? null : new Set(live.length === 0 ? [] : answering.filter((id) => up.some((node) => node.id === id)))
   const leads = live.filter(({ weight }) => weight === 'lead').map(({ id }) => id)
   const asking = serving !== null && live.length > 0 && isUndetermined(scene, servers.size, leads, serving.size)
@@ -60,7 +60,7 @@ export function sideAvailabilityOf({ groups, reachableHelpers: doors }: NetworkS
 /** Whether it is too early to say if a side serves clients. `answering` is the number of its endpoints that replied recently. */
 function isUndetermined(scene: AvailabilityScene, servers: number, leads: readonly EndpointId[], answering: number): boolean {
   const { nodes, copies, facts, predicted, settling } = scene
-  // Undetermined if the side answers without a leader: backups briefly follow a dead primary. Leaderless modes have `facts`.
+  // Serving without a leader may be transient, as backups briefly follow a dead primary. Leaderless modes (with `facts`) are exempt.
   if (answering > 0 && facts === null && leads.length === 0 && copies?.readsFrom !== 'one') return true
   if (!settling) return false
   const isUnpartitioned = servers === nodes.filter(({ id }) => isNode(id)).length
@@ -92,7 +92,7 @@ function valuesOf(held: ReplicaValues['held']): ReplicaValueList {
   return [...new Set(held.map(([, value]) => value))]
 }
 
-/** Returns the key's values, ignoring servers without it (most keys are not on all). Null is a value only if none has the key. */
+/** Returns the values that servers hold for the key, skipping servers without it. Includes null only if no server has the key. */
 function copiesOf(held: ReplicaValues['held']): ReplicaValueList {
   const values = valuesOf(held)
   const copies = values.filter((value) => value !== null)

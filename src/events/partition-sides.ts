@@ -5,7 +5,7 @@ import { groupBy } from '../util/group-by.ts'
 import type { ImpairedLink } from './event-types.ts'
 
 export interface NetworkSide {
-  /** Groups of servers that have the same neighbours, in the order in which the groups are linked. */
+  /** This side's servers, grouped by having the same neighbours. The groups are in the order in which they are linked. */
   readonly groups: readonly (readonly EndpointId[])[]
   /**
    * The side's topology. `whole`: fully connected. `chain`: each group reaches only its neighbours. `circle`: a chain whose ends are
@@ -15,7 +15,7 @@ export interface NetworkSide {
   /** Pairs of groups that cannot reach each other, as indices into `groups`. */
   readonly apart: readonly (readonly [number, number])[]
   readonly helpers: readonly EndpointId[]
-  /** All helpers that reach this side, including those that also reach others. */
+  /** All helper processes (such as a load balancer) that reach this side, including those that also reach other sides. */
   readonly reachableHelpers: readonly EndpointId[]
   /** Servers on other sides that can send to this side but get nothing back. */
   readonly oneWaySenders: readonly EndpointId[]
@@ -24,13 +24,13 @@ export interface NetworkSide {
 export interface NetworkSides {
   /** The sides, ordered by their first server. */
   readonly sides: readonly NetworkSide[]
-  /** The helpers that reach several sides, with the indices of those sides. */
+  /** The helper processes (such as a load balancer) that reach several sides, with the indices of those sides. */
   readonly between: readonly { readonly id: EndpointId; readonly sides: readonly number[] }[]
 }
 
 type LinkTest = (from: EndpointId, to: EndpointId) => boolean
 
-/** Caches the result per list of links. It is needed for every frame, and a hundred servers may have thousands of blocked links. */
+/** Caches the sides per list of links, since every frame needs them and a hundred servers may have thousands of blocked links. */
 const cache = new WeakMap<readonly ImpairedLink[], { readonly names: string; readonly sides: NetworkSides }>()
 
 /** Computes the sides of the partition. `ids` holds the servers and the helper processes. */

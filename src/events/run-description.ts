@@ -4,12 +4,12 @@ import type { NodeStatusRow } from '../protocol/display-types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { MessageRecord } from './event-types.ts'
 
-/** `atUs` is in microseconds since the run began. */
+/** Something that happened in the simulated run, at `atUs` microseconds after its start. */
 export type RunMoment = { readonly atUs: number } & (
   | { readonly kind: 'note' | 'fault' | 'undone'; readonly text: string }
-  /** A server's state from now on. Servers are live at first. */
+  /** A server changes its state. All servers start as `live`. */
   | { readonly kind: 'server'; readonly id: EndpointId; readonly state: 'live' | 'asleep' | 'dead'; readonly row?: NodeStatusRow }
-  /** All directed links that are cut from now on. */
+  /** The network changes: `cut` lists all directed links that are cut from now on. */
   | { readonly kind: 'links'; readonly cut: readonly (readonly [from: EndpointId, to: EndpointId])[] }
   | { readonly kind: 'leader'; readonly leader: EndpointId | null; readonly term: number | null }
 )
@@ -30,7 +30,7 @@ export interface RunDescription {
   readonly bug: string
   /** The command that reproduces this run. */
   readonly reproduce: string
-  /** The nodes, then the helpers. */
+  /** The ids of all processes except clients: the nodes, then helpers such as a load balancer. */
   readonly servers: readonly EndpointId[]
   readonly moments: readonly RunMoment[]
   readonly messages: readonly MessageRecord[]

@@ -1,4 +1,4 @@
-/** The bounds that a user can set, and their limits. The command line loads this file at every start, so it imports nothing. */
+/** The flags that bound a search of `splitbrain explore`, and their limits. Loaded at every CLI start, so it imports nothing. */
 
 export interface BoundFlags {
   readonly nodes?: number
@@ -11,5 +11,5 @@ export interface BoundFlags {
 
 export const MAX_CLIENTS = 9
 export const MAX_OPERATIONS = 20
-/** The crashes and the timeouts of a trace share one 32-bit word of its state. */
+/** Upper limit on crashes and on timeouts per trace. Both counts must fit together into one 32-bit integer of a search state. */
 export const MAX_BUDGET = 10_000

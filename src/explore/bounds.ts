@@ -1,4 +1,4 @@
-/** The bounds of a search, from the flags, the protocol's `explore` and `faults`, and the defaults. */
+/** Derives a search's bounds from the command-line flags, the protocol's `explore` and `faults` options, and the defaults. */
 import { type Program, roleOf } from '../modes/custom/program.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import type { Request } from '../protocol/public/types.ts'
@@ -10,9 +10,9 @@ export type PlannedOperation = Request | string | null
 
 export interface Bounds {
   readonly nodes: number
-  /** Each client's operations. */
+  /** For each client, the operations that it performs, in order. */
   readonly scripts: readonly (readonly PlannedOperation[])[]
-  /** The most crashes, timeouts and steps in one trace. */
+  /** Upper bounds for one trace: on crashes (this field), timeouts (`timers`) and steps (`depth`). */
   readonly crashes: number
   readonly timers: number
   readonly depth: number
@@ -24,8 +24,8 @@ const DEFAULT_DEPTH = 100
 const DEFAULT_STATES = 300_000
 
 /**
- * Returns the searches to run, in order. Unless the clients are specified there are several small ones, because one search with
- * concurrent clients and faults would use up its states within a few steps.
+ * Returns the bounds of each search to run, in order. By default there are several small searches, because a single one with both
+ * concurrent clients and faults would hit the state limit within a few steps.
  */
 export function planSearches(program: Program, flags: BoundFlags): Bounds[] {
   const { explore = {}, faults = {}, workload } = program.definition
@@ -37,7 +37,8 @@ export function planSearches(program: Program, flags: BoundFlags): Bounds[] {
     crashes: crashes ?? (faults.crash === false && faults.wipe !== true ? 0 : 1),
     timers: timers ?? 2,
     depth: depth ?? DEFAULT_DEPTH,
-    // A user who widens a bound must not get a shallower search that passes. Such a search runs until a limit, and is then undecided.
+    // Cap the states only for default bounds; otherwise wider bounds could give a shallower search that passes. An uncapped search that
+    // runs out of time or memory is undecided.
     states: depth === undefined && Object.keys(flags).length === 0 ? DEFAULT_STATES : Number.POSITIVE_INFINITY,
   }
   const clients = flags.clients ?? explore.clients

@@ -14,7 +14,7 @@ export { programOf as programToExplore } from '../modes/custom/mode.ts'
 
 export interface ExploreRequest {
   readonly program: Program
-  /** `none`, or a known-bad variant. */
+  /** The deliberately buggy protocol variant to search, or `none`. */
   readonly bug: string
   readonly flags: BoundFlags
   readonly limits: Limits

@@ -1,4 +1,4 @@
-/** Runs a search in slices, between which it reports progress and checks the limits and the stop signal. */
+/** Runs a search in short time slices. Between slices it reports progress and checks the time limit, memory limit and stop signal. */
 import { setImmediate } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
 import { Script } from 'node:vm'
@@ -6,12 +6,12 @@ import { Search, type SearchOptions } from './search.ts'
 import { Features } from './space/features.ts'
 
 export interface Limits {
-  /** On the clock of `performance.now()`. */
+  /** When the search must stop, as a `performance.now()` time. */
   readonly deadlineMs: number
-  /** The resident memory of the whole process. */
+  /** Limit on the resident memory of the whole process. */
   readonly memoryBytes: number
   readonly signal?: AbortSignal
-  /** How long one slice may take before its handler counts as an endless loop. */
+  /** How long one time slice of the search may take before the protocol's code is reported as an endless loop. */
   readonly watchdogMs?: number
   onProgress?(search: Search): void
 }
@@ -19,22 +19,22 @@ export interface Limits {
 export interface SearchResult {
   readonly search: Search
   readonly features: Features
-  /** Null if the search ran to its end or to a violation. */
+  /** What interrupted the search; null if it finished or found a violation. */
   readonly stoppedBy: 'time' | 'memory' | 'signal' | null
 }
 
 const SLICE_MS = 50
 const WATCHDOG_MS = 5000
-/** The watchdog also allows for rehashing the table on a busy machine. */
+/** Extra time per stored state before an endless loop is reported, since rehashing the state table is slow on a busy machine. */
 const WATCHDOG_MS_PER_STATE = 0.002
 const MIN_LOOP_CPU_SHARE = 0.2
-/** V8 aborts the process at its heap limit, and needs room below it to grow a large Map. */
+/** The search stops at this share of V8's heap limit. V8 aborts at the limit, and growing a large Map needs spare room. */
 const MAX_HEAP_SHARE = 0.7
 
 export async function runSearch(options: SearchOptions, limits: Limits): Promise<SearchResult> {
   const features = new Features()
   let search = new Search(options, features)
-  // Only a script's timeout can interrupt synchronous code.
+  // Run each slice as a `vm` script, because only a script's timeout can interrupt an endless synchronous loop.
   const script = new Script('slice()')
   const context = {
     slice: (): boolean => {
@@ -54,7 +54,7 @@ export async function runSearch(options: SearchOptions, limits: Limits): Promise
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
       const { user, system } = process.cpuUsage(cpuBefore)
-      // A slice that used little CPU time was suspended or starved. Its step is half done, so the search begins again.
+      // A timeout with little CPU use means the process was suspended or starved, not looping. Restart, as a step is half done.
       if ((user + system) / 1000 < watchdogMs * MIN_LOOP_CPU_SHARE) {
         patience *= 2
         features.isStale = true

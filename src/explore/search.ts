@@ -1,4 +1,4 @@
-/** The breadth-first search. The table of states is also its queue, since rows are added in the order of their depth. */
+/** Searches a protocol's global states breadth-first. The table of visited states is also the queue, as it fills in order of depth. */
 import { callExplained } from '../modes/custom/mistake.ts'
 import type { Program } from '../modes/custom/program.ts'
 import { evaluateRule } from '../modes/custom/world.ts'
@@ -13,13 +13,13 @@ export interface SearchOptions {
   readonly program: Program
   readonly bug: string
   readonly bounds: Bounds
-  /** False keeps obsolete replies and states that only used more of a budget, so that counts compare with a naive search. */
+  /** Whether to drop obsolete replies and states that differ only by more crashes or timeouts. False gives a naive search's counts. */
   readonly reduces?: boolean
 }
 
 export interface Counterexample {
   readonly violation: Violation
-  /** Begins with the start of each process. */
+  /** The steps that lead to the violation, beginning with the start of each process. */
   readonly trace: readonly Transition[]
 }
 
@@ -28,10 +28,10 @@ export type Cut = 'timers' | 'prune' | 'depth' | 'states'
 export class Search {
   readonly space: StateSpace
   readonly table: TupleTable
-  /** The `sometimes` rules that no state has met yet. */
+  /** The protocol's `sometimes` rules (conditions that some state should satisfy) that no state has satisfied yet. */
   readonly unreached = new Map<string, MemoisedRule>()
   counterexample: Counterexample | null = null
-  /** The rule that is being evaluated. */
+  /** The name of the rule being evaluated, for the error message if it loops forever. */
   #rule: string | null = null
   readonly #bounds: Bounds
   readonly #features: Features
@@ -65,14 +65,14 @@ export class Search {
     this.table = new TupleTable(space.budgetAt, 2)
     this.#current = space.initial()
     this.table.add(this.#current)
-    // An earlier state that used no more crashes and timeouts has every future of this one, at no greater depth.
+    // Skip a new state if a stored one is equal but used no more crashes and timeouts: it can reach all the same states, as early.
     this.#subsumes = (row) => {
       const [stored, used] = [this.table.word(row, space.budgetAt), space.next[space.budgetAt] ?? 0]
       return reduces ? isWithinBudget(stored, used) : stored === used
     }
   }
 
-  /** Every trace of up to this many steps has been checked. The starts of the processes do not count. */
+  /** The depth reached: every trace of up to this many steps has been checked, not counting the steps that start processes. */
   get depth(): number {
     return Math.max(0, this.#level - this.space.count)
   }
@@ -81,7 +81,7 @@ export class Search {
     return [...(this.space.cut.timers ? (['timers'] as const) : []), ...this.#cuts]
   }
 
-  /** Expands one state. Returns false when the search is over, or must begin again with another feature. */
+  /** Visits the successors of the next queued state. Returns false if the search is over, or must restart to track a new `Feature`. */
   step(): boolean {
     if (this.#row === this.table.size) return false
     if (this.#row === this.#levelEnd) {
@@ -95,7 +95,7 @@ export class Search {
       try {
         this.space.expand(this.#current, this.#visit)
       } catch (error) {
-        // Handlers and rules catch their own errors, so this one is from the workload.
+        // Handlers and rules catch their own errors, so this error came from the user's generator of client requests (`workload`).
         this.counterexample ??= { violation: violationOf(error), trace: this.#traceTo(this.#row) }
       }
       this.#row++
@@ -104,7 +104,7 @@ export class Search {
     return false
   }
 
-  /** Reports the code that a watchdog interrupted in `step`. */
+  /** Records as the counterexample that a handler or rule did not return within `seconds`. */
   reportEndlessLoop(seconds: number): void {
     const { processes } = this.space
     const { running } = processes
@@ -156,7 +156,7 @@ export class Search {
     return null
   }
 
-  /** Rows store no step, only their parent. The step is found again by expanding the parent. */
+  /** Rebuilds the trace to the state in row `last`. A row stores only its parent, so each step is found by expanding the parent again. */
   #traceTo(last: number): Transition[] {
     const { space, table } = this
     const trace: Transition[] = []

@@ -1,11 +1,11 @@
-/** A resumed run's history starts with the old values, written by a reserved client. Checkers see these writes but do not count them. */
+/** Identifies the synthetic writes that open a resumed run's history with the earlier run's values. They are checked but not counted. */
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'
 import { isFinalReadAt } from './final-reads.ts'
 
 export const EARLIER_RUN_CLIENT = 'earlier-run'
 
-/** A write that seeds the history. If `answer` is undefined, the write is indeterminate. */
+/** A write that gives a resumed run's history its initial value. If `answer` is undefined, the write's outcome is unknown. */
 export interface EarlierWrite extends Pick<HistoryEvent, 'f' | 'key' | 'value' | 'lineage'> {
   readonly answer?: unknown
 }
@@ -14,7 +14,7 @@ export function isEarlierWrite({ client }: Pick<HistoryEvent, 'client'>): boolea
   return client === EARLIER_RUN_CLIENT
 }
 
-/** Whether the lab generated the event itself: a write from an earlier run, or a final read. */
+/** Whether the event at index `at` is the lab's own: a write carried over from an earlier run, or a read made for a check. */
 export function isSyntheticAt(history: EventColumns, at: number): boolean {
   return history.clientAt(at) === EARLIER_RUN_CLIENT || isFinalReadAt(history, at)
 }

@@ -80,7 +80,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#strings.lookup(cell(this.#block(at).keys, at)) ?? null
   }
 
-  /** Returns the event's key, or null if it has none or is not for the data checkers. */
+  /** Returns the event's key, or null if it has none or the consistency checkers ignore the event. */
   dataKeyAt(at: number): string | null {
     return this.#has(at, ABOUT_CLUSTER | ABOUT_OWN) ? null : this.keyAt(at)
   }

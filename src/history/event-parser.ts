@@ -11,7 +11,7 @@ export function parseFaultEvent({ text: rawText, kind, nodes }: Record<string, u
   return { type: 'fault', time, text, ...(isComplete ? { kind, nodes } : upgradeLegacyFault(text)) }
 }
 
-/** Earlier versions stored only the text: a command such as `kill n1 n2`, or `n4 came`, `n4 is gone` or `n4 halted`. */
+/** Recovers a fault's kind and nodes from its text (`kill n1 n2`, `n4 came`, `n4 halted`), which is all that old versions stored. */
 function upgradeLegacyFault(text: string): Omit<Fault, 'text'> {
   const nodes: readonly string[] = text.match(/\b[a-z]\d+\b/g) ?? []
   const [first = '', second] = text.split(' ')
@@ -44,7 +44,7 @@ export function parseEventFields(
   return event
 }
 
-/** Checks the type of `facts`, because other tools may use that field name for something else. */
+/** Whether an entry's `facts` field has this tool's format. Other tools may use that field name for something else. */
 function areFacts(raw: unknown): raw is ResultFacts {
   if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return false
   const facts = Object.values(raw)

@@ -8,9 +8,11 @@ export interface OperationRequest {
   readonly value: string | readonly [string | null, string | null] | null
   readonly timeoutMs: number
   readonly via?: EndpointId
-  /** Mode-specific options as the user typed them: `r w quorum blind context`. */
+  /** Mode-specific options as the user entered them, such as the quorum sizes `r` and `w`. */
   readonly options?: Readonly<Record<string, string>>
-  /** `cluster`: an administration request, whose `key` is a node, a shard or a mode-internal key. `own`: a protocol's own operation. */
+  /**
+   * Marks a non-data request. `cluster`: administration, where `key` is a node, shard or internal key. `own`: a protocol-defined operation.
+   */
   readonly about?: 'cluster' | 'own'
 }
 
@@ -22,7 +24,7 @@ export interface HistoryEvent {
   /** The operation's name: `get put del cas add mul append`. Other tools also use `read`, `write` and more. */
   readonly f: string
   readonly key: string | null
-  /** The argument of an invocation (null for a get), or the result of an `ok`. Siblings are a sorted array of two or more strings. */
+  /** An invocation's argument (null for a get), or an `ok` completion's result. Concurrent values (siblings) are a sorted array. */
   readonly value: unknown
   /** Nanoseconds since the run began, on a monotonic clock. */
   readonly time: number
@@ -41,15 +43,15 @@ export interface HistoryEvent {
 
 /** An injected fault, its undoing, or a change in the set of processes. */
 export interface Fault {
-  /** The command's name, such as `kill` or `heal`; or `added`, `retired` or `exit` for a process that came or went. */
+  /** The fault command's name, such as `kill` or `heal`. For a process that appeared or ended: `added`, `retired` or `exit`. */
   readonly kind: string
-  /** The nodes, helpers and clients that it names. */
+  /** The processes (nodes, helpers or clients) that the fault names. */
   readonly nodes: readonly EndpointId[]
-  /** For display only. */
+  /** A description of the fault, for display only. */
   readonly text: string
 }
 
-/** A fault or note on the history's clock, for explanations and reports. */
+/** A fault or note, timestamped on the same clock as the history so that explanations and reports can place it. */
 export interface FaultEvent extends Fault {
   readonly type: 'fault'
   readonly time: number

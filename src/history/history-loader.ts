@@ -16,8 +16,8 @@ const MAX_LINES = 20_000_000
 const NS_PER_MS = 1_000_000
 
 /**
- * Reads a history that the recorder wrote; `importHistory` reads those of other tools. Nemesis lines are skipped, and a missing time
- * defaults to the line number in milliseconds. `bytes` (at least 1) limits how much of a growing file is read. Rejects with BadHistory.
+ * Reads a history written by this tool (for other tools, see `importHistory`), up to `bytes` bytes (at least 1). Skips fault-injector
+ * lines. A missing time defaults to the line number in milliseconds. Rejects with BadHistory.
  */
 export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY): Promise<LoadedHistory> {
   const events: HistoryEvent[] = []

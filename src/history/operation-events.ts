@@ -9,8 +9,8 @@ export function invokeEvent(client: EndpointId, request: OperationRequest, start
 }
 
 /**
- * Builds a completion event. A successful `put`, `del` or `cas` repeats its argument; other operations carry their result, with siblings as
- * a list. A cas mismatch is `fail` with `error: "differs"` and the value found in `was`.
+ * Builds a completion event. Its value is the argument for a successful `put`, `del` or `cas`, and otherwise the result (a list for
+ * concurrent values). A cas mismatch is `fail` with `error: "differs"` and the value found in `was`.
  */
 export function completionEvent(client: EndpointId, request: OperationRequest, result: OperationResult, endNs: number): HistoryEvent {
   const base = {

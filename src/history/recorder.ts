@@ -21,11 +21,11 @@ export interface RecorderOptions {
   readonly onFull?: (why: string) => void
 }
 
-/** A stream of events from another thread, with a watermark up to which it is complete. */
+/** A stream of events from another thread. Its watermark is the time up to which it has delivered all events. */
 export interface RecorderSource {
-  /** Advances the watermark to `upToNs`. Each client's events must be in order, and none older than the previous watermark. */
+  /** Adds events and declares the stream complete up to `upToNs`. Each client's events must be in order, none before the last `upToNs`. */
   push(events: readonly HistoryEvent[], upToNs: number): void
-  /** Ends the stream, so that its watermark no longer holds back the history. */
+  /** Ends the stream, so that the recorder no longer waits for it before writing other threads' events. */
   close(): void
 }
 
@@ -39,7 +39,9 @@ type Entry = HistoryEvent | FaultEvent
 const GRACE_NS = 50_000_000
 const DEFAULT_LIMIT = 2_000_000
 
-/** Merges the events of several threads in time order, invocations first at ties. An event waits until all watermarks pass it. */
+/**
+ * Merges the events of several threads into one history in time order. An event is written once every thread has reported up to its time.
+ */
 export class HistoryRecorder {
   readonly #options: RecorderOptions
   readonly #limit: number
@@ -58,7 +60,7 @@ export class HistoryRecorder {
     this.#limit = options.limit ?? DEFAULT_LIMIT
   }
 
-  /** Whether the limit was reached, so that the history is only a prefix of the run. */
+  /** Whether the limit on recorded events was reached, so that the history covers only the start of the run. */
   get full(): boolean {
     return this.#full
   }
@@ -128,18 +130,18 @@ export class HistoryRecorder {
     this.#buffer(fault)
   }
 
-  /** Writes the events that are final. Call it a few times per second. */
+  /** Writes the buffered events that no earlier event can still precede. Call it a few times per second. */
   flush(): void {
     this.#writeUpTo(this.#options.nowNs() - GRACE_NS)
   }
 
-  /** Writes all buffered events, regardless of watermarks, at the end of a run. */
+  /** Writes all buffered events at the end of a run, without waiting for other threads. */
   close(): void {
     this.#sources.clear()
     this.#writeUpTo(Number.POSITIVE_INFINITY)
   }
 
-  /** Flushes and returns the history, which is complete up to the watermark of the slowest source. */
+  /** Flushes and returns the history, which is complete up to the time that the slowest thread has reported. */
   events(): EventColumns {
     this.#writeUpTo(this.#options.nowNs())
     return this.#written
@@ -158,7 +160,7 @@ export class HistoryRecorder {
     return pairOperations([...this.events()])
   }
 
-  /** Moves a late completion up to the watermark, which safely widens its interval. A late invocation is a bug, and throws. */
+  /** Retimes a completion that arrives after later events were written, which safely lengthens its operation. A late invocation throws. */
   #clampToWatermark(event: HistoryEvent): HistoryEvent {
     if (event.time >= this.#watermarkNs) return event
     if (event.type === 'invoke') throw new RangeError(`an invoke of ${event.time} ns came after ${this.#watermarkNs} ns was final`)

@@ -13,7 +13,7 @@ export interface Answer {
   readonly value?: string | null
   /** All concurrent values, sorted, if a `get` found more than one. */
   readonly siblings?: readonly string[]
-  /** Details on how the operation was served, which are not part of the answer: `2 of 3, n4 for n2`. */
+  /** A remark on how the operation was served, such as `2 of 3, n4 for n2`. It is not part of the answer itself. */
   readonly note?: string
   /** The client's opaque causal context for the key. The `context` option passes it to another operation. */
   readonly context?: string

@@ -11,7 +11,7 @@ export interface Course {
 export interface LabFileRequest {
   readonly file: string
   readonly patience: number
-  /** The lab files that are already running. */
+  /** The enclosing lab files, which are still running and led to this `run FILE` command. */
   readonly within: readonly string[] | undefined
   readonly course: Course | undefined
 }

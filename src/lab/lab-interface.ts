@@ -11,7 +11,7 @@ import type { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import type { Session } from './session.ts'
 
-/** The part of `Lab` that commands use. The members are documented there. */
+/** The part of the `Lab` class that commands use. See `Lab` for the documentation of each member. */
 export interface LabPort {
   readonly run: Run
   readonly session: Session

@@ -38,21 +38,21 @@ import { Session } from './session.ts'
 import { endSession } from './suites/result-files.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Number of replaced clusters' run folders to remember. Older ones are pruned from disk anyway. */
+/** How many run folders of clusters replaced by `reset` to remember. Older folders are pruned from disk anyway. */
 const MAX_EARLIER_FOLDERS = 20
 const COMPLETION_KEY_EVENTS = 500
 
 export interface ExecuteOptions {
   readonly signal?: AbortSignal
   readonly author?: CommandAuthor
-  /** Whether the command comes from a lab file instead of being typed. Its events carry the flag too. */
+  /** Whether the command comes from a lab file instead of the user. The command's events carry this flag too. */
   readonly scripted?: boolean
-  /** Identifies this execution in events that it causes after its answer (type `late`). */
+  /** An id that links later events (of type `late`) to this command, if it has effects after its answer. */
   readonly commandId?: number
 }
 
 export class Lab implements LabPort {
-  /** The services given to the first run, which still apply after a `reset`. */
+  /** The services supplied when the lab was opened. They are reused after a `reset`. */
   readonly services: LabServices
   readonly session: Session
   readonly always: AlwaysMonitor
@@ -69,7 +69,7 @@ export class Lab implements LabPort {
   /** The empty scene that is shown during a reset. */
   #placeholderScene: Scene | null = null
 
-  /** Set during an exercise: returns the handout with the student's solution, which `save` then writes. */
+  /** During an exercise, returns the worksheet text with the student's solution filled in, for `save` to write. Otherwise null. */
   handout: (() => string) | null = null
 
   #dashboard: DashboardEndpoint | null = null
@@ -102,7 +102,7 @@ export class Lab implements LabPort {
     return verdictCoverageOf(this.#run.checked, this.#run.history.events())
   }
 
-  /** The current time on the scene's clock. */
+  /** The current time in nanoseconds since the run began, as used in the view model (`Scene`). */
   nowNs(): number {
     return this.#placeholderScene === null ? this.#run.clock.nowNs() : 0
   }
@@ -143,7 +143,7 @@ export class Lab implements LabPort {
     return this.#afterResets(() => this.#execute(command, executeOptions), executeOptions)
   }
 
-  /** User commands wait for a reset to finish. Chaos and lab commands run at once, because closing the old cluster may wait for them. */
+  /** Runs `work` after any pending reset. Commands of chaos or the lab itself run at once, since the reset may be waiting for them. */
   async #afterResets(work: () => Promise<Answer>, { signal, author = 'person' }: ExecuteOptions): Promise<Answer> {
     if (author !== 'person') return work()
     return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }
@@ -250,7 +250,7 @@ export class Lab implements LabPort {
     return { mode: mode.name, nodes, seed: String(seed), settings, ...(mode.source !== undefined && { modeArgument: modeArgument(mode) }) }
   }
 
-  /** The `--resume` command line that reproduces this lab; empty if the run was not resumed. */
+  /** The command line, with `--resume`, that starts this lab again; empty unless the lab was resumed from an earlier run. */
   get again(): string {
     return resumeCommandLine(this.#run.options)
   }
@@ -266,8 +266,8 @@ export class Lab implements LabPort {
   }
 
   /**
-   * Replaces the cluster and its history. `options` is evaluated when this reset starts, since an earlier reset may change its inputs.
-   * `names` says whether numeric variables and `always` rules are kept. If the new cluster fails to open, the lab closes.
+   * Replaces the cluster and its history. `options` is called only when this reset starts, after any earlier reset. `names` says whether
+   * numeric variables and `always` rules are kept. If the new cluster fails to start, the lab closes.
    */
   reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept' | 'forgotten' = 'kept'): Promise<void> {
     return this.#resets.run(async () => this.#reset(await options(), names))
@@ -288,7 +288,7 @@ export class Lab implements LabPort {
         this.earlier.push(folder)
         if (this.earlier.length > MAX_EARLIER_FOLDERS) this.earlier.shift()
       } catch (error) {
-        // The original error is rethrown; a failure to close is reported to later callers of `close`.
+        // Ignore a failure to close here, so that the original error is rethrown. Later callers of `close` still get that failure.
         this.close().catch(() => {})
         throw error
       } finally {
@@ -300,7 +300,7 @@ export class Lab implements LabPort {
     })
   }
 
-  /** If the lab was closed while the new cluster started, close that cluster too. */
+  /** Starts the new cluster of a reset, and closes it again if the lab was closed in the meantime. */
   async #openNext(options: RunOptions): Promise<Run> {
     const run = await Run.open(options)
     if (this.#closing !== null) await run.close()
@@ -312,7 +312,7 @@ export class Lab implements LabPort {
     if (this.#closing !== null) throw new Refusal('the lab is closed')
   }
 
-  /** Judges the remaining `always` rules, then stops everything. */
+  /** Evaluates the remaining `always` rules a last time, then shuts the lab down. */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
@@ -342,7 +342,7 @@ export class Lab implements LabPort {
     return { run: this.#run, session: this.session, signal, author }
   }
 
-  /** Registers a command as pending, so that `await` waits for it. An `await`, even one nested in `at`, must not wait for itself. */
+  /** Registers a command as pending, so that the lab command `await` waits for it. `await` itself is exempt, even inside `at`. */
   #trackPending(command: ParsedCommand, work: Promise<CommandOutcome>, author: CommandAuthor): Promise<CommandOutcome> {
     const inner = innermostCommand(command)
     if (author !== 'person' || inner.name === 'await') return work

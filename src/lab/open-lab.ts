@@ -21,13 +21,13 @@ export interface LabRequest {
   readonly nodes?: number
   /** An earlier run to resume: `latest`, a run name or a folder. It supplies the defaults for the other fields. */
   readonly resume?: string
-  /** A non-negative integer; random by default. */
+  /** The seed of the run's random choices: a non-negative integer, random by default. */
   readonly seed?: number
-  /** Settings as typed: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never', bug: 'double-vote' }`. */
+  /** Settings as unparsed text: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never', bug: 'double-vote' }`. */
   readonly settings?: Readonly<Record<string, string>>
   /** The directory in which `.splitbrain/` is created. Defaults to the working directory. */
   readonly baseDir?: string
-  /** A factor on operation and `within` timeouts. Defaults to 1. */
+  /** Multiplies the timeouts of operations and the deadlines of `expect … within`. Defaults to 1. */
   readonly patience?: number
   /** Whether `splitbrain top` may attach. Defaults to true. */
   readonly attach?: boolean
@@ -69,7 +69,7 @@ export function runOptionsOf(
     baseDir: request.baseDir ?? process.cwd(),
     patience: request.patience ?? 1,
     attach: request.attach ?? true,
-    // The suite runner is loaded on first use, to keep start-up short.
+    // The code that runs lab files is imported on first use, to keep start-up short.
     services: { course: request.course, runLabFile: async (...args) => (await import('./suites/run-labs.ts')).runLabFile(...args) },
   }
 }

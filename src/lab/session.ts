@@ -14,7 +14,7 @@ export interface TranscriptLine {
 
 export interface CountBaseline {
   ns: number
-  /** Number of datagrams delivered between nodes before the mark. */
+  /** Number of datagrams that had been delivered between nodes when this baseline was taken. */
   messages: number
   readonly elections: number
   readonly faults: number
@@ -33,7 +33,7 @@ export type ScheduleKind = 'every' | 'fault'
 export class Session {
   readonly patience: number
   readonly variables = new Map<string, VariableValue>()
-  /** Numeric variables carried over the last `reset`, and so defined before the transcript starts. */
+  /** The numeric variables that survived the last `reset`. The transcript starts at that reset, so it lacks their `let`. */
   measured: ReadonlyMap<string, number> = new Map()
   transcript: TranscriptLine[] = []
   readonly pending = new Set<PendingCommand>()
@@ -41,7 +41,7 @@ export class Session {
   blockNs = 0
   /** The start of the health timeline for `expect ribbon`: the lab's start or the last `mark`. A new block does not move it. */
   ribbonNs = 0
-  /** Totals over the whole session. */
+  /** Number of elections in the whole session. `faults` counts the faults likewise. */
   elections = 0
   faults = 0
   mark: CountBaseline = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }
@@ -53,7 +53,7 @@ export class Session {
     this.patience = patience
   }
 
-  /** Starts a new baseline, and returns it so that a later `check` block can count from it. */
+  /** Starts a lab block with counts at zero. Returns their baseline, so that a later `check` block can count from it. */
   beginBlock(ns: number, messages: number): CountBaseline {
     this.blockNs = ns
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: new Set() }
@@ -62,7 +62,7 @@ export class Session {
     return this.mark
   }
 
-  /** Starts a `check` block. It counts from the baseline of its `todo` block, without adding to that block's used commands. */
+  /** Starts an exercise's `check` block. Counts go on from the student's `todo` block, but its commands are not logged as used there. */
   beginCheck(todoMark: CountBaseline, ns: number): void {
     this.blockNs = ns
     this.mark = todoMark

@@ -2,7 +2,7 @@
 export class UsageError extends Error {
   static override readonly name = 'UsageError'
   readonly code = 'usage'
-  /** A shorter message, for display next to the typed line. */
+  /** A shorter message, shown next to the line that the user entered. */
   readonly beside: string
 
   constructor(message: string, beside = message) {

@@ -55,7 +55,7 @@ export class CompositeStore {
     return Object.entries(this.#byName).map(([name, store]) => ({ name, rows: store.snapshot() }))
   }
 
-  /** A state machine that has no section in the snapshot is left empty. */
+  /** Restores each state machine from its section of the snapshot. One that has no section is left empty. */
   restore(sections: Iterable<SnapshotSection>): void {
     const stores = new Map<string, StateMachine>(Object.entries(this.#byName))
     for (const store of stores.values()) store.restore([])

@@ -1,4 +1,4 @@
-/** A fenced write is rejected once its lock has issued a newer token. This stops late writes and holders paused past their lease. */
+/** Checks fencing tokens: a write is rejected once its lock has issued a newer token, as after a pause beyond the holder's lease. */
 
 export interface Fence {
   readonly lock: string

@@ -6,7 +6,7 @@ import type { SnapshotRow } from './state-machine.ts'
 export interface QueuedJob {
   readonly id: number
   readonly text: string
-  /** Log time from which the job may be taken: its push time, or the end of its last visibility timeout. */
+  /** When the job may be taken, on the replicated log's clock: its push time, or the end of its last visibility timeout. */
   readonly freeMs: number
   readonly taken: number
   /** The client that took the job last. */

@@ -1,4 +1,4 @@
-/** The lab syntax of lock and queue operations, and the `fence` option that any key write accepts. */
+/** The command syntax of lock and queue operations, and of the `fence` option that any key write accepts. */
 import type { DataCommandSpec, DataOptionSpec } from '../protocol/mode.ts'
 import { operationsOf } from './operations.ts'
 

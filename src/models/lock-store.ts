@@ -16,7 +16,7 @@ interface Lock {
   readonly holder: EndpointId | null
   /** The holder's session at the time of the grant. An unlock from an older session is a delayed one, meant for an earlier lease. */
   readonly session: number
-  /** The end of the lease, in log time. */
+  /** When the lease ends, on the replicated log's clock. */
   readonly untilMs: number
 }
 

@@ -1,4 +1,4 @@
-/** The queue delivers at least once: a taken job is hidden for a visibility timeout, and redelivered if not completed by then. */
+/** The job queue state machine. Delivery is at least once: a taken job reappears unless completed within its visibility timeout. */
 import { AssertionFailed } from '../protocol/assert.ts'
 import { plural } from '../util/plural.ts'
 import { SortedMap } from '../util/sorted-map.ts'
@@ -40,7 +40,7 @@ export class QueueStore implements StateMachine {
     return describeQueue(this.#queues.get(key) ?? new JobQueue(), atMs)
   }
 
-  /** Each queue is one row with its name and job counter, followed by one row per job. */
+  /** Returns the snapshot rows: for each queue, one with its name and job counter, followed by one per job. */
   snapshot(): Iterable<SnapshotRow> {
     return rowsOf(Array.from(this.#queues.snapshot((name, queue) => ({ name, ...queue.snapshot() }))))
   }

@@ -10,7 +10,7 @@ export interface SnapshotSection {
 
 /** Size limit of a snapshot part. Only a single oversized row can exceed it. */
 export const SNAPSHOT_PART_BYTES = 16 * 1_024
-/** A MessagePack array is this byte, a four-byte length, and then the encoded items. */
+/** The MessagePack tag that starts an array. A four-byte length and the encoded elements follow. */
 const MSGPACK_ARRAY32 = 0xdd
 const HEADER_BYTES = 5
 

@@ -7,14 +7,14 @@ import type { OperationValue } from '../protocol/size-limits.ts'
 
 export interface StoreCommand {
   readonly client: EndpointId
-  /** A client opens a new session after an indeterminate operation, so a command from an older session is a delayed one. */
+  /** The client's session number. It grows after each indeterminate operation, so a command with an older one is a delayed one. */
   readonly session: number
   readonly f: string
   readonly key: string
   readonly value: OperationValue
   /** The client's operation id, which is the same in every replica group. Set only in sharded stores. */
   readonly op?: string
-  /** Log time in milliseconds: the same on every node, and monotonic. */
+  /** The time recorded in the log entry, in milliseconds: the same on every node, and monotonic. */
   readonly atMs: number
 }
 

@@ -7,7 +7,7 @@ import { modes } from './registry.ts'
 
 export { ModeLoadError }
 
-/** What another thread needs to load the same version of a mode, even if its file has changed since. */
+/** Identifies a mode so that another thread can load the same version of it, even if its file has changed since. */
 export type ModeHandle = string | ModeSource
 
 /** Loads a mode, or rejects with ModeLoadError. A path is relative to `baseDir`, and its file is read afresh on each call. */
@@ -32,7 +32,7 @@ export function handleOf({ name, source }: Pick<Mode, 'name' | 'source'>): ModeH
   return source ?? name
 }
 
-/** Returns what to write after `--mode`, before shell quoting: the name, or the path from the working directory. */
+/** Returns the `--mode` argument for this mode, not shell-quoted: its name, or its path relative to the working directory. */
 export function modeArgument({ name, source }: Pick<Mode, 'name' | 'source'>): string {
   return source === undefined ? name : displayPath(source.path).replace(/^(?!\/)/, './')
 }

@@ -9,7 +9,7 @@ export const simulations = {
   jobs: () => import('./jobs/sim/simulation.ts'),
 }
 
-/** Loads the simulation of a user's protocol. Resolves to undefined for a built-in mode, whose name a user's protocol may share. */
+/** Loads the simulation of a user-written protocol. Resolves to undefined for a built-in mode, even if the two share a name. */
 export async function simulationOfProtocol(mode: Mode, nodes: number | undefined) {
   return 'program' in mode ? (await import('./custom/sim/simulation.ts')).simulationOf(mode, nodes) : undefined
 }

@@ -1,16 +1,18 @@
-/** Keeps a bounded uniform sample of one directed link's delays for each period of constant rules, for staleness predictions. */
+/**
+ * Samples the delays on one directed link, to predict how stale reads will be. Each change of the link's rules starts a new bounded sample.
+ */
 import type { Random } from '../protocol/random.ts'
 
 /** The delays of a directed link during one period of constant rules. */
 export interface DelaySample {
-  /** Start of the period, in milliseconds since the run began. It lasts until the next one starts. */
+  /** When these link rules took effect, in milliseconds since the run began. The period lasts until the next one starts. */
   readonly sinceMs: number
   readonly passed: number
   /** The sampled times from arrival at the relay to departure, in no order. */
   readonly delaysMs: readonly number[]
 }
 
-/** Sample size per period. The 99th percentile then rests on five values. */
+/** Maximum number of delays kept per period of unchanged link rules. About five of them then lie above the 99th percentile. */
 export const MAX_SAMPLED_DELAYS = 512
 export const MAX_PERIODS = 8
 
@@ -36,7 +38,7 @@ export class DelaySampler {
     if (this.#periods.length > MAX_PERIODS) this.#periods.shift()
   }
 
-  /** Reservoir sampling (Vitter's algorithm R): every datagram of the period is equally likely to be kept. */
+  /** Offers a delay to the sample. By reservoir sampling (Vitter's algorithm R), each delay of the period is equally likely to be kept. */
   add(delayMs: number): void {
     const period = this.#periods[this.#periods.length - 1]
     if (period === undefined) return

@@ -1,9 +1,7 @@
 /**
- * The desired state of the network: which links are blocked, held or impaired, and by which fault. Pure; `takeUpdates` returns the changes
- * for the shim.
- *
- * `heal` removes partitions, isolations and cuts. Holds last until `release`, so that stale messages can arrive after a heal, and
- * impairments until `link clear`. No fault affects the health probe.
+ * The desired state of the network: which links are blocked, held or impaired, and by which fault. It does no I/O; `takeUpdates` returns
+ * the changes for the UDP relay. `heal` removes partitions, isolations and cuts. Holds last until `release`, so that stale messages can
+ * arrive after a heal. Impairments last until `link clear`. No fault affects the health probe.
  */
 import { isClient, isNode, PROBE } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -22,7 +20,7 @@ export class NetworkPlan {
   #isolated: { readonly id: EndpointId; readonly owner: string }[] = []
   #cuts: LinkBlock[] = []
   #holds: LinkBlock[] = []
-  /** Impairments by owner, the user's first. Those of other owners are layered on top, and can be removed without affecting the user's. */
+  /** Link impairments by who set them. The user's come first; others are layered on top, and can be removed separately. */
   readonly #impairments = new Map([[USER, new LinkImpairments()]])
   /** The link rules last sent to the network shim, keyed `from>to`. A link without an entry is open. */
   readonly #applied = new Map<string, LinkRules>()
@@ -32,7 +30,7 @@ export class NetworkPlan {
     if (!this.#endpoints.includes(id)) this.#endpoints.push(id)
   }
 
-  /** Nodes, helpers and clients, in the order they were added. */
+  /** All nodes, helper processes (such as controllers) and clients, in the order they were added. */
   get endpoints(): readonly EndpointId[] {
     return this.#endpoints
   }
@@ -92,7 +90,7 @@ export class NetworkPlan {
     }
   }
 
-  /** Blocks all links of these endpoints, including those to each other and to later endpoints. Earlier isolations remain. */
+  /** Blocks all links of these endpoints, including those among them and to endpoints added later. Earlier isolations remain. */
   isolate(ids: readonly EndpointId[], owner = USER): void {
     this.#checkSides('isolate', [ids])
     const fresh = ids.filter(
@@ -101,7 +99,7 @@ export class NetworkPlan {
     this.#isolated = [...this.#isolated, ...fresh.map((id) => ({ id, owner }))]
   }
 
-  /** Blocks the links from each of `as` to each of `bs`, and back unless `oneWay`. */
+  /** Blocks the links from every endpoint in `as` to every endpoint in `bs`, and the reverse links unless `oneWay`. */
   cut(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, owner = USER): void {
     this.#checkSides('cut', [as, bs])
     const both = as.find((id) => bs.includes(id))
@@ -127,7 +125,7 @@ export class NetworkPlan {
     this.#cuts = this.#cuts.filter((entry) => entry.owner !== owner)
   }
 
-  /** Holds datagrams from each of `as` to each of `bs`, and back unless `oneWay`, until `release`. */
+  /** Queues the datagrams from endpoints in `as` to endpoints in `bs` (both directions unless `oneWay`) until `release`. */
   hold(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): void {
     this.#checkSides('hold', [as, bs])
     const links = linksBetween(as, bs, oneWay)
@@ -248,7 +246,7 @@ export class NetworkPlan {
   }
 }
 
-/** No fault applies between an endpoint and itself, or to the probe. */
+/** Whether the link is exempt from faults: an endpoint's link to itself, and the health probe's links. */
 function isExempt(from: EndpointId, to: EndpointId): boolean {
   return from === to || from === PROBE || to === PROBE
 }

@@ -1,15 +1,15 @@
-/** Faults that block directed links (partition, cut, hold), and the sides that a user named for them. */
+/** Faults that block directed links (partition, cut, hold), each with the endpoint groups that the user named in the command. */
 import type { EndpointId } from '../protocol/machine.ts'
 
 /** The endpoints on each side of a fault, as the user named them: `n1 n2 | n3`. */
 export interface FaultSides {
   readonly groups: readonly (readonly EndpointId[])[]
-  /** `->` means one way, from the first group to the second. */
+  /** The sign between the groups: `|` for both directions, `->` for one way from the first group to the second. */
   readonly separator: '|' | '->'
 }
 
 export interface LinkBlock {
-  /** The fault is displayed as `prefix`, the sides, and `suffix`. */
+  /** Text displayed before the fault's endpoint groups (`sides`); `suffix` follows them. */
   readonly prefix: string
   readonly sides: FaultSides
   readonly suffix: string
@@ -17,7 +17,7 @@ export interface LinkBlock {
   readonly command?: string
   /** The creator of the fault, so that an owner can heal its own faults only. */
   readonly owner: string
-  /** Directed links as `from>to`. */
+  /** The directed links that this fault blocks, each as `from>to`. */
   readonly links: ReadonlySet<string>
 }
 
@@ -41,7 +41,7 @@ export function linksBetween(as: readonly EndpointId[], bs: readonly EndpointId[
   return links
 }
 
-/** Adds a link block, and drops the owner's blocks that its other blocks fully cover, so the list stays bounded by the link count. */
+/** Returns the list with a link-blocking fault added. Faults covered by others of the same owner are dropped, to bound the list. */
 export function withLinkBlock(all: readonly LinkBlock[], added: LinkBlock): LinkBlock[] {
   const list = all.filter(({ owner: by }) => by === added.owner)
   const ofOtherOwners = all.filter(({ owner: by }) => by !== added.owner)

@@ -27,7 +27,7 @@ const NAMES: readonly ImpairmentName[] = [...NUMERIC_RULES.map(({ name }) => nam
 export interface Impairment {
   /** The endpoints as the user named them, for display. */
   readonly sides: FaultSides
-  /** The directed links, as `from>to`. */
+  /** The directed links that this impairment affects, each as `from>to`. */
   readonly links: ReadonlySet<string>
   readonly rules: Partial<ImpairmentRules>
 }
@@ -47,7 +47,7 @@ export function validateImpairment(rules: Partial<ImpairmentRules>): void {
 export class LinkImpairments {
   #list: Impairment[] = []
 
-  /** Adds an impairment. Drops fully overridden values and resets without effect, so the list stays bounded by the link count. */
+  /** Adds an impairment, and forgets values that are fully overridden or have no effect, so that the list stays bounded. */
   add(impairment: Impairment): void {
     const last = this.#list.at(-1)
     const all =
@@ -107,7 +107,7 @@ function setsRule(impairment: Impairment, name: ImpairmentName, link: string): b
   return impairment.rules[name] !== undefined && impairment.links.has(link)
 }
 
-/** Returns the impairment with only those rules that matter on at least one link. */
+/** Returns a copy of the impairment with only the rules for which `matters` is true on at least one of its links. */
 function filterRules(impairment: Impairment, matters: (name: ImpairmentName, link: string) => boolean): Impairment {
   const names = NAMES.filter((name) => impairment.rules[name] !== undefined && [...impairment.links].some((link) => matters(name, link)))
   return { ...impairment, rules: Object.fromEntries(names.map((name) => [name, impairment.rules[name]])) }

@@ -12,11 +12,11 @@ import type { Random } from '../protocol/random.ts'
 import { lengthWithoutVectorClock } from '../runtime/node/wire/envelope.ts'
 import { type LinkCounters, type LinkRules, OPEN_LINK } from './types.ts'
 
-/** Queue size of a rate-limited link, beyond which it tail-drops. */
+/** Maximum bytes queued on a rate-limited link. Datagrams that arrive at a full queue are dropped. */
 export const RATE_QUEUE_BYTES = 64 * 1024
 /** How long a reordered datagram waits for the next one to overtake it. */
 export const REORDER_WAIT_MS = 50
-/** Limits on the datagrams that one link has in flight (delay, rate) and under `hold`. Further ones are dropped as `queue-full`. */
+/** Limits on the datagrams that one link may be delaying or holding. Further ones are dropped as `queue-full`. */
 export const MAX_IN_FLIGHT = 16_384
 export const MAX_HELD = 4_096
 const MAX_QUEUE_BYTES = 8 * 1024 * 1024
@@ -24,11 +24,11 @@ const MAX_QUEUE_BYTES = 8 * 1024 * 1024
 export type DropReason = 'cut' | 'loss' | 'rate' | 'queue-full' | 'unmapped' | 'send-error'
 
 /**
- * A datagram in a link. Fate `travels`: the caller must call `leave` at `releaseAtMs`. `passed`: it is sent now. Any other fate is a drop
- * reason. Times are on the caller's clock.
+ * A datagram on a link. If its `fate` is `travels`, the caller must call `leave` at `releaseAtMs` (on the caller's clock); if `passed`, it
+ * must send it now. Any other fate is the reason for a drop.
  */
 export interface LinkDatagram {
-  /** The datagram's current state. Only the link changes it, in place, because this is the relay's hot path. */
+  /** Whether the datagram is under way, has passed, or was dropped (and why). Only the link changes this, in place for speed. */
   fate: 'travels' | 'passed' | DropReason
   readonly bytes: Uint8Array
   readonly arrivedMs: number
@@ -101,7 +101,10 @@ export class Link {
     this.#rules = rules
   }
 
-  /** Admits a datagram. Returns, in order, those that now pass, start travelling or are dropped, possibly including a reordered one. */
+  /**
+   * Applies the link's rules to an arriving datagram. Returns, in order, the datagrams that now pass, are delayed or are dropped; one that
+   * waited to be overtaken may be among them.
+   */
   admit(arrived: Uint8Array, nowMs: number): LinkDatagram[] {
     const rules = this.#rules
     if (rules.cut) return [this.#drop('cut', arrived, nowMs)]
@@ -115,13 +118,13 @@ export class Link {
     return [...first, ...this.#schedule(bytes, nowMs, damaged)]
   }
 
-  /** Call when a travelling datagram is due. Returns those that pass or are dropped now; none if it is held or deferred for reordering. */
+  /** Ends a datagram's delay. Returns the datagrams that pass or are dropped now; none if this one is held or waits to be overtaken. */
   leave(datagram: LinkDatagram, nowMs: number): LinkDatagram[] {
     this.#flightBudget.leave(datagram.bytes.length)
     return this.#depart(datagram, nowMs)
   }
 
-  /** The time at which `expire` must be called; Infinity if no datagram is deferred. */
+  /** When `expire` must be called to release a datagram that waits to be overtaken; Infinity if there is none. */
   get deferredUntilMs(): number {
     return this.#deferred === null ? Number.POSITIVE_INFINITY : this.#deferredUntilMs
   }
@@ -167,7 +170,7 @@ export class Link {
     }
   }
 
-  /** The reordering stage: defers this datagram, or lets it overtake the deferred one. */
+  /** Applies reordering: holds this datagram back to be overtaken, or lets it overtake the one that was held back. */
   #depart(datagram: LinkDatagram, nowMs: number): LinkDatagram[] {
     if (datagram.reorders && this.#deferred === null && !this.#rules.cut && !this.#rules.hold) {
       this.#deferred = datagram
@@ -232,7 +235,7 @@ export class Link {
     return { fate: reason, bytes, arrivedMs, releaseAtMs: arrivedMs, reorders: false, damaged: false }
   }
 
-  /** Flips one to three bits of a copy. The bits are evenly spaced, so that no flip undoes another. */
+  /** Returns a copy of the datagram with one to three bits flipped. The bits are evenly spaced, so that no flip undoes another. */
   #corrupt(arrived: Uint8Array): Uint8Array {
     this.#corrupted++
     const bytes = Uint8Array.from(arrived)

@@ -8,7 +8,7 @@ export type TopologyName = (typeof TOPOLOGY_NAMES)[number]
 export interface Topology {
   readonly name: TopologyName
   readonly cuts: readonly (readonly [EndpointId, EndpointId])[]
-  /** The separated groups, or for a ring the nodes in order. Displayed together with `note`. */
+  /** The node groups to display along with `note`: the sides of the partition or, for a ring, the nodes in ring order. */
   readonly sides: readonly (readonly EndpointId[])[]
   readonly note: string
 }
@@ -40,7 +40,7 @@ export function bridge(nodes: readonly EndpointId[]): Topology {
   return { name: 'bridge', cuts: pairsBetween(left, right), sides: [left, right], note: `, ${nodes[middle]} sees both` }
 }
 
-/** In Jepsen's majorities ring, each node reaches just enough neighbours to see a distinct majority. Needs at least four nodes. */
+/** Builds Jepsen's majorities ring: each node reaches just enough neighbours to see its own majority. Needs at least four nodes. */
 export function ring(nodes: readonly EndpointId[]): Topology {
   requireNodes('ring', nodes, 4)
   const count = nodes.length

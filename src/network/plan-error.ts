@@ -1,7 +1,7 @@
-/** An invalid network fault. The message is one line for the user, and the plan is unchanged. */
+/** The error thrown for an invalid network fault. Its message is one line for the user; the active faults stay unchanged. */
 export class PlanError extends Error {
   static override readonly name = 'PlanError'
-  /** One of `unknown-endpoint empty-side both-sides named-twice left-out too-few bad-rule probe`. */
+  /** The kind of mistake: `unknown-endpoint`, `empty-side`, `both-sides`, `named-twice`, `left-out`, `too-few`, `bad-rule` or `probe`. */
   readonly code: string
 
   constructor(code: string, message: string) {

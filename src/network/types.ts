@@ -1,4 +1,4 @@
-/** Link rules, link counters, trace records and the interface of the network shim. */
+/** Types of the network layer: link rules, link counters, trace records, and the interface to the fault-injecting UDP relay (`Shim`). */
 import type { EndpointId } from '../protocol/machine.ts'
 import type { DelaySample } from './delay-sampler.ts'
 
@@ -15,7 +15,7 @@ export interface LinkRules {
   readonly duplicate: number
   /** The chance that a datagram waits until the next one has passed, 50 ms at most. */
   readonly reorder: number
-  /** Bytes per second; 0 for no limit. The queue holds 64 KiB, then tail-drops. */
+  /** Bandwidth limit in bytes per second; 0 for none. Up to 64 KiB are queued, and further datagrams are dropped. */
   readonly rate: number
   readonly delayMs: number
   readonly jitterMs: number
@@ -41,7 +41,10 @@ export interface LinkUpdate {
   readonly rules: LinkRules
 }
 
-/** Datagram counts of a link; a duplicate counts again. `dropped` is keyed by reason: cut loss rate queue-full unmapped send-error. */
+/**
+ * Datagram counts of one link, duplicates included. `dropped` is keyed by reason: `cut`, `loss`, `rate`, `queue-full`, `unmapped` or
+ * `send-error`.
+ */
 export interface LinkCounters {
   readonly passed: number
   readonly bytes: number
@@ -60,7 +63,7 @@ export interface TraceRecord {
   readonly from: EndpointId
   readonly to: EndpointId
   readonly bytes: number
-  /** `passed` or the drop reason. */
+  /** What became of the datagram: `passed`, or the reason why it was dropped. */
   readonly fate: string
   /** The first bytes of the datagram, or all of a short one. */
   readonly head: Uint8Array
@@ -77,7 +80,7 @@ export interface ShimReport {
   readonly socketErrors: number
   /** Number of datagrams that the kernel dropped at the relay's sockets; null if the system does not report it. */
   readonly kernelDrops: number | null
-  /** The longest stall of the worker's loop since the last report, milliseconds. */
+  /** The longest stall of the relay thread's event loop since the last report, in milliseconds. */
   readonly stallMs: number
   /** The receive buffer size as the system reports it. Linux reports twice the granted size, to include overhead. */
   readonly receiveBufferBytes: number
@@ -85,20 +88,20 @@ export interface ShimReport {
 
 /** The lab's handle on the relay, which runs in a worker thread. An exception in the worker is fatal to the lab. */
 export interface Shim {
-  /** Opens the endpoint's virtual address (a socket on 127.0.0.1) and returns its port. */
+  /** Opens the relay socket on 127.0.0.1 that stands in for the endpoint (its virtual address), and returns its port. */
   open(id: EndpointId): Promise<number>
-  /** Maps a real port to the endpoint, for both sending and receiving. */
+  /** Tells the relay which port the endpoint's process really uses, for both sending and receiving. */
   attach(id: EndpointId, realPort: number): Promise<void>
-  /** Unmaps the endpoint's real port, but keeps its virtual address. Call on process exit, before the port can be reused. */
+  /** Forgets the port of the endpoint's process, but keeps its relay socket. Call on process exit, before the port can be reused. */
   detach(id: EndpointId): Promise<void>
   /** Applies all updates atomically. Resolves to the time they took effect, in nanoseconds since the run began. */
   apply(updates: readonly LinkUpdate[]): Promise<number>
-  /** Lifts every hold, delivers the held datagrams in order and counts their fates. Call it before `apply`, which delivers uncounted. */
+  /** Delivers all held datagrams in order, and counts how many passed or were dropped. Call before `apply`, which would not count them. */
   release(): Promise<FateCounts>
   report(): Promise<ShimReport>
-  /** Returns samples of the actual delays, keyed `from>to`, oldest period first. */
+  /** Returns samples of each link's actual delays, keyed `from>to`: one sample per period of unchanged rules, oldest first. */
   delays(): Promise<Readonly<Record<string, readonly DelaySample[]>>>
-  /** The newest records, oldest first, and how many were lost since the last call. */
+  /** Returns the newest datagram trace records, oldest first, and how many were overwritten unread since the last call. */
   trace(): Promise<{ records: readonly TraceRecord[]; lost: number }>
   onFailure(listener: (error: Error) => void): void
   close(): Promise<void>

@@ -1,4 +1,4 @@
-/** A violated invariant. The host halts the node that throws it, and reports the message. */
+/** Thrown when an invariant is violated. The runtime or simulator halts the node that throws it, and reports the message. */
 export class AssertionFailed extends Error {
   static override readonly name = 'AssertionFailed'
   readonly code = 'invariant'

@@ -1,4 +1,4 @@
-/** The views of a cluster that a mode receives: the nodes' latest statuses and the active faults. */
+/** The read-only information about a cluster that the lab gives a mode: the nodes' latest statuses and the active faults. */
 import type { EndpointId, InspectQuery } from './machine.ts'
 
 /** All settings of the mode as text, by name, after defaults and presets are applied. */
@@ -10,9 +10,9 @@ export interface FaultView {
   readonly settings: Settings
   /** The nodes' latest statuses. A mode with dynamic membership or a shard map reads them from here. */
   readonly nodes: readonly NodeView[]
-  /** The helpers (`Mode.helpers`) that are dead, paused or still restarting. */
+  /** The helper processes, such as controllers or load balancers, that are dead, paused or still restarting. */
   readonly helpersDown: readonly EndpointId[]
-  /** Whether the node or helper is running, is not paused, and has not lost its disk. */
+  /** Whether the node or helper process is running, is not paused, and has not lost its disk. */
   isUp(id: EndpointId): boolean
   /** Whether messages pass in this direction: the link is neither blocked nor held. */
   isOpen(from: EndpointId, to: EndpointId): boolean
@@ -33,7 +33,7 @@ export interface PredictedHealth {
   readonly why: string
 }
 
-/** A state from which the cluster cannot recover by itself. `why` names the command that helps. */
+/** A state from which the cluster cannot recover by itself. `why` tells the user which command gets it out. */
 export interface DeadEnd {
   readonly code: string
   readonly why: string
@@ -46,7 +46,7 @@ export interface NodeView {
   /** The node's response to `inspect({what:'status'})`, or null if this incarnation has not reported yet. */
   readonly status: unknown
   readonly statusAgeMs: number
-  /** The last status of a dead or restarting node, as long as its disk is certain to hold that state. */
+  /** The last status of a dead or restarting node. Kept only while the node's disk is certain to still hold that state. */
   readonly lastStatus?: unknown
 }
 
@@ -58,7 +58,7 @@ export interface LeaveProgress {
   readonly waitsFor: readonly EndpointId[]
 }
 
-/** Read-only access to the running cluster, for a mode's commands, key subjects and live checks. */
+/** Read-only access to the running cluster, for a mode's commands, `expect` queries about keys, and live checks. */
 export interface ClusterInspector {
   /** Returns the cached statuses. `refresh` queries every live node first. */
   nodes(): readonly NodeView[]

@@ -1,11 +1,14 @@
-/** Encodes plain data as MessagePack with msgpackr's pure JavaScript part. String-keyed maps decode to objects; Uint8Array is kept. */
+/**
+ * Encodes and decodes plain data as MessagePack, using msgpackr without its native add-on. Maps with string keys decode to objects, and
+ * byte arrays stay Uint8Array.
+ */
 import { Packr } from 'msgpackr/pack'
 import { Unpackr } from 'msgpackr/unpack'
 
 const packr = new Packr({ useRecords: false, copyBuffers: true })
 const unpackr = new Unpackr({ useRecords: false, copyBuffers: true })
 const zeroCopyUnpackr = new Unpackr({ useRecords: false, copyBuffers: false })
-/** A reused buffer for decoding short records: copying into it is cheaper than the DataView that msgpackr creates per new array. */
+/** A reused buffer for decoding short records. Copying into it is cheaper than letting msgpackr create a DataView for each input. */
 const scratch = new Uint8Array(512)
 
 /** Encodes into a new buffer, which is safe to retain. */

@@ -13,7 +13,7 @@ export function controllerDeadEnd(helpers: readonly NodeView[]): DeadEnd | null 
   if (wipedStatus === undefined) return null
   const ids = lost.map(({ id }) => id)
   const intact = wipedStatus.council.filter((id) => !ids.includes(id))
-  // The replicas bootstrap again by themselves once all of them have lost their disks.
+  // Not a dead end if a majority still has its disks, or if none has: fully wiped replicas restart from scratch by themselves.
   if (2 * intact.length > wipedStatus.council.length || intact.length === 0) return null
   const remedy = `they start afresh from what the servers know after wipe ${intact.join(' ')}, then recover`
   return {

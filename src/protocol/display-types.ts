@@ -2,7 +2,7 @@
 import type { ClusterInspector, NodeView } from './cluster-view.ts'
 import type { EndpointId, MachineEvent } from './machine.ts'
 
-/** A mode-independent class of roles: `lead` a leader, `seek` a candidate, `plain` any other member, `none` unknown. */
+/** A node's role in mode-independent terms: `lead` for a leader, `seek` for a candidate, `plain` for other members, `none` if unknown. */
 export type RoleClass = 'lead' | 'seek' | 'plain' | 'none'
 
 /** The tail of a replicated log, run-length encoded by term, oldest first. The first entry has index `from`. */
@@ -26,12 +26,12 @@ export interface NodeStatusRow {
   /** The mode's name for the role: `leader`, `follower`, `member`; null while unknown. */
   readonly role: string | null
   readonly weight: RoleClass
-  /** The columns after the role, always in the same order: term, last, commit, applied, lag. */
+  /** The status row's columns after the role, always in the same order, such as term, last, commit, applied and lag. */
   readonly facts: readonly StatusFact[]
   readonly strip: LogStrip | null
 }
 
-/** Partitions in ring order. `owners[i]` is the index in `nodes` of the first replica of partition i. */
+/** Which node owns each partition of a hash ring. `owners[i]` is the index in `nodes` of partition i's first replica. */
 export interface RingLayout {
   readonly nodes: readonly EndpointId[]
   readonly owners: readonly number[]
@@ -56,7 +56,7 @@ export interface JobProgress {
 export interface TaskProgress {
   /** The task's kind and number: `map 3`. */
   readonly name: string
-  /** `lost`: the task was started or finished, but has to run again. */
+  /** The task's state. `lost` means that it was started or finished, but has to run again. */
   readonly state: 'waits' | 'runs' | 'done' | 'lost'
   /** The task's attempts, oldest first. */
   readonly attempts: readonly (readonly [node: EndpointId, state: 'running' | 'done' | 'lost'])[]
@@ -72,7 +72,7 @@ export interface InvariantRow {
   readonly why: string
 }
 
-/** Checks invariants live, from the nodes' reports, in bounded memory. A violation and its evidence are permanent. */
+/** Checks invariants on a running cluster from the nodes' reports, in bounded memory. Once violated, an invariant stays violated. */
 export interface InvariantWatch {
   checkStatuses(nodes: readonly NodeView[]): void
   onEvent(node: EndpointId, event: MachineEvent): void

@@ -1,11 +1,11 @@
-/** Naming rules for endpoints: the first letter of an id tells a node from a client, a helper or the probe. */
+/** Naming rules for network endpoints: an id's first letter says whether it is a node, client, helper process or the health probe. */
 import type { EndpointId } from './machine.ts'
 
 export function nodeIds(count: number): EndpointId[] {
   return Array.from({ length: count }, (_, i) => `n${i + 1}`)
 }
 
-/** Natural order for display: n2 before n10, and helpers last. */
+/** Compares endpoint ids in display order: n2 before n10, and helper processes (such as controllers) last. */
 export function compareIds(a: EndpointId, b: EndpointId): number {
   return Number(isHelper(a)) - Number(isHelper(b)) || a.charCodeAt(0) - b.charCodeAt(0) || Number(a.slice(1)) - Number(b.slice(1))
 }
@@ -14,24 +14,24 @@ export function isNode(id: EndpointId): boolean {
   return /^n[1-9]\d*$/.test(id)
 }
 
-/** Whether the id is that of a user's client (`c0 …`) or a load client (`l1 …`). */
+/** Whether the id belongs to a client: a user's (`c0`, `c1`, …) or a load generator's (`l1`, `l2`, …). */
 export function isClient(id: EndpointId): boolean {
   return /^[cl]\d+$/.test(id)
 }
 
-/** Whether the id is that of a client of the prompt, a lab or the API, rather than a load client. */
+/** Whether the id belongs to a client driven from the prompt, a lab file or the API, rather than by the load generator. */
 export function isUserClient(id: EndpointId): boolean {
   return id.startsWith('c')
 }
 
-/** Helpers, such as a load balancer (`b0`) or a monitor (`v0`), use any letter that nodes, clients and the probe do not. */
+/** Whether the id belongs to a helper process, such as a load balancer (`b0`) or monitor (`v0`): not a node, client or health probe. */
 export function isHelper(id: EndpointId): boolean {
   return /^[abd-kmoq-z]\d+$/.test(id)
 }
 
 /** The endpoint of the health probe, which network faults do not affect and histories do not record. */
 export const PROBE: EndpointId = 'p0'
-/** The key that the probe reads. Users cannot name it, since their keys may not contain control characters. */
+/** The key that the health probe reads. Users cannot name it, since their keys may not contain control characters. */
 export const PROBE_KEY = '\u0001probe'
 
 /** Lists up to four ids, and abbreviates longer lists to fit a short status message. */

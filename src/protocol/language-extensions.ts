@@ -1,36 +1,36 @@
-/** A mode's extensions to the lab language: commands, `expect` subjects, live checks and glossary entries. */
+/** Types for what a mode adds to the lab's command language: commands, values that `expect` can test, live checks and glossary entries. */
 import type { ClusterInspector, NodeView, Settings } from './cluster-view.ts'
 import type { EndpointId } from './machine.ts'
 
-/** A value that `expect` and node sets can query, computed from the nodes' statuses. */
+/** Declares a subject: a named value, such as `leader`, computed from the nodes' statuses and usable in `expect` and to select nodes. */
 export interface SubjectSpec {
   readonly name: string
   /** Whether the subject takes an argument: `none` as in `leader = n3`, or `node` as in `role(n3)`. */
   readonly args: 'none' | 'node'
   readonly help: string
-  /** Whether the table of the `nodes` command omits this subject. */
+  /** Whether to leave this value out of the table that the `nodes` command prints. */
   readonly hiddenInTable?: true
-  /** Whether the subject concerns helpers, so that `read` receives their statuses too. */
+  /** Whether `read` also receives the statuses of helper processes, such as controllers. */
   readonly includesHelpers?: true
   /** Returns the current value, or null for "none" or unknown. */
   read(nodes: readonly NodeView[], node: EndpointId | null): string | number | null
 }
 
-/** An `expect` subject about a key, which requires querying the nodes: `siblings(cart)`. */
+/** Declares a per-key value that `expect` can test, such as `siblings(cart)`. Reading it queries the nodes. */
 export interface KeySubjectSpec {
   readonly name: string
   readonly help: string
   read(cluster: ClusterInspector, key: string): Promise<string | number | null>
 }
 
-/** An argument of a view command. */
+/** An argument of a mode's read-only command, such as the key in `ring city`. */
 export interface ViewCommandArg {
   readonly name: string
   readonly kind: 'key' | 'nodes' | 'count' | 'word'
   readonly optional?: true
 }
 
-/** A read-only command of a mode: `ring city`, `hints`, `merkle n1 n2`. The lab language validates its arguments. */
+/** Declares a mode's read-only command, such as `ring city` or `merkle n1 n2`. The lab's parser validates its arguments. */
 export interface ViewCommandSpec {
   readonly name: string
   readonly usage: readonly string[]
@@ -47,16 +47,17 @@ export type ViewCommandResult =
   /** A failed command. `code` is the error code of the failed query, or null if the command does not apply now. */
   | { readonly ok: false; readonly code: string | null; readonly why: string }
 
-/** A check that inspects the running cluster rather than the history: `converged`, `placement`. */
+/** Declares a check, such as `converged` or `placement`, that inspects the running cluster rather than the recorded history. */
 export interface LiveCheckSpec {
   readonly name: string
   readonly help: string
-  /** Whether the check passes once all replicas are equal. The lab then waits for it before it declares a write lost. */
+  /** Set if this check tests that all replicas are equal. The lab waits for such a check to pass before declaring a write lost. */
   readonly comparesReplicas?: true
-  /** Returns how long the condition may take to hold after all faults have ended. */
+  /** Returns how many milliseconds the cluster may take to pass the check after all faults have ended. */
   withinMs(settings: Settings, nodes: number): number
   /**
-   * Runs the check. `why` names the offending node and key, or what was checked. `equalNow`: replicas agree, but not yet for long enough.
+   * Runs the check. `why` names the offending node and key, or what was checked. `equalNow` is set if the replicas agree, but have not done
+   * so for long enough.
    */
   evaluate(cluster: ClusterInspector): Promise<{ readonly holds: boolean; readonly why: string; readonly equalNow?: true }>
 }
@@ -72,12 +73,17 @@ export interface DataCommandSpec {
   readonly examples: readonly string[]
   /** Whether the operation has no side effects. */
   readonly readOnly?: true
-  /** The source of the value: a text after the key, free-form words, or the duration in the option `for`. Omitted if it has none. */
+  /**
+   * How the command takes its value: as one text after the key, as free-form words, or as the duration in `for=`. Omitted if it has none.
+   */
   readonly value?: /** `label` precedes the value in results, and may be typed too. */
     | { readonly kind: 'text'; readonly label?: string }
     /** Any number of words after the key, including `name=value`. The mode receives them as one text, with quotes preserved. */
     | { readonly kind: 'words' }
-    /** The command takes typed arguments, not a key and a value. The mode gets a JSON object; an argument named `key` is also the key. */
+    /**
+     * The command takes named arguments of these types instead of a key and a value. The mode gets them as a JSON object; one named `key`
+     * also serves as the key.
+     */
     | { readonly kind: 'arguments'; readonly args: Readonly<Record<string, 'text' | 'number' | 'json'>> }
     | { readonly kind: 'for'; readonly defaultValue: string; readonly help: string }
 }
@@ -97,14 +103,14 @@ export interface DataOptionSpec {
 export interface ClusterCommandSpec {
   /** The operation's name, which clients receive as `Operation.f`. The first argument becomes its key. */
   readonly name: string
-  /** Usage lines: `promote S`. The command takes one node, unless `argumentHints` is given. */
+  /** Usage lines, such as `promote S`. The command's argument is one node, unless `argumentHints` is given. */
   readonly usage: readonly string[]
   readonly help: string
   /** Example lines, which must parse in a five-node cluster. */
   readonly examples: readonly string[]
-  /** A data command that acts as an alias of this command when its only argument matches `pattern`, as in `add g3`. */
+  /** Makes the data command `command` run this command instead if its only argument matches `pattern`: `add g3` means `grow g3`. */
   readonly alias?: { readonly command: string; readonly pattern: RegExp }
-  /** Describes the one or two arguments that the command takes instead of a node, for usage errors: `a group like g2`. */
+  /** For a command whose one or two arguments are not nodes: a description of each for usage errors, such as `a group like g2`. */
   readonly argumentHints?: readonly string[]
   /** Returns an error message if the arguments are invalid in every cluster state, or null. Invalid commands are not sent. */
   validate?(args: readonly string[]): string | null

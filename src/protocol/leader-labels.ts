@@ -1,4 +1,4 @@
-/** A mode's names for its leader, followers and terms, with defaults. */
+/** The words that a mode displays for its leader, followers and election terms, with defaults. */
 import type { LeaderLabels, Mode } from './mode.ts'
 
 export type DisplayLabels = Pick<LeaderLabels, 'lead' | 'term'>

@@ -7,7 +7,7 @@ export class LiveInvariant {
   #checked: string | null = null
   #violation: string | null = null
 
-  /** `pendingText` is shown until there is something to check. */
+  /** `pendingText` is the explanation shown for the invariant until there is something to check. */
   constructor(name: string, pendingText: string) {
     this.#name = name
     this.#pendingText = pendingText
@@ -17,7 +17,7 @@ export class LiveInvariant {
     this.#checked = checked
   }
 
-  /** Records a violation. Only the first evidence is kept. */
+  /** Marks the invariant as violated. Only the evidence of the first violation is kept. */
   markViolated(evidence: string): void {
     this.#violation ??= evidence
   }

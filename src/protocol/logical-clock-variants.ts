@@ -1,4 +1,4 @@
-/** Adds the known-bad variants of the Lamport clock to a mode. The node runtime implements them, so a mode's machines never see them. */
+/** Adds the deliberate Lamport clock bugs to a mode's bug list. The node runtime implements them, so the mode's own code is unaffected. */
 import { type ClockBug, clockBugOf } from './logical-clock-bugs.ts'
 import type { BugSpec, Mode } from './mode.ts'
 
@@ -15,7 +15,7 @@ const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   },
 ]
 
-/** Returns the mode with the known-bad Lamport clock variants added. Under such a variant its machines get `bug: 'none'`. */
+/** Returns the mode with the deliberate Lamport clock bugs added. While one is on, the mode's state machines get `bug: 'none'`. */
 export function withClockBugs(mode: Mode): Mode {
   const { createNode, createClient, createHelper } = mode
   const withoutClockBug = <O extends { readonly bug?: string }>(options: O): O =>

@@ -17,17 +17,19 @@ export interface EventName {
 /** The happened-before relation of two events. `unknown`: one of the endpoints has no vector clock entry. */
 export type CausalOrder = 'before' | 'after' | 'concurrent' | 'same' | 'unknown'
 
-/** Number of load clients that get a vector clock entry. Entries for hundreds of clients would make every message too large. */
+/** Number of load-generating clients that get a vector clock entry. Entries for hundreds would make every message too large. */
 export const MAX_TRACKED_LOAD_CLIENTS = 8
 
 export function hasVectorEntry(id: EndpointId): boolean {
   return id !== PROBE && !(id.startsWith('l') && Number(id.slice(1)) > MAX_TRACKED_LOAD_CLIENTS)
 }
 
-/** A logical timestamp tracks this many recent incarnations per endpoint. All events of older ones count as happened before. */
+/** How many recent incarnations of each endpoint a logical timestamp tracks. All events of older ones count as having happened before. */
 export const TRACKED_INCARNATIONS = 2
 
-/** Formats an event name such as `n1/2:42`. An interactive client starts only once per run, so its incarnation is omitted. */
+/**
+ * Formats an event name such as `n1/2:42` (endpoint, incarnation, event number). Interactive clients start once, so omit the incarnation.
+ */
 export function formatEventName(id: EndpointId, incarnation: number, count: number): string {
   return incarnation === 1 || id.startsWith('c') ? `${id}:${count}` : `${id}/${incarnation}:${count}`
 }
@@ -45,7 +47,7 @@ export function eventNameOf(stamp: string): string {
   return stamp.split(' ', 2)[1] ?? ''
 }
 
-/** Whether the stamp's vector clock includes this event: it happened before the stamped event, or is that event. */
+/** Whether the event happened before, or is, the event whose logical timestamp is `stamp`, according to its vector clock. */
 export function stampCovers(stamp: string, { id, incarnation, count }: EventName): boolean {
   let newest = 0
   for (const word of stamp.split(' ')) {

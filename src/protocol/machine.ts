@@ -22,17 +22,17 @@ export interface Message {
 export interface Operation {
   /** Unique within the client machine, and repeated in the result. */
   readonly id: number
-  /** The operation's name: `get put del cas add mul append`, or one that the mode adds (`resolve join leave lock push take`). */
+  /** The operation's name: `get`, `put`, `del`, `cas`, `add`, `mul`, `append`, or one that the mode adds, such as `join` or `lock`. */
   readonly f: string
   readonly key: string
   /**
-   * put, append: text. add, mul: a decimal as text. cas: `[old, new]`, with null for an absent key. get, del, leave: null. resolve: text,
-   * or null for the union. join (the key is the node): the seed node.
+   * The operation's argument: a text for put and append; a decimal as text for add and mul; `[old, new]` for cas (null means absent); the
+   * seed node for join, whose key is the joining node; a text for resolve, or null for the union. Null for get, del and leave.
    */
   readonly value: string | readonly [string | null, string | null] | null
-  /** Mode-specific options as typed: `r w quorum context`. A flag such as `blind` has the value `on`. */
+  /** Mode-specific options as the user entered them, such as `r`, `w` or `context`. A flag such as `blind` has the value `on`. */
   readonly options?: Readonly<Record<string, string>>
-  /** How long the client retries before it reports `info`, or `fail` if every attempt was rejected. */
+  /** How long the client retries. It then reports `info` (outcome unknown), or `fail` if every attempt was rejected. */
   readonly timeoutUs: number
   /** The only node to contact. Redirects to other nodes are not followed. */
   readonly via?: EndpointId
@@ -54,13 +54,13 @@ export interface VersionLineage {
 /** The result of a mode-specific operation as plain data, such as a lock's fencing token and the end of its lease. */
 export type ResultFacts = Readonly<Record<string, string | number>>
 
-/** As in Jepsen, `fail` means certainly no effect (every attempt was rejected), and `info` means it may have or still take effect. */
+/** An operation's result. As in Jepsen, the outcome `fail` means that it certainly had no effect, and `info` that its effect is unknown. */
 export interface OperationResult {
   readonly id: number
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** The error code of `fail` and `info`: `no-leader timeout conflict too-large overloaded stopped not-a-number expired`. */
+  /** The error code if the outcome is not `ok`, such as `no-leader`, `timeout`, `conflict`, `too-large` or `expired`. */
   readonly code?: string
-  /** A one-sentence explanation of `fail` or `info`, for the user. */
+  /** A one-sentence explanation for the user if the outcome is not `ok`. */
   readonly why?: string
   /** The result: for get, the value or null; for add, mul and append, the new value. Concurrent values are sorted and joined: `a | b`. */
   readonly value?: string | null
@@ -70,7 +70,7 @@ export interface OperationResult {
   readonly facts?: ResultFacts
   /** The client's opaque causal context for the key, which can be passed on as the option `context`. */
   readonly context?: string
-  /** Details for display next to the result, such as the quorum that answered: `2 of 3, n4 for n2`. */
+  /** Details to display next to the result, such as which replicas answered: `2 of 3, n4 for n2` (n4 stood in for n2). */
   readonly note?: string
   /** The actual value that a failed cas found, which the checkers use as evidence. */
   readonly was?: string | null
@@ -86,7 +86,7 @@ export interface MachineEvent {
   readonly [field: string]: unknown
 }
 
-/** Work that a machine cannot do itself, such as file I/O. The host runs it asynchronously and replies with a `chore-done` control. */
+/** Work that a state machine cannot do itself, such as file I/O. Its process runs it asynchronously, and replies with `chore-done`. */
 export interface HostTask {
   /** Unique within this incarnation of the machine. */
   readonly id: number
@@ -99,17 +99,17 @@ export type Control =
   | { readonly type: 'invoke'; readonly operation: Operation }
   /** Restricts a client machine to these nodes, such as its own side of a partition. Null allows all. */
   | { readonly type: 'reach'; readonly nodes: readonly EndpointId[] | null }
-  /** Lists the running nodes for a client machine, or a helper with `tracksNodes`. Some may be new, or not yet members. */
+  /** Tells a client, or a helper process that set `tracksNodes`, which nodes are running. Some may be new, or not yet members. */
   | { readonly type: 'nodes'; readonly nodes: readonly EndpointId[] }
   /** Makes a client machine end its in-flight operation with the outcome known so far. A machine may ignore this. */
   | { readonly type: 'give-up' }
-  /** Announces a changed live setting. A machine ignores settings that it does not use. */
+  /** Announces that a setting was changed at run time. A machine ignores settings that it does not use. */
   | { readonly type: 'set'; readonly name: string; readonly value: string }
-  /** Delivers the result of a host task. */
+  /** Delivers the result of work that the machine asked its process to do (a `HostTask`). */
   | { readonly type: 'chore-done'; readonly id: number; readonly answer: unknown }
 
 export type Input =
-  /** The first input of every incarnation: the recovered records of each stream, in the order they were stored. */
+  /** The first input after every start or restart. It carries the records recovered from the write-ahead log, in stored order. */
   | {
       readonly kind: 'start'
       readonly log: readonly Uint8Array[]
@@ -138,7 +138,7 @@ export interface Send {
   readonly message: Message
 }
 
-/** A message that the host holds back until record `upTo` of the stream is durable. */
+/** A message that is held back until record `upTo` of the given write-ahead log stream is durable. */
 export interface DurableSend extends Send {
   readonly stream: Stream
   readonly upTo: number
@@ -150,8 +150,8 @@ export interface StoreRecord {
 }
 
 /**
- * Declares the records up to and including `upTo` obsolete. Their replacement must already be durable. The host deletes lazily, so a
- * restart may still recover the newest obsolete records, without gaps.
+ * Declares a log stream's records up to and including `upTo` obsolete; whatever replaces them must already be durable. Deletion is lazy, so
+ * a restart may still recover the newest obsolete records, without gaps.
  */
 export interface Compaction {
   readonly stream: Stream
@@ -164,12 +164,12 @@ export interface Output {
   readonly sendAfter: DurableSend[]
   readonly store: StoreRecord[]
   readonly compact: Compaction[]
-  /** The absolute time of the next tick, on the `nowUs` clock; Infinity for none. */
+  /** When the machine next wants to be stepped, on the monotonic clock (`nowUs`); Infinity if it has no timer. */
   deadlineUs: number
   readonly events: MachineEvent[]
   /** Completed operations. Only client machines produce them. */
   readonly results: OperationResult[]
-  /** Tasks for the host. Only a real process runs them; the simulator has no files. */
+  /** Work such as file I/O that the machine asks its process to do. The simulator, which has no files, does not run it. */
   readonly hostTasks: HostTask[]
 }
 
@@ -179,21 +179,21 @@ export interface Output {
  */
 export type InspectQuery =
   | { readonly what: 'status' }
-  /** Entries of the replicated log from this index on, oldest first, as many as fit. */
+  /** Asks for the replicated log's entries from index `from` on, oldest first, as many as fit in a response. */
   | { readonly what: 'log'; readonly from?: number; readonly limit?: number }
-  /** The node's local copy of a key, bypassing the protocol. */
+  /** Asks for the node's local copy of a key, bypassing the replication protocol. */
   | { readonly what: 'peek'; readonly key: string }
   /** A mode-specific query: `ring`, `hints`, `merkle`. */
   | { readonly what: 'mode'; readonly about: string; readonly args: Readonly<Record<string, string>> }
 
-/** A query to a node process, answered by its machine or by its runtime. */
+/** A query to a node process, answered either by the protocol's state machine or by the runtime around it. */
 export type ProcessQuery =
   | InspectQuery
   /** Takes one more sample of another endpoint's clock offset. `fresh` discards the earlier samples. */
   | { readonly what: 'offset'; readonly of: EndpointId; readonly fresh: boolean }
 
 export interface Machine {
-  /** Processes a batch of inputs. Throws AssertionFailed if an invariant is violated; the host then halts the node. */
+  /** Processes a batch of inputs and returns the output. Throws AssertionFailed if an invariant is violated, which halts the node. */
   step(input: StepInput): Output
   /** Answers a query without changing any state. */
   inspect(query: InspectQuery): unknown
@@ -203,5 +203,5 @@ export function emptyOutput(): Output {
   return { send: [], sendAfter: [], store: [], compact: [], deadlineUs: Number.POSITIVE_INFINITY, events: [], results: [], hostTasks: [] }
 }
 
-/** The event type for a line printed by a user's protocol. The event's `text` looks like `mine.ts:12: …`. */
+/** The event type for a line printed by a user-written protocol. Its `text` starts with the source location: `mine.ts:12: …`. */
 export const PRINT_EVENT = '$print'

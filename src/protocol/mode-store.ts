@@ -1,17 +1,17 @@
-/** A store that only one mode has, such as tables: its operations and its checker. */
+/** The interface of a data model that only one mode has, such as tables: its operations and its history checker. */
 import type { ResultFacts } from './machine.ts'
 
 export interface ModeStore {
-  /** The name of the store and of its check: `tables`. */
+  /** The name of the store and of its check, such as `tables`. */
   readonly name: string
   /** Help text: the guarantee that holds if the store's check passes. */
   readonly help: string
   readonly operations: readonly string[]
-  /** The operation that reads a whole object, such as a table. The lab issues it once more for each object before the check. */
+  /** Name of the operation that reads a whole object, such as a table. The lab runs it on each object just before the check. */
   readonly readAllOperation: string
   /** The error code for an object that does not exist. */
   readonly notFoundCode: string
-  /** Whether this history event addressed this store. The operation name is not enough: other systems have an `insert` too. */
+  /** Whether a history event belongs to this store. The operation's name alone cannot tell: other systems have an `insert` too. */
   matches(event: { readonly key: string | null; readonly error?: string; readonly facts?: ResultFacts }): boolean
   /** Checks all operations on one object, given in history order. */
   check(operations: readonly RecordedOperation[]): StoreVerdict
@@ -26,7 +26,7 @@ export interface RecordedOperation {
   readonly value: string
   readonly outcome: 'ok' | 'fail' | 'info'
   readonly facts: ResultFacts | undefined
-  /** Positions of the invocation and the completion in the history. `end` is Infinity if the outcome is unknown. */
+  /** The position of the invocation in the history. `end` is that of the completion, or Infinity if the outcome is unknown. */
   readonly begin: number
   readonly end: number
 }

@@ -1,6 +1,7 @@
 /**
- * The plug-in interface of a protocol: its machines, settings, known-bad variants, health prediction, `expect` subjects and checks. All
- * members are pure. A mode is a folder in `modes/` with a `process-main.ts`, and a line in `modes/registry.ts`.
+ * Defines `Mode`, the interface by which a protocol plugs into the lab: its state machines, settings, deliberate bugs, health prediction,
+ * checks, and the values that `expect` can test. All members are pure. To add a mode, create a folder in `modes/` with a `process-main.ts`,
+ * and list it in `modes/registry.ts`.
  */
 import type { ClusterInspector, DeadEnd, FaultView, LeaveProgress, NodeView, PredictedHealth, Settings } from './cluster-view.ts'
 import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout, StatusFact } from './display-types.ts'
@@ -23,7 +24,7 @@ export type * from './cluster-view.ts'
 export type { StatusFact } from './display-types.ts'
 export type * from './language-extensions.ts'
 
-/** A user's protocol as it was when it was loaded. */
+/** The path and compiled code of a user-written protocol, as they were when the protocol was loaded. */
 export interface ModeSource {
   /** The absolute path of the protocol's file. */
   readonly path: string
@@ -31,7 +32,7 @@ export interface ModeSource {
   readonly compiled: string
 }
 
-/** Declares a setting, which front matter, a `--flag` or `set` gives as a kebab-case name and a text value. */
+/** Declares a mode's setting. Users give it by its kebab-case name, as text, in a lab's front matter, a `--flag` or `set`. */
 export interface SettingSpec {
   readonly name: string
   /**
@@ -54,12 +55,12 @@ export interface SettingSpec {
     /** Free text, which `Mode.validateSettings` checks. */
     | 'text'
   readonly choices?: readonly string[]
-  /** A word that is accepted instead of a number or duration: `off`. */
+  /** A word, such as `off`, that the setting accepts instead of a number or duration. */
   readonly keyword?: string
   readonly defaultValue: string
-  /** The minimum of a count (default 1) or a number. */
+  /** The smallest allowed value of a `count` setting (default 1) or a `number` setting. */
   readonly min?: number
-  /** The maximum of a count or a number, or of a size in bytes. */
+  /** The largest allowed value of a count, number or size setting. Sizes are in bytes. */
   readonly max?: number
   /** Whether `set NAME=VALUE` may change the setting on a running cluster. */
   readonly live: boolean
@@ -92,7 +93,7 @@ export interface NodeMachineOptions {
 
 /** A kind of process that a mode runs beside its nodes: a load balancer, a monitor. */
 export interface HelperKind {
-  /** The first letter of the helpers' ids: `b` for `b0`. Must not be `n` (nodes), `c` or `l` (clients), or `p` (the probe). */
+  /** The letter that starts these processes' ids: `b` for `b0`. Not `n` (nodes), `c` or `l` (clients), or `p` (the health probe). */
   readonly letter: string
   /** The display name: `load balancer`. */
   readonly name: string
@@ -100,7 +101,10 @@ export interface HelperKind {
   readonly hasDisk?: true
   /** Whether clients reach the nodes through this helper, so that its failure stops all service. */
   readonly inRequestPath?: true
-  /** Whether clients may fail over between several instances. The simulator spares a helper that is not redundant and has no disk. */
+  /**
+   * Whether clients may fail over between several instances. The simulator injects faults only into redundant helpers and those with a
+   * disk.
+   */
   readonly redundant?: true
   /** Whether the helper starts with the current node list, not the initial one, and gets a `nodes` control message on each change. */
   readonly tracksNodes?: true
@@ -109,7 +113,7 @@ export interface HelperKind {
 export interface HelperMachineOptions {
   readonly id: EndpointId
   readonly nodes: readonly EndpointId[]
-  /** All helpers of the cluster, including this one. */
+  /** The ids of all helper processes (non-nodes, such as load balancers) in the cluster, including this one. */
   readonly helpers: readonly EndpointId[]
   readonly settings: Settings
   /** The active known-bad variant: the name of a BugSpec, or `none`. */
@@ -131,9 +135,9 @@ export interface ClusterSummary {
   readonly leader: EndpointId | null
   /** The leader's term, even if others are campaigning in a later one. Without a leader, the highest term. */
   readonly term: number | null
-  /** Any problem that the nodes' own statuses reveal. */
+  /** The health problem, if any, that the nodes' own status reports reveal. */
   readonly concern: HealthConcern
-  /** Facts for the status line of a leaderless mode, shown instead of leader and term: `hints 3`. */
+  /** What a leaderless mode shows in the status line instead of leader and term, such as `hints 3`. */
   readonly facts?: readonly StatusFact[]
   /** Number of current members that may fail. Omitted if `Mode.faultTolerance` applies. */
   readonly tolerates?: number
@@ -141,12 +145,12 @@ export interface ClusterSummary {
 
 /** A leader-based mode's names for its roles. */
 export interface LeaderLabels {
-  /** The leader's role: `leader`, `primary`. Also usable as a node set (`kill primary`) and a subject (`expect primary = n2`). */
+  /** The mode's word for its leader, such as `primary`. Commands accept the word too: `kill primary`, `expect primary = n2`. */
   readonly lead: string
   /** The name that selects one non-leader in commands: `follower`, `backup`. `followAll` selects all: `followers`, `backups`. */
   readonly follow: string
   readonly followAll: string
-  /** The counter that increases with each change of leader: `term`, `epoch`. */
+  /** The mode's word for the counter that increases with each change of leader, such as `term` or `epoch`. */
   readonly term: string
   /** The type of the event by which a node announces that it has become leader. */
   readonly event: string
@@ -166,16 +170,19 @@ export interface ModeBanner {
   readonly keeps?: GlossaryEntry
 }
 
-/** `none` means healthy. `unclear` keeps the previous state, for example during an election. `why` has at most ten words. */
+/**
+ * The cluster's health as judged from node statuses. `none`: healthy. `unclear`: keep the previous judgement, as during an election. `why`
+ * has at most ten words.
+ */
 export type HealthConcern =
-  /** No concern. `settling` explains why nodes may not respond yet although none is missing. */
+  /** The cluster is healthy. `settling`, if set, explains why nodes may not respond yet although none is missing. */
   | { readonly kind: 'none'; readonly settling?: string }
-  /** `nodes` lists the missing nodes, which are reported as the cause if other nodes stop responding too. */
+  /** Health is reduced or uncertain. `nodes` lists the missing nodes, which are named as the cause if others stop responding too. */
   | { readonly kind: 'degraded' | 'unclear'; readonly why: string; readonly nodes?: readonly EndpointId[] }
 
 export type ReadSource = 'lead' | 'one' | 'several'
 
-/** What a client is asked to do. */
+/** A request for a client to perform: the operation's name (`f`), its key and its value. */
 export type ModeRequest = Pick<Operation, 'f' | 'key' | 'value'>
 
 /** An operation of a live run. `begin` and `end` are positions in the history; `end` is Infinity if the outcome is unknown. */
@@ -228,9 +235,15 @@ export interface Mode {
   readonly unsupported?: Readonly<Record<string, string>>
   /** Whether a node that lost its disk counts towards quorums at once, and gets its data back from the others. */
   readonly refillsAfterDiskLoss?: true
-  /** Whether a wiped node or helper counts towards quorums again. Omitted if it never does; unused with `refillsAfterDiskLoss`. */
+  /**
+   * Tells from its status whether a process that lost its disk counts towards quorums again. Omitted if that never happens; unused with
+   * `refillsAfterDiskLoss`.
+   */
   hasRecoveredFromDiskLoss?(status: unknown): boolean
-  /** If set, the leader logs membership changes and a new node catches up before voting. Otherwise the affected node handles them. */
+  /**
+   * Whether the leader logs membership changes, and new nodes catch up before voting. If not, the joining or leaving node handles the
+   * change.
+   */
   readonly membershipInLog?: true
   /** Returns the current members according to the nodes' statuses, or null while unknown. Omitted if every node is a member. */
   membership?(nodes: readonly NodeView[]): { readonly members: readonly EndpointId[]; readonly voters: readonly EndpointId[] } | null
@@ -238,7 +251,7 @@ export interface Mode {
   createClient(options: ClientMachineOptions): Machine
   /** The kinds of helper process that the mode can run beside its nodes. */
   readonly helperKinds?: readonly HelperKind[]
-  /** Returns the replica groups that these nodes form, by name (`g1`). Commands accept each name as a node set. */
+  /** Returns the members of each replica group, by group name (such as `g1`). Commands accept a group name in place of a node list. */
   groups?(nodes: readonly EndpointId[], settings: Settings): ReadonlyMap<string, readonly EndpointId[]>
   /** Returns the helpers that these settings require, such as the load balancer `b0`. Default: none. */
   helpers?(settings: Settings): readonly EndpointId[]
@@ -250,16 +263,16 @@ export interface Mode {
   /** Returns the key for the health probe's next read, which must be a key that is never written. Default: PROBE_KEY. */
   probeKey?(turn: number, settings: Settings): string
   /**
-   * Makes the health probe send this request as an ordinary client does, and accept a reply from any process; `none` sends nothing. By
-   * default the probe reads through each node.
+   * The request that tests health, sent as by an ordinary client and answered by any process; `none` sends nothing. By default, health is
+   * tested by a read through each node.
    */
   readonly serviceProbe?: ModeRequest | 'none'
   /** Returns why the cluster need not serve again once all faults have ended, or null if it must. */
   excuseOutage?(hasLostDisk: boolean): string | null
   predictHealth(view: FaultView): PredictedHealth
   /**
-   * Returns what lost disks leave broken after `recover` has undone all faults, or null if the cluster heals by itself. In `view`, only the
-   * wiped processes are down. Default: the data is lost if `predictHealth` returns unhealthy.
+   * Describes the permanent damage that lost disks leave once `recover` has undone all faults; null if the cluster heals by itself. In
+   * `view`, only the wiped processes are down. Default: the data is lost if `predictHealth` returns unhealthy.
    */
   findDeadEnd?(view: FaultView, helpers: readonly NodeView[]): DeadEnd | null
   /** How long the cluster may take to reach its predicted health, such as a few election timeouts. Omitted if negligible. */
@@ -272,23 +285,25 @@ export interface Mode {
   readonly liveChecks?: readonly LiveCheckSpec[]
   /** Mode-specific data operations. They must be listed in `operations` too. */
   readonly dataCommands?: readonly DataCommandSpec[]
-  /** Stores that only this mode has, each with its checker. */
+  /** Kinds of stored data that only this mode offers, each with the checker for its operations. */
   readonly stores?: readonly ModeStore[]
   /** Administrative operations, which change the cluster but no data. They must be listed in `operations` too. */
   readonly clusterCommands?: readonly ClusterCommandSpec[]
-  /** The mode-specific operations that a load can issue, with their default weights. Default: key operations only. */
+  /**
+   * The mode-specific operations that the load generator can issue, with default weights. If omitted, it issues only key-value operations.
+   */
   readonly loadMix?: Readonly<Record<string, number>>
   /** Returns a load client's next request, or null to leave it to the lab's generator. */
   loadRequest?(context: LoadContext): ModeRequest | null
-  /** Whether `loadRequest` chooses operations and keys itself, so that the load's options for them do not apply. */
+  /** Whether `loadRequest` chooses operations and keys itself, so that the `load` command's options for choosing them do not apply. */
   readonly hasOwnWorkload?: true
   /** Mode-specific options of the data commands. */
   readonly dataOptions?: readonly DataOptionSpec[]
   /** Returns a leaving node's progress from its status, or null if it is not leaving. Omitted if nodes cannot leave. */
   leaveProgress?(status: unknown): LeaveProgress | null
-  /** Returns a key's preference list, coordinator first, and the fallback nodes that currently replace some of its replicas. */
+  /** Returns the nodes that should hold a key (`homes`, coordinator first), and the fallback nodes that now stand in for some of them. */
   replicasOf?(cluster: ClusterInspector, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
-  /** Returns the most recently written keys, or all keys, from the nodes' own state. A truncated history may not name them. */
+  /** Asks the nodes for the most recently written keys, or all keys. Needed because a truncated history may no longer name them. */
   recentKeys?(cluster: ClusterInspector): Promise<readonly string[]>
   /** Returns whose copy serves a read: the leader's, any one node's, or the merge of several. Omitted if the nodes store no keys. */
   readSource?(settings: Settings): ReadSource
@@ -296,9 +311,7 @@ export interface Mode {
   counters?(status: unknown): Readonly<Record<string, number>>
   /** Summarizes the nodes' statuses. Without `settings`, facts that depend on them are omitted. */
   summarize(nodes: readonly NodeView[], settings?: Settings): ClusterSummary
-  /**
-   * Builds a node's row in the status table; without this method only the process state shows. `nodes` serves to compute lag and the like.
-   */
+  /** Builds a node's row in the status table; if omitted, the row shows only the process state. `nodes` is for comparisons, such as lag. */
   statusRow?(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow
   /** Returns f, the number of failures that a cluster of this size tolerates. Omitted if that depends on which nodes fail. */
   faultTolerance?(nodes: number): number

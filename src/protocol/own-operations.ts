@@ -1,4 +1,4 @@
-/** Distinguishes a user protocol's operations from built-in ones of the same name (`read`, `push`) that the checkers know. */
+/** Tells whether a user's protocol defines an operation itself, so that it is not mistaken for a built-in one of the same name (`read`). */
 import type { Mode } from './mode.ts'
 
 export function isOwnOperation({ dataCommands = [] }: Pick<Mode, 'dataCommands'>, f: string): boolean {

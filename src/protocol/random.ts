@@ -1,4 +1,4 @@
-/** The seeded generator (sfc32) is identical on every host. Each endpoint has its own stream, so its draws never shift another's. */
+/** A seeded random generator (sfc32) that is identical on every host. Each process has its own, so its draws never affect another's. */
 import { fnv1a } from '../util/fnv1a.ts'
 export interface Random {
   /** A float in [0, 1). */
@@ -7,7 +7,7 @@ export interface Random {
   between(low: number, high: number): number
   /** True with this probability (0 to 1). */
   chance(probability: number): boolean
-  /** One element; the list must not be empty. */
+  /** Returns a random element of the list, which must not be empty. */
   pick<T>(items: readonly T[]): T
   /** A new list with the same elements in random order. */
   shuffle<T>(items: readonly T[]): T[]

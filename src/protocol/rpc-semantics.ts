@@ -1,4 +1,4 @@
-/** The `rpc` setting decides how a client retries a write (Birrell and Nelson). Servers deduplicate only numbered requests. */
+/** Defines the `rpc` setting: how a client retries an unanswered write (Birrell and Nelson). Servers deduplicate only numbered requests. */
 import type { ResultFacts } from './machine.ts'
 import type { SettingSpec, Settings } from './mode.ts'
 import { parseChoiceSetting } from './setting-parsers.ts'
@@ -19,7 +19,7 @@ export const rpcSetting: SettingSpec = {
   help: 'what a client does with a write that gets no answer',
 }
 
-/** Overrides the `rpc` setting for internal clients and for multi-step operations, which always need deduplication. */
+/** Settings that force `rpc=at-most-once`, for internal clients and multi-step operations, which always need deduplication. */
 export const AT_MOST_ONCE_SETTINGS = { [rpcSetting.name]: RPC_SEMANTICS[0] }
 
 /** The `rpc` setting of a mode that supports only one choice. `whyNot` explains why the others are unavailable. */
@@ -32,7 +32,7 @@ export function readRpcSemantics(settings: Settings): RpcSemantics {
   return parseChoiceSetting(rpcSetting.name, settings[rpcSetting.name] ?? rpcSetting.defaultValue, RPC_SEMANTICS)
 }
 
-/** Returns how often a write without a serial number was sent and not rejected. Each copy may have been executed. */
+/** Returns how many copies of a non-deduplicated write were sent and not rejected, and so may have been executed; null if not recorded. */
 export function sentCopiesOf(facts: ResultFacts | undefined): number | null {
   return typeof facts?.copies === 'number' ? facts.copies : null
 }

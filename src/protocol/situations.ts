@@ -4,7 +4,7 @@
  */
 
 export interface Situation {
-  /** The component and the situation in kebab-case: `raft/snapshot-installed`. */
+  /** The situation's name, as `component/situation` in kebab-case: `raft/snapshot-installed`. */
   readonly name: string
   /** One clause for the coverage table: `a follower installed a snapshot`. */
   readonly about: string

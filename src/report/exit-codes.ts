@@ -5,7 +5,7 @@ import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from '
 export const exit = { passed: 0, failed: 1, usage: 2, environment: 3, unknown: 4, timeLimit: 124, interrupted: 130 } as const
 export type ExitCode = (typeof exit)[keyof typeof exit]
 
-/** Shell convention: 128 plus the signal number. */
+/** The exit code after each signal: by shell convention, 128 plus the signal number. */
 export const SIGNAL_EXIT_CODES = { SIGINT: exit.interrupted, SIGHUP: 129, SIGTERM: 143 } as const
 
 /** Exit codes from highest to lowest priority. Any unlisted code still outranks `passed`. */
@@ -39,7 +39,7 @@ export function statusOfCheck(check: CheckResult): 'passed' | 'failed' | 'unknow
   return check.passed ? 'passed' : 'failed'
 }
 
-/** Returns the incidents that no lab command explains. Any of them fails the lab. */
+/** Returns the node crashes and health problems that no command of the lab explains. Any of them fails the lab. */
 export function unexplainedIncidents({ incidents }: Pick<SuiteResult, 'incidents'>): readonly Incident[] {
   return incidents.filter(({ explained }) => explained === null)
 }

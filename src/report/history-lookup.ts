@@ -1,4 +1,4 @@
-/** Resolves a history argument: a file, a folder that contains one, or a run name. */
+/** Finds the history file that a command-line argument names: the file itself, a folder that contains it, or a run's name. */
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { BadHistory } from '../history/bad-history-error.ts'

@@ -1,4 +1,4 @@
-/** Merges the run results of several machines, each of which ran one CI slice (`--shard`). */
+/** Merges the results of a CI run that was split across several machines with `--shard`. */
 import { parseJsonObject } from '../util/io/json-lines.ts'
 import { fields, list, number, optional, text } from '../util/schema.ts'
 import { isSavedResult, upgradeSuite } from './recording/saved-result-schema.ts'
@@ -24,7 +24,7 @@ export function parseRunResult(source: string): RunResult | null {
   return { ...result, suites: result.suites.map(upgradeSuite) }
 }
 
-/** Merges the results of parallel CI slices, with the suites in single-machine order and the longest slice's duration. */
+/** Merges the results of a split CI run. Suites are ordered as in an unsplit run, and the duration is that of the longest part. */
 export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {
   const [first] = runs
   const distinctValues = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')
@@ -38,7 +38,7 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
     patience: Math.max(...runs.map(({ patience }) => patience)),
     suites,
     ...(unwritten.length === 0 ? {} : { unwritten }),
-    // An incomplete result keeps its slice list, so that the next join also detects the gap.
+    // If parts of the split run are missing, record which are present, so that a later merge detects the gap too.
     ...(missing.length === 0 ? {} : { shards: [...new Set(runs.flatMap((run) => run.shards ?? []))], missing }),
     ms: Math.max(...runs.map(({ ms }) => ms)),
   }

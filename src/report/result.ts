@@ -25,7 +25,7 @@ export interface Stall {
   /** Nanoseconds since the run began. */
   readonly time: number
   readonly ms: number
-  /** The stalled process: `lab`, `shim` (the network relay) or a node id. */
+  /** The process that stalled: `lab`, `shim` (the network relay) or a node id. */
   readonly where: string
   /** Whether the user suspended the lab (ctrl-Z), as opposed to a host stall. */
   readonly stopped?: boolean
@@ -37,11 +37,11 @@ export interface Incident {
   readonly time: number
   readonly kind: 'death' | 'finding'
   readonly text: string
-  /** The lab action that explains the incident. If null, the suite fails. */
+  /** The lab action that explains the incident, or null if there is none, in which case the suite fails. */
   readonly explained: string | null
 }
 
-/** Datagrams that the kernel dropped, as opposed to those dropped by the fault plan. */
+/** Datagrams that the host's kernel dropped, as opposed to those dropped on purpose by an injected fault. */
 export interface HostLoss {
   /** The affected process: `shim` (the network relay) or a node id. */
   readonly where: string
@@ -58,7 +58,7 @@ export interface CaseResult {
   readonly commands: readonly CommandResult[]
   /** The index in `commands` of the command that failed the block. Absent if no command did. */
   readonly failedIndex?: number
-  /** The last ten log events before the block ended, plus the last verdict it requested, oldest first. */
+  /** The last ten log events before the block ended, plus the last checker verdict that the block asked for, oldest first. */
   readonly events: readonly LabEvent[]
   readonly stalls: readonly Stall[]
   readonly ms: number
@@ -96,7 +96,10 @@ export interface SuiteResult {
   readonly cases: readonly CaseResult[]
   readonly checks: readonly CheckResult[]
   readonly verdicts: readonly NamedVerdict[]
-  /** Outcomes of user and load operations since the last `reset`, excluding the checkers' final reads. */
+  /**
+   * Counts of the user's and load generator's operations by outcome (`info`: unknown) since the last `reset`. Excludes checkers' final
+   * reads.
+   */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
   readonly ribbon: readonly HealthSpan[]
   readonly stalls: readonly Stall[]
@@ -122,11 +125,11 @@ export interface RunResult {
   readonly startedAt: string
   readonly patience: number
   readonly suites: readonly SuiteResult[]
-  /** One message per file that could not be written, or absent. The verdicts remain valid. */
+  /** An error message for each output file that could not be written; absent if all were. The verdicts remain valid. */
   readonly unwritten?: readonly string[]
-  /** The CI slices that this result covers, such as `2/5`. Absent for a complete run. */
+  /** The parts of a split CI run (`--shard`) that this result covers, such as `2/5`. Absent for a complete run. */
   readonly shards?: readonly string[]
-  /** Messages that name the CI slices `join` did not receive. Absent if none is missing. */
+  /** Messages that name the parts of a split CI run that the `join` command did not receive. Absent if none is missing. */
   readonly missing?: readonly string[]
   readonly ms: number
 }

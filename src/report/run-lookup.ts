@@ -1,4 +1,4 @@
-/** Resolves a run argument: a folder, a run name, a unique prefix of one, or `latest`. */
+/** Finds the run folder that a command-line argument names: a path, a run's name, a unique prefix of a name, or `latest`. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { isFolder } from '../util/io/make-folder.ts'
@@ -29,7 +29,7 @@ export function findRun(base: string, run: string): string {
   throw new RunNotFound(`there is no run ${run}; there ${names.length === 1 ? 'is' : 'are'} ${formatRunNames(names)}`)
 }
 
-/** Follows the `latest` symlink. Without one, picks the newest run by name, since names begin with a timestamp. */
+/** Returns the latest run: the target of the `latest` symlink, or else the last by name, since names begin with a timestamp. */
 export function latestRun(base: string): string | null {
   const latest = join(base, '.splitbrain', 'latest')
   if (existsSync(latest)) return realpathSync(latest)

@@ -12,7 +12,7 @@ export interface VerdictLabRow {
   readonly title: string
   /** The result by mode, such as `passed (2/2)` for repeated runs. Modes that did not run are absent. */
   readonly result: Readonly<Record<string, string>>
-  /** Verdicts from each mode's last round. Empty for a single-mode lab. */
+  /** Each checker's verdict per mode, from the last repetition of the lab. Empty if the lab ran in only one mode. */
   readonly verdicts: readonly VerdictRow[]
 }
 

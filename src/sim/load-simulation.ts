@@ -7,10 +7,14 @@ import type { SimulatedMode, Simulation } from './simulation.ts'
 
 const LOADERS: ReadonlyMap<string, () => Promise<Simulation>> = new Map(Object.entries(simulations))
 
-/** A mode without its own simulation is tested as a linearizable key-value store, by client results and the mode's assertions. */
+/**
+ * The simulation for a mode without its own: tests it as a linearizable key-value store, using client results and the mode's assertions.
+ */
 const DEFAULT_SIMULATION: Simulation = { drawTest: drawKvSimTest(createNoopChecker, { fullyReplicated: false, servesAsPredicted: false }) }
 
-/** Returns the mode with its simulation. `nodes` is the cluster size for a user's protocol; built-in modes draw theirs from the seed. */
+/**
+ * Loads the mode's simulation and attaches it. `nodes` is the cluster size for a user's protocol; built-in modes derive it from the seed.
+ */
 export async function withSimulation(mode: Mode, nodes?: number): Promise<SimulatedMode> {
   const simulation: Simulation = (await simulationOfProtocol(mode, nodes)) ?? (await LOADERS.get(mode.name)?.()) ?? DEFAULT_SIMULATION
   return { ...mode, simulation, ...(simulation.situations !== undefined && { situations: simulation.situations }) }

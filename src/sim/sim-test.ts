@@ -41,7 +41,7 @@ export interface RunAccess {
   readonly bug: string
   readonly history: readonly HistoryEvent[]
   now(): number
-  /** Adds a row to the trace. Null if nobody will read the rows. */
+  /** Adds a line to the run's trace. Null if the trace will not be shown. */
   readonly addRow: ((text: string) => void) | null
   /** The records that a node or helper would recover from its disk now. */
   readLog(id: EndpointId): readonly Uint8Array[]
@@ -55,7 +55,7 @@ export interface SimTest {
   readonly workload: Workload
   /** Number of operations that must succeed under faults, or the run proves too little. */
   readonly minOkOps: number
-  /** The fault phase is extended while fewer operations have succeeded. Default: `minOkOps`. */
+  /** The fault phase is extended while fewer than this many operations have succeeded. Default: `minOkOps`. */
   readonly wantedOkOps?: number
   /** Lets the test wrap the mode's machines, and returns the mode to run. Called once, before the run. */
   instrument?(mode: Mode, run: RunAccess): Mode
@@ -71,7 +71,7 @@ export interface SimTest {
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null
 }
 
-/** Draws a seed's test. It does not receive the known-bad variant, so all variants meet the same faults. */
+/** Creates the test for a seed. It is not told which bug is injected, so that every variant of the protocol meets the same faults. */
 export type SimTestFactory = (mode: Mode, seed: number, changes: ScenarioChanges) => SimTest
 
 export const FRESH_CLIENT: EndpointId = 'c90'

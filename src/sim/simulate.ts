@@ -16,7 +16,7 @@ export interface SimOptions {
   readonly seed: number
   readonly bug?: string
   onRow?(row: string, atUs: number): void
-  /** Faults and operations to replay instead of drawing them. */
+  /** Recorded faults and operations to replay, instead of generating them from the seed. */
   readonly recorded?: SimRecording
   readonly changes?: ScenarioChanges
   onRecording?(recording: SimRecording): void
@@ -35,7 +35,7 @@ export interface SimViolation {
 
 export interface SimResult {
   readonly seed: number
-  /** `thin`: the run is vacuous, since too few operations succeeded. `unknown`: a checker could not decide. */
+  /** The run's outcome. `thin`: too few operations succeeded to prove anything. `unknown`: a checker could not decide. */
   readonly verdict: 'valid' | 'invalid' | 'thin' | 'unknown'
   readonly scenario: string
   readonly violation?: SimViolation
@@ -44,7 +44,7 @@ export interface SimResult {
   readonly stats: SimStats
 }
 
-/** Reasons are truncated, since they can quote long values. */
+/** The length at which a violation's reason is truncated, since it can quote long values. */
 const MAX_REASON_CHARS = 1_000
 const STEP_TAIL_ROWS = 60
 

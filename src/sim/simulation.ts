@@ -1,4 +1,4 @@
-/** Everything that a mode gives the simulator. */
+/** Defines `Simulation`, what a mode supplies in order to be tested in the simulator, and runs its hand-written bug scenarios. */
 import { AssertionFailed } from '../protocol/assert.ts'
 import type { Mode } from '../protocol/mode.ts'
 import type { Situation } from '../protocol/situations.ts'
@@ -33,7 +33,7 @@ export function hasDirectedScenario({ simulation }: SimulatedMode, bug: string):
   return simulation.directedScenarios?.[bug] !== undefined
 }
 
-/** Returns the violation found by the scenario of `bug`, or null. `activeBug` is the variant to enable; `none` enables none. */
+/** Runs the hand-written scenario for `bug` and returns its violation, or null. `activeBug` is the bug to switch on, or `none`. */
 export function runDirectedScenario({ simulation }: SimulatedMode, bug: string, seed: number, activeBug = bug): Violation | null {
   try {
     simulation.directedScenarios?.[bug]?.(activeBug, seed)

@@ -1,4 +1,4 @@
-/** Returns the first index below `length` for which `isBefore` is false, or `length`. `isBefore` must hold for a prefix only. */
+/** Binary search: returns the first index for which `isBefore` is false, or `length`. All true results must precede all false ones. */
 export function partitionPoint(length: number, isBefore: (index: number) => boolean): number {
   let low = 0
   let high = length

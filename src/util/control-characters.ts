@@ -1,14 +1,14 @@
-/** Escapes display control characters. Keys, values, titles and file names come from users, so all output passes through here. */
+/** Escapes characters that control the display. Keys, values, titles and file names come from users, so all output passes through here. */
 
 /**
- * C0 and C1 controls except tab and line feed; line and paragraph separators; bidirectional embeddings, overrides and isolates (UAX #9) and
- * the deprecated format characters after them; and code points that XML forbids. Joiners and variation selectors are allowed, since Persian
- * and emoji need them.
+ * Matches the characters to escape: C0 and C1 controls except tab and line feed, line and paragraph separators, bidirectional controls (UAX
+ * #9), deprecated format characters, and code points that XML forbids. Joiners and variation selectors are allowed, since Persian and emoji
+ * need them.
  */
 const CONTROLS = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u206f\ufff9-\ufffb\ufffe\uffff\p{Surrogate}]/gu
 /** The direction marks ALM, LRM and RLM. They are normal in Arabic or Hebrew text; elsewhere they only serve to reorder digits. */
 const DIRECTION_MARKS = /[\u061c\u200e\u200f]/g
-/** A letter from the blocks of right-to-left scripts. */
+/** Matches a letter of a right-to-left script, such as Arabic or Hebrew. */
 const RIGHT_TO_LEFT = /(?=\p{L})[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u
 const PLAIN_ASCII = /^[\t\n -~]*$/
 

@@ -9,7 +9,7 @@ const PLACES = 6
 /** Longer texts are not treated as numbers: multiplication is quadratic, and a log entry must apply in bounded time. */
 const MAX_DECIMAL_CHARS = 400
 
-/** The exact result as text without exponent, or null if either operand is not a decimal, or the result is too long. */
+/** Adds or multiplies two decimals, and returns text without an exponent. Null if an operand is not a decimal or the result is too long. */
 export function computeDecimal(left: string, operator: 'add' | 'mul', right: string): string | null {
   const a = parseDecimal(left)
   const b = parseDecimal(right)
@@ -41,7 +41,7 @@ export function isDecimal(text: string): boolean {
   return text.length <= MAX_DECIMAL_CHARS && /^[+-]?\d+(\.\d+)?$/.test(text)
 }
 
-/** Returns a negative number, zero or a positive number; null if either text is not a decimal. `1.50` equals `1.5`. */
+/** Compares two decimals by value (`1.50` equals `1.5`), like a sort comparator. Returns null if either text is not a decimal. */
 export function compareDecimals(a: string, b: string): number | null {
   const left = parseDecimal(a)
   const right = parseDecimal(b)

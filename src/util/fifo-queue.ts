@@ -1,4 +1,4 @@
-/** A queue with amortized constant-time removal. An array's `shift` moves all elements, and a resumed node can have thousands queued. */
+/** A FIFO queue with amortized constant-time removal. Array `shift` moves all elements, and a paused node can queue thousands. */
 export class Fifo<T> {
   #items: T[] = []
   #head = 0

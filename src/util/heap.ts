@@ -60,7 +60,7 @@ export class Heap<T> {
     return this.nextAt <= now ? this.pop()?.item : undefined
   }
 
-  /** Removes the items that fail `keep`. A sorted array is a valid heap. */
+  /** Removes the items for which `keep` is false. Sorting the rest restores the heap order. */
   retain(keep: (item: T) => boolean): void {
     this.#entries = this.#entries.filter(({ item }) => keep(item)).sort((a, b) => a.at - b.at || a.order - b.order)
   }

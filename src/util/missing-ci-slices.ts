@@ -1,9 +1,9 @@
-/** Checks that the CI slices (`--shard`) reported by several machines cover the whole work. */
+/** Checks that the results from several CI machines, each of which ran one slice (`--shard`), together cover all the work. */
 import { formatCiSlice, parseCiSlice } from './ci-slice.ts'
 
 export interface ReportedSlices {
   readonly file: string
-  /** The slices in this file, such as `2/5`; empty if the result names none. */
+  /** The CI slices that this result file covers, such as `2/5`; empty if it names none. */
   readonly shards: readonly string[]
 }
 

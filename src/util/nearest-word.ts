@@ -4,7 +4,7 @@ import levenshtein from 'fastest-levenshtein'
 /** A longer word is not treated as a typo, which also bounds the cost of the edit distance. */
 const MAX_WORD_LENGTH = 40
 
-/** Returns the closest candidate, or undefined if none is close: at most a third of the letters may differ. */
+/** Returns the candidate closest to a mistyped word, or undefined if none is close: at most a third of the letters may differ. */
 export function nearestWord(word: string, candidates: readonly string[]): string | undefined {
   if (word === '' || word.length > MAX_WORD_LENGTH) return undefined
   const lower = word.toLowerCase()
@@ -12,7 +12,7 @@ export function nearestWord(word: string, candidates: readonly string[]): string
   let best: string | undefined
   let bestDistance = allowed + 1
   for (const candidate of candidates) {
-    // Prefer a prefix match (node, nodes) over a substitution (node, mode).
+    // Rank a prefix match (`node` for `nodes`) above a changed letter (`node` for `mode`).
     const distance = isTransposition(lower, candidate)
       ? 1
       : levenshtein.distance(lower, candidate) - (candidate.startsWith(lower) ? 0.5 : 0)

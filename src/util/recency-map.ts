@@ -1,4 +1,4 @@
-/** A map ordered by each key's last update. Re-inserting keys in a plain Map makes V8 rebuild its table, which can retain memory. */
+/** A map ordered by each key's last update. A plain Map is avoided: re-inserting keys makes V8 rebuild its table and can retain memory. */
 
 interface ListEntry<K, V> {
   readonly key: K
@@ -20,7 +20,7 @@ export class RecencyMap<K, V> {
     return this.#oldest
   }
 
-  /** Reading does not change the order. */
+  /** Returns the key's value without making the key the newest. */
   get(key: K): V | undefined {
     return this.#entries.get(key)?.value
   }

@@ -1,6 +1,6 @@
 /**
- * Validation of untrusted input: messages, stored records and events. A predicate tests a value in place, and combines with others into a
- * schema. A reader returns the typed value, or undefined if it is invalid, so that null stays a valid value such as a tombstone.
+ * Validates untrusted input: messages, stored records and events. Predicates test a value and combine into schemas. Readers return the
+ * typed value, or undefined if it is invalid; null can therefore be a valid value, such as a deletion marker.
  */
 
 export type TypePredicate = (value: unknown) => boolean
@@ -40,7 +40,7 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Tests an object field by field. The type parameter forces a predicate for every field of `T`. */
+/** Builds a predicate that tests an object field by field. The type parameter forces a predicate for every field of `T`. */
 export function fields<T = Readonly<Record<string, unknown>>>(predicates: { readonly [field in keyof T]-?: TypePredicate }): TypePredicate {
   const entries = Object.entries<TypePredicate>(predicates)
   return (value) => isObject(value) && entries.every(([name, predicate]) => predicate(Object.hasOwn(value, name) ? value[name] : undefined))
@@ -52,7 +52,7 @@ export function recordOf(predicate: TypePredicate): TypePredicate {
 
 export type MessageSchema = Readonly<Record<string, TypePredicate>>
 
-/** Builds a parser that returns null for any value that matches none of the schemas. */
+/** Builds a parser that checks a message against the schema for its `type` field, and returns the message, or null if it is invalid. */
 export function messageParser<M>(schemas: Readonly<Record<string, MessageSchema>>): (value: unknown) => M | null {
   const fields = new Map(Object.entries(schemas).map(([type, schema]) => [type, Object.entries(schema)] as const))
   return (value) => {
@@ -65,7 +65,7 @@ export function messageParser<M>(schemas: Readonly<Record<string, MessageSchema>
 
 export type SchemaReader<T> = (raw: unknown) => T | undefined
 
-/** Shared by all empty results, which are immutable. */
+/** One immutable empty list, reused for every empty result. */
 const EMPTY_LIST: readonly never[] = []
 
 /** Returns an object's unchecked fields, or undefined if the input is not a plain object. */
@@ -93,7 +93,7 @@ export function readNullable<T>(raw: unknown, read: SchemaReader<T>): T | null |
   return raw === null ? null : read(raw)
 }
 
-/** Returns undefined if the list is too long or any element is invalid. */
+/** Validates a list by applying `read` to each element. Returns undefined if the list is too long or any element is invalid. */
 export function readList<T>(raw: unknown, read: SchemaReader<T>, maxLength: number): readonly T[] | undefined {
   if (!Array.isArray(raw) || raw.length > maxLength) return undefined
   if (raw.length === 0) return EMPTY_LIST

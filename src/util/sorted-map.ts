@@ -1,10 +1,10 @@
 /**
- * A string-keyed sorted map with cheap copy-on-write snapshots. Entries are ordered in blocks; a block or entry that a snapshot still
- * references is copied once before it changes. Reading or updating an existing key otherwise costs the same as in a plain Map.
+ * A string-keyed sorted map with cheap copy-on-write snapshots. Entries are stored in sorted blocks, and a block or entry that a snapshot
+ * references is copied before it changes. Apart from that, reading or updating an existing key costs the same as in a plain Map.
  */
 import { partitionPoint } from './binary-search.ts'
 
-/** A trade-off: an insert shifts half a block on average, and a snapshot copies one reference per block. */
+/** Block size is a trade-off: larger blocks slow inserts, which shift half a block; smaller ones slow snapshots, which list all blocks. */
 const MAX_BLOCK_ENTRIES = 256
 
 interface Entry<V> {
@@ -95,7 +95,7 @@ export class SortedMap<V> {
     return block
   }
 
-  /** Splits a block in the middle, or at its end after an append, so that a restore in key order leaves full blocks. */
+  /** Splits a full block in the middle, or at its end if the new entry is last, so that inserting keys in order leaves full blocks. */
   #split(index: number, added: number): void {
     const { since, entries } = this.#writableBlock(index)
     const at = added === entries.length - 1 ? added : entries.length >> 1

@@ -7,7 +7,7 @@ export type TextTableRow = Readonly<Record<string, unknown>>
 /** Longer cells are truncated: a prefix identifies a value, and `get` shows all of it. */
 const MAX_CELL_WIDTH = 24
 
-/** Returns the heading and the rows, with numbers right-aligned. The first column is never truncated, since users type it back. */
+/** Formats a table with its heading, numbers right-aligned. The first column is never truncated, since users copy it into commands. */
 export function tableLines(rows: readonly TextTableRow[], columns: readonly string[]): string[] {
   const cells = rows.map((row) => columns.map((column, i) => formatCell(row[column], i === 0 ? Number.POSITIVE_INFINITY : MAX_CELL_WIDTH)))
   const isRightAligned = columns.map(

@@ -66,14 +66,14 @@ export function wrapWords(text: string, cells: number): readonly string[] {
 }
 
 /**
- * Wraps a line at spaces, with continuation rows indented to its second column. Spacing within a row is preserved, so table columns stay
- * aligned. A word wider than a row is left for the terminal to break.
+ * Wraps a line at spaces. If the line is a table row, continuation rows are indented to its second column, and its spacing is preserved. A
+ * word wider than a row is left for the terminal to break.
  */
 export function wrapLine(text: string, cells: number): readonly string[] {
   if (textWidth(text) <= cells) return [text]
   const column = textWidth(/^\s*\S+(?: \S+)*\s{2,}/.exec(text)?.[0] ?? '')
   const before = /^\s*/.exec(text)?.[0].length ?? 0
-  // A deeply indented line is already aligned under a second column.
+  // Indent to the second table column if there is one. Otherwise keep a deep indent as it is, or add two spaces to a shallow one.
   const indent = ' '.repeat(column > 0 && column <= cells / 2 ? column : before > 4 ? before : before + 2)
   const rows: string[] = []
   let row = ''

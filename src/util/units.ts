@@ -1,10 +1,10 @@
-/** Parses and formats durations, sizes, rates and percentages. Parsers return null for invalid text, and formatting round-trips. */
+/** Parses and formats durations, sizes, rates and percentages. Parsers return null for invalid text, and accept all formatted output. */
 
 const DAY_MS = 86_400_000
 const DURATION = /^(\d+(?:\.\d+)?)(ms|s|m)$/
 const DURATION_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000 }
 
-/** Parses `250ms 3s 1.5s 2m` to milliseconds, with microsecond precision. Returns null for more than a day. */
+/** Parses a duration such as `250ms`, `1.5s` or `2m` to milliseconds, with microsecond precision. Null for more than a day. */
 export function parseDuration(text: string): number | null {
   const match = DURATION.exec(text)
   if (match === null) return null
@@ -59,7 +59,7 @@ export function parseSignedPercent(text: string): number | null {
 
 const SIZE_BYTES: Readonly<Record<string, number>> = { b: 1, kb: 1024, mb: 1024 * 1024 }
 
-/** Parses `512b 64kb 1mb` (powers of 1024) or a bare number to whole bytes. */
+/** Parses a size such as `512b`, `64kb` or `1mb` (powers of 1024), or a bare number, to whole bytes. */
 export function parseSize(text: string): number | null {
   const match = /^(\d{1,12}(?:\.\d{1,6})?)(b|kb|mb)?$/.exec(text.toLowerCase())
   if (match === null) return null

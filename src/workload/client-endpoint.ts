@@ -1,4 +1,4 @@
-/** Runs a client machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
+/** Runs a protocol's client state machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
 
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, Operation, OperationResult } from '../protocol/machine.ts'
@@ -15,24 +15,27 @@ export interface ClientEndpointOptions {
   readonly id: EndpointId
   readonly runId: number
   readonly machine: Machine
-  /** The client's incarnation, from 1. Must be unique within a run, or two writes could get the same id. Default: a per-thread counter. */
+  /**
+   * Tells apart clients that reuse an id; from 1. Must be unique in a run, or two writes could get the same id. Default: a per-thread
+   * counter.
+   */
   readonly incarnation?: number
-  /** Registers the client with the network, and resolves to all virtual ports. `onAddresses` gets them again on each join or leave. */
+  /** Registers the client's port with the lab's network, and resolves to all endpoints' addresses. `onAddresses` gets later updates. */
   connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
   onResult(result: OperationResult): void
   onPrint?(event: MachineEvent): void
-  /** Called if the machine throws or the socket fails. No further results follow. */
+  /** Called if the client's state machine throws or the socket fails. No further results follow. */
   onFailure(error: unknown): void
 }
 
-/** Number of endpoints opened by this thread. A reused id must not continue the sequence numbers of its previous incarnation. */
+/** Counts the clients opened by this thread, giving each a new incarnation number so that a reused id starts a new sequence. */
 let lastIncarnation = 0
 
 export class ClientEndpoint {
   readonly #core: NodeCore
   readonly #endpoint: UdpEndpoint
 
-  /** Rejects with EnvironmentFailure if no socket can be opened, or with the error of `connect`. */
+  /** Opens a socket and connects the client. Rejects with EnvironmentFailure if no socket can be opened, or with the error of `connect`. */
   static async open(options: ClientEndpointOptions): Promise<ClientEndpoint> {
     const { id, runId, machine, incarnation = ++lastIncarnation } = options
     const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable: false })

@@ -1,4 +1,4 @@
-/** The asynchronous client behind the prompt, labs and the API. Runs one operation at a time and timestamps each on the run clock. */
+/** The store client used by the prompt, lab files and the API. Runs one operation at a time and records its start and end times. */
 
 import type { OperationRequest } from '../history/event-types.ts'
 import type { RunClock } from '../history/run-clock.ts'
@@ -22,7 +22,7 @@ export interface ClientOptions {
   readonly incarnation?: ClientEndpointOptions['incarnation']
   /** Records each operation when it starts, which for a queued operation is later than its submission. */
   readonly recorder?: OperationRecorder
-  /** Called with each line that the client code of a user's protocol prints. */
+  /** Called with each line printed by the client code of a user-written protocol. */
   onPrint?(id: EndpointId, event: MachineEvent): void
 }
 
@@ -32,7 +32,7 @@ export interface OperationRecorder {
 
 type TimedResult = Awaited<ReturnType<Client['invoke']>>
 
-/** Limit on queued operations. More are rejected, since the caller submits faster than the store responds. */
+/** Maximum number of queued operations. More are rejected, since they mean that the caller submits faster than the store responds. */
 const MAX_WAITING = 10_000
 
 interface QueuedOperation {
@@ -106,7 +106,7 @@ class OperationQueue {
     this.#startNext()
   }
 
-  /** Ends the in-flight operation as `info`, since it may still take effect, and fails the queued ones. */
+  /** Stops the client. The in-flight operation ends with an unknown outcome (`info`), as it may still take effect; queued ones fail. */
   stop(why: string): void {
     if (this.#stopReason !== null) return
     this.#stopReason = why

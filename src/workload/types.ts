@@ -6,8 +6,8 @@ import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 export interface Client {
   readonly id: EndpointId
   /**
-   * Runs an operation. Never rejects: a failure is a result too. `startNs` and `endNs` are on the run clock. With `recorded: false` the
-   * operation is left out of the history. Aborting `until` ends the operation with the outcome known so far.
+   * Runs an operation. Never rejects: a failure is a result too. `startNs` and `endNs` count from the start of the run. With `recorded:
+   * false` the operation is left out of the history. Aborting `until` ends the operation with the outcome known so far.
    */
   invoke(
     request: OperationRequest,
@@ -22,7 +22,7 @@ export interface Client {
   close(): Promise<void>
 }
 
-/** `hot`: the fraction of operations that go to the first key. `zipf`: the n-th key is chosen 1/n as often as the first. */
+/** How the load picks keys. `hot` is the fraction of operations on the first key. With `zipf`, key n is picked 1/n as often as key 1. */
 export interface KeyDistribution {
   readonly hot: number
   readonly zipf: boolean
@@ -50,14 +50,14 @@ export interface LatencySummary {
   readonly maxMs: number
 }
 
-/** Sent by the load worker a few times a second. */
+/** A progress report that the load generator's worker thread sends a few times a second. */
 export interface LoadReport {
-  /** The events since the last report. Counts and latency cover the whole load. */
+  /** The history events since the last report. In contrast, the counts and latency cover the whole load. */
   readonly events: readonly HistoryEvent[]
   readonly ok: number
   readonly fail: number
   readonly info: number
   readonly latency: LatencySummary
-  /** Watermark on the run clock: no older event will follow, so the recorder may flush up to here. */
+  /** No later report will hold an event older than this time, so the history may be written out up to here. */
   readonly upToNs: number
 }

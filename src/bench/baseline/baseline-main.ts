@@ -62,7 +62,7 @@ async function runNode(config: BaselineNodeConfig): Promise<void> {
     puts.delete(putId)
     batcher.add(put.client, 'done', put.id)
   }
-  /** The highest put that each replica has acknowledged, for cumulative acknowledgements. */
+  /** Per replica, the highest put that it has acknowledged. Used when one acknowledgement covers all earlier puts. */
   const ackedUpTo = new Map<number, number>()
   const onAck = (port: number, upTo: number): void => {
     for (let putId = profile.inOrder ? (ackedUpTo.get(port) ?? 0) + 1 : upTo; putId <= upTo; putId++) countDurableCopy(putId)
@@ -102,7 +102,7 @@ class BaselineClients {
     return this.#sockets.map((socket) => socket.address().port)
   }
 
-  /** A closed loop: each client puts to a random node and waits for the answer. */
+  /** Measures for `ms`: each client sends a put to a random node, and waits for the answer before it sends the next. */
   async run({ nodes, clients, ms }: Extract<BaselineClientsRequest, { type: 'run' }>): Promise<BaselineResult> {
     const put = this.#put
     assert(put !== null, 'opened before the first run')

@@ -3,7 +3,7 @@ import { MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
 
 export type FrameKind = 'put' | 'replicate' | 'ack' | 'done'
 
-/** The minimum work of a put in one mode. Sizes are that mode's mean message and record sizes, so the bytes moved match. */
+/** How the baseline store imitates one mode's put. Sizes are that mode's mean message and record sizes, so the bytes moved match. */
 export interface PutProfile {
   readonly nodes: number
   /** Number of nodes that accept puts from clients, counted from the first node. */
@@ -18,7 +18,7 @@ export interface PutProfile {
   readonly recordBytes: number
 }
 
-/** Dynamo with N=3 and W=2. A put moves 739 bytes in total. */
+/** The baseline store's imitation of a Dynamo put with N=3 and W=2. A put moves 739 bytes in total. */
 export const DYNAMO_PUT: PutProfile = {
   nodes: 5,
   entrances: 5,
@@ -29,7 +29,7 @@ export const DYNAMO_PUT: PutProfile = {
   recordBytes: 175,
 }
 
-/** Raft with five members and 64-byte values. With 32 clients a put moves 740 bytes in total. */
+/** The baseline store's imitation of a Raft put (five members, 64-byte values). With 32 clients a put moves 740 bytes in total. */
 export const RAFT_PUT: PutProfile = {
   nodes: 5,
   entrances: 1,

@@ -26,7 +26,7 @@ const ETCD_ENV_VAR = 'SPLITBRAIN_ETCD'
 const LEADER_TIMEOUT_MS = 30_000
 const POLL_MS = 100
 
-/** Returns null if etcd is not installed. Throws UsageError if SPLITBRAIN_ETCD names a program that is not etcd. */
+/** Locates the etcd program; null if it is not installed. Throws UsageError if SPLITBRAIN_ETCD names some other program. */
 export function findEtcd(env: NodeJS.ProcessEnv = process.env): EtcdBinary | null {
   const configured = env[ETCD_ENV_VAR]
   const program = configured ?? 'etcd'

@@ -1,4 +1,4 @@
-/** The main thread's handle on the worker that runs the etcd clients. */
+/** Lets the main thread start and control the worker thread that runs the benchmark's etcd clients. */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'

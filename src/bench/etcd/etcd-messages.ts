@@ -20,7 +20,7 @@ export type FromEtcdClients = ClosedLoopResult
 
 export const ETCD_METHOD_PATHS: Readonly<Record<BenchOperation, string>> = { put: '/etcdserverpb.KV/Put', get: '/etcdserverpb.KV/Range' }
 
-/** `PutRequest` has the key as field 1 and the value as field 2; `RangeRequest` with a key alone is a linearizable read of it. */
+/** Encodes an etcd `PutRequest` (field 1: key, field 2: value) or, for a null value, a `RangeRequest`: a linearizable read. */
 export function encodeEtcdRequest(key: string, value: string | null): Uint8Array {
   return Buffer.concat([encodeField(1, key), value === null ? new Uint8Array() : encodeField(2, value)])
 }

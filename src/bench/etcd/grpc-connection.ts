@@ -73,7 +73,7 @@ export class GrpcConnection {
     socket.write(Buffer.concat(preface))
   }
 
-  /** Returns true if the server sent a response message, and false if it refused the call. Rejects if the connection is lost. */
+  /** Makes one gRPC call: true if the server sent a response message, false if it refused. Rejects if the connection is lost. */
   call(headers: Uint8Array, message: Uint8Array): Promise<boolean> {
     assert(this.#call === null, 'one call at a time')
     if (this.#error !== null) return Promise.reject(this.#error)

@@ -1,4 +1,4 @@
-/** A breadth-first search that copies the whole state as JSON: the baseline of `bench explore`, and the reference of the tests. */
+/** A simple breadth-first model checker that copies each state as JSON. Benchmarks and tests compare `explore` against it. */
 import { handle, initialState, type ProcessEvent, type ProcessState } from '../../modes/custom/interpreter.ts'
 import { type Program, roleOf } from '../../modes/custom/program.ts'
 import { firstBrokenRule, toWorld } from '../../modes/custom/world.ts'
@@ -6,7 +6,7 @@ import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { Id, Role } from '../../protocol/public/types.ts'
 import { seededRandom } from '../../protocol/random.ts'
 
-/** The search knows no clients, clocks or randomness, and a process has at most one timer. */
+/** What to search, and the limits. This search models no clients, clocks or randomness, and at most one timer per process. */
 export interface NaiveOptions {
   readonly program: Program
   readonly bug: string
@@ -17,15 +17,15 @@ export interface NaiveOptions {
 
 export interface NaiveResult {
   readonly states: number
-  /** The characters of all states. */
+  /** Total length of all serialized states, as an estimate of memory use. */
   readonly bytes: number
-  /** The length of the shortest failing trace. */
+  /** Number of steps in the shortest trace that breaks a rule; null if none was found. */
   readonly failsAt: number | null
 }
 
 interface GlobalState {
   processes: Record<Id, { up: boolean; incarnation: number; state: ProcessState }>
-  /** Sorted JSON texts of `[from, to, message]`. */
+  /** The messages in flight, each as the JSON text of `[from, to, message]`, sorted. */
   network: string[]
   crashes: number
   timers: number
@@ -57,7 +57,7 @@ export function naiveSearch({ program, bug, crashes, timers, maxStates }: NaiveO
       if (!duplicates) next.network.splice(at, 1)
       const before = JSON.stringify(next)
       run(next, to, { kind: 'message', from, message })
-      // A delivery without effect equals a loss, and a lost message is one that stays in the network.
+      // Skip a delivery that changes nothing: it equals a message loss, which is already modelled by never delivering the message.
       if (JSON.stringify(next) === before) found.pop()
     }
     for (const [id, { up, incarnation, state }] of Object.entries(global.processes)) {
@@ -81,7 +81,7 @@ export function naiveSearch({ program, bug, crashes, timers, maxStates }: NaiveO
   for (const id of ids) run(initial, id, { kind: 'start' })
   const depths = new Map([[JSON.stringify(initial), 0]])
   let bytes = 0
-  // A Map's iterator also visits the entries that are added meanwhile, so the Map is the queue.
+  // `depths` doubles as the breadth-first queue, because a Map's iterator also visits entries added during the loop.
   for (const [text, depth] of depths) {
     for (const next of successors(text)) {
       const key = JSON.stringify(next)

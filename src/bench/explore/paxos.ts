@@ -1,4 +1,4 @@
-/** Single-decree Paxos on the public API, as the subject of `bench explore`. Each proposer retries with a higher ballot after a timeout. */
+/** Single-decree Paxos, written with the public protocol API for `bench explore`. On a timeout, proposers retry with a higher ballot. */
 import { protocol } from '../../protocol/public/index.ts'
 import type { Id, Me } from '../../protocol/public/types.ts'
 

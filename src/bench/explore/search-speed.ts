@@ -1,4 +1,4 @@
-/** Measures `explore` on single-decree Paxos, against a search that copies the whole state as JSON. */
+/** Measures the speed of the `explore` model checker on single-decree Paxos, against a naive search that copies each state as JSON. */
 import { runSearch } from '../../explore/run-search.ts'
 import { toProgram } from '../../modes/custom/program.ts'
 import { naiveSearch } from './naive-search.ts'

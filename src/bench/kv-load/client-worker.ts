@@ -1,4 +1,4 @@
-/** Worker thread that runs benchmark clients and records no history. It is reused across measurements to stay JIT-compiled. */
+/** Worker thread that runs benchmark clients without recording a history. It is reused across measurements to keep its JIT warm. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'

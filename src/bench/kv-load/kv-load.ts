@@ -1,4 +1,4 @@
-/** The main thread's handle on the benchmark's client worker. It also connects the clients to the lab's network. */
+/** Lets the main thread control the worker thread that runs the benchmark's clients, and connects them to the lab's network. */
 import { Worker } from 'node:worker_threads'
 import type { Lab } from '../../lab/lab.ts'
 import { assert } from '../../protocol/assert.ts'

@@ -13,14 +13,14 @@ export interface KvClientsData {
   readonly runId: number
   readonly clients: readonly EndpointId[]
   readonly keys: number
-  /** Minimum length of a value. */
+  /** Minimum length, in bytes, of the values that the clients write. */
   readonly valueBytes: number
 }
 
 export type ToKvClients =
   /** The current endpoint addresses, sent when the client has connected and whenever an endpoint joins or leaves. */
   | { readonly type: 'addresses'; readonly id: EndpointId; readonly addresses: Addresses }
-  /** Runs a closed loop on the first `clients` clients. Runs must not overlap. */
+  /** Makes the first `clients` clients send operation `f` back to back for `ms`. Runs must not overlap. */
   | { readonly type: 'run'; readonly f: BenchOperation; readonly clients: number; readonly ms: number }
 
 export type FromKvClients =

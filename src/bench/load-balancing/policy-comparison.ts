@@ -22,17 +22,17 @@ export interface PolicyResult {
   readonly name: string
   readonly simulated: readonly ResponseTimes[]
   readonly real: ResponseTimes
-  /** Time that each job of the real run spent outside its server. */
+  /** Per job of the run on real processes, the time spent outside its server: on the network, at the balancer or waiting for a CPU. */
   readonly awayMs: readonly number[]
 }
 
 export interface JobsBenchPlan extends JobWorkloadSize {
   readonly runs: number
-  /** Number of real clusters run at once, which thus see the same machine noise. Even a mostly idle one takes 0.1 of a core. */
+  /** Number of real clusters run at once, so that they see the same machine noise. Even a mostly idle cluster takes 0.1 of a core. */
   readonly atOnce: number
 }
 
-/** The mean job duration is long compared with scheduling delays of a few milliseconds. */
+/** The default size of the benchmark. The mean job duration is long, so that scheduling delays of a few ms hardly matter. */
 const PLAN: JobsBenchPlan = { jobs: 1_000, meanMs: 400, seed: 1, runs: 10, atOnce: 5 }
 
 export async function measureJobs(plan: JobsBenchPlan, configs: readonly BalancerConfig[], print: Print): Promise<readonly PolicyResult[]> {
@@ -107,7 +107,7 @@ export function formatPolicyResults(rows: readonly PolicyResult[]): readonly str
     const verdict = swapped.length === 0 ? 'the same order' : `not the same order: ${formatPairs(swapped)} changed places`
     return `${figure}: ${verdict}${equal.length === 0 ? '' : `; equal within the margin: ${formatPairs(equal)}`}`
   })
-  // Use the median time outside the server: policies that queue jobs at the balancer have a much larger value.
+  // Take the median over the policies, because those that queue jobs at the balancer spend far longer outside the server.
   const awayMs = median(rows.map((row) => median(row.awayMs)))
   const overheadNote = `a job spent ${awayMs.toFixed(1)} ms elsewhere than at its server (median); on a busy machine that is more`
   return [...alignColumns([head, ...cells], (column) => column > 0), ...orders, overheadNote]

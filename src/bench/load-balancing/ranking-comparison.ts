@@ -12,7 +12,7 @@ export type RankedPair = readonly [lower: string, higher: string]
 export interface RankAgreement {
   /** Pairs that differ significantly in the simulation but were measured in the opposite order. */
   readonly swapped: readonly RankedPair[]
-  /** Adjacent pairs that do not differ significantly in the simulation, so either order is acceptable. */
+  /** Pairs that are neighbours in the ranking but do not differ significantly in the simulation, so either order is acceptable. */
   readonly equal: readonly RankedPair[]
 }
 

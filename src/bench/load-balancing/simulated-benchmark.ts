@@ -8,7 +8,7 @@ import { createNoopChecker, type InvariantChecker } from '../../sim/invariants/i
 import { type BalancerConfig, type BenchJob, jobOperation } from './workload.ts'
 
 const CLIENT = 'c1'
-/** Random arrival delay models CPU scheduling. Without it, a deterministic policy would repeat one run and show no variance. */
+/** Maximum random delay of a job's arrival, to model CPU scheduling. Without it, a deterministic policy would show no variance. */
 const MAX_JITTER_US = 10 * MS
 /** Time for servers and balancers to discover each other. */
 const WARM_UP_US = SECOND

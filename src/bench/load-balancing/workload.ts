@@ -5,7 +5,7 @@ import { seededRandom } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
 import { formatDuration } from '../../util/units.ts'
 
-/** One configuration to measure. `name` is spelled as in the commands and the docs: `least counts=told`. */
+/** One load-balancer configuration to measure. `name` is spelled as in the commands and the docs: `least counts=told`. */
 export interface BalancerConfig {
   readonly name: string
   readonly servers: number

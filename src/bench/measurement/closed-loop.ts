@@ -8,7 +8,7 @@ export interface ClosedLoopResult {
   readonly notOk: number
 }
 
-/** Each function in `clients` performs one operation and returns whether it succeeded. Resolves when the last operations have completed. */
+/** Calls each of `clients` back to back for `ms`, then awaits the last calls. A call does one operation and returns true on success. */
 export async function runClosedLoop(clients: readonly (() => Promise<boolean>)[], ms: number): Promise<ClosedLoopResult> {
   const latencies: number[] = []
   let notOk = 0

@@ -17,7 +17,7 @@ export async function compareInterleaved<T>(
   return { first: firsts, second: seconds, ratios: ratios(firsts, seconds) }
 }
 
-/** Returns each system's median slice per round. The systems take turns, so a burst of outside load spoils only one slice. */
+/** Measures the systems in alternating time slices, so a burst of outside load spoils only one. Returns each one's median per round. */
 export async function measureInterleaved(rounds: number, sides: readonly (() => Promise<number>)[], slices = SLICES): Promise<number[][]> {
   const results = sides.map((): number[] => [])
   for (let round = 0; round < rounds; round++) {
@@ -35,7 +35,7 @@ export function ratios(first: readonly number[], second: readonly number[]): num
   return first.map((value, i) => value / (second[i] ?? Number.NaN))
 }
 
-/** Repeats a slice that carried no traffic, which happens on a very busy machine. */
+/** Measures one time slice, and repeats it if it carried no traffic, which happens on a very busy machine. */
 async function measureWithRetry(measure: () => Promise<number>): Promise<number> {
   for (let tries = 1; ; tries++) {
     const value = await measure()

@@ -8,7 +8,7 @@ export interface ScratchFolder {
   remove(): void
 }
 
-/** The folder is also removed on process exit, because an interrupt skips `finally` blocks. */
+/** Creates a temporary folder. It is also removed on process exit, because an interrupt skips `finally` blocks. */
 export function createScratchFolder(): ScratchFolder {
   const path = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'))
   const deleteFolder = (): void => rmSync(path, { recursive: true, force: true, maxRetries: 5 })

@@ -10,7 +10,7 @@ export interface SystemResult {
   /** Median throughput over the rounds. */
   readonly perSecond: number
   readonly p50Ms: number
-  /** CPU time per operation, of the cluster's processes and this one (relay and clients). NaN where /proc is missing. */
+  /** CPU time per operation, summed over the cluster's processes and this process (relay and clients). NaN without /proc. */
   readonly cpuUs: number
   readonly notOk: number
   /** Per round, the throughput of the first system in the comparison divided by this system's throughput. */

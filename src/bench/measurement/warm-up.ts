@@ -1,4 +1,4 @@
-/** JIT warm-up before a measurement. */
+/** Runs a load until its throughput stops rising, so that the JIT compiler is warm before a measurement. */
 
 const MAX_SLICES = 16
 const STABLE_SLICES = 3

@@ -7,7 +7,7 @@ import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import { quantileOfSorted } from '../../util/percentile.ts'
 import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } from './worker-messages.ts'
 
-/** Pings that each endpoint keeps in flight in the closed loop. */
+/** Number of pings that each endpoint keeps in flight when the ping rate is not limited. */
 const WINDOW = 8
 const PING_BYTES = 100
 const PING = 1

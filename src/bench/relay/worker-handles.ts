@@ -1,4 +1,4 @@
-/** The main thread's handles on the network shim benchmark's two workers: the traffic generator and the baseline relay. */
+/** Lets the main thread control the two worker threads of the network shim benchmark: the traffic generator and the baseline relay. */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
@@ -7,7 +7,9 @@ import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } f
 /** Endpoints in a worker thread that ping each other through a relay. */
 export interface RelayTraffic {
   readonly realPorts: readonly number[]
-  /** Pings via `virtualPorts` (ordered like `realPorts`) at `perSecond` in total; 0 is a closed loop. Runs must not overlap. */
+  /**
+   * Sends `perSecond` pings in total (0: as fast as replies arrive) via `virtualPorts`, ordered like `realPorts`. Runs must not overlap.
+   */
   run(virtualPorts: readonly number[], perSecond: number, ms: number): Promise<TrafficResult>
   close(): Promise<unknown>
 }

@@ -2,19 +2,19 @@
 
 export type RelayWorkerRole = 'bare-relay' | 'traffic'
 
-/** Tells the baseline relay to forward to these real ports. The reply is their virtual ports, in the same order. */
+/** Tells the baseline relay which endpoint ports to forward to. It replies with the relay port for each, in the same order. */
 export interface ForwardRequest {
   readonly realPorts: readonly number[]
 }
 
-/** To the traffic generator: `open` creates endpoints and replies with their real ports; `run` makes each ping the next. */
+/** A request to the traffic generator. `open` creates endpoints and returns their ports; `run` makes each endpoint ping the next. */
 export type TrafficRequest =
   | { readonly type: 'open'; readonly endpoints: number }
   | {
       readonly type: 'run'
       readonly virtualPorts: readonly number[]
       readonly ms: number
-      /** Total pings per second, or 0 for a closed loop. */
+      /** Total pings per second, or 0 to send each ping as soon as an earlier one is answered. */
       readonly perSecond: number
     }
 

@@ -59,7 +59,7 @@ export class FrameReader {
   #readFrame(piece: string): void {
     if (this.#frames > 0) this.#clears += countClears(piece)
     const begin = piece.lastIndexOf(BEGIN)
-    // An end sequence without a begin is written when the TUI restores the terminal.
+    // Skip an end-of-frame sequence that has no matching begin. The TUI writes one when it restores the terminal.
     if (begin < 0) return
     const frame = piece.slice(begin)
     const bytes = Buffer.byteLength(frame)

@@ -33,7 +33,7 @@ export interface RenderingBenchOptions {
 const ENDPOINTS = ['x1', 'x2']
 const PINGS_PER_SECOND = 1_000
 const LOAD = 'load start rate=200/s'
-/** The first frames are rendered before the JIT compiler has warmed up, and are not measured. */
+/** Unmeasured time at the start, because the first frames are rendered before the JIT compiler has warmed up. */
 const WARM_UP_MS = 300
 
 /** Measures ping round trips with and without the TUI. Takes about a minute with the defaults. */

@@ -85,7 +85,7 @@ export class TerminalLab {
     return this.#pid
   }
 
-  /** When the shell exec'd the lab, as `performance.now()` time. */
+  /** The `performance.now()` time at which the shell started (exec'd) the lab. */
   get execMs(): number {
     return this.#execMs
   }
@@ -107,7 +107,7 @@ export class TerminalLab {
     return this.#plain ? this.#lines : this.#frames.text()
   }
 
-  /** Waits until the terminal's text satisfies `holds`, and returns the arrival time of the output that did so. */
+  /** Waits until the terminal's text satisfies the predicate `holds`, and returns when the matching output arrived. */
   async until(what: string, holds: (text: string) => boolean): Promise<number> {
     const now = performance.now()
     if (holds(this.text())) return now

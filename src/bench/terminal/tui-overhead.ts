@@ -30,7 +30,7 @@ const LARGE: Area = { columns: 200, rows: 50 }
 const RATE = 200
 /** Time for JIT warm-up and the first frames of a new state, which is not measured. */
 const WARM_UP_MS = 3_000
-/** A word that is no prefix of a command, so that the prompt shows no completion hint for it. */
+/** The text typed to measure key echo. No command starts with it, so the prompt shows no completion hint. */
 const WORD = 'overlappingquorums'
 
 type Print = (line: string) => void
@@ -177,7 +177,7 @@ async function measureKeyEcho(lab: TerminalLab, letters: number): Promise<number
   return samples
 }
 
-/** Returns the last row that starts with the prompt character. Earlier ones are commands already entered. */
+/** Returns the current prompt line: the last row that starts with the prompt character. Earlier such rows are past commands. */
 function promptOf(text: string): string {
   return text.slice(text.lastIndexOf('\n❯ ') + 1).split('\n', 1)[0] ?? ''
 }

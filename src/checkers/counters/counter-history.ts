@@ -9,7 +9,7 @@ import { type VersionGraph, valueOfVersion, versionGraphs } from '../versions/ve
 export interface CounterHistory {
   /** The counter's key; empty if the history has no keys. */
   readonly key: string
-  /** Acknowledged and indeterminate adds. */
+  /** The adds that may have taken effect: those acknowledged and those with unknown outcome. */
   readonly additions: readonly { readonly operation: HistoryOperation; readonly amount: Big }[]
   readonly reads: readonly { readonly operation: HistoryOperation; readonly value: Big }[]
 }
@@ -40,7 +40,7 @@ function fromAddAndRead(operations: readonly HistoryOperation[]): CounterHistory
 
 const REPLACES: ReadonlySet<string> = new Set(['put', 'resolve'])
 
-/** Returns null if the key is not a counter: it has non-numeric values, or overwrites whose previous value is unknown. */
+/** Interprets a key-value key as a counter. Null if it has non-numeric values, or overwrites whose previous value is unknown. */
 function fromTextValues(key: string, operations: readonly HistoryOperation[], graph: VersionGraph | undefined): CounterHistory | null {
   const additions: { operation: HistoryOperation; amount: Big }[] = []
   const reads: { operation: HistoryOperation; value: Big }[] = []
@@ -74,7 +74,7 @@ function amountOf(operation: HistoryOperation, graph: VersionGraph | undefined):
   return REPLACES.has(operation.f) ? difference(operation, graph) : null
 }
 
-/** Returns the written value minus the highest of the versions that the write replaced. */
+/** Returns the amount that a put added to the counter: its value minus the highest of the versions that it replaced. */
 function difference({ invoke, completion }: HistoryOperation, graph: VersionGraph | undefined): Big | null {
   const value = parseNumber(invoke.value)
   const over = completion?.lineage?.over

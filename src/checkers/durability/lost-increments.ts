@@ -39,7 +39,7 @@ function findLostAppend(
   return null
 }
 
-/** If all writes to a key are adds of one sign, the final read must reach the sum of those acknowledged before it. */
+/** Detects lost adds: if all writes to a key are adds of one sign, the final read must reach the sum of those acknowledged earlier. */
 function findLostAdds(key: string, writes: readonly KvOperation[], steps: readonly KvOperation[], last: KvOperation): KeyViolation | null {
   if (last.step.kind !== 'see') return null
   const finalValue = parseDecimal(last.step.value ?? '0')

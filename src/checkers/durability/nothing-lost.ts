@@ -73,14 +73,14 @@ function lastRead(steps: readonly KvOperation[]): KvOperation | null {
   return last
 }
 
-/** Finds a write invoked after all possible writers of the final value completed (lost), or a value nobody wrote (phantom). */
+/** Finds a lost write (one invoked after every possible writer of the final value had completed), or a value that nobody wrote. */
 function findLostWrite(key: string, writes: readonly KvOperation[], steps: readonly KvOperation[], last: KvOperation): KeyViolation | null {
   if (last.step.kind !== 'see') return null
   const { value } = last.step
   const producers = steps.filter((operation) => operation.begin < last.end && isMutation(operation) && canProduce(operation, value))
   const latestEnd = producers.reduce((latest, { end }) => Math.max(latest, end), -1)
   if (producers.length === 0 && value !== BUILT_IN_KV.initial) {
-    // An add or append that was applied twice produces a value that no response reports.
+    // Report no violation if the key has an add or append: applied twice, it produces a value that no response reports.
     if (steps.some(({ step }) => step.kind === 'change')) return null
     return {
       why: withViolationTitle(
@@ -109,7 +109,7 @@ function firstReadMissing(lost: KvOperation, steps: readonly KvOperation[], last
   return reads[other + 1] ?? last
 }
 
-/** Whether the operation may have produced `value`. Errs towards true, which keeps the checker sound. */
+/** Whether the operation may have produced `value`. True when in doubt, so that the checker never reports a false violation. */
 function canProduce({ step }: KvOperation, value: RegisterValue): boolean {
   switch (step.kind) {
     case 'write':

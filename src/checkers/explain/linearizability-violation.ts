@@ -32,8 +32,8 @@ const LIMITS = { timeMs: 5_000, configurations: 500_000 } as const
 const MAX_CANDIDATES = 20
 
 /**
- * `operations` holds the whole non-linearizable history of one key, including failed operations. `stuckAt` is the position at which the
- * search failed, if one ran. Returns null if no explanation was found within the budget.
+ * Explains why one key is not linearizable; null if no explanation is found within the budget. `operations` is the key's whole history,
+ * including failed operations. `stuckAt` is the position at which the linearizability search failed, if one ran.
  */
 export function explainNonLinearizable(
   key: string,
@@ -60,7 +60,7 @@ export function explainNonLinearizable(
     isLinearizable: (subset) => check(subset).verdict === 'valid',
     evidence: () => evidence(steps, last ?? null, check),
   }
-  // A failed write has no effect. If the others are not linearizable without it, some operation observed it.
+  // A failed write must have no effect. If the other operations are not linearizable without it, one of them observed it.
   if (last === undefined || (last.operation.outcome === 'fail' && !context.isLinearizable(context.others)))
     return explainFailedWriteObserved(context, prefix.last)
   const plausible = mayHaveHeld(context, valueRequiredBy(last.step))
@@ -76,7 +76,7 @@ export function explainNonLinearizable(
   )
 }
 
-/** Returns a small witness: just the writes and `last` if they show the violation; if still too long, the checker's witness. */
+/** Picks a few operations that show the violation: the writes and `last` if they suffice, else all. If too many, the checker's witness. */
 function evidence(
   steps: readonly KvOperation[],
   last: KvOperation | null,
@@ -139,7 +139,9 @@ function explainSiblingRead({ key }: ViolationContext, last: KvOperation): KeyVi
   return { why: withViolationTitle('several', key, why), witness: [last] }
 }
 
-/** Explains two successful cas operations from a value that was written once. An indeterminate cas succeeded if its value was read. */
+/**
+ * Explains two cas operations that both succeeded from a value written only once. A cas with unknown outcome counts if its value was read.
+ */
 function explainDoubleCas({ key, others, initial }: ViolationContext, last: KvOperation): KeyViolation | null {
   const second = last.step.kind === 'swap' ? last : writerOf(others, valueRequiredBy(last.step))
   if (second?.step.kind !== 'swap') return null
@@ -201,7 +203,7 @@ function explainStaleRead({ key, others, initial }: ViolationContext, last: KvOp
     const why = `${describeResult(last)} at ${at(last.operation)}, but ${describeOverwrite(value, replaced)} at ${at(replaced.by.operation)}`
     return { why: withViolationTitle('stale', key, why), witness: [...replaced.writers, replaced.by, last] }
   }
-  // The value comes from an indeterminate cas. The read proves that the cas succeeded, although its expected value had been overwritten.
+  // The value may come from a cas with unknown outcome. Reading it proves that the cas succeeded, though its expected value was gone.
   const cas = writerOf(others, value)
   if (cas?.step.kind !== 'swap' || !cas.open) return null
   const { from } = cas.step

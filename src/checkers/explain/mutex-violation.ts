@@ -3,7 +3,7 @@ import type { KvOperation } from '../linearizability/register-model.ts'
 import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 import { describeOperation, operationTimeFormatter, withViolationTitle } from './violation-phrases.ts'
 
-/** `last` is the first operation that cannot be linearized with `others`. Returns null unless it is a successful acquire or release. */
+/** Explains why `last`, the first operation that cannot be linearized, is impossible. Null unless it is a successful acquire or release. */
 export function explainMutexViolation(
   key: string,
   others: readonly KvOperation[],

@@ -32,7 +32,7 @@ export function valueRequiredBy(step: RegisterStep): RegisterValue | undefined {
 export interface OverwriteEvidence {
   /** An operation that wrote or observed another value, and completed before the stale read began. */
   readonly by: KvOperation
-  /** The operations that establish the stale value, and the writer of the value that `by` observed. */
+  /** The operations that establish the stale value and, if the overwrite was only observed (`by`), the writer of the newer value. */
   readonly writers: readonly KvOperation[]
 }
 
@@ -85,7 +85,7 @@ function earliestEnd(operations: readonly KvOperation[]): number {
   return operations.reduce((first, { end }) => Math.min(first, end), Number.POSITIVE_INFINITY)
 }
 
-/** Returns the uniquely written values that are reachable from `value` through cas operations. */
+/** Returns the values derived from `value` by a chain of cas operations, counting only values that were written once. */
 function casSuccessors(value: RegisterValue, steps: readonly KvOperation[]): Set<RegisterValue> {
   const written = new Map<RegisterValue, number>()
   const next = new Map<RegisterValue, RegisterValue[]>()

@@ -1,4 +1,4 @@
-/** Formats values, times and counts for the checkers' explanations, and collects the events of a witness. */
+/** Formats values, times and counts for the checkers' explanations, and collects the history events that show a violation. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { CANONICAL_MARKER } from '../../history/formats/syntax/edn-values.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'

@@ -49,7 +49,7 @@ export function formatCompletion({ type, f, value, error, was, facts, about }: H
       return `unknown ${error ?? ''}`
     default:
       if (about === 'cluster' || ['put', 'del', 'cas', 'write'].includes(f)) return 'ok'
-      // Outside the key-value store the result is a message such as `token 1`, which may have many lines.
+      // Lock and queue operations return a message such as `token 1`, which may have many lines. Show only the first.
       if (facts !== undefined && storeOfOperation(f) !== 'keys') return typeof value === 'string' ? firstLine(value) : 'ok'
       return f === 'get' ? formatReadResult(value) : formatHistoryValue(value)
   }

@@ -8,7 +8,7 @@ import { historyFileModels } from './models.ts'
 import { rejectUnsupportedOperations } from './supported-operations.ts'
 import { normalizeValues } from './value-normalization.ts'
 
-/** One minute and four million search configurations (about 1 GB). */
+/** Default limits for checking a history file: one minute, and four million search states (about 1 GB). */
 const DEFAULT_LIMITS: CheckLimits = { timeMs: 60_000, configurations: 4_000_000 }
 
 export class UnknownModel extends Error {
@@ -25,7 +25,7 @@ export function checkHistoryStream(input: Readable, model: string, limits: Check
   return checkHistoryBytes(input, 'standard input', model, limits)
 }
 
-/** `file` is the history's name in error messages. */
+/** Checks a history given as bytes. `file` is only its name in error messages. */
 export async function checkHistoryBytes(
   bytes: AsyncIterable<Buffer | string>,
   file: string,

@@ -62,7 +62,7 @@ export const historyFileModels: ReadonlyMap<string, Checker> = new Map(
   ].map((checker) => [checker.name, checker]),
 )
 
-/** Checks a queue history file. Enqueue/dequeue histories are split by key here; the job queue's checker splits its own. */
+/** Creates the checker for queue history files. It splits enqueue/dequeue histories by key; the job queue's checker does that itself. */
 function fileQueueChecker(): Checker {
   const genericQueue = perKey(queueChecker)
   return {

@@ -14,7 +14,7 @@ const OUT_OF_MEMORY =
   /out of memory|allocation failed|invalid (?:table|array|string) (?:size|length)|invalid size error|(?:Map|Set) maximum size/i
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** Checks `history`, a path or a stream, in a child process. Rejects with BadHistory. */
+/** Checks `history`, a path or a stream, in a child process. Rejects with BadHistory if the history cannot be read. */
 export async function checkInSubprocess(history: string | Readable, model: string): Promise<Verdict> {
   if (typeof history !== 'string') {
     const child = spawnChecker('pipe', 'standard input', model)
@@ -48,7 +48,7 @@ async function verdictOf(child: ChildProcess, input?: Readable): Promise<Verdict
   let stderr = ''
   child.on('message', (message) => (result = message as CheckSubprocessResult))
   child.stderr?.on('data', (chunk) => (stderr += chunk))
-  // Kill the child on a signal, so that it is gone before this process is. After a SIGKILL, the child ends itself.
+  // On a signal, kill the child so that it exits before this process. If this process gets SIGKILL, the child exits by itself.
   const stop = (signal: NodeJS.Signals): void => {
     child.kill('SIGKILL')
     process.kill(process.pid, signal)

@@ -112,7 +112,7 @@ function registerMapper(drafts: readonly DraftEvent[], anyReadHasSiblings: boole
   }
 }
 
-/** Keys with add, mul or append. A store may return their results as numbers or text, so on these keys 1 equals "1". */
+/** Returns the keys with an add, mul or append. A store may return such results as numbers or text, so on these keys 1 equals "1". */
 function computedKeys(drafts: readonly DraftEvent[]): ReadonlySet<string | null> {
   return new Set(drafts.filter(({ f }) => COMPUTES.has(f)).map(({ key }) => key))
 }

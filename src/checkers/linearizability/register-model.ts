@@ -38,7 +38,7 @@ export interface KvSemantics {
   readonly initial: RegisterValue
   /** Whether a successful add, mul or append returns the new value. */
   readonly answers: boolean
-  /** The information in a failed cas: the value it found (`was`), only that the value differed (`mismatch`), or `none`. */
+  /** What a failed cas reveals: the value that it found (`was`), only that the value differed (`mismatch`), or nothing (`none`). */
   readonly refusedCas: 'was' | 'mismatch' | 'none'
 }
 
@@ -48,7 +48,7 @@ const MUTEX_HELD = 'held'
 
 export const BUILT_IN_KV: KvSemantics = { initial: null, answers: true, refusedCas: 'was' }
 
-/** Groups the steps by key, dropping operations that constrain nothing. Throws BadHistory. */
+/** Translates operations into register steps, grouped by key. Drops operations that constrain nothing. Throws BadHistory. */
 export function stepsByKey(operations: readonly HistoryOperation[], semantics: KvSemantics): Map<string, KvOperation[]> {
   const keys = new Map<string, KvOperation[]>()
   for (const operation of operations) {

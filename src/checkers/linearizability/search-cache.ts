@@ -1,35 +1,38 @@
-/** Bits per word of a bit set. Thirty bits fit a small integer in every JavaScript engine. */
+/** Bits per word of a bit set. Thirty bits fit the fast small-integer representation of every JavaScript engine. */
 export const WORD_BITS = 30
 
 /**
- * A state of the linearizability search just before a return. `state` is the register's value and `done` the pending operations already
- * linearized. `hidden` marks pending writes that may have been overwritten unobserved, and `used` counts the linearized operations of each
- * indeterminate class.
+ * A state of the linearizability search, just before an operation returns. `state` is the register's value, `done` the pending operations
+ * already linearized, and `hidden` the pending writes that may have been overwritten before anyone read them. `used` counts the linearized
+ * operations with unknown outcome, per group with the same effect.
  */
 export interface SearchConfiguration {
-  /** Index of the next return to process. */
+  /** Index of the next operation to complete, in the order of completion. */
   readonly at: number
   readonly state: number
   readonly done: readonly number[]
   readonly hidden: readonly number[]
   readonly used: readonly number[]
   /**
-   * Nonzero while a speculatively linearized operation awaits an observer: 1 plus the number of indeterminate updates since. Until its
-   * value is observed, the search may neither advance nor overwrite it.
+   * Nonzero while an operation was linearized on speculation and nothing has read its value yet: 1 plus the number of unknown-outcome
+   * updates since. Until that read, the search may neither advance nor overwrite the value.
    */
   readonly promise: number
-  /** The action that wrote the current value, for explanations: the index of a return, `-2 - class`, or -1 for the initial value. */
+  /**
+   * Who wrote the current value, for explanations: a completed operation's index, -1 for the initial value, or `-2 - i` for group i of
+   * unknown-outcome operations.
+   */
   readonly writer: number
 }
 
 type CacheEntry = Pick<SearchConfiguration, 'hidden' | 'used' | 'promise'>
 
-/** Limit on dominance comparisons per lookup. A longer scan would cost more than it saves. */
+/** Maximum number of visited states that a new state is compared with. A longer scan would cost more than it saves. */
 const MAX_COMPARED = 128
 
 /**
- * The search states already visited, grouped by next return. One state dominates another if it has the same value and `done` set, a
- * superset of hidden writes, and has used no more indeterminate operations.
+ * The search states already visited, grouped by the next operation to complete. A state dominates (makes redundant) another if it has the
+ * same value and `done` set, a superset of its `hidden` writes, and has used no more operations with unknown outcome.
  */
 export class ConfigurationCache {
   readonly #byReturn = new Map<number, Map<string, CacheEntry[]>>()
@@ -41,7 +44,7 @@ export class ConfigurationCache {
     return this.#size
   }
 
-  /** Records a configuration. Returns false if it, or one that dominates it, was already visited. */
+  /** Records a search state. Returns false if the search has already visited it, or a state that makes it redundant. */
   add(configuration: SearchConfiguration): boolean {
     const { at, state, done, hidden, used, promise } = configuration
     let atReturn = this.#byReturn.get(at)
@@ -65,7 +68,7 @@ export class ConfigurationCache {
     return true
   }
 
-  /** Frees the entries before return `at`, which the search will not visit again. */
+  /** Frees the states that precede completion number `at`, which the search will not visit again. */
   forgetBefore(at: number): void {
     for (; this.#floor < at; this.#floor++) {
       this.#size -= this.#sizes.get(this.#floor) ?? 0

@@ -14,21 +14,23 @@ export interface SearchAction {
 /** Indeterminate operations with the same effect. Only the number that took effect matters to the search. */
 export interface IndeterminateClass {
   readonly action: SearchAction
-  /** For each operation in the class, the index of the first return after its invocation: its earliest effect. Ascending. */
+  /** For each operation in the group, the index of the first completion after its invocation: the earliest it can act. Ascending. */
   readonly from: readonly number[]
 }
 
-/** The operations of one key, indexed by the order of their returns. */
+/** The input of the linearizability search: one key's operations, indexed in the order in which they completed. */
 export interface SearchProblem {
   readonly values: ValueTable
   readonly initial: number
   /** The completed operations, in return order. */
   readonly returns: readonly SearchAction[]
-  /** The operations pending at each return, as indices into `returns`. Return r's list, which includes r, starts at `pendingFrom[r]`. */
+  /** The operations in progress at each completion, as indices into `returns`. The list for r includes r and starts at `pendingFrom[r]`. */
   readonly pending: Int32Array
   readonly pendingFrom: Int32Array
   readonly indeterminate: readonly IndeterminateClass[]
-  /** Returns the last return that could observe an interned value; Infinity if an indeterminate operation could. */
+  /**
+   * Returns the index of the last completed operation that could observe the value with this id; Infinity if an indeterminate one could.
+   */
   observableUntil(value: number): number
   readonly slots: number
 }
@@ -55,7 +57,7 @@ function actionOf(source: KvOperation, values: ValueTable, slot: number): Search
   return { source, kind, apply: values.compile(step), slot }
 }
 
-/** Assigns each operation a free slot at its invocation, so the number of slots equals the maximum concurrency. */
+/** Assigns each operation a bit position (slot) that is free at its invocation, so the slot count equals the maximum concurrency. */
 function assignSlots(completed: readonly KvOperation[]): { slots: number; slotOf: number[] } {
   const byBegin = completed.map((_, at) => at).sort((a, b) => (completed[a]?.begin ?? 0) - (completed[b]?.begin ?? 0))
   const slotOf: number[] = new Array(completed.length).fill(0)
@@ -105,7 +107,9 @@ function indeterminateClassesOf(
   return [...classes.values()]
 }
 
-/** Builds `observableUntil`. A read or cas observes one specific value; add, mul, append and a cas mismatch can observe almost any. */
+/**
+ * Builds the lookup of each value's last possible observer. A read or cas observes one value; add, mul, append or a failed cas almost any.
+ */
 function lastObserverIndex(
   operations: readonly KvOperation[],
   completed: readonly KvOperation[],

@@ -195,7 +195,7 @@ class LinearizationSearch {
     })
   }
 
-  /** Marks all other pending writes as hidden: each could have been linearized just before this write. */
+  /** Marks all other pending writes as possibly overwritten unread (`hidden`): each could have been linearized just before this write. */
   #hideWrites({ at, done, hidden }: SearchConfiguration, except: number): readonly number[] {
     const bits = hidden.slice()
     for (const { kind, slot } of this.#pending(at)) if (kind === 'overwrite' && slot !== except && !hasBit(done, slot)) setBit(bits, slot)

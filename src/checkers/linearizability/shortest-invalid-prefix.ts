@@ -2,7 +2,7 @@
 import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 
-/** Tests whether operations are invalid. Returns null if the search budget ran out. */
+/** Returns true if the operations violate the model, false if they do not, and null if the search budget ran out. */
 type InvalidityTest = (operations: readonly HistoryOperation[]) => boolean | null
 
 export interface InvalidPrefix {

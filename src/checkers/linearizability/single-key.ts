@@ -1,4 +1,4 @@
-/** Checks the linearizability of one key: by the zone test where it applies, and by search otherwise. */
+/** Checks the linearizability of one key: by Gibbons and Korach's fast zone test if written values are unique, else by search. */
 import type { KvOperation, RegisterValue } from './register-model.ts'
 import { type SearchResult, searchLinearization } from './search.ts'
 import type { SearchBudget } from './search-budget.ts'

@@ -34,7 +34,7 @@ function observedValues(operations: readonly KvOperation[]): Set<RegisterValue> 
   return seen
 }
 
-/** Returns a test for whether a value was observed, possibly as a substring after appends. Absence and '' always pass. */
+/** Returns a predicate: was this value observed, perhaps as a substring after appends? It is always true for null and ''. */
 function substringTest(observed: ReadonlySet<RegisterValue>): (value: RegisterValue) => boolean {
   // Search one joined string. A false match is harmless: it only keeps an operation that could have been dropped.
   const all = [...observed].filter((value) => value !== null).join('\u0000')

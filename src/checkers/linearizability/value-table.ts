@@ -63,7 +63,10 @@ export class ValueTable {
   }
 }
 
-/** Applies an add, mul or append; undefined if it fails or contradicts its recorded result. Absent counts as 0, or '' for append. */
+/**
+ * Returns the value after an add, mul or append; undefined if that fails or contradicts the recorded result. A missing value counts as 0 or
+ * ''.
+ */
 function applyUpdate(step: RegisterStep & { readonly kind: 'change' }, current: RegisterValue): string | undefined {
   if (step.by === 'append') {
     const updated = (current ?? '') + step.operand

@@ -4,15 +4,15 @@ import type { KvOperation, RegisterValue } from './register-model.ts'
 /** A write of a unique value and all operations that observed it. Positions are indices into the history. */
 export interface WriteCluster {
   readonly value: RegisterValue
-  /** The write that produced the value; null for the initial value. */
+  /** The write that produced the value; null for the key's initial value. */
   readonly writer: KvOperation | null
-  /** The earliest completion in the cluster, by which the value had been written. -1 for the initial value. */
+  /** The earliest completion among the write and its reads: the value had been written by then. -1 for the initial value. */
   firstEnd: number
   firstEnded: KvOperation | null
-  /** The latest invocation in the cluster, at which the value had not yet been overwritten. */
+  /** The latest invocation among the write and its reads: the value had not yet been overwritten then. */
   lastBegin: number
   lastBegun: KvOperation | null
-  /** The neighbouring clusters in a chain of cas operations. */
+  /** The write groups before and after this one in a chain of cas operations, each of which replaces the previous value. */
   previous: WriteCluster | null
   next: WriteCluster | null
   /** The first observer of the value, which proves that an indeterminate write took effect. */
@@ -111,7 +111,7 @@ export function addObservation(cluster: WriteCluster, observation: KvOperation):
   }
 }
 
-/** Extends a witness with an observer of each indeterminate write in it, as proof that the write took effect. */
+/** Extends a violation's evidence: for each write with unknown outcome, adds an operation that saw it and so proves it took effect. */
 export function withEvidence(clusters: ReadonlyMap<RegisterValue, WriteCluster>, witness: readonly KvOperation[]): KvOperation[] {
   const all = new Set(witness)
   for (const operation of all) {

@@ -14,7 +14,7 @@ type ZoneWitness = readonly KvOperation[]
 
 /** Write clusters (each a write and its reads) linked by cas operations. Without cas, a chain is a single cluster. */
 interface CasChain {
-  /** The cluster with the chain's earliest completion. `last` has its latest invocation. */
+  /** The write group that contains the chain's earliest completion. `last` is the group with its latest invocation. */
   readonly first: WriteCluster
   readonly last: WriteCluster
 }
@@ -119,7 +119,7 @@ function casCycleWitness(clusters: ReadonlyMap<RegisterValue, WriteCluster>): Zo
   return witness
 }
 
-/** Finds two chains that precede each other: overlapping forward zones, or a backward zone inside a forward zone. */
+/** Finds two cas chains that must each come before the other: overlapping forward zones, or a backward zone inside a forward zone. */
 function findZoneConflict(blocks: readonly CasChain[]): ZoneWitness | null {
   const forward = blocks.filter(isForward).sort((a, b) => firstEnd(a) - firstEnd(b))
   for (const [at, zone] of forward.entries()) {
@@ -134,7 +134,10 @@ function findZoneConflict(blocks: readonly CasChain[]): ZoneWitness | null {
   return null
 }
 
-/** Returns the last forward zone that starts before `position`. The zones must be disjoint and sorted. */
+/**
+ * Returns the last of the `forward` zones (spans in which a value must be current) to start before `position`. They must be disjoint and
+ * sorted.
+ */
 function lastBefore(forward: readonly CasChain[], position: number): CasChain | undefined {
   return forward[partitionPoint(forward.length, (index) => firstEnd(forward[index] as CasChain) < position) - 1]
 }

@@ -27,7 +27,7 @@ export function isUnusedQueue(history: readonly HistoryEvent[]): boolean {
 
 interface Delivery {
   readonly operation: HistoryOperation
-  /** The job's delivery count, from the receipt. */
+  /** Which delivery of the job this is (first, second, …), as stated in the receipt that the worker got. */
   readonly time: number
   readonly text: unknown
   readonly fromMs: number
@@ -38,7 +38,7 @@ interface JobHistory {
   readonly id: number
   put: HistoryOperation | null
   readonly taken: Delivery[]
-  /** Acknowledged and indeterminate `done` operations. */
+  /** The operations that may have marked the job as done: those acknowledged and those with unknown outcome. */
   readonly done: HistoryOperation[]
 }
 
@@ -54,7 +54,7 @@ function checkJobs(operations: readonly HistoryOperation[], all: readonly JobHis
   const put = all.filter((job) => job.put !== null).length
   const delivered = all.filter(({ taken }) => taken.length > 0).length
   if (put + delivered === 0) return { verdict: 'unknown', why: 'no job was put in, so none could be lost', witness: [] }
-  // The delivered jobs came from an earlier run or from indeterminate pushes.
+  // No push was acknowledged, so the delivered jobs came from an earlier run or from pushes with unknown outcome.
   if (put === 0)
     return {
       verdict: 'valid',
@@ -126,7 +126,7 @@ function findDeliveryAfterDone({ id, taken, done }: JobHistory): JobVerdict | nu
   return null
 }
 
-/** Finds a take that found the queue empty although an acknowledged job was available. */
+/** Finds a lost job: a `take` operation found the queue empty although an acknowledged job should have been available. */
 function findLostJob(operations: readonly HistoryOperation[], all: readonly JobHistory[]): JobVerdict | null {
   const empty = operations.filter(({ f, outcome, completion }) => f === 'take' && outcome === 'ok' && completion?.facts?.job === undefined)
   const emptyTakeBefore = lastBefore(empty)
@@ -141,7 +141,7 @@ function findLostJob(operations: readonly HistoryOperation[], all: readonly JobH
   })
   const [first] = found
   if (first === undefined) return null
-  // An indeterminate take may hold the job's lease. A later `queue` operation shows whether the job still exists.
+  // A `take` with unknown outcome may hold the job's lease. A later `queue` (length query) shows whether the job still exists.
   const indeterminateTakes = operations.filter(({ f, outcome, begin }) => f === 'take' && outcome === 'info' && begin < first.look.end)
   const isInspectedLater = operations.some(({ f, outcome, begin }) => f === 'queue' && outcome === 'ok' && begin > first.look.end)
   if (found.length <= indeterminateTakes.length && isInspectedLater) return null
@@ -152,7 +152,7 @@ function findLostJob(operations: readonly HistoryOperation[], all: readonly JobH
   return invalid(why, [first.put, ...first.job.taken.map(({ operation }) => operation), first.look])
 }
 
-/** A queue's reported length must be at least the acknowledged pushes minus the jobs that may be done. */
+/** Finds a reported queue length that is too small: below the acknowledged pushes minus the jobs that may be done. */
 function findShortQueue(operations: readonly HistoryOperation[]): JobVerdict | null {
   const puts = countBefore(operations.filter(({ f, outcome }) => f === 'push' && outcome === 'ok').map(({ end }) => end))
   const dones = countBefore(operations.filter(({ f, outcome }) => f === 'done' && outcome !== 'fail').map(({ begin }) => begin))

@@ -86,7 +86,10 @@ function checkElements(
   return { verdict: 'valid', why: `${plural(dequeued.length, 'element')} came out, each as often as it was put in`, witness: [] }
 }
 
-/** Matches `:exhausted`, `queue.Empty` and `no more messages`, but not `no such host` or `empty reply from server`. */
+/**
+ * Matches errors that mean an empty queue (`:exhausted`, `queue.Empty`, `no more messages`), but not `no such host` or `empty reply from
+ * server`.
+ */
 const EMPTY_QUEUE_ERROR =
   /empty(?!\s(?:reply|response|body))|\bno[-_ ]?(?:such[-_ ]?)?(?:more|messages?|elements?|items?|jobs?|tasks?|values?)|^\W*(?:(?:exhausted|drained|nothing (?:to|in|there))\b|(?:nothing|none|nil|null|redis: nil)\W*$)/i
 

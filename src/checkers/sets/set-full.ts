@@ -13,10 +13,12 @@ interface ElementTimeline {
   readonly name: string
   /** The additions of this element, in invocation order. */
   readonly additions: readonly SetAddition[]
-  /** The position at which the element was first known to exist: its acknowledgement, or the first read that returned it. */
+  /** The history position at which the element was first known to exist: its add's acknowledgement, or the first read to return it. */
   known: number
   knownNs: number
-  /** Of the reads that returned the element, the first to complete. `lastPresent` and `lastAbsent` go by invocation order. */
+  /**
+   * The first read to complete that returned the element. `lastPresent` and `lastAbsent` are the last-invoked reads with and without it.
+   */
   firstPresent: HistoryOperation | null
   lastPresent: HistoryOperation | null
   lastAbsent: HistoryOperation | null
@@ -91,7 +93,7 @@ function findImpossibleRead(set: SetHistory): { readonly why: string; readonly r
   return null
 }
 
-/** Builds each element's timeline in one backward, linear scan of the reads. An element leaves `neverAbsent` at its last absence. */
+/** Finds when each element was present and absent, in one backward scan of the reads. `neverAbsent` holds those not yet seen missing. */
 function buildTimelines(set: SetHistory): ElementTimeline[] {
   const elements = new Map<string, ElementTimeline & { readonly additions: SetAddition[] }>()
   for (const addition of set.additions) {
@@ -132,7 +134,7 @@ function recordPresence(element: ElementTimeline | undefined, read: SetRead['ope
   element.knownNs = read.completion?.time ?? element.knownNs
 }
 
-/** Returns the addition that the last read without the element should have reflected, or null if the element is not lost. */
+/** If the element is lost, returns the add that the last read without the element should have reflected. Otherwise null. */
 function lostSince(set: SetHistory, { additions, firstPresent, lastPresent, lastAbsent }: ElementTimeline): HistoryOperation | null {
   if (lastAbsent === null || lastAbsent.begin < (lastPresent?.begin ?? -1)) return null
   const isPermanent = (addition: SetAddition) => !set.mayBeRemoved(addition, lastAbsent.end)
@@ -157,7 +159,7 @@ function summary(all: readonly ElementTimeline[], stable: readonly ElementTimeli
   return parts.join('; ')
 }
 
-/** Returns the time from when the element was known to the last read that missed it. 0 if none did, or if it may have been removed. */
+/** Returns how long reads still missed the element after it was known to exist. 0 if none missed it, or if it may have been removed. */
 function stableLatencyMs({ known, knownNs, lastAbsent, removed }: ElementTimeline): number {
   return lastAbsent === null || removed || lastAbsent.begin < known ? 0 : (lastAbsent.invoke.time - knownNs) / 1e6
 }

@@ -16,7 +16,7 @@ export interface SetAddition {
 export interface SetRead {
   readonly operation: HistoryOperation
   readonly elements: ReadonlySet<string>
-  /** The count of each duplicated element. Empty if merging siblings could have caused the duplicates. */
+  /** How often each duplicated element occurs in the read. Empty if merging siblings could have caused the duplicates. */
   readonly repeated: ReadonlyMap<string, number>
 }
 
@@ -77,7 +77,7 @@ function fromTextValues(key: string, operations: readonly HistoryOperation[], gr
   }
 }
 
-/** Builds `mayBeRemoved`. The scan starts right after the addition, where a removing write is most likely. */
+/** Builds the test of whether a later write may have removed an added element. It scans from just after the add, the likeliest place. */
 function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | undefined): SetHistory['mayBeRemoved'] {
   const replacing: { readonly operation: HistoryOperation; readonly kept: ReadonlySet<string> }[] = []
   const next = new Map<HistoryOperation, number>()
@@ -135,7 +135,7 @@ function elementsKeptBy(operation: HistoryOperation): ReadonlySet<string> | null
   return new Set(splitElements(writtenText(operation)))
 }
 
-/** Whether `later` may have overwritten `earlier`. Uses version lineage if there is any, and real-time order otherwise. */
+/** Whether `later` may have overwritten `earlier`: by the recorded version ancestry if there is any, else by real-time order. */
 function mayFollow(graph: VersionGraph | undefined, later: HistoryOperation, earlier: HistoryOperation): boolean {
   const [made, older] = [later, earlier].map(({ completion }) => completion?.lineage?.made)
   if (graph === undefined || made === undefined || older === undefined) return later.end > earlier.begin

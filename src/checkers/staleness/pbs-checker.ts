@@ -9,24 +9,27 @@ import { type FreshnessSample, freshnessSamplesOf } from './staleness-report.ts'
 import { wilsonInterval } from './wilson-interval.ts'
 
 const TRIALS = 40_000
-/** With smaller samples than these the verdict is `unknown`. */
+/** Minimum sample sizes. With fewer samples, the verdict is `unknown`. */
 const MIN_READS = 500
 const MIN_IMMEDIATE_READS = 400
 const MIN_DELAY_SAMPLES = 300
 /** A read is immediate if it starts within this fraction of the mean message delay after the write. */
 const IMMEDIATE_FRACTION = 1 / 3
-/** Allowed error in P(fresh) for reads right after a write. TIME_SCALE_TOLERANCE bounds the relative error of the time scale. */
+/**
+ * Allowed difference between the measured and the predicted probability that a read right after a write is fresh. TIME_SCALE_TOLERANCE
+ * bounds the relative error of the time scale.
+ */
 const PROBABILITY_TOLERANCE = 0.05
 const TIME_SCALE_TOLERANCE = 0.25
 /** Limit on unmeasured CPU waits, as a fraction of the mean message delay. Beyond it the prediction does not apply. */
 const MAX_CPU_WAIT_FRACTION = 0.1
-/** The time scales tried are 2^(i/SCALE_STEPS), from 1/4 to 4. */
+/** Resolution of the fit: the predicted curve's time axis is stretched by the factors 2^(i/SCALE_STEPS), from 1/4 to 4. */
 const SCALE_STEPS = 16
 /** Probabilities are clamped this far from 0 and 1, so that one outlier cannot dominate the likelihood. */
 const MIN_PROBABILITY = 0.002
 const TARGET_FRESHNESS = 0.9
 const WITNESS_READS = 3
-/** The table's bucket boundaries, in mean message delays after the write's acknowledgement. */
+/** Bucket boundaries of the report's table: time since the write's acknowledgement, in multiples of the mean message delay. */
 const BUCKET_EDGES = [0, IMMEDIATE_FRACTION, 2 / 3, 1, 1.5, 2, 3, 5]
 
 export interface PredictedRead {
@@ -102,7 +105,7 @@ function estimateCpuWaitMs(probes: readonly FreshnessSample[], { r }: WarsQuorum
   return mean(latenciesMs) - latenciesMs.reduce((least, item) => Math.min(least, item))
 }
 
-/** Picks the least likely reads (late but stale, or early but fresh) as witness, since no one read proves a statistical mismatch. */
+/** Picks the least likely reads (late but stale, or early but fresh) as evidence, since no single read proves a statistical mismatch. */
 function leastLikelyReads(probes: readonly FreshnessSample[], reads: readonly PredictedRead[]): Verdict['witness'] {
   const chance = reads.map(({ tMs, fresh, likely }) => (fresh ? likely(tMs) : 1 - likely(tMs)))
   const byLikelihood = probes.map((_, at) => at).sort((a, b) => (chance[a] ?? 1) - (chance[b] ?? 1) || a - b)

@@ -50,7 +50,7 @@ export function predictFreshness(wars: WarsDelays, quorum: WarsQuorum, trials: n
   }
 }
 
-/** One trial: how long after the write's acknowledgement a read must start to see it; at most 0 if an immediate read does. */
+/** Runs one random trial, and returns how long after a write's acknowledgement a read must start to see it (≤ 0: immediately). */
 function sampleVisibilityMs({ w, a, r, s }: WarsDelays, quorum: WarsQuorum, random: Random): number {
   const { n, coordinators = 'outside' } = quorum
   const writesAt = coordinators === 'outside' ? -1 : 0

@@ -129,7 +129,7 @@ function samplesOfKey(graph: VersionGraph): FreshnessSample[] {
   return samples
 }
 
-/** Returns the versions that are newer than those read, or null if the read has a version of unknown lineage. */
+/** Returns those of `versions` that are newer than what the read returned; null if it returned a version of unknown ancestry. */
 function newerThan(graph: VersionGraph, { seen }: VersionRead, versions: readonly WrittenVersion[]): string[] | null {
   const latest = seen.reduce((begin, name) => Math.max(begin, graph.versions.get(name)?.write.begin ?? -1), -1)
   const newer: string[] = []

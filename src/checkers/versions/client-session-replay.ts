@@ -1,4 +1,4 @@
-/** Replays each client's reads and writes on a key, along with what the client had written and read before each. */
+/** Replays each client's reads and writes of a key, tracking what the client had already written and read at each step. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { clientNameOf } from '../explain/value-format.ts'
 import type { VersionGraph, VersionRead, WrittenVersion } from './version-graph.ts'
@@ -24,7 +24,7 @@ interface ClientSession {
   previous: VersionRead | null
 }
 
-/** Yields the steps in invocation order. An operation enters its client's session state only when it completes. */
+/** Yields each read and write, in invocation order, with what its client had written and read in operations completed by then. */
 export function* sessionStepsOf({ versions, reads, readToWrite }: VersionGraph): Generator<SessionStep> {
   const readOf = new Map([...reads, ...readToWrite].map((read) => [read.operation, read]))
   const versionOf = new Map([...versions.values()].map((version) => [version.write, version]))

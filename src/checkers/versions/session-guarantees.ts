@@ -1,4 +1,7 @@
-/** Checks the four session guarantees (Terry et al., 1994) per client and key. Available stores promise none, so it reports rates. */
+/**
+ * Checks the four session guarantees (Terry et al., 1994) per client and key. Reports violation rates, as highly available stores promise
+ * none.
+ */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
@@ -41,8 +44,8 @@ export interface SessionReport {
 }
 
 /**
- * A read must reflect the client's previous read and its acknowledged writes since. Any read that returns a write must also reflect that
- * writer's previous write and previous read.
+ * Checks the session guarantees. A read must reflect the client's previous read and its acknowledged writes since. A read that returns a
+ * write must also reflect that writer's previous write and previous read.
  */
 export const sessionsChecker: Checker = {
   name: 'sessions',
@@ -75,7 +78,7 @@ function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
   return { verdict: 'valid', why: rates(() => true), witness: [], rows, ...counts }
 }
 
-/** Linearizability implies all session guarantees. Without lineage, a non-linearizable history gives `unknown`. */
+/** Fallback for a history without version ancestry: a linearizable one meets all session guarantees; any other gives `unknown`. */
 function checkViaLinearizability(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
   const verdict = linearizabilityChecker.check(
     history.filter((event) => !isFinalRead(event)),
@@ -106,7 +109,7 @@ class KeySessionChecker {
   readonly #graph: VersionGraph
   readonly #counts: ReadonlyMap<Guarantee, GuaranteeCount>
   readonly #violations: GuaranteeViolation[]
-  /** Per version, the invocation position of the first delete that may have superseded it; the tombstone may since be purged. */
+  /** Per version, the history position of the first delete that may have superseded it. That delete's tombstone may since be purged. */
   readonly #deletedFrom: ReadonlyMap<string, number>
   /** The versions that a read must also reflect if it returns a given write, by the write's name. */
   readonly #dependencies = new Map<string, readonly Dependency[]>()
@@ -178,7 +181,7 @@ class KeySessionChecker {
     return this.#counts.get(guarantee) ?? { judged: 0, broken: 0 }
   }
 
-  /** Returns the versions that the read neither returns nor supersedes. Returns none if the read has a version of unknown lineage. */
+  /** Returns those of `names` that the read neither returns nor supersedes. Empty if it returns a version of unknown ancestry. */
   #missing({ operation, seen }: VersionRead, names: readonly string[]): string[] {
     const shown = new Set(seen)
     const absent = names.filter((name) => !shown.has(name))
@@ -208,7 +211,9 @@ class KeySessionChecker {
   }
 }
 
-/** `missed` is the write that the read should have reflected. `other` is the previous read, or the write that depends on `missed`. */
+/**
+ * Describes a violation. `missed` is the write that the read should reflect; `other` is the previous read, or a write that depends on it.
+ */
 function explainViolation(
   guarantee: Guarantee,
   key: string,

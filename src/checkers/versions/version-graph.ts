@@ -1,4 +1,4 @@
-/** The graph of which write superseded which. Built from the clients' own records (`lineage`), it can test the vector clocks. */
+/** The graph of which write superseded which. It is built from what the clients recorded, so it can check the store's vector clocks. */
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
@@ -27,7 +27,7 @@ export interface VersionGraph {
   readonly reads: readonly VersionRead[]
   /** The reads that successful appends and resolves performed before they wrote. */
   readonly readToWrite: readonly VersionRead[]
-  /** Writes without recorded lineage, such as those still pending when the history ends. */
+  /** Writes for which the history does not say what they superseded, such as those still pending when it ends. */
   readonly nameless: readonly HistoryOperation[]
 }
 
@@ -81,7 +81,7 @@ function foundNothing({ outcome, completion }: HistoryOperation): boolean {
   return outcome === 'ok' && completion?.value === null
 }
 
-/** Whether version `name` may come from a write without recorded lineage by its client, in any incarnation (`l7.3`, `l7.2.3`). */
+/** Whether version `name` (such as `l7.3` or `l7.2.3`) may be one of its client's writes with unrecorded ancestry, in any incarnation. */
 export function mayHaveMade({ nameless }: VersionGraph, name: string): boolean {
   const client = name.slice(0, Math.max(0, name.indexOf('.')))
   return nameless.some(({ invoke }) => invoke.client === undefined || invoke.client === client)
@@ -98,7 +98,7 @@ export function findAncestors(graph: VersionGraph, from: Iterable<string>, wante
   return searchAncestors(graph, from, wanted).found
 }
 
-/** Like `findAncestors`, but stops at the oldest wanted version. `vague` means it met unknown lineage, which may hide any ancestor. */
+/** Like `findAncestors`, but stops at the oldest wanted version. Sets `vague` if it met unknown ancestry, which may hide any ancestor. */
 export function searchAncestors(
   graph: VersionGraph,
   from: Iterable<string>,

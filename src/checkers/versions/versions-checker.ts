@@ -1,4 +1,4 @@
-/** Checks a store with sibling versions against the lineage that its clients recorded. */
+/** Checks a store that keeps concurrent versions (siblings) against the clients' records of which write superseded which. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'

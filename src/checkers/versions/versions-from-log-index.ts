@@ -17,7 +17,7 @@ interface LoggedWrite {
   readonly value: unknown
 }
 
-/** Adds lineage derived from log positions. Returns the history unchanged if it has no positions or already has lineage. */
+/** Records which write superseded which (`lineage`), from log positions. A history with lineage or without positions is unchanged. */
 export function withLogIndexLineage(history: readonly HistoryEvent[]): readonly HistoryEvent[] {
   if (hasLineage(history) || !history.some(({ facts }) => facts?.entry !== undefined)) return history
   const keyed = pairOperations(history).filter(({ invoke, key }) => invoke.about === undefined && key !== null)
@@ -45,7 +45,7 @@ function deriveKeyLineage(operations: readonly HistoryOperation[], lineages: Map
   for (const read of operations) {
     if (read.f !== 'get' || read.outcome !== 'ok' || read.completion === null) continue
     const { value } = read.completion
-    // A read with several possible writers gets no lineage, so two candidates are enough to decide.
+    // Two candidate writes are enough to look at: a read with more than one possible writer is not matched to any version.
     const producers = (byValue.get(value) ?? []).slice(0, 2).filter((write) => write.operation.begin < read.end)
     const choices = producers.length + (value === null ? 1 : 0)
     if (choices !== 1 || unpositioned.some((write) => write.begin < read.end && mayProduce(write, value))) continue

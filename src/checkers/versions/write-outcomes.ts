@@ -27,11 +27,11 @@ export interface PhantomVersion {
 
 export interface WriteOutcomes {
   readonly graph: VersionGraph
-  /** The last-invoked read; null if there was none. */
+  /** The key's final read (the one invoked last); null if the key was never read. */
   readonly last: VersionRead | null
   /** Acknowledged writes, including deletes. */
   readonly acknowledged: readonly WrittenVersion[]
-  /** Writes acknowledged before the final read that it neither returns nor supersedes. */
+  /** Writes that were acknowledged before the final read, but are neither returned by it nor superseded. */
   readonly lost: readonly WrittenVersion[]
   /** Acknowledged deletes whose tombstone is missing while the deleted value has reappeared. */
   readonly undone: readonly WrittenVersion[]
@@ -39,13 +39,13 @@ export interface WriteOutcomes {
   readonly phantoms: readonly PhantomVersion[]
   /** Whether some acknowledged write was not followed by a read. */
   readonly unread: boolean
-  /** A write that may have superseded the missing versions: the history does not record what it overwrote. */
+  /** A write that may explain the missing versions, because the history does not record what it overwrote. Null if there is none. */
   readonly vague: HistoryOperation | null
 }
 
 /**
- * A put is lost unless the final read returns it or a descendant, or a delete superseded it. Tombstones are garbage-collected, so a delete
- * counts as lost only if the deleted value reappears.
+ * Classifies a key's writes. A put is lost unless the final read returns it or a descendant, or a delete superseded it. Tombstones are
+ * garbage-collected, so a delete counts as lost only if the deleted value reappears.
  */
 export function classifyWrites(graph: VersionGraph, failedWrites: ReadonlyMap<string, HistoryOperation>): WriteOutcomes {
   const last = graph.reads.at(-1) ?? null
@@ -104,7 +104,7 @@ function deletedBy(version: WrittenVersion | undefined): readonly string[] {
   return version?.deletes === true ? version.over : []
 }
 
-/** Finds read versions that no write produced. In a resumed run (`older`), versions unknown to this history do not count. */
+/** Finds versions in a read that no write produced. Unknown versions are excused if the key has data from an earlier run (`older`). */
 function phantomsOf(
   graph: VersionGraph,
   read: VersionRead,

@@ -8,7 +8,9 @@ import { unknownWordMessage } from '../spelling-suggestions.ts'
 
 const EXIT_CODES: Readonly<Record<Verdict['verdict'], number>> = { valid: exit.passed, invalid: exit.failed, unknown: exit.unknown }
 
-/** Checks `history`: a file, a run, or `-` for standard input. Parser notes are not part of the verdict, so go to stderr. */
+/**
+ * Checks `history` (a file, a run, or `-` for stdin) and returns the exit code. The parser's notes go to stderr, apart from the verdict.
+ */
 export async function checkCommand(context: CliContext, history: string, model: string): Promise<number> {
   const models = await requireModule(context, 'models')()
   if (!models.includes(model)) throw new UsageError(`${unknownWordMessage('model', model, models)} (${models.join(', ')})`)

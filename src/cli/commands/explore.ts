@@ -1,4 +1,4 @@
-/** The command `splitbrain explore`: loads a user's protocol, and searches it with a progress line. */
+/** `splitbrain explore`: loads a user's protocol and searches its reachable states, showing a progress line. */
 
 import type { BoundFlags } from '../../explore/bound-flags.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
@@ -13,7 +13,7 @@ import type { ExploreFlags } from '../flags/explore-flags.ts'
 
 const ERASE = '\r\x1b[2K'
 const REDRAW_MS = 250
-/** In a pipe, the time between progress lines begins at this and doubles. */
+/** When output goes to a pipe, the first progress line comes after this time, and the interval then doubles. */
 const FIRST_LINE_MS = 10_000
 
 export async function exploreCommand(context: CliContext, { mode: name, bug, time, memory, out, ...flags }: ExploreFlags): Promise<number> {

@@ -65,7 +65,7 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
     printLines(humanOutput, ['', ...simTable(sims)])
     const gaps = findSimSliceGaps(simFiles)
     codes.push(...sims.map(simExitCode), ...gaps.map((one) => reportGaps(context, one)))
-    // If a shard's results are missing, a coverage gap is undecided, not a failure: that shard may have covered it.
+    // If a shard's results are missing, a situation that no run covered is undecided, not a failure: that shard may have covered it.
     const isComplete = gaps.every(({ missing }) => missing.length === 0)
     for (const { mode, counts, seeds } of joinCoverage(sims)) {
       printLines(humanOutput, ['', ...coverageTable(mode, counts, seeds)])
@@ -97,7 +97,7 @@ function readExistingTable(csv: string | undefined): InputFile | null {
   return { file: csv, text: readTableText(csv) }
 }
 
-/** Reads an input file. A report folder stands for its `result.json`. */
+/** Reads one of the result files to merge. Given a report folder, reads the `result.json` in it. */
 function readInput(path: string): InputFile {
   try {
     const file = statSync(path).isDirectory() ? join(path, 'result.json') : path

@@ -10,7 +10,7 @@ export function formatLabList(labs: readonly LabInfo[]): readonly string[] {
   return labs.map((lab) => `${lab.file.padEnd(width)}  ${lab.title}  [${lab.modes.join(', ')}]`)
 }
 
-/** Lists the bundled labs under the names that `run` accepts in any working directory. */
+/** Returns the listing of the bundled labs, under the names that `splitbrain run` accepts in any working directory. */
 export async function bundledLabLines(context: CliContext): Promise<readonly string[]> {
   const labs = await requireModule(context, 'listLabs')({ paths: [labsFolder()], stdin: null, tags: [] })
   const named = labs.map((lab) => ({ ...lab, file: bundledLabName(resolve(lab.file)) ?? lab.file }))

@@ -48,7 +48,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
         context,
         formatStudentResult({
           ...marked,
-          // `sim` makes no run folder, so it has no --folder.
+          // Commands that use `splitbrain sim` get no `--folder` flag, because the simulator creates no run folder.
           reproduceCommands: marked.reproduceCommands.map((line) =>
             line.startsWith('splitbrain sim ') ? line : `${line}${folderFlagFor(request.baseDir ?? null)}`,
           ),

@@ -1,4 +1,4 @@
-/** `splitbrain new`: writes a lab that runs, a protocol that works, or a copy of a programming exercise. */
+/** `splitbrain new`: creates a runnable starter lab file, a working starter protocol, or a copy of a programming exercise. */
 import { newExercise } from '../../course/scaffolding/new-exercise.ts'
 import { writeNewFile } from '../../course/scaffolding/new-file.ts'
 import { newProtocol } from '../../course/scaffolding/new-protocol.ts'

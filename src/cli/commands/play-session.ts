@@ -69,7 +69,7 @@ interface ProgressSaver {
   onSaveError(reportError: (text: string) => void): void
 }
 
-/** Progress is saved for bundled lessons only, not for the user's own lab files. */
+/** Creates the function that saves lesson progress. Only bundled lessons are saved, not the user's own lab files. */
 function createProgressSaver({ env }: CliContext, { file }: LabSource): ProgressSaver {
   const name = bundledLabName(resolve(file))
   const folder = progressFolder(stateFolder(env))

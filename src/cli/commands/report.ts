@@ -11,7 +11,7 @@ export async function reportCommand(context: CliContext, run: string, out: strin
   const file = out ?? join(folder, 'report.html')
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`--out ${file} is a folder; name a file`)
   const bytes = await requireModule(context, 'writePage')(folder, file).catch((error: unknown) => {
-    // The run folder may be readable but not writable (another owner, a full disk), so suggest `--out`.
+    // If the page cannot be written to the run folder (another owner, a full disk), suggest `--out`. Rethrow other errors.
     if (out !== null || !(error instanceof EnvironmentFailure)) throw error
     throw new EnvironmentFailure(`${error.message}; --out FILE writes it to another place`, error)
   })

@@ -51,7 +51,7 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
       signal,
     ),
   ).finally(() => progress.end())
-  // A `--shard` without labs is not an error: there may be fewer labs than CI machines.
+  // Finding no labs is an error, except with `--shard`: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
   printLines(humanOutput, run.suites.length === 0 ? ['no lab is left for this part'] : formatVerdictTable(run))
   // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.
@@ -61,7 +61,7 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
   return combineExitCodes([exitOfRun(run), pagesCode, reportsCode])
 }
 
-/** Appends `--mode` and `--folder` to the reproduction command. Only terminal output gets it, because the path means nothing on another machine. */
+/** Appends `--mode` and `--folder` to the command that reproduces a run. For terminal output only: the path means nothing elsewhere. */
 function withFolderFlag(event: RunEvent, { baseDir, mode }: RunCommandRequest): RunEvent {
   if (event.type !== 'suite-end') return event
   const modeFlag = mode === undefined ? '' : ` --mode ${shellQuote(mode)}`
@@ -103,7 +103,7 @@ async function listOnly(context: CliContext, request: RunCommandRequest, humanOu
   return 0
 }
 
-/** The error message for an empty selection, which must not look like a pass. */
+/** Returns the error message for paths and tags that select no lab, so that an empty run does not look like a pass. */
 function noLabsMessage({ paths, tags }: RunCommandRequest): string {
   return `no lab in ${paths.join(' ')}${tags.length === 0 ? '' : ` has the tag ${tags.join(' or ')}`}`
 }

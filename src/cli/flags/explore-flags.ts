@@ -7,9 +7,9 @@ import { integerParser, parseNodeCount } from './number-parsers.ts'
 export interface ExploreFlags extends BoundFlags {
   readonly mode: string
   readonly bug: string
-  /** In milliseconds. */
+  /** Time limit of the search, in milliseconds. */
   readonly time: number
-  /** In bytes. */
+  /** Memory limit of the search, in bytes. */
   readonly memory: number
   readonly out?: string
 }

@@ -1,7 +1,7 @@
 /** Detects `npm start --mode dynamo` without `--`. npm consumes such a flag, and the program receives at most its value. */
 import { shellQuote } from '../../util/io/command-hint.ts'
 
-/** The main lab flags. None of them is also an npm flag. */
+/** The lab's flags that are checked for having been consumed by npm. None of them is also an npm flag. */
 const LAB_FLAGS = ['mode', 'nodes', 'preset', 'seed', 'resume'] as const
 
 /** Returns an error message with the corrected command, or null if npm consumed no flag. `argv` holds the arguments that npm passed on. */

@@ -16,7 +16,7 @@ export function parseReplayPosition(text: string | undefined): ReplayPosition {
   return { type: 'ns', ns: Math.round(Number(number) * (NS_PER_UNIT[unit] ?? 1e9)) }
 }
 
-/** Rounds up to a whole millisecond, so that replaying to the result includes every event up to `ns`. */
+/** Formats a time as a value for `replay --at`, rounded up to a whole millisecond so that every event up to `ns` is included. */
 export function formatReplayPosition(ns: number): string {
   return formatRunTime(Math.ceil(ns / 1e6) * 1e6, true)
 }

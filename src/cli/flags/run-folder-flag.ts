@@ -10,7 +10,7 @@ export function addFolderFlag(command: Command): void {
   command.option('--folder <path>', 'where runs are kept, in a folder .splitbrain; here by default', parseNonEmptyPath)
 }
 
-/** Rejects the empty string, which is what a shell passes for an unset variable. */
+/** Validates a path flag. Rejects the empty string, which is what a shell passes for an unset variable. */
 export function parseNonEmptyPath(path: string): string {
   if (path === '') throw new InvalidArgumentError('a folder is wanted.')
   return path

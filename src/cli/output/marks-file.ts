@@ -1,4 +1,4 @@
-/** Writes marks incrementally to standard output or to a CSV file. An existing file is continued, not replaced. */
+/** Writes students' marks as they arrive, to standard output or a CSV file. An existing file is continued, not replaced. */
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
@@ -52,7 +52,7 @@ export class MarksFile {
     if (this.#isIncremental && this.#writeError === null) this.#write(hasContent ? text : this.#table.text(), hasContent)
   }
 
-  /** Rewrites the file in submission order unless another writer changed it, and returns an exit code. Unsaved marks are printed. */
+  /** Sorts the file into submission order unless another writer changed it. Prints marks that could not be saved. Returns an exit code. */
   finish(students: readonly string[]): number {
     if (!this.#hasChanges && this.marked.size > 0) return exit.passed
     const text = this.#table.text(students)

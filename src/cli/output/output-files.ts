@@ -10,7 +10,7 @@ export function writeOutput(file: string, text: string): void {
   writeFileSync(file, text)
 }
 
-/** Throws EnvironmentFailure for the first unwritable file. Keeps any folders it creates: a concurrent run may be using them. */
+/** Throws EnvironmentFailure for the first unwritable file. Folders created for the test are kept: a concurrent run may use them. */
 export function checkWritable(files: Iterable<string>): void {
   for (const file of files) {
     try {

@@ -6,7 +6,7 @@ import { type CliContext, type TextOutput, usesScreenReader } from '../context.t
 const REDRAW_MS = 1000
 const ERASE = '\r\x1b[2K'
 
-/** An estimate from fewer finished items is unreliable, since the first ones may be short. */
+/** Minimum number of finished jobs before the remaining time is estimated, since the first ones may be unusually short. */
 const MIN_DONE_FOR_ESTIMATE = 3
 
 export function formatTimeLeft(ms: number, done: number, total: number | null): string {
@@ -43,7 +43,7 @@ export class ProgressLine {
     this.#draw()
   }
 
-  /** Marks an item as finished. Does not redraw, because `begin` or `end` follows immediately. */
+  /** Records that the named piece of work has finished. Does not redraw, because `begin` or `end` follows immediately. */
   done(name: string): void {
     const at = this.#running.indexOf(name)
     if (at >= 0) this.#running.splice(at, 1)

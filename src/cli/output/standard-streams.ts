@@ -8,7 +8,7 @@ const FLUSH_TIMEOUT_MS = 6_000
 
 export interface StandardStreams {
   readonly stdout: NodeJS.WriteStream
-  /** The same stream as `stdout` if both are the same terminal, which preserves the order of writes. */
+  /** Standard error. If it is the same terminal as `stdout`, it is the same stream object, which preserves the order of writes. */
   readonly stderr: NodeJS.WriteStream
 }
 
@@ -22,8 +22,8 @@ interface Blockable {
 }
 
 /**
- * Node makes TTY writes blocking and has no public API to undo that. If this private method disappears, writes simply block again. The
- * stream has its own file descriptor, so the shell is unaffected.
+ * Makes writes to a terminal non-blocking through a private Node method, as there is no public API. If that method disappears, writes
+ * simply block again. The stream has its own file descriptor, so the shell is unaffected.
  */
 function makeNonBlocking(stream: WriteStream): void {
   const { _handle: handle } = stream as Blockable
@@ -41,7 +41,7 @@ export function whenFlushed(streams: readonly NodeJS.WritableStream[], callback:
   else first.write('', () => whenFlushed(others, callback))
 }
 
-/** Returns `code` once the terminal has accepted the sequences that restore it. Exits the process if the terminal stays stalled. */
+/** Waits until the terminal has accepted the escape sequences that restore it, then returns `code`. Exits if it stays stalled. */
 export async function flushAfterScreen(context: Pick<CliContext, 'exit'>, output: NodeJS.WritableStream, code: number): Promise<number> {
   const timer = setTimeout(() => context.exit(code), FLUSH_TIMEOUT_MS)
   await new Promise<void>((resolve) => whenFlushed([output], resolve))

@@ -1,4 +1,4 @@
-/** Tracks the cluster's predicted health (what the active faults allow) and its observed health (what the probe sees). */
+/** Tracks the cluster's predicted health (what the active faults allow) and its observed health (what probe requests show). */
 import type { RunClock } from '../../history/run-clock.ts'
 import { isHelper } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -17,7 +17,7 @@ import {
 } from './health-rules.ts'
 import { HealthTimeline } from './health-timeline.ts'
 
-/** `time` is in nanoseconds since the run began. */
+/** An event that the health monitor emits. `time` is in nanoseconds since the run began. */
 export type HealthEvent =
   | {
       readonly type: 'health'
@@ -36,7 +36,7 @@ export type HealthEvent =
 export interface HealthOptions extends ProbeOptions {
   readonly clock: RunClock
   readonly network: NetworkFaults
-  /** How long an outage may last, when the faults certainly allow service, before it is reported. Defaults to 5 s. */
+  /** How long an outage may last before it is reported as unexpected, if the active faults cannot explain it. Defaults to 5 s. */
   readonly findingAfterMs?: number
   onEvent(event: HealthEvent): void
 }
@@ -44,7 +44,7 @@ export interface HealthOptions extends ProbeOptions {
 const FINDING_AFTER_MS = 5_000
 /** A prediction for a large cluster takes tens of milliseconds, so it is cached for this multiple of its computing time. */
 const PREDICTION_CACHE_FACTOR = 20
-/** A gap this long between health evaluations (due every 250 ms) means the lab stalled. In a server it indicates overload. */
+/** A gap this long between health evaluations (due every 250 ms) means the lab stalled. A node stalling this long indicates overload. */
 const STALL_MS = 750
 
 export class HealthMonitor {
@@ -105,7 +105,7 @@ export class HealthMonitor {
     if (mode.serviceProbe === 'none') return null
     if (mode.serviceProbe !== undefined) {
       if (!this.#probe.isResponsive(SERVICE, answerWindowMs(1))) return []
-      // The probe reaches all sides of a partition, and does not know which one served it.
+      // Unknown during a partition: the probe reaches all sides, and cannot tell which side served it.
       return hasCutLink(cluster, network) ? null : cluster.ids
     }
     const proxies = proxyHelpers(mode, cluster).map(({ id }) => id)
@@ -113,7 +113,7 @@ export class HealthMonitor {
     return (proxies.length > 0 ? proxies : cluster.ids).filter((id) => this.#probe.isResponsive(id, windowMs))
   }
 
-  /** Passes a changed setting on to the probe's client, if it probes the cluster as a whole. */
+  /** Passes a changed setting on to the health probe's client, in modes that probe the cluster as a whole. */
   set(name: string, value: string): void {
     this.#probe.set(name, value)
   }
@@ -161,7 +161,7 @@ export class HealthMonitor {
   #observeNodes(nowMs: number): ObservedHealth | null {
     const { cluster, mode } = this.#options
     const { watched, answeredMs } = this.#probe
-    // Delay the first evaluation until every node has replied or failed once. Ignore a later joiner until it has too.
+    // Delay the first evaluation until each node's first probe has succeeded or failed. Likewise ignore a node added later until then.
     const probed = this.#probe.probedOnce()
     this.#hasFirstRound ||= probed.length === watched.length
     if (!this.#hasFirstRound) return null
@@ -192,13 +192,13 @@ export class HealthMonitor {
     return classifyService({ nodes: cluster.ids, down, isCut: hasCutLink(cluster, network), previous: this.#observed.state, ...probe })
   }
 
-  /** Backdates an outage to the last reply. Returns nanoseconds on the run's clock. */
+  /** Returns when an outage really began: the time of the last probe reply, in nanoseconds since the run began. */
   #silentSinceNs(nowMs: number, timeNs: number): number {
     const lastMs = Math.max(...this.#probe.answeredMs.values())
     return Number.isFinite(lastMs) ? Math.round(timeNs - Math.max(0, nowMs - lastMs) * 1e6) : timeNs
   }
 
-  /** The lab could not receive replies while it was stalled, so that time does not count against any node. */
+  /** Excludes a stall of the lab's own process from the nodes' silence, since the lab could not receive replies during it. */
   #discountOwnStall(nowMs: number): void {
     const gapMs = nowMs - this.#evaluatedMs
     this.#evaluatedMs = nowMs

@@ -1,4 +1,7 @@
-/** The health probe reads an unused key through each node in turn, or sends `Mode.serviceProbe`. Probes bypass partitions and do not appear in the history. */
+/**
+ * The health probe tests availability by reading an unused key through each node in turn, or by sending the mode's own request
+ * (`Mode.serviceProbe`). Probes bypass partitions and do not appear in the history.
+ */
 import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
 import { isHelper, PROBE, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, Machine, OperationResult } from '../../protocol/machine.ts'
@@ -25,7 +28,10 @@ export interface ProbeListener {
   onFailure(why: string): void
 }
 
-/** Longest interval between probes. A round takes at most 1.5 s, within the 2 s reply window; longer in huge clusters, to limit load. */
+/**
+ * Longest interval between probes. Probing all nodes takes at most 1.5 s, less than the 2 s for which a reply counts; huge clusters take
+ * longer, to limit load.
+ */
 const MAX_PROBE_INTERVAL_MS = 250
 const ROUND_MS = 1_500
 /** Up to this many nodes, the cost of probing and predicting is negligible. */
@@ -34,11 +40,11 @@ export const SMALL_CLUSTER_NODES = 16
 const MAX_PROBE_BURST = SMALL_CLUSTER_NODES
 /** Limit on pending probes of failing nodes. Each makes its coordinator retry, so a hundred at once would keep slow nodes slow. */
 const MAX_FAILING_PROBES = 8
-/** Average interval between extra probes of failing or unconfirmed nodes. */
+/** Average interval between extra probes of nodes that are failing or have not answered since the last fault. */
 const URGENT_INTERVAL_MS = 30
 const PROBE_TIMEOUT_MS = 1_500
 
-/** The only target of a `Mode.serviceProbe`: the cluster as a whole. */
+/** The pseudo-target that stands for the whole cluster, in modes that are not probed node by node (`Mode.serviceProbe`). */
 export const SERVICE = 'service'
 
 export class HealthProbe {
@@ -101,7 +107,7 @@ export class HealthProbe {
     return this.#answeredMs
   }
 
-  /** The error code of the last probe, if it failed definitely. */
+  /** The error code with which the last probe was refused; null unless it definitely failed. */
   get refusal(): string | null {
     return this.#refusal
   }
@@ -120,8 +126,7 @@ export class HealthProbe {
   }
 
   /**
-   * Whether the node recently answered a probe sent since the last fault. In the grace period older probes count, unless a newer one
-   * failed.
+   * Whether the node recently answered a probe sent since the last fault. Just after a fault, older probes count unless a newer one failed.
    */
   isResponsive(id: EndpointId, windowMs: number): boolean {
     const nowMs = performance.now()
@@ -208,7 +213,7 @@ export class HealthProbe {
       this.#answeredMs.set(node, performance.now())
       this.#answeredProbeSentMs.set(node, atMs)
       this.#failing.delete(node)
-      // This probe predates the latest fault, so send another.
+      // The answered probe was sent before the latest fault and proves nothing about it, so send another.
       if (atMs < this.#changedMs) this.#sendProbe(node)
     } else this.#failing.add(node)
     this.#listener.onProgress()

@@ -8,14 +8,14 @@ import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHe
 const ANSWER_WINDOW_MS = 2_000
 /** Minimum interval between probes. Each costs about a dozen datagrams, which can overload many nodes on few cores. */
 export const MIN_PROBE_INTERVAL_MS = 40
-/** A reply stays recent for at least this many probe rounds over all nodes. */
+/** A reply counts as recent for at least this multiple of the time it takes to probe every node once. */
 const WINDOW_ROUNDS = 4 / 3
 
 export interface ProbeView {
   readonly nowMs: number
   readonly members: readonly EndpointId[]
   readonly helpers: readonly HelperView[]
-  /** The time of the last reply through each node or helper. Those that never replied are absent. */
+  /** The time of the last probe reply through each node or proxy. Those that never replied are absent. */
   readonly answeredMs: ReadonlyMap<EndpointId, number>
   /** Nodes whose last reply was to a probe sent before the latest fault or repair. */
   readonly unproven?: readonly EndpointId[]
@@ -31,7 +31,7 @@ export interface HelperView {
 
 export interface ObservedHealth {
   readonly state: HealthState
-  /** The reason, in at most ten words. */
+  /** The reason for this health state, in at most ten words. */
   readonly why: string
 }
 
@@ -48,7 +48,7 @@ export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven =
   const [first] = unreachable
   if (first !== undefined) {
     const why = `${first.id} ${first.up ? 'does not answer' : 'is down'}`
-    // Clients can fail over to another proxy.
+    // Only degraded while at least one proxy is reachable, because clients can fail over to it.
     if (unreachable.length < helpers.length) return { state: 'degraded', why }
     return { state: 'unhealthy', why: `${why}: clients reach nobody` }
   }
@@ -63,7 +63,7 @@ export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven =
 
 export interface ServiceView {
   readonly nodes: readonly EndpointId[]
-  /** The nodes and helpers that are not live. */
+  /** The processes that are not running normally: nodes, and auxiliary processes such as proxies. */
   readonly down: readonly EndpointId[]
   readonly isCut: boolean
   /** Whether the probe was answered recently; null if the mode has no probe. */
@@ -76,7 +76,7 @@ export interface ServiceView {
 
 /** Classifies a cluster that is probed as a whole (`Mode.serviceProbe`). */
 export function classifyService({ nodes, down, isCut, isServed, isProven, refusal, previous }: ServiceView): ObservedHealth {
-  // With all nodes down, a client's cache or a helper process may still serve, but only a reply since the fault proves it.
+  // With all nodes down, a client's cache or a proxy may still serve, but only a reply since the fault proves it.
   if (nodes.every((id) => down.includes(id)) && !(isServed === true && isProven)) return { state: 'unhealthy', why: 'no node is up' }
   if (isServed === false) {
     const why = refusal === null ? `no answer to the probe in ${ANSWER_WINDOW_MS / 1000} s` : `the probe fails with ${refusal}`
@@ -89,7 +89,7 @@ export function classifyService({ nodes, down, isCut, isServed, isProven, refusa
   return { state: 'healthy', why: `all processes are up${service}` }
 }
 
-/** Whether a link between two processes is blocked. */
+/** Whether the network link between any two of the cluster's processes is blocked. */
 export function hasCutLink(cluster: MonitoredCluster, network: NetworkFaults): boolean {
   const ids = [...cluster.ids, ...cluster.helperViews().map(({ id }) => id)]
   return ids.some((a, at) => ids.slice(at + 1).some((b) => !network.isLinked(a, b)))
@@ -119,7 +119,7 @@ export interface NetworkFaults {
   readonly isImpaired: boolean
 }
 
-/** Returns the helpers that proxy client requests. Clients do not directly notice an outage of other helpers. */
+/** Returns the auxiliary processes that proxy client requests. Clients do not directly notice an outage of the other kinds. */
 export function proxyHelpers(mode: Pick<Mode, 'helperKinds'>, cluster: Pick<MonitoredCluster, 'helperViews'>): readonly NodeView[] {
   return cluster.helperViews().filter(({ id }) => helperKindOf(mode, id)?.inRequestPath === true)
 }
@@ -159,7 +159,7 @@ export class UnexpectedOutageDetector {
     this.#sinceMs = null
   }
 
-  /** Returns the finding's text when the bound is first exceeded, and null otherwise. */
+  /** Returns a description of the unexpected outage when it first exceeds the time limit, and null otherwise. */
   check(nowMs: number, observed: ObservedHealth, predicted: PredictedHealth): string | null {
     if (observed.state !== 'unhealthy' || predicted.state === 'unhealthy' || predicted.uncertain) {
       this.#sinceMs = null

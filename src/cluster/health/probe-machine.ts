@@ -7,7 +7,7 @@ import { seededRandom } from '../../protocol/random.ts'
 
 export interface ProbeMachineOptions {
   readonly mode: Mode
-  /** The nodes and proxy helpers to probe. */
+  /** The nodes and proxies to probe. */
   readonly endpoints: readonly EndpointId[]
   readonly settings: Settings
   readonly seed: string
@@ -19,7 +19,7 @@ interface NodeClient {
   started: boolean
 }
 
-/** Each operation must name its target in `via`, and have an id that is unique across all targets. */
+/** Runs one probe client per target. Each operation must name its target in `via`, and have an id that is unique across all targets. */
 export class ProbeMachine implements Machine {
   readonly #options: ProbeMachineOptions
   readonly #clients = new Map<EndpointId, NodeClient>()

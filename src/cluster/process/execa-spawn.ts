@@ -14,7 +14,7 @@ const EXECA_DEFAULTS: Options = {
   stripFinalNewline: false,
 }
 
-/** `env` is the child's complete environment; nothing is inherited. */
+/** Options for spawning a child process. `env` is its complete environment; nothing is inherited. */
 export interface SpawnOptions extends Pick<Options, 'cwd' | 'detached' | 'killSignal' | 'serialization' | 'timeout'> {
   readonly env: Readonly<Record<string, string | undefined>>
   /** The child's standard streams. A number is an open file descriptor. */

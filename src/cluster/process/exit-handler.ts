@@ -9,7 +9,7 @@ const killAllClusters = (): void => {
   for (const cluster of openClusters) cluster.killAllNow()
 }
 
-/** All clusters share one exit listener, because Node warns of a leak above ten. */
+/** Sets whether a cluster is killed when this process exits. All clusters share one listener, as Node warns of a leak above ten. */
 export function setKillOnExit(cluster: Killable, enabled: boolean): void {
   if (enabled) openClusters.add(cluster)
   else openClusters.delete(cluster)

@@ -21,7 +21,7 @@ import type { OrphanWatchdog } from './orphan-watchdog.ts'
 export interface LauncherOptions {
   readonly options: ClusterOptions
   readonly start: StartProcess
-  /** The prefix of a node's command line, from `deathSignalPrefix`. */
+  /** The wrapper command (from `deathSignalPrefix`) that makes the kernel kill a node when the lab dies. May be empty. */
   readonly prefix: readonly string[]
   /** The initial members. */
   readonly founders: readonly EndpointId[]
@@ -36,7 +36,7 @@ export interface LauncherOptions {
 /** Each node reports its status at most this often. The interval grows with the cluster, to at most 100 reports per second in total. */
 const MIN_STATUS_INTERVAL_MS = 100
 const STATUS_INTERVAL_PER_NODE_MS = 10
-/** A resumed node reports its pause as a stall within this time. */
+/** For this long after a paused node is resumed, its stall reports are ignored: they only reflect the pause. */
 const RESUME_GRACE_MS = 1_000
 
 export class Launcher {
@@ -59,8 +59,8 @@ export class Launcher {
   }
 
   /**
-   * Starts a node's next incarnation and attaches it to the network. The node sends nothing until `release`. Rejects with
-   * EnvironmentFailure on a system error, and with NodeDidNotStart if the node fails.
+   * Starts a new process for a node and attaches it to the network. The node sends nothing until `release`. Rejects with EnvironmentFailure
+   * on a system error, and with NodeDidNotStart if the node fails.
    */
   async launch(member: Member, onBound: () => void = () => {}): Promise<NodeProcess> {
     const { shim, mode, command = defaultCommand(mode) } = this.#context.options

@@ -2,7 +2,7 @@
 import { readFileTail } from '../../util/io/file-tail.ts'
 
 export interface NodeExit {
-  /** `killed` by the lab, `halted` deliberately by the node itself, or `crashed`. */
+  /** Why the process ended: `killed` by the lab, `halted` deliberately by the node itself, or `crashed`. */
   readonly reason: 'killed' | 'halted' | 'crashed'
   readonly why: string
   /** Whether the node halted because its write-ahead log is damaged. */

@@ -1,4 +1,7 @@
-/** Lowers the nodes' CPU priority. A starved network shim would delay all messages, and false suspicions would add load. */
+/**
+ * Lowers the nodes' CPU priority so that they cannot starve the network shim. That would delay all messages and cause false failure
+ * suspicions, which add load.
+ */
 import { writeFile } from 'node:fs/promises'
 import { setPriority } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -10,7 +13,7 @@ const WEIGHT_AFTER_STALL = 1
 /** On Linux, each nice level changes the scheduler weight by this factor. */
 const WEIGHT_PER_NICE_LEVEL = 1.25
 const MAX_NICENESS = 19
-/** Linux allows one change of autogroup niceness per 100 ms, and fails with EAGAIN otherwise. */
+/** Delay before retrying a renice. Linux allows one change of autogroup niceness per 100 ms, and fails with EAGAIN otherwise. */
 const RETRY_MS = 110
 const MAX_TRIES = 600
 
@@ -29,7 +32,7 @@ export class NodePriorities {
     this.#niceness = nicenessOf(nodes, INITIAL_WEIGHT)
   }
 
-  /** Lowers the priority of these processes and of all later ones, after the lab has stalled. */
+  /** Called after the lab has stalled: lowers the CPU priority of these node processes, and of all later ones, further. */
   lowerFurther(pids: readonly number[]): void {
     const niceness = nicenessOf(this.#nodes, WEIGHT_AFTER_STALL)
     if (niceness === this.#niceness) return

@@ -1,4 +1,4 @@
-/** The handle on one incarnation of a node, so a dead process's late messages are never attributed to its successor. */
+/** Controls one OS process of a node. Each restart gets a new object, so a dead process's late messages never count for the next. */
 import { closeSync, existsSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -41,7 +41,7 @@ export interface StatusReport {
   /** The process metrics; null until the first periodic status report. */
   readonly host: HostStatus | null
   readonly atMs: number
-  /** The node's replica of the watched key. */
+  /** The node's copy of the key that the user is watching (see `watchKey`), or null. */
   readonly copy: WatchedKey | null
 }
 
@@ -103,7 +103,10 @@ export class NodeProcess {
     return this.#ended.promise
   }
 
-  /** Resolves to the real port. Rejects with NodeDidNotStart on exit or timeout, and with EnvironmentFailure if the spawn failed. */
+  /**
+   * Resolves to the port that the node has bound. Rejects with NodeDidNotStart on exit or timeout, or EnvironmentFailure if the spawn
+   * failed.
+   */
   async bound(): Promise<number> {
     const timer = setTimeout(
       () => this.#bound.reject(new NodeDidNotStart(this.id, `no word from it in ${BIND_TIMEOUT_MS / 1000} s`)),
@@ -292,8 +295,8 @@ export class NodeProcess {
 }
 
 /**
- * Keeps the lab's debugger, hooks and coverage out of the nodes. Also drops NODE_EXTRA_CA_CERTS: nodes use no TLS, and with it Node 20
- * loads all certificates at startup, which takes twice as long as the startup itself.
+ * Returns the environment for node processes, without the lab's debugger, hooks and coverage. Also drops NODE_EXTRA_CA_CERTS: nodes use no
+ * TLS, and with it Node 20 loads all certificates at startup, which takes twice as long as the startup itself.
  */
 function nodeEnvironment(): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, NODE_EXTRA_CA_CERTS: _certificates, ...rest } = process.env

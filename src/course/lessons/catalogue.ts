@@ -19,12 +19,12 @@ export interface LessonInfo {
   readonly name: string
   /** The lesson's folder, or empty for a top-level lesson. */
   readonly theme: string
-  /** The heading in the course: `Week 2: Elections`. */
+  /** The heading under which the course lists the lesson, such as `Week 2: Elections`. */
   readonly week: string
   readonly title: string
-  /** Estimated duration including reading, at least 1. */
+  /** Estimated duration in minutes, including reading; at least 1. */
   readonly minutes: number
-  /** Null if the lesson was never played. */
+  /** The user's saved progress; null if the lesson was never played. */
   readonly progress: LessonProgress | null
 }
 
@@ -46,7 +46,7 @@ export function lessonList(progress: ReadonlyMap<string, LessonProgress>): reado
   )
 }
 
-/** Merges a lesson's progress with that under its earlier names: it counts as finished if it was under any of them. */
+/** Merges a lesson's progress with progress saved under its former names. It counts as finished if it was finished under any name. */
 function bestProgress(own: LessonProgress | null, before: readonly LessonProgress[]): LessonProgress | null {
   return [own, ...before].find((one) => one !== null && isFinished(one)) ?? own ?? before[0] ?? null
 }
@@ -85,7 +85,7 @@ export function suggestLesson(name: string): string | undefined {
   return names.find((one) => one.endsWith(`/${name}`)) ?? nearestWord(name, names)
 }
 
-/** Throws UsageError, with a suggestion, unless `file` names exactly one readable lab. */
+/** Reads a lesson's lab file. Throws UsageError, with a suggestion, unless `file` names exactly one readable lab. */
 export async function readLesson(file: string): Promise<LabSource> {
   if (!existsSync(resolveLabPath(file))) {
     const suggestion = suggestLesson(file)
@@ -121,7 +121,7 @@ export function lessonLines(lessons: readonly LessonInfo[], course = readCourseW
   return [...parts.flatMap((rows, at) => (at === 0 ? rows : ['', ...rows])), '', ...progressSummary(lessons, 'shell')]
 }
 
-/** Formats one week (by number) or one theme; by default the week of the next lesson. Returns null if nothing matches. */
+/** Lists the lessons of one week (by number) or one theme; by default the next lesson's week. Returns null if nothing matches. */
 export function weekOrThemeLines(
   lessons: readonly LessonInfo[],
   query: string | null,

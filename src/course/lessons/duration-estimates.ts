@@ -1,4 +1,4 @@
-/** Estimates how long blocks and lessons take, before any measurement exists. */
+/** Estimates how long a lesson and each of its command blocks take, without running them. */
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { innermostCommand } from '../../lab/language/command-classification.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
@@ -8,17 +8,17 @@ import { unreachable } from '../../protocol/assert.ts'
 
 /** The pause between two commands, so that the student sees each cause before its effect. */
 export const PACE_MS = 400
-/** Reading speed for study, about half of that for fiction. */
+/** Assumed reading speed for study material, about half of that for fiction. */
 const WORDS_PER_MINUTE = 130
 const CHOOSING_MS = 15_000
 /** Time for the student to work out and type one command. */
 const TYPING_MS = 10_000
 /** Estimated duration of an `expect`. Most expectations already hold when they are first checked. */
 const TYPICAL_EXPECT_MS = 150
-/** When a bundled lab sets a `within` timeout above the default, the fraction of that timeout that it actually waits. */
+/** The fraction of a `within` timeout that a command is assumed to wait, when the lab sets one above the default. */
 const TIMEOUT_USED_FRACTION = 0.08
 const MAX_EXPECT_WAIT_MS = 8_000
-/** Time for a live check, which compares all replicas repeatedly. */
+/** Estimated duration of a check on the live cluster, which compares all replicas repeatedly. */
 const LIVE_CHECK_MS = 1_500
 const FRESH_CLUSTER_MS = 1_500
 const COMMAND_MS = 40
@@ -45,7 +45,7 @@ function commandMs(command: ParsedCommand): number {
   return waitMs + (time.steadyMs ?? 0)
 }
 
-/** Adds reading time to the run time `runMs`. Uses only the Markdown structure: a full parse would slow the lesson listing. */
+/** Estimates a lesson's duration: `runMs` plus reading time. Uses only the Markdown structure, as a full parse would slow the listing. */
 export function estimateLessonMs(text: string, runMs: number): number {
   return readMarkdown(text).reduce((sum, piece) => sum + pieceMs(piece), runMs)
 }

@@ -13,7 +13,7 @@ export function learnLines(env: Env): readonly string[] {
   return lessonLines(loadLessons(env))
 }
 
-/** Lists one week or theme, or defines a glossary term. Returns `why` if nothing matches. */
+/** Lists the lessons of one week or theme, or defines a glossary term. If nothing matches, returns an error message (`why`). */
 export function learnAbout(
   env: Env,
   theme: string | null,
@@ -36,7 +36,7 @@ function glossaryLines(query: string, at: 'prompt' | 'shell'): readonly string[]
   return [`${word}: ${means}`, lesson === null ? NO_LESSON : `a lesson that shows it: ${playLine({ name: lesson }, at)}`]
 }
 
-/** Accepts a plural: `elections` resolves to the theme `election`. */
+/** Resolves the user's query to a theme name, accepting plurals: `elections` finds the theme `election`. */
 function resolveTheme(lessons: readonly LessonInfo[], query: string | null): string | null {
   if (query === null) return null
   const word = query.toLowerCase()

@@ -35,7 +35,7 @@ export function playCommand(file: string, mode: string | null): string {
   return `splitbrain play ${shellQuote(bundledLabName(resolve(file)) ?? file)}${mode === null ? '' : ` --mode ${shellQuote(mode)}`}`
 }
 
-/** Returns a `play --until` command for the nearest addressable heading at or above the part, or null if it would skip no block. */
+/** Returns a `play --until` command that resumes at the nearest usable heading at or above this part; null if it would skip no commands. */
 export function resumeCommand(lesson: Lesson, partIndex: number): string | null {
   const { command, parts } = lesson
   const at = parts.findLastIndex((part, i) => i <= partIndex && part.kind === 'heading' && findHeadingIndex(lesson, part.text) === i)

@@ -7,14 +7,14 @@ import { makeFolder } from '../../util/io/make-folder.ts'
 
 export interface LessonProgress {
   readonly mode: string
-  /** Number of blocks that passed. */
+  /** Number of the lesson's command blocks that passed. */
   readonly steps: number
-  /** Total number of blocks. */
+  /** Total number of command blocks in the lesson. */
   readonly of: number
-  /** Number of predictions answered correctly at the first try, out of `asked`. */
+  /** Number of questions answered correctly at the first try, out of `asked`. */
   readonly right: number
   readonly asked: number
-  /** Number of predictions answered correctly after the closing review. Absent in files from versions without the review. */
+  /** Number of questions answered correctly after the final review of wrong answers. Absent in files from releases without that review. */
   readonly learnt?: number
   /** When the lesson was last played, and when it was first finished (ISO 8601, UTC). */
   readonly at: string

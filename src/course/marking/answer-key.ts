@@ -14,7 +14,7 @@ export interface AnswerKey {
   readonly predictions: ReadonlyMap<string, readonly Prediction[]>
 }
 
-/** Throws UsageError if the file is not a lab, has no todo, or has a todo without a check. */
+/** Reads the answer key. Throws UsageError if the file is not a lab, has no `todo` block, or has one without a `check` block. */
 export function readAnswerKey(path: string): AnswerKey {
   const sources = readLabs({ paths: [path], stdin: null, tags: [] })
   const [source] = sources

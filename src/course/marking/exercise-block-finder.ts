@@ -4,7 +4,7 @@ import { type Fence, readMarkdown } from '../../lab/language/lab-file/markdown-p
 export interface ExerciseFence {
   readonly kind: 'todo' | 'check'
   readonly name: string
-  /** The name, prefixed with the mode if the block is specific to one. */
+  /** The block's name, prefixed with the mode if the block applies to only one mode. */
   readonly id: string
   readonly hidden: boolean
   readonly fence: Fence

@@ -4,11 +4,11 @@ import { parseCheckboxChoice, withoutTick } from '../../util/markdown/checkbox-c
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { parseExerciseFence } from './exercise-block-finder.ts'
 
-/** Both maps are keyed by the line number of the block's opening fence. */
+/** A student's answers to write into a handout. Both maps are keyed by the line number of the block's opening fence. */
 export interface HandoutAnswers {
   /** The commands of each todo, in lab block syntax. */
   readonly todos: ReadonlyMap<number, readonly string[]>
-  /** The zero-based index of the ticked choice. */
+  /** For each multiple-choice question, the zero-based index of the choice that the student ticked. */
   readonly ticks: ReadonlyMap<number, number>
 }
 

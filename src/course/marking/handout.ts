@@ -22,7 +22,7 @@ function removeHiddenChecks(text: string): string {
   return lines.join('\n')
 }
 
-/** Removes the explanations of wrong choices, which would reveal the right ones. An explanation extends to the next choice. */
+/** Removes from a multiple-choice question the explanations under wrong choices, which would reveal the right answer. */
 function removeChoiceReasons(lines: readonly string[]): readonly string[] {
   let inReason = false
   return lines.filter((line) => {

@@ -25,7 +25,10 @@ export interface MarkResult {
   readonly ms: number
 }
 
-/** Marks all submissions. A bad key or missing path is a UsageError up front. `onStart` gets each student's name and the total. */
+/**
+ * Marks all submissions, calling `onStart` with each student's name and the total count. An invalid answer key or a missing path throws
+ * UsageError before anything runs.
+ */
 export async function markLabs(
   request: MarkRequest,
   report: (event: StudentMarked) => void,
@@ -72,7 +75,7 @@ export async function markLabs(
   }
 }
 
-/** Selects one shard's submissions, in order. Identical ones share a shard, so they run once and earn the same points. */
+/** Selects this machine's share (`--shard`) of the submissions. Identical ones stay together, to run once and earn equal points. */
 export function submissionsInSlice(submissions: readonly ParsedSubmission[], shard: CiSlice | undefined): readonly ParsedSubmission[] {
   const slice = new Set(ciSliceOf(groupIdentical(submissions), shard).flat())
   return submissions.filter((submission) => slice.has(submission))

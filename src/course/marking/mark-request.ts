@@ -1,4 +1,4 @@
-/** The input of `splitbrain mark`, and its report on each student. */
+/** Types for the options of `splitbrain mark` and for its report on each student. */
 import type { CiSlice } from '../../util/ci-slice.ts'
 import type { MarkRow } from './mark-row.ts'
 
@@ -7,14 +7,14 @@ export interface MarkRequest {
   readonly key: string
   /** Whether the first seed is derived from the submission's file name. Otherwise all students get the key's seeds. */
   readonly seedFromName: boolean
-  /** Number of seeds per submission. By default, only as many as are needed. */
+  /** Number of seeds to run each submission under. By default, only as many as are needed for a reliable mark. */
   readonly seeds?: number
   /** Number of students marked concurrently, or null to adapt to the host. */
   readonly jobs: number | null
   readonly patience: number
   /** The output file, which must not be one of the inputs. Null for standard output. */
   readonly csv: string | null
-  /** The `MarkRow.work` hashes of submissions that are already marked and are skipped. */
+  /** Content hashes (`MarkRow.work`) of the submissions to skip because they are already marked. */
   readonly marked?: ReadonlySet<string>
   readonly shard?: CiSlice
   readonly baseDir?: string
@@ -23,7 +23,7 @@ export interface MarkRequest {
 export interface StudentMarked {
   readonly student: string
   readonly rows: readonly MarkRow[]
-  /** Environment problems that occurred. They do not cost points. */
+  /** Problems of the host machine that occurred during marking. They cost the student no points. */
   readonly incidents: readonly string[]
   readonly reproduceCommands: readonly string[]
   readonly ms: number

@@ -36,7 +36,7 @@ function formatPoints({ points, of, result, runs }: MarkRow): string {
   return result === 'differs' ? `differs (${runs})` : 'not marked'
 }
 
-/** Sums the rows that have points, and counts the differing and unmarked ones separately. */
+/** Formats the total of the points. Blocks that are unmarked, or whose runs disagreed, are counted separately. */
 function formatTotal(rows: readonly MarkRow[], unit = ''): string {
   const scored = rows.filter(({ points }) => points !== null)
   const points = scored.reduce((all, row) => all + (row.points ?? 0), 0)

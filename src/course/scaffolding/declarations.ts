@@ -7,17 +7,17 @@ import { writeNewFile } from './new-file.ts'
 
 const DECLARATIONS = 'splitbrain-protocol.d.ts'
 
-/** Returns the line that points editors to the types without a tsconfig.json. Empty if the package already provides them. */
+/** Returns the source line that points editors to the type declarations without a tsconfig.json. Empty if the package provides them. */
 export function referenceLine(folder: string): string {
   return isInstalled(folder) ? '' : `/// <reference path="./${DECLARATIONS}" />\n`
 }
 
-/** Writes the declarations if the folder needs them and has none. Returns what to tell the user. */
+/** Writes the type declarations of `splitbrain/protocol` into the folder if it lacks them. Returns the lines to print. */
 export function provideDeclarations(folder: string): string[] {
   const file = join(folder, DECLARATIONS)
   if (isInstalled(folder)) return []
   if (existsSync(file)) return [`your editor takes the types from ${file}, which is already there`]
-  // `declare` is an error inside an ambient module.
+  // Strip the `declare` keywords, which are an error inside a `declare module` block.
   const types = readFileSync(packagePath('dist/protocol.d.ts'), 'utf8').replaceAll('export declare ', 'export ')
   writeNewFile(file, `declare module 'splitbrain/protocol' {\n${types.replace(/^(?=.)/gm, '  ')}}\n`)
   return [`wrote ${file}, the types for your editor, since splitbrain is not installed in that folder`]

@@ -10,7 +10,7 @@ import { provideDeclarations, referenceLine } from './declarations.ts'
 import { writeNewFile } from './new-file.ts'
 import { modeFlag } from './new-protocol.ts'
 
-/** Returns the lines to print. Writes nothing if one of the files is already there. */
+/** Copies exercise `name` into `target`, and returns the lines to print. Writes nothing if any of the files already exists. */
 export function newExercise(name: string, target: string): string[] {
   const source = findExercise(name)
   if (source === null) throw new UsageError(noExerciseMessage(name))
@@ -31,7 +31,7 @@ export function newExercise(name: string, target: string): string[] {
   ]
 }
 
-/** Adapts an exercise file for the student, so that its labs run the skeleton instead of the solution. */
+/** Adapts an exercise file for the student, so that its labs run the starter code instead of the solution. */
 function forStudent(file: string, content: Buffer, target: string): string | Buffer {
   if (file.endsWith('.md')) return String(content).replace(/^mode:.*$/m, (line) => line.replace(SOLUTION, SKELETON))
   return /^[^/]+(?<!\.d)\.ts$/.test(file) ? referenceLine(target) + String(content) : content

@@ -1,4 +1,4 @@
-/** The types of blessed-contrib do not compile, so its one widget in use is declared here. A deep import keeps the bundle small. */
+/** Types for the line chart of blessed-contrib, whose own types do not compile. Importing only this widget keeps the bundle small. */
 declare module 'blessed-contrib/lib/widget/charts/line.js' {
   import type { Widgets } from 'blessed'
 
@@ -17,7 +17,7 @@ declare module 'blessed-contrib/lib/widget/charts/line.js' {
   export interface LineData {
     readonly title: string
     readonly x: readonly string[]
-    /** NaN leaves a gap in the line. */
+    /** The values to plot. NaN leaves a gap in the line. */
     readonly y: readonly number[]
     readonly style: { readonly line: string | readonly [number, number, number] }
   }
@@ -26,9 +26,9 @@ declare module 'blessed-contrib/lib/widget/charts/line.js' {
     options: LineOptions
     /** Size in braille dots: two per column, four per row. */
     canvasSize: { readonly width: number; readonly height: number }
-    /** Called on every `attach` event. */
+    /** Recomputes the canvas size. The widget calls this on every `attach` event. */
     calcSize: () => void
-    /** Throws a string if the widget is not yet on a screen. */
+    /** Sets the lines to plot. Throws a string (not an Error) if the widget is not yet on a screen. */
     setData(data: readonly LineData[]): void
   }
 

@@ -72,7 +72,7 @@ export class LineChart {
     this.#line?.emit('attach')
   }
 
-  /** `titles` holds alternative titles, longest first. */
+  /** Draws the curves under the first of `titles` that fits. List the titles longest first. */
   draw(titles: readonly string[], curves: readonly ChartCurve[]): void {
     const { colour, palette = 'dark' } = this.#style
     if (colour) this.#box.style.border.fg = BORDER_COLOURS[palette]
@@ -115,7 +115,7 @@ export function fitTitle(titles: readonly string[], cells: number): string {
   return cutToWidth(parts.join(', '), cells)
 }
 
-/** The canvas is one row taller than the visible area, because the axis labels are drawn above the canvas's last row. */
+/** Fits the canvas to the frame. It is one row taller than the visible area, as the axis labels are drawn above its last row. */
 function fillFrame(widget: LineWidget): void {
   widget.calcSize = () => {
     const [columns, rows] = [Number(widget.width) - 2, Number(widget.height) - 2]

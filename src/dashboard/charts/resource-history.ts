@@ -1,4 +1,4 @@
-/** Accumulates the nodes' CPU, memory and replication lag per second, because a snapshot has only current values. */
+/** Keeps a per-second history of the nodes' CPU, memory and replication lag, because a lab's snapshots hold only current values. */
 import type { DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import type { TimeSeries } from './time-series.ts'
 
@@ -50,7 +50,7 @@ export class ResourceHistory {
     this.#samples = [...this.#samples.filter((candidate) => candidate.second < second), sample].slice(-MAX_SECONDS)
   }
 
-  /** Returns one value per second for the window that ends at `nowNs`, which lies in the past while the display is frozen. */
+  /** Returns a metric's value for each of the `seconds` before `nowNs`. While the display is frozen, `nowNs` is in the past. */
   curves(gauge: GaugeName, nowNs: number, seconds: number): GaugeCurves {
     const last = Math.floor(nowNs / SECOND_NS)
     const first = last - seconds + 1

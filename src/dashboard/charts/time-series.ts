@@ -13,7 +13,7 @@ export interface ThroughputSeries {
   readonly p99: TimeSeries
 }
 
-/** Each sample is spread over the whole interval that it covers, because an idle cluster is sampled rarely. */
+/** Converts throughput samples to per-second series. Each sample is spread over its whole interval, which is long on an idle cluster. */
 export function throughputSeries(tempo: readonly ThroughputSlice[], nowNs: number, seconds: number): ThroughputSeries {
   const buckets = Array.from({ length: seconds }, (): Bucket => ({ ms: 0, ok: 0, failed: 0, p50: null, p99: null }))
   // Align to whole seconds so that curves scroll by whole buckets. Omit the current second, whose partial count would look like a drop.

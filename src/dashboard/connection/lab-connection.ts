@@ -19,7 +19,7 @@ export interface LabListener {
   /** Called once, before any snapshot. */
   hello(hello: AttachHello): void
   snapshot(snapshot: AttachSnapshot): void
-  /** Called once after the last snapshot, but not after `close`. `lost` means that the lab sent no goodbye, e.g. because it was killed. */
+  /** Called once when the lab ends, unless `close` was called first. `lost` means no goodbye message, e.g. from a killed lab. */
   ended(how: 'ended' | 'lost'): void
 }
 

@@ -4,13 +4,13 @@ import { type AttachedLab, attachToLab } from './lab-connection.ts'
 import { candidateSockets, type LabTarget, noLabMessage, successorSockets } from './lab-discovery.ts'
 
 export interface WatcherView {
-  /** Null until the first lab connects. The last hello and snapshot are kept after a lab ends. */
+  /** The lab's opening message; null until the first connection. It is kept after the lab ends, as is the last snapshot. */
   readonly hello: AttachHello | null
   readonly snapshot: AttachSnapshot | null
   readonly phase: 'waiting' | 'attached'
   /** Message to show while waiting for a lab; null while attached. */
   readonly note: string | null
-  /** Arrival time of the newest snapshot, on the `now` clock. */
+  /** When the newest snapshot arrived, as given by the `now` function. */
   readonly receivedMs: number
 }
 
@@ -28,7 +28,7 @@ export class LabWatcher {
   #view: WatcherView
   #attached: AttachedLab | null = null
   #timer: NodeJS.Timeout | null = null
-  /** The lab that ended last. Set only if the user asked for a specific lab. */
+  /** The socket and start time of the last lab that ended, used to find its successor. Set only if the user named a specific lab. */
   #ended: { readonly path: string; readonly sinceMs: number } | null = null
   #closed = false
 

@@ -17,7 +17,7 @@ const WARN_FRACTION = 0.8
 const GAP = '  '
 const NUMBER = /^[\d.–-]*$/
 
-/** The header, then the nodes from index `scroll` on. If some do not fit, the last row counts them. */
+/** Renders the table's header and the nodes from index `scroll` on. The last row says how many nodes do not fit, if any. */
 export function nodeTableRows(
   { nodes }: Pick<DashboardScene, 'nodes'>,
   { columns, rows }: Area,

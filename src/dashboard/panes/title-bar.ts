@@ -56,7 +56,7 @@ function healthSpans({ picture, note, silentSeconds }: TitleView, style: Style):
   return [...row, span(` ${printable(why)}`)]
 }
 
-/** Returns the observed health, or null during startup, which shows as an unhealthy state with an empty timeline. */
+/** Returns the observed health, or null while the cluster starts up (recognised as unhealthy with an empty health timeline). */
 export function observedHealth({ observed, ribbon }: Pick<DashboardScene, 'observed' | 'ribbon'>): HealthState | null {
   return observed === null || (observed.state === 'unhealthy' && ribbon.length === 0) ? null : observed.state
 }

@@ -17,7 +17,7 @@ export function overwrittenBetween(before: LogStrip | null, now: LogStrip | null
   return from === null ? null : { from, to }
 }
 
-/** Bounds the expansion of a log sample, which may come from a corrupt file. */
+/** Most log entries to unpack from one sample of a log, in case the sample comes from a corrupt file. */
 const MAX_TERMS = 1_024
 
 function termsOf({ runs }: LogStrip): readonly number[] {

@@ -1,10 +1,12 @@
-/** Tracks the short period after a change during which the probe's results may still be outdated. */
+/** Tracks the short period after a cluster change during which the health probe's results may still be outdated. */
 import type { LabEvent } from '../event-types.ts'
 import type { Scene } from './scene.ts'
 
-/** A healthy node replies within this time after a change. Until then the probe accepts an older reply, unless a newer probe failed. */
+/**
+ * Time after a change within which a healthy node answers a health probe. Until then an older reply counts, unless a newer probe failed.
+ */
 export const PROBE_GRACE_MS = 500
-/** Within this time the lab takes another sample, so if none arrives, nothing has changed. */
+/** The lab samples its state again within this time, so a longer gap without a sample means that nothing has changed. */
 const SETTLED_NS = 1_000_000_000
 
 type Settling = Pick<Scene, 'changedNs' | 'settling'>

@@ -19,7 +19,7 @@ import { type CommandScene, type NodeScene, type Scene, startingNode } from './s
 const MAX_KEPT = { events: 2_000, commands: 500, tempo: 600, marks: 2_000, batches: 150 } as const
 const MESSAGE_WINDOW_US = 30_000_000
 
-/** Ignores unknown event types. Events of a known type are assumed to be valid. */
+/** Returns the scene after one event. Unknown event types are ignored, and known ones are assumed to be valid. */
 export function reduceScene(scene: Scene, event: LabEvent): Scene {
   const nowNs = Math.max(scene.nowNs, event.time)
   const nodes = expireOverwrites(scene.nodes, nowNs)

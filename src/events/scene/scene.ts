@@ -46,7 +46,7 @@ export interface Scene {
   /** Number of node failures tolerated (f); null if the mode has no such number. */
   readonly tolerates: number | null
   readonly banner: ModeBanner | null
-  /** The nodes in row order, followed by the helpers. */
+  /** All processes in display order: the nodes, then helpers such as a load balancer. */
   readonly nodes: readonly NodeScene[]
   readonly leader: EndpointId | null
   readonly term: number | null
@@ -59,7 +59,7 @@ export interface Scene {
   readonly answering: readonly EndpointId[] | null
   /** When a server, a link or the leader last changed; null if none has. */
   readonly changedNs: number | null
-  /** Whether `answering` may still be based on probes from before the last change (`changedNs`). */
+  /** Whether the list of serving endpoints (`answering`) may be outdated, as its probes may predate the last change. */
   readonly settling: boolean
   readonly ribbon: readonly OpenHealthInterval[]
   readonly marks: readonly SceneFaultMark[]
@@ -68,13 +68,13 @@ export interface Scene {
   readonly traffic: Extract<SampleEvent, { type: 'traffic' }> | null
   /** The batches of traced messages from the last seconds, oldest first. */
   readonly messages: readonly (readonly MessageRecord[])[]
-  /** Number of omitted messages for each batch in `messages`. */
+  /** For each batch in `messages`, how many messages were left out of the trace. */
   readonly unseen: readonly number[]
   readonly invariants: readonly InvariantRow[]
   readonly ring: RingLayout | null
   readonly parts: ShardLayout | null
   readonly tasks: JobProgress | null
-  /** The lines of a view that the mode draws itself. */
+  /** The text lines of the mode's custom view. */
   readonly drawn?: readonly string[]
   readonly keys: readonly KeyPlacement[]
   /** The replicas' values of the most recently used key; null before the first use. */

@@ -1,4 +1,4 @@
-/** Describes a trace as a run, for `replay` and `report`. A trace has no times, so each step is given the same length. */
+/** Converts a search trace to a run that `replay` and `report` can show. A trace has no times, so all steps get equal durations. */
 import type { MessageRecord } from '../../events/event-types.ts'
 import type { RunDescription, RunMoment } from '../../events/run-description.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -18,7 +18,7 @@ export function describeTrace(
   const moments: RunMoment[] = []
   const messages: MessageRecord[] = []
   const history: HistoryEvent[] = []
-  /** Jepsen's process numbers: a client that gives up goes on under a new one. */
+  /** Each client's process number in the history. As in Jepsen, a client that abandons an operation continues under a new number. */
   const processNumbers = new Map(ids.filter(isClientId).map((id, at) => [id, at]))
   for (const [at, { number, process, transition, sentAt }] of steps.entries()) {
     const { action, sends } = transition

@@ -1,4 +1,4 @@
-/** Tells a trace as numbered steps: who acts, on which message, what changes, and what is sent. */
+/** Formats a trace as numbered steps: which process acts, on which message, what changes, and what is sent. */
 import type { RuntimeMessage } from '../../modes/custom/default-client.ts'
 import { RESEND_TIMER } from '../../modes/custom/interpreter.ts'
 import type { Id, Message, Op, Result } from '../../protocol/public/types.ts'
@@ -12,7 +12,7 @@ const MAX_CHANGES = 8
 const CRASH_TEXTS = { memory: 'crashes', unsynced: 'crashes, and loses its unsynced writes', disk: 'crashes, and loses its disk' }
 
 export interface Step {
-  /** 0 for the start of a process. */
+  /** The step number shown to the user; 0 for a step that only starts a process. */
   readonly number: number
   readonly process: Id
   readonly transition: Transition
@@ -54,7 +54,7 @@ export function formatSteps(steps: readonly Step[], showsClientState: boolean): 
   })
 }
 
-/** Wraps `text` after `prefix`, and indents the further lines. */
+/** Word-wraps `text` with a hanging indent: the first line starts with `prefix`, and later lines are indented by `indent`. */
 export function hang(prefix: string, text: string, indent: number): string[] {
   return wrapWords(text, WIDTH - Math.max(indent, prefix.length)).map((line, at) => `${at === 0 ? prefix : ' '.repeat(indent)}${line}`)
 }

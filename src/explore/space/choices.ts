@@ -1,14 +1,14 @@
-/** Turns `me.random` into branches of the search: the code runs once for each combination of its draws. */
+/** Turns calls to the protocol's random source (`me.random`) into search branches: a handler runs once per combination of outcomes. */
 import type { Random } from '../../protocol/public/types.ts'
 import { seededRandom } from '../../protocol/random.ts'
 
-/** Draws past this many combinations come from a fixed seed. That also ends a loop that draws until it likes the result. */
+/** Most combinations of random outcomes to branch on. Further draws use a fixed seed, which also lets retry loops terminate. */
 const MAX_COMBINATIONS = 64
-/** Of a wider range of numbers, only both ends are tried. */
+/** A random range of up to this many integers is tried in full. For a wider range, only the lowest and highest are tried. */
 const MAX_FULL_RANGE = 5
 const ALMOST_ONE = 1 - 2 ** -32
 
-/** Calls `onSample` if some outcome of a draw is left out. */
+/** Calls `run` once per combination of random outcomes, and returns the results. Calls `onSample` if any outcome is skipped. */
 export function forEachChoice<T>(run: (random: Random) => T, onSample: () => void): T[] {
   const results: T[] = []
   const path: { taken: number; readonly options: number }[] = []

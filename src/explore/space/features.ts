@@ -1,6 +1,9 @@
-/** The parts of the state that only some protocols need. Each multiplies the states, so it is left out until the protocol uses it. */
+/** Optional parts of a search state, such as the clock. Each multiplies the number of states, so it is tracked only once used. */
 
-/** `clock`: a handler reads the time. `unsynced`: a message leaves before the disk is synced. `event:TYPE`: a rule reads these events. */
+/**
+ * An optional part of the search state, and what turns it on: `clock` if a handler reads the time, `unsynced` if a message is sent before
+ * the disk is synced, `event:TYPE` if a rule reads events of that type.
+ */
 export type Feature = 'clock' | 'unsynced' | `event:${string}`
 
 export class Features {

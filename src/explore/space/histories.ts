@@ -1,4 +1,4 @@
-/** The history as an interned part of the state. It keeps the real-time order of operations, and is checked once. */
+/** Tracks the clients' operation history, in real-time order, as part of a search state. Each distinct history is checked once. */
 import { checkLinearizable } from '../../checkers/linearizability/checker.ts'
 import { BUILT_IN_KV } from '../../checkers/linearizability/register-model.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -10,7 +10,7 @@ import type { HistoryEntry, Op, Result } from '../../protocol/public/types.ts'
 import { Interner } from './interner.ts'
 import { type Transition, type Violation, violationOf } from './transition.ts'
 
-/** An invocation, or with `result` a completion. An operation that was given up has no completion. */
+/** A history entry: an operation's invocation or, if `result` is set, its completion. An abandoned operation has no completion. */
 export interface Mark {
   readonly op: Op
   readonly result?: Result
@@ -63,7 +63,9 @@ export function marksOf({ action, ended }: Transition): Mark[] {
   return [...(action.kind === 'invoke' ? [{ op: action.op }] : []), ...(ended === null ? [] : [ended])]
 }
 
-/** The order among adjacent invocations, or adjacent completions, does not affect which operation precedes which, so they are sorted. */
+/**
+ * Appends a history entry. Adjacent invocations (or completions) are sorted, as their order does not affect which operation precedes which.
+ */
 function append(marks: readonly Mark[], mark: Mark): readonly Mark[] {
   const at = marks.findLastIndex(({ op, result }) => (result === undefined) !== (mark.result === undefined) || op.id < mark.op.id)
   return marks.toSpliced(at + 1, 0, mark)

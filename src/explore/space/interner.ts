@@ -1,4 +1,4 @@
-/** Gives equal values one object and one small number, so that a global state is a tuple of integers. */
+/** Stores each distinct value once and gives it a small integer id, so that a global state can be a tuple of integers. */
 export class Interner<T> {
   readonly #values: T[] = []
   readonly #byKey = new Map<string, T>()

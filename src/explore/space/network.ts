@@ -1,4 +1,4 @@
-/** The messages in flight, as one interned inbox for each process. */
+/** Models the messages in flight during a search, as one inbox per process. Equal inboxes share one object and id. */
 import type { Id, Message } from '../../protocol/public/types.ts'
 import { Interner } from './interner.ts'
 
@@ -9,17 +9,17 @@ export interface Envelope {
   /** The receiver's position among the processes. */
   readonly receiver: number
   readonly message: Message
-  /** The number of the operation that a reply or a redirect answers; Infinity for any other message. */
+  /** For a reply or redirect to a client, the sequence number of the operation that it answers; otherwise Infinity. */
   readonly answersSeq: number
 }
 
 export interface Inbox {
   readonly id: number
-  /** A multiset, sorted by id: each entry is delivered at most once. */
+  /** Messages that are delivered at most once each, sorted by id. The same message may be listed several times. */
   readonly once: readonly Envelope[]
-  /** A set, sorted by id: each entry may be delivered any number of times, which covers loss and duplication. */
+  /** Messages that may be delivered any number of times, which models loss and duplication. Sorted by id, without repeats. */
   readonly repeatable: readonly Envelope[]
-  /** The replies and redirects. Only of these is it known when they become obsolete. */
+  /** The replies and redirects to a client in this inbox. They are the only messages that can be dropped as obsolete. */
   readonly answers: readonly Envelope[]
   readonly edits: Map<number, Inbox>
 }
@@ -33,7 +33,7 @@ export class Network {
   readonly #envelopes = new Interner<Envelope>()
   readonly #inboxes = new Interner<Inbox>()
   readonly #duplicates: boolean
-  /** Whether the state must tell if a message has arrived yet. */
+  /** Whether to track each copy of a message until its delivery. Needed if the network is reliable or never duplicates. */
   readonly #counts: boolean
 
   constructor(duplicates: boolean, isReliable: boolean) {
@@ -51,7 +51,7 @@ export class Network {
     })
   }
 
-  /** Inbox 0 is empty. */
+  /** Returns the inbox with this id. Id 0 is the empty inbox. */
   inbox(id: number | undefined): Inbox {
     return this.#inboxes.get(id)
   }
@@ -60,7 +60,7 @@ export class Network {
     return this.#edit(inbox, envelope, ADD)
   }
 
-  /** Takes one copy out of `once`. */
+  /** Returns the inbox after one copy of the message has been delivered, and so removed from the list `once`. */
   deliver(inbox: Inbox, envelope: Envelope): Inbox {
     return this.#edit(inbox, envelope, DELIVER)
   }

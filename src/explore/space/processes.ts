@@ -1,4 +1,4 @@
-/** Computes the transitions of single processes with the interpreter, and memoises them: a handler runs once for a state and an event. */
+/** Computes the steps that a single process can take. Results are cached per process state and event, to avoid rerunning handlers. */
 import { abandonOperation, handle, initialState, type ProcessEvent } from '../../modes/custom/interpreter.ts'
 import { ProtocolMistake } from '../../modes/custom/mistake.ts'
 import { copyPlain } from '../../modes/custom/plain-data.ts'
@@ -25,19 +25,19 @@ export interface Setup {
 
 /** The wall clock at the start of a trace: 2026-01-01. */
 const WALL_EPOCH_MS = 1_767_225_600_000
-/** The most idle timers that one step passes over. */
+/** Most timers without effect on the state (such as heartbeats) that one step may fire on its way to a later timer. */
 const MAX_IDLE_TIMERS = 200
-/** So many handler calls are made twice, to detect state outside the process, on which memoising would go wrong. */
+/** This many initial handler calls run twice, to detect handlers that keep state elsewhere, which would make caching unsound. */
 const REPEATED_CALLS = 500
 const NONE: readonly never[] = []
 
 export class Processes {
-  /** Nodes, helpers, then clients. */
+  /** The ids of all processes: nodes first, then helper processes, then clients. */
   readonly ids: readonly Id[]
   readonly nodes: readonly Id[]
   readonly settings: Settings
   readonly firstClient: number
-  /** Whether some outcome of `me.random` was left out. */
+  /** Whether the search skipped some possible outcome of a random draw (`me.random`), and so is not exhaustive. */
   hasSampled = false
   /** The handler that is running, for the report of an endless loop. */
   running: { readonly from: Local; readonly action: Action } | null = null
@@ -55,7 +55,7 @@ export class Processes {
     this.settings = Object.fromEntries(Object.entries(program.settings).map(([name, spec]) => [name, spec.default]))
   }
 
-  /** Whether time passes for all processes alike. */
+  /** Whether all processes share one clock: the protocol reads the time, and clock faults are turned off. */
   get sharesClock(): boolean {
     return this.#setup.features.has('clock') && this.#setup.program.definition.faults?.clock === false
   }
@@ -69,7 +69,7 @@ export class Processes {
     return this.#intern(process, { status: 'new', state, incarnation: 0, lostDisk: false, nowMs: 0, seq: 0 })
   }
 
-  /** Leaves out deliveries without any effect, unless timers wait for them. */
+  /** Returns the possible steps on receiving a message. Steps without effect are omitted, unless timers must wait for all deliveries. */
   deliveries(from: Local, envelope: Envelope): readonly Transition[] {
     let known = from.deliveries.get(envelope.id)
     if (known === undefined) {
@@ -81,7 +81,7 @@ export class Processes {
     return known
   }
 
-  /** A start, a restart, or a client's next operation. */
+  /** Returns the steps that need no message or timer: a process's start or restart, or a client's next operation. */
   spontaneous(from: Local): readonly Transition[] {
     from.spontaneous ??=
       from.status === 'up'
@@ -115,7 +115,7 @@ export class Processes {
     return from.crashes
   }
 
-  /** Lets time pass for a process while another one's timer runs out. */
+  /** Returns the process's state with its clock advanced by `ms`, for when another process's timer fires on a shared clock. */
   advance(from: Local, ms: number): Local {
     const key = `${from.id} ${ms}`
     let to = this.#advanced.get(key)
@@ -165,7 +165,7 @@ export class Processes {
     return drawRequest(single, context, { lastSeen: () => seen })
   }
 
-  /** A client's timeout matters only if another operation follows: an unanswered one counts as unknown anyway. */
+  /** Returns the step in which a client abandons its operation. Omitted for its last one, which counts as unknown if unanswered anyway. */
   #givingUp(from: Local): readonly Transition[] {
     const snapshot = snapshotOf(from)
     const { op } = snapshot.state
@@ -174,7 +174,10 @@ export class Processes {
     return [this.#silent(from, { kind: 'give-up', op }, snapshot)]
   }
 
-  /** Timers fire in the order of their deadlines. One step may pass over idle ones, so that ten heartbeats do not hide the timeout after them. */
+  /**
+   * Returns the steps in which timers fire, in deadline order. One step may also fire earlier timers that change no state, so that ten
+   * heartbeats do not hide the timeout after them.
+   */
   #timers(origin: Local): Transition[] {
     const found: Transition[] = []
     const readsClock = this.#setup.features.has('clock')
@@ -296,7 +299,7 @@ export class Processes {
       text,
       status,
       dueMs: Math.max(0, Math.min(...timers.map(([, { atMs }]) => atMs - nowMs))),
-      // The default client still notes an operation that it gave up, until a reply to it arrives.
+      // The built-in client remembers an abandoned operation (`memory.id`) until a reply arrives, so that reply is not yet obsolete.
       firstOpenSeq: state.op === null && !(state.memory as { readonly id?: unknown }).id ? seq + 1 : seq,
       deliveries: new Map(),
     }))

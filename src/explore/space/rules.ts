@@ -1,4 +1,4 @@
-/** Evaluates a rule over the world, memoised by the parts of the state that it has ever read. */
+/** Evaluates a protocol's rules on global states. Each rule's results are cached, keyed by the parts of the state that it reads. */
 import type { Program } from '../../modes/custom/program.ts'
 import { type ObservedProcess, toWorld } from '../../modes/custom/world.ts'
 import type { World } from '../../protocol/public/types.ts'
@@ -7,11 +7,11 @@ import type { StateSpace } from './state-space.ts'
 import { snapshotOf } from './transition.ts'
 import { TupleTable } from './tuple-table.ts'
 
-/** A rule that reads every process gains little from its memo, which is therefore emptied at this size. */
+/** A rule's result cache is emptied at this size, since a rule that reads every process gains little from caching. */
 const MAX_MEMO_ROWS = 250_000
 const MAX_PARSED_STATES = 20_000
 
-/** Builds the `World` of a state, and notes which words of its tuple are read. */
+/** Builds the view of a global state that rules get (`World`), and records which elements of the state tuple they read. */
 export class Worlds {
   readonly #program: Program
   readonly #space: StateSpace
@@ -71,7 +71,7 @@ export class MemoisedRule {
   readonly #test: (world: World) => boolean
   readonly #reads = new Set<number>()
   #words: number[] = []
-  /** The words read, then the result. */
+  /** A reusable buffer for one cache row: the state tuple's elements that the rule reads, followed by the rule's result. */
   #row = new Int32Array(1)
   #memo = new TupleTable(0, 1)
 

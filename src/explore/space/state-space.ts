@@ -1,4 +1,4 @@
-/** The global states, as tuples of interned parts, and the steps between them. */
+/** Encodes each global state of a search as a tuple of integer ids, and generates the steps from one state to the next. */
 import { roleOf } from '../../modes/custom/program.ts'
 import type { EmittedEvent } from '../../protocol/public/types.ts'
 import { isReliable } from '../bounds.ts'
@@ -10,12 +10,12 @@ import type { Local, Transition } from './transition.ts'
 
 interface EventSet {
   readonly id: number
-  /** The events as sorted JSON texts. */
+  /** The events that the protocol has emitted, each as JSON, sorted. */
   readonly texts: readonly string[]
   readonly next: Map<Transition, EventSet>
 }
 
-/** The budget word counts crashes in its high half and timeouts in its low half. */
+/** Adding this counts one crash: a state's fault counter holds crashes in its high 16 bits and timeouts in its low 16. */
 const CRASH = 1 << 16
 const TIMERS_MASK = CRASH - 1
 
@@ -23,7 +23,10 @@ export function isWithinBudget(used: number, other: number): boolean {
   return used >>> 16 <= other >>> 16 && (used & TIMERS_MASK) <= (other & TIMERS_MASK)
 }
 
-/** A tuple holds each process's state, then each process's inbox, the history, the events, the budget used, and the parent's row. */
+/**
+ * Generates the successors of global states. A state is a tuple of integers: each process's state, each process's inbox, the history, the
+ * emitted events, the crashes and timeouts used, and the parent state's row.
+ */
 export class StateSpace {
   readonly processes: Processes
   readonly histories: Histories
@@ -32,9 +35,9 @@ export class StateSpace {
   readonly eventsAt: number
   readonly budgetAt: number
   readonly parentAt: number
-  /** The successor that `expand` shows to its visitor. */
+  /** A reusable buffer that holds the successor state during each `visit` callback of `expand`. */
   readonly next: Int32Array
-  /** Whether a bound kept a step from being taken. */
+  /** Whether the limit on timeouts has made the search skip a step. */
   readonly cut = { timers: false }
   readonly #setup: Setup
   readonly #network: Network
@@ -65,7 +68,7 @@ export class StateSpace {
     return tuple
   }
 
-  /** The processes start one after the other, before any other step. */
+  /** Whether all processes have started in this state. They start in order and before any other step, so checking the last suffices. */
   hasStarted(tuple: Int32Array): boolean {
     return this.processes.local(tuple[this.count - 1]).status !== 'new'
   }
@@ -115,7 +118,7 @@ export class StateSpace {
     for (let process = 0; process < count; process++) {
       for (const transition of processes.timeouts(processes.local(tuple[process]))) {
         if (transition.elapsedMs > dueMs) continue
-        // With one clock, every heartbeat of every process lies before a timeout, so idle timers are free.
+        // Timers that change no state do not count against the limit on a shared clock, where all heartbeats must fire before a timeout.
         const cost = sharesClock && transition.isIdle ? 0 : 1
         this.#apply(tuple, transition, cost)
         for (let other = 0; sharesClock && other < count; other++)
@@ -151,7 +154,7 @@ export class StateSpace {
     return rest
   }
 
-  /** A client ignores answers to its earlier operations for ever, because clients never crash and their numbers only rise. */
+  /** Whether the message answers an operation that its client has finished with. Clients never crash, so it can never matter again. */
   #isObsolete({ answersSeq }: Envelope, receiver: Local): boolean {
     return this.#dropsReplies && answersSeq < receiver.firstOpenSeq
   }

@@ -1,4 +1,4 @@
-/** The interned state of one process, and a step from it. */
+/** Types for one process's state during a search, and for a step from one such state to the next. */
 import type { ProcessState } from '../../modes/custom/interpreter.ts'
 import { AssertionFailed } from '../../protocol/assert.ts'
 import type { EmittedEvent, Op, Result } from '../../protocol/public/types.ts'
@@ -10,11 +10,11 @@ export interface Snapshot {
   state: ProcessState
   incarnation: number
   lostDisk: boolean
-  /** Stays 0 unless the protocol reads the clock, so that the timers' deadlines are relative and states merge. */
+  /** The process's clock. It stays 0 unless the protocol reads the time, so that states differing only in time are equal. */
   nowMs: number
-  /** A client's operations so far. */
+  /** For a client, the number of operations that it has invoked so far. */
   seq: number
-  /** The durable state at the last message that waited for the disk, if it has changed since. */
+  /** The state as of the last disk sync, to which a crash may revert. Undefined if nothing has changed since that sync. */
   synced?: ProcessState['durable'] | undefined
   /** The value that a client last read or wrote, which its next `cas` expects. */
   seen?: string | null
@@ -22,16 +22,16 @@ export interface Snapshot {
 
 export interface Local {
   readonly id: number
-  /** The process's position. */
+  /** The process's index in `Processes.ids`. */
   readonly process: number
-  /** The JSON of the `Snapshot`. */
+  /** The process's full state (a `Snapshot`) as JSON. */
   readonly text: string
   readonly status: Snapshot['status']
   /** The time until the next timer; Infinity if there is none. */
   readonly dueMs: number
-  /** Replies to a client's operations below this number can no longer change anything. */
+  /** For a client, the lowest operation number whose reply can still have an effect. */
   readonly firstOpenSeq: number
-  /** The memoised transitions: on each envelope, and those that need no message. */
+  /** Cached steps from this state, by id of the delivered message. The fields below cache the steps that need no message. */
   readonly deliveries: Map<number, readonly Transition[]>
   spontaneous?: readonly Transition[]
   timeouts?: readonly Transition[]
@@ -41,13 +41,13 @@ export interface Local {
 export type Action =
   | { readonly kind: 'start' | 'restart' }
   | { readonly kind: 'deliver'; readonly envelope: Envelope }
-  /** `earlier` lists the timers that fired first and changed no state. */
+  /** Timer `name` fires. `earlier` lists the timers that fired before it in the same step without changing any state. */
   | { readonly kind: 'timer'; readonly name: string; readonly earlier: readonly string[] }
   | { readonly kind: 'invoke' | 'give-up'; readonly op: Op }
   | { readonly kind: 'crash'; readonly loses: 'memory' | 'unsynced' | 'disk' }
 
 export interface Violation {
-  /** `mistake`: the user's code threw, or misused the API. */
+  /** `rule` if a rule or assertion was violated; `mistake` if the user's code threw or misused the API. */
   readonly kind: 'rule' | 'mistake'
   readonly name: string
   readonly why: string
@@ -70,7 +70,7 @@ export function snapshotOf({ text }: Local): Snapshot {
   return JSON.parse(text)
 }
 
-/** For an error of the user's code, whose message already names the place. */
+/** Converts an error thrown by the user's code to a violation. The error's message already says where it occurred. */
 export function violationOf(error: unknown): Violation {
   const why = messageOf(error)
   return error instanceof AssertionFailed ? { kind: 'rule', name: 'assertion', why } : { kind: 'mistake', name: 'mistake', why }

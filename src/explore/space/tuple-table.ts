@@ -8,23 +8,23 @@ export class TupleTable {
   size = 0
   readonly #keyWidth: number
   readonly #width: number
-  /** Rows are never moved, so growth needs no second copy of them. */
+  /** The rows, stored in chunks so that growing the table never has to copy them. */
   readonly #chunks: Int32Array[] = []
-  /** Open addressing with linear probing. A slot holds a row's number plus one. */
+  /** The hash index, with open addressing and linear probing. A slot holds a row's number plus one, or 0 if empty. */
   #slots = new Int32Array(1024)
 
-  /** A row has `keyWidth` words that identify it, and `extraWidth` words of payload. */
+  /** Each row has `keyWidth` integers that form its key, followed by `extraWidth` integers of payload. */
   constructor(keyWidth: number, extraWidth: number) {
     this.#keyWidth = keyWidth
     this.#width = keyWidth + extraWidth
   }
 
-  /** The bytes that the next growth of the index allocates at once. */
+  /** The number of bytes that the hash index will allocate when it next grows. */
   get growthBytes(): number {
     return this.#slots.byteLength * 2
   }
 
-  /** Returns the first row with this key that `accepts` takes, or -1. Several rows may have one key. */
+  /** Returns the first row that has this key and satisfies `accepts`, or -1. Several rows may share a key. */
   find(tuple: Int32Array, accepts?: (row: number) => boolean): number {
     const slots = this.#slots
     const mask = slots.length - 1

@@ -76,7 +76,7 @@ class DocumentParser implements ChunkParser {
       if (open) this.#builder.note('the list of entries has no end, so the file may have been cut off')
       return
     }
-    // A missing bracket would swallow the rest of the file, so reject an unfinished entry that contains further entries.
+    // Reject an unfinished entry that contains further entries: a bracket is missing, and the rest of the file would be lost.
     if ([...cut.text.matchAll(/\bprocess\b/g)].length > 1)
       throw new BadHistory(cut.line, 'the entry that begins here has no end', this.#file)
     this.#builder.addTruncated(cut.text, cut.line)

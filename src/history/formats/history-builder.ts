@@ -17,7 +17,7 @@ export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
 }
 
 const MAX_ENTRIES = 20_000_000
-/** Named processes get temporary numbers above this. `finish` renumbers them to follow the file's numeric processes. */
+/** Processes with a name instead of a number get temporary numbers above this. `finish` renumbers them after the numeric ones. */
 const NAMED_PROCESS_BASE = 2 ** 40
 const MAX_PROCESSES = 2 ** 32
 const READS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue'])
@@ -37,7 +37,7 @@ export class HistoryBuilder {
   readonly #untimed: number[] = []
   #maxProcess = -1
   #readsWithoutValue = 0
-  /** The line of a truncated entry that may have been an invocation. */
+  /** The line number of a cut-off entry that may have been an invocation; null if there is none. */
   #truncatedInvokeLine: number | null = null
 
   constructor(file: string) {
@@ -122,7 +122,7 @@ export class HistoryBuilder {
     return { events, lines, faults: this.#faults, notes }
   }
 
-  /** In Jepsen, a process named by a keyword is a nemesis, not a client. */
+  /** Whether the entry is from Jepsen's fault injector (nemesis) instead of a client. Jepsen names such a process by a keyword. */
   #isNemesis(name: string | number, type: unknown, raw: unknown): boolean {
     return name === 'nemesis' || (type === 'info' && typeof name === 'string' && raw === `:${name}` && !this.#names.has(name))
   }
@@ -152,12 +152,12 @@ function errorText(raw: unknown): string | undefined {
   return typeof raw === 'string' ? raw : JSON.stringify(raw)
 }
 
-/** Whether a value is a list of micro-operations, as in Elle's transactions, which may omit the operation's name (`f`). */
+/** Whether a value is a transaction as in Jepsen's Elle: a list of micro-operations. Such an entry may omit the operation's name. */
 function isTransaction(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((step) => Array.isArray(step) && step.length === 3)
 }
 
-/** Returns a process as a number (even if quoted) or a name, or null if it is neither. An out-of-range number is treated as a name. */
+/** Parses an entry's `process` field as a number (even if quoted) or a name; null if neither. An out-of-range number is a name. */
 function nameOfProcess(raw: unknown): number | string | null {
   if (typeof raw === 'number' && !Number.isInteger(raw)) return null
   if (typeof raw === 'number' && raw >= 0 && raw < MAX_PROCESSES) return raw

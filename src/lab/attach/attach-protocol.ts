@@ -22,7 +22,7 @@ export interface AttachHello {
   readonly nodes: number
   readonly seed: string
   readonly folder: string
-  /** ISO 8601. */
+  /** When the lab started, in ISO 8601 format. */
   readonly startedAt: string
 }
 
@@ -78,7 +78,7 @@ export interface AttachBusy {
 
 export type AttachMessage = AttachHello | AttachSnapshot | AttachBye | AttachBusy
 
-/** Parses a line; null if it is outside this protocol. Fields are not validated: only the user can write to the socket folder. */
+/** Parses one message; null if the line is not one. Fields are trusted, since only the same user can write to the socket folder. */
 export function parseAttachMessage(text: string): AttachMessage | null {
   let line: unknown
   try {

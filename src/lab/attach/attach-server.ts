@@ -15,12 +15,12 @@ export interface AttachableLab {
   readonly scene: Scene
   readonly folder: string
   readonly setup: { readonly mode: string; readonly nodes: number; readonly seed: string }
-  /** The current time on the scene's clock. */
+  /** The current time in nanoseconds since the run began, as used in the view model (`Scene`). */
   nowNs(): number
 }
 
 const MAX_READERS = 8
-/** A reader with more unread bytes than this gets no snapshots until it catches up. */
+/** A dashboard with more unread bytes than this gets no snapshots until it catches up. */
 const MAX_UNREAD_BYTES = 64 * 1024
 /** Dashboards send nothing, so a peer that sends more than this is disconnected. */
 const MAX_RECEIVED_BYTES = 64 * 1024
@@ -41,7 +41,7 @@ export class AttachServer {
   #timer: NodeJS.Timeout | null = null
   #seq = 0
 
-  /** Rejects with a one-sentence reason if the socket cannot be created. */
+  /** Starts the server on a socket in `folder`. Rejects with a one-sentence reason if the socket cannot be created. */
   static async open(lab: AttachableLab, folder: string, everyMs: number = SNAPSHOT_EVERY_MS): Promise<AttachServer> {
     labCount += 1
     const path = join(folder, socketName(process.pid, labCount))
@@ -66,7 +66,7 @@ export class AttachServer {
     this.#server.unref()
   }
 
-  /** Sends `bye` to all readers. The socket file is removed before this returns. */
+  /** Stops the server and sends `bye` to all dashboards. The socket file is removed before this returns. */
   close(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
     this.#timer = null
@@ -153,13 +153,13 @@ function removeOnExit(): void {
   for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, onFatalSignal)
 }
 
-/** An unhandled signal ends the process without an `exit` event. With no other handler, remove the sockets and re-raise it. */
+/** Removes the sockets and re-raises the signal, unless another handler exists. An unhandled signal would skip the `exit` cleanup. */
 function onFatalSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return
   removeOwnSockets()
   process.off(signal, onFatalSignal)
   process.kill(process.pid, signal)
-  // PID 1 of a container ignores signals for which it has no handler.
+  // Exit explicitly as PID 1 of a container, where a re-raised signal without a handler is ignored.
   if (process.pid === 1) process.exit(128 + constants.signals[signal])
 }
 

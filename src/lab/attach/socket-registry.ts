@@ -1,4 +1,4 @@
-/** Names and finds lab sockets. A name holds the pid, lab number and pid namespace, so containers can share the user's folder. */
+/** Names and finds the sockets of running labs. Names include the pid namespace, so that containers can share one socket folder. */
 import { closeSync, existsSync, openSync, readdirSync, statSync, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { pidNamespaceId, processExists } from '../../util/io/process-identity.ts'
@@ -11,11 +11,11 @@ const STALE_SOCKET_MS = 30 * 24 * 3_600_000
 
 export interface SocketAddress {
   readonly path: string
-  /** Call this once the socket is connected or closed. */
+  /** Frees what the address holds open. Call it once the socket is connected or closed. */
   release(): void
 }
 
-/** Returns a usable address for a socket path. One over the length limit goes through /proc/self/fd, or throws without /proc. */
+/** Returns an address for a socket path. An overlong path is shortened via /proc/self/fd; without /proc, that throws. */
 export function socketAddressOf(path: string): SocketAddress {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: () => {} }
   if (!existsSync(procPath('self/fd')))
@@ -49,7 +49,10 @@ export function socketName(pid: number, number: number): string {
 
 const SOCKET_NAME = /^(\d{1,10})-(\d{1,6})(?:-([0-9a-f]{8}))?\.sock$/
 
-/** Returns null unless the path is a lab socket of this pid namespace. Names from earlier versions have no namespace and count as local. */
+/**
+ * Extracts the pid and lab number from a socket path; null for another pid namespace or a non-lab file. Old names without a namespace count
+ * as local.
+ */
 export function parseSocketName(path: string): { readonly pid: number; readonly number: number } | null {
   const found = SOCKET_NAME.exec(basename(path))
   if (found === null || (found[3] ?? pidNamespaceId()) !== pidNamespaceId()) return null

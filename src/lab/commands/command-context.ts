@@ -10,7 +10,7 @@ import type { Run } from '../run/run.ts'
 import type { Session } from '../session.ts'
 import { Refusal } from './command-outcome.ts'
 
-/** The issuer of a command. `person` is the user or a lab file; commands from `chaos` and `lab` appear only as events. */
+/** Who issued a command: `person` (the user or a lab file), `chaos`, or the `lab` itself. The last two show only as events. */
 export type CommandAuthor = 'person' | 'chaos' | 'lab'
 
 export interface CommandScope {
@@ -54,7 +54,7 @@ export function setContextOf({ run, session }: Pick<CommandScope, 'run' | 'sessi
   }
 }
 
-/** Resolves a set against the current cluster state. Throws Refusal. */
+/** Resolves a node-set expression, such as `leader`, to the nodes that it now denotes. Throws Refusal if it cannot. */
 export async function resolveNodes(scope: CommandScope, set: SetExpr): Promise<ResolvedSet> {
   await refreshForSets(scope, [set])
   const resolved = resolveSet(set, setContextOf(scope))
@@ -81,13 +81,13 @@ export async function resolveNodeGroups(
   return resolved.groups
 }
 
-/** Updates the node set `last`, but only for the user's faults, so that chaos does not change what `restart last` undoes. */
+/** Remembers a fault's targets for commands like `restart last`. Only the user's faults count, not those of chaos. */
 export function rememberLastTargets({ run, author }: CommandScope, ids: readonly EndpointId[]): void {
   const processes = ids.filter((id) => hasDisk(run, id))
   if (author === 'person' && processes.length > 0) run.last = processes
 }
 
-/** Refreshes the statuses if a set depends on roles or key placement, since the cached ones may be stale. */
+/** Fetches fresh node statuses if a node-set expression depends on roles or key placement, since cached ones may be stale. */
 async function refreshForSets(scope: CommandScope, sets: readonly SetExpr[]): Promise<void> {
   const kinds = new Set(sets.flatMap((set) => set.items.map(({ kind }) => kind)))
   if (kinds.has('home') || kinds.has('homes') || kinds.has('fallback') || kinds.has('role')) await scope.run.refresh()

@@ -16,7 +16,7 @@ const DEFAULT_TIMEOUT_MS = 3_000
 export async function executeData(scope: CommandScope, command: DataCommand): Promise<CommandOutcome> {
   const operation = { f: typedNameOf(command), key: command.key, value: operand(command) }
   const { result, timeoutMs } = await invokeOperation(scope, command.options, operation)
-  // A protocol-specific write that returns nothing is shown as `ok`, not `none`.
+  // Show `ok` instead of `none` for a protocol-defined write that returns no value.
   const isVoid =
     result.value === null &&
     scope.run.mode.dataCommands?.some(
@@ -48,7 +48,7 @@ export async function invokeOperation(
   return { result, timeoutMs }
 }
 
-/** Control-plane helpers such as the monitor serve no data, so `via=` may not name them. */
+/** Refuses to send a request through (`via=`) a control-plane process such as the monitor, which serves no data. */
 function refuseControlNode({ mode }: Run, via: EndpointId): void {
   const kind = helperKindOf(mode, via)
   if (kind !== undefined && kind.inRequestPath !== true) throw new Refusal(`${via} is a ${kind.name} and keeps no data; name a server`)
@@ -98,7 +98,7 @@ function outcomeOf(command: DataCommand, result: OperationResult, timeoutMs: num
   return { ...value(result.value ?? null), ...details, ...(siblings === undefined ? {} : { siblings }) }
 }
 
-/** Returns a failed operation's outcome, or null on success. `mayHappen` is appended when a timeout leaves the outcome unknown. */
+/** Converts a failed operation to a command outcome; null on success. The text `mayHappen` is appended after an inconclusive timeout. */
 export function failureOutcome(
   { outcome, code = 'timeout', why = 'refused' }: OperationResult,
   timeoutMs: number,

@@ -172,7 +172,7 @@ function operations({ run }: CommandScope): string[] {
   const rows = newestOperations(history, MAX_SHOWN_ROWS).map(({ invoke, completion }): TextTableRow => {
     const ms = completion === null ? null : ((completion.time - invoke.time) / 1e6).toFixed(1)
     const { client, f, key, value: asked } = invoke
-    // A failed or indeterminate completion only echoes the requested value, so show no answer for it.
+    // Show a value only for `ok`: a failed or indeterminate completion merely echoes the requested value.
     const answer = completion?.type === 'ok' ? completion.value : null
     return { client, f, key, value: asked, outcome: completion?.type ?? 'pending', answer, ms }
   })

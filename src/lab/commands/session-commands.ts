@@ -32,7 +32,7 @@ export function executeHelp(lab: LabPort, topic: string | null): CommandOutcome 
   return refused(`${help.message}${help.nearest === undefined ? '' : `. Did you mean ${help.nearest}?`}`)
 }
 
-/** The attach command gets its own line, so that it is easy to copy. */
+/** Returns the help text on opening the dashboard. The shell command is on its own line, so that it is easy to copy. */
 function dashboardHelpLines({ command, words }: DashboardEndpoint): readonly string[] {
   return command === null ? [`dashboard: ${words}`] : ['dashboard, in another terminal:', command]
 }
@@ -43,7 +43,7 @@ export async function executeLearn({ services: { course } }: LabPort, theme: str
   return 'why' in overview ? refused(overview.why) : value(overview.lines.join('\n'))
 }
 
-/** Executes `reset`. Keeps the current settings, even from `set`, unless it names them. A new mode starts from its own defaults. */
+/** Executes `reset`. Settings that the command does not name keep their current values, unless the mode changes. */
 export async function executeReset(lab: LabPort, command: ResetCommand): Promise<CommandOutcome> {
   await lab.reset(() => optionsAfterReset(lab, command))
   return ok(`${lab.run.cluster.ids.length} fresh nodes, seed ${lab.run.options.seed}`)
@@ -60,7 +60,7 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
       ? options.mode
       : await loadMode(wanted).catch((error) => Promise.reject(error instanceof ModeLoadError ? new Refusal(error.message) : error))
   const isSame = source === undefined ? mode === options.mode : mode.source?.path === source.path
-  // Editing the protocol may have removed a setting or a deliberately buggy variant.
+  // Keep only the settings and bug variant that still exist: the user may have edited them out of the protocol.
   const retained = isSame
     ? [...options.given, ...changed].filter(({ name, value }) => source === undefined || checkSetting(allSettings(mode), name, value).ok)
     : options.given.filter(({ name }) => name === 'sync' || (name === 'nodes' && mode.source === undefined))
@@ -69,7 +69,7 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
   return { ...refuseOnUsageError(() => optionsFromSettings(mode, given)), baseDir, patience, holdFolder, files }
 }
 
-/** Settings that are valid one by one may conflict with the current ones. Turns that usage error into a refusal. */
+/** Runs `make`, and turns a UsageError (such as new settings that conflict with current ones) into a refusal of the command. */
 function refuseOnUsageError<T>(make: () => T): T {
   try {
     return make()

@@ -49,7 +49,9 @@ function neverStarted(command: ParsedCommand): CommandOutcome {
   return refused(`${command.text} never began`)
 }
 
-/** Runs the command once after `ms`, even if the block has ended. A `reset` cancels it, and `recover` cancels it if it injects a fault. */
+/**
+ * Schedules the command to run once after `ms`, even if its lab block has ended. `reset` cancels it; so does `recover` if it is a fault.
+ */
 async function after(scope: CommandScope, ms: number, command: ParsedCommand, runInner: NestedCommandRunner): Promise<void> {
   const { run, session } = scope
   const fault = makesFaults(command) ? session.schedule('fault') : null

@@ -1,4 +1,4 @@
-/** Polls the `always` rules until the lab ends. Checker verdicts cover the whole history, so they are evaluated only at the end. */
+/** Monitors the invariants declared with `always` by polling them. Those that need a history checker are evaluated only at the end. */
 import type { Verdict } from '../../checkers/checker.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -23,7 +23,7 @@ interface ArmedRule {
   evaluate: ClaimEvaluator | null
   brokenSinceNs: number | null
   lastEvaluation: ClaimEvaluation | null
-  /** Whether any evaluation on the current cluster was decidable. */
+  /** Whether the rule has had at least one conclusive evaluation on the current cluster. */
   wasDecidable: boolean
   judgement: AlwaysResult | null
 }
@@ -44,7 +44,7 @@ export class AlwaysMonitor {
     this.#timer = setInterval(() => this.#tick(), POLL_MS)
   }
 
-  /** Arms a rule and resolves its node sets immediately. Throws Refusal. */
+  /** Starts monitoring a rule. The nodes that it refers to (such as `leader`) are fixed now. Throws Refusal. */
   async arm(expectation: Expectation): Promise<void> {
     const scope = this.#scope()
     const look = await createEvaluator(scope, expectation)
@@ -55,8 +55,8 @@ export class AlwaysMonitor {
   }
 
   /**
-   * Evaluates every rule a last time, including checker verdicts, and disarms them all. With `patient`, a rule that is currently violated
-   * gets its grace period to recover; otherwise its result is unknown.
+   * Evaluates every rule a last time, including history checks, and stops monitoring. With `patient`, a rule that is violated right now
+   * gets its `within` period to recover; otherwise its result is unknown.
    */
   async finish({ patient }: { readonly patient: boolean }): Promise<readonly AlwaysResult[]> {
     clearInterval(this.#timer)
@@ -71,7 +71,7 @@ export class AlwaysMonitor {
     return this.#rules.flatMap(({ judgement }) => (judgement?.brokenIn === run ? [judgement] : []))
   }
 
-  /** Runs `reset` with the rules kept armed. Rules about the history are first judged on the old history. */
+  /** Runs `reset` and keeps monitoring the rules afterwards. Rules about the history are first checked on the old history. */
   async acrossReset(reset: () => Promise<void>): Promise<void> {
     for (const rule of this.#rules) if (isCheckerVerdict(rule)) await this.#poll(rule)
     this.#paused = true
@@ -132,7 +132,7 @@ export class AlwaysMonitor {
     const scope = this.#scope()
     const evaluation = await this.#evaluate(rule, scope)
     rule.lastEvaluation = evaluation
-    // A node that cannot answer does not violate a rule. A checker verdict is requested only once, so an undecided one stays unknown.
+    // An inconclusive poll (such as a silent node) is no violation. A history check runs only once, so there it gives `unknown`.
     const undecided = evaluation.undecided && !isCheckerVerdict(rule)
     rule.wasDecidable ||= !undecided
     if (evaluation.holds || undecided) {
@@ -154,7 +154,7 @@ export class AlwaysMonitor {
     run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided })
   }
 
-  /** An evaluation that throws, because its nodes are gone or the lab is closing, counts as undecided. */
+  /** Evaluates a rule once. An exception, because the rule's nodes are gone or the lab is closing, counts as undecided. */
   async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
     try {
       rule.evaluate ??= await createEvaluator(scope, rule.expectation)

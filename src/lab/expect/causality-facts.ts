@@ -5,7 +5,7 @@ import { lamportOf } from '../../protocol/logical-timestamps.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 
-/** `first` and `second` are event references as typed: `n1:42` or `$a`. */
+/** Explains the happened-before order of two events, each given as the user wrote it: a name (`n1:42`) or a variable (`$a`). */
 export async function orderOfEvents(scope: CommandScope, first: string, second: string): Promise<CausalOrderExplanation> {
   await scope.run.picture.catchUp()
   const { book } = scope.run.picture

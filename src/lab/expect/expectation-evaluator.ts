@@ -1,4 +1,4 @@
-/** Evaluates the claims of `expect` and `always` by polling: `within` a deadline, or continuously `for` a duration. */
+/** Evaluates the conditions of `expect` and `always` by polling: until one holds (`within`), or throughout a duration (`for`). */
 
 import type { Verdict } from '../../checkers/checker.ts'
 import { HISTORY_CHECK, INVARIANTS_CHECK } from '../../protocol/mode.ts'
@@ -18,10 +18,10 @@ export interface ClaimEvaluation {
   readonly holds: boolean
   /** Whether the claim could not be decided, as with an `unknown` verdict or a dead node. This fails both the claim and its negation. */
   readonly undecided: boolean
-  /** Set if the claim cannot be decided yet, because the observations predate the last fault change. */
+  /** Set if it is too early to decide the condition, because the observations predate the last fault or repair. */
   readonly early?: true
   readonly actual: string
-  /** The violation that was found, shown when `expect not` asks for one. */
+  /** The violation that a check found, shown to the user when it was the expected result (`expect not …`). */
   readonly wanted?: string
 }
 
@@ -63,7 +63,7 @@ interface TimedEvaluation {
   readonly elapsedMs: number
 }
 
-/** The lab observes nothing while it is stalled, so a longer gap between polls counts as only this much. */
+/** A gap between polls counts as at most this much elapsed time, because a stalled lab observes nothing. */
 const MAX_POLL_GAP_MS = 500
 
 /** Implements `within T for D`: the claim must start to hold by `byMs`, and then hold for `forMs` without interruption. */
@@ -84,7 +84,7 @@ async function expectSteady(
       longestMs = Math.max(longestMs, heldMs)
       if (heldMs >= forMs) return ok()
     } else if (evaluation.early === true && elapsedMs < byMs + forMs + FAULT_SETTLE_MS) {
-      // A premature evaluation counts neither for nor against the claim, and its time is not counted.
+      // This evaluation came too soon after a fault, so neither its result nor its time counts.
       lastMs = null
     } else {
       lastMs = null
@@ -100,7 +100,9 @@ async function expectSteady(
 /** The shortest health state that counts. The health timeline omits shorter ones too. */
 const MIN_HEALTH_STATE_MS = 1_000
 
-/** On a busy host, observed health may briefly contradict the prediction, so it is undecided until it lasts `MIN_HEALTH_STATE_MS`. */
+/**
+ * Marks an observed health state that contradicts the prediction as undecided until it lasts `MIN_HEALTH_STATE_MS`: busy hosts cause blips.
+ */
 function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
   if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || evaluation.undecided) return evaluation
   const { observed, predicted } = run.health
@@ -114,7 +116,10 @@ function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluatio
   }
 }
 
-/** Returns the explicit time bound. A live check defaults to the time that its mode allows, or to the short default if negated. */
+/**
+ * Returns an expectation's time bound. If none is given, a check that queries the nodes gets its mode's time, or a short default under
+ * `not`.
+ */
 function timeBoundOf({ run }: CommandScope, { time, claim, not }: Expectation): Expectation['time'] {
   if (time !== null || claim.kind !== 'statement' || claim.statement.kind !== 'live') return time
   const spec = findLiveCheck(run, claim.statement.check)
@@ -170,7 +175,7 @@ function operandValue({ session }: CommandScope, operand: Operand): string | num
   }
 }
 
-/** Refuses an undefined variable. `reset` clears node variables, and treating them as `none` would make every `!=` pass. */
+/** Returns a variable's value, and refuses an undefined one (as after `reset`). Treating it as `none` would make every `!=` pass. */
 function variableValue({ variables }: Session, name: string): VariableValue {
   const value = variables.get(name)
   if (value === undefined) throw new Refusal(`nothing is named $${name}`)
@@ -220,7 +225,7 @@ function liveCheckEvaluator({ run }: CommandScope, name: string): ClaimEvaluator
   }
 }
 
-/** Whether a verdict is undecided: `unknown`, or `invalid` without a witness (except for a user's rule, which never has one). */
+/** Whether a verdict is inconclusive: `unknown`, or `invalid` without a counterexample. User-defined rules need no counterexample. */
 function isUndecided(check: string, verdict: Verdict): boolean {
   if (check === HISTORY_CHECK || check === INVARIANTS_CHECK) return verdict.verdict === 'unknown'
   return verdict.verdict === 'unknown' || (verdict.verdict === 'invalid' && verdict.witness.length === 0)

@@ -128,7 +128,7 @@ export async function peekLocalCopy({ run }: CommandScope, id: EndpointId, key: 
   return { state: 'told', value: answer.value === null ? null : String(answer.value), hinted }
 }
 
-/** Returns the observed health states since the mark, in order, without those shorter than a second. */
+/** Returns the observed health states since the last `mark` command, in order, except those shorter than a second. */
 function healthStatesSinceMark({ run, session }: CommandScope): readonly string[] {
   return run.health.timeline
     .since(session.ribbonNs, run.clock.nowNs())
@@ -165,7 +165,7 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
   )
 }
 
-/** Returns the latency in milliseconds, rounded to microseconds. A percentile is unavailable until at least one sample lies beyond it. */
+/** Returns a latency statistic in ms, rounded to µs. A percentile is unavailable until there are enough samples for one to exceed it. */
 function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
   const name = `latency(${of})`
   const sorted = latenciesNs(run.history.events(), session.mark.ns).sort((a, b) => a - b)

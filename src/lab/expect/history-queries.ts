@@ -1,6 +1,6 @@
 /**
- * Counts and latencies read directly from the history columns, without pairing all operations, because expectations poll many times a
- * second. The checkers' final reads and the writes of a resumed run are not counted.
+ * Computes operation counts and latencies from the history, without pairing all operations, because `expect` polls many times a second.
+ * Reads made for checks and writes carried over from an earlier run are not counted.
  */
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'

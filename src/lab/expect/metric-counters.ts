@@ -4,7 +4,9 @@ import type { HostStatus } from '../../runtime/process/ipc-messages.ts'
 
 export type MetricCounters = ReadonlyMap<string, number>
 
-/** Flattens a node's counters. `dropped` totals rejected datagrams; `dropped-REASON` and `messages-out-TYPE` appear once they occur. */
+/**
+ * Returns a node's counters by metric name. `dropped` totals rejected datagrams; counters per reason or message type exist once nonzero.
+ */
 export function nodeCounters(host: HostStatus | null, protocolCounters: Readonly<Record<string, number>> = {}): MetricCounters {
   const counters = flattenCounters('', { ...protocolCounters, ...host })
   if (host !== null)

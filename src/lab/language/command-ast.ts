@@ -4,7 +4,7 @@ import type { HealthState } from '../../protocol/mode.ts'
 export type SetItem =
   | { readonly kind: 'node' | 'client' | 'helper'; readonly id: string }
   | { readonly kind: 'group'; readonly name: string }
-  /** Helpers by role: the active one (`monitor`) or all of them (`monitors`). Their ids begin with `letter`. */
+  /** Non-node processes chosen by role: the active one (`monitor`) or all (`monitors`). Their ids begin with `letter`. */
   | { readonly kind: 'role'; readonly name: string; readonly letter: string; readonly all: boolean }
   | { readonly kind: 'dead' | 'asleep' | 'last' | 'rest' | 'all' | 'clients' }
   /** The leader, or one follower, under the mode's names for these roles. */
@@ -19,21 +19,21 @@ export type SetItem =
 
 export interface SetExpr {
   readonly items: readonly SetItem[]
-  /** The set as typed, for answers and `save`. */
+  /** The node set as the user wrote it, repeated in the lab's answers and in files written by `save`. */
   readonly text: string
   readonly column: number
 }
 
-/** An observable that has a current value: the left side of a comparison. */
+/** Something measurable about the cluster, such as `term(n1)`: the left side of a comparison in `expect`. */
 export type Fact =
   | { readonly kind: 'predicted' | 'failed' | 'ribbon' }
-  /** An `expect` subject defined by the mode; `nodes` is null if it takes none. With several nodes, the comparison must hold on each. */
+  /** A value that the mode offers to `expect`, read on each of `nodes` (null if it takes none). The comparison must hold on all. */
   | { readonly kind: 'mode'; readonly name: string; readonly nodes: SetExpr | null }
-  /** An `expect` subject of the mode that takes a key, and is read by querying the nodes. */
+  /** A per-key value that the mode offers to `expect`. It is read by querying the nodes. */
   | { readonly kind: 'key'; readonly name: string; readonly key: string }
-  /** Each node's local copy of a key, read without the protocol. */
+  /** Each node's local copy of a key, read directly instead of through the replication protocol. */
   | { readonly kind: 'local'; readonly key: string; readonly nodes: SetExpr }
-  /** Number of operations of `client` (all clients if null) since the block began or the last `mark`. */
+  /** Number of acknowledged or indeterminate operations of `client` (null: all) since the block began or the last `mark`. */
   | { readonly kind: 'acked' | 'unknown'; readonly client: string | null }
   | { readonly kind: 'count'; readonly name: CountName }
   | { readonly kind: 'metric'; readonly name: string }
@@ -42,7 +42,7 @@ export type Fact =
   | { readonly kind: 'lamport'; readonly event: string }
   /** Milliseconds by which the second node's clock is ahead of the first's. */
   | { readonly kind: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
-  /** The event name of the last message that a client or server sent. */
+  /** The event reference, such as `n1:42`, of the last message that the client or server `from` sent. */
   | { readonly kind: 'sent'; readonly from: string }
   /** A latency statistic of the successful operations since the block began or the last `mark`. */
   | { readonly kind: 'latency'; readonly of: LatencyName }
@@ -58,7 +58,7 @@ export type CountName = (typeof COUNTS)[number]
 export type Statement =
   | { readonly kind: 'health'; readonly state: HealthState }
   | { readonly kind: 'verdict'; readonly checker: string }
-  /** A live check of the mode, which polls the nodes directly: `converged`. */
+  /** A check such as `converged`, which polls the nodes' current state instead of reading the history. */
   | { readonly kind: 'live'; readonly check: string }
   /** True if the command was used since the block began (for `lab check` blocks). */
   | { readonly kind: 'used'; readonly command: string }
@@ -80,8 +80,8 @@ export interface Expectation {
   readonly not: boolean
   readonly claim: Claim
   /**
-   * The time bound. `within`: must hold at some point before the deadline. `for`: must hold at every poll until then. `steadyMs` is the D
-   * of `within T for D`. The bound is null for a checker verdict (evaluated once), a live check (the mode's default applies), or `always`
+   * The time bound: the claim must hold once before the deadline (`within`), or at every poll until then (`for`). `steadyMs` is the D of
+   * `within T for D`. Null for a checker verdict (evaluated once), a check that polls the nodes (the mode's default applies), or `always`
    * without a grace period.
    */
   readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null
@@ -90,12 +90,12 @@ export interface Expectation {
 }
 
 export interface DataOptions {
-  /** The client, `c0` to `c99`. Defaults to the prompt's client. */
+  /** The client that sends the operation, `c0` to `c99`. Defaults to the prompt's client. */
   readonly as?: string
   /** The node to contact. The set must resolve to exactly one node. */
   readonly via?: SetExpr
   readonly timeoutMs?: number
-  /** Mode-specific options as typed. A flag has the value `on`. */
+  /** The values of options that only this mode has, as the user wrote them. A flag has the value `on`. */
   readonly own?: Readonly<Record<string, string>>
 }
 
@@ -167,14 +167,14 @@ export type ProcessCommand =
 export type MembershipCommand = MembershipChange & { readonly timeoutMs?: number }
 
 type MembershipChange =
-  /** `node` is a name or a variable, `seed` is the member to contact (null lets the lab choose), and `standby` keeps it a learner. */
+  /** `node` is a name or a variable, `seed` the member to contact (null: the lab chooses); `standby` keeps the node a learner. */
   | {
       readonly name: 'join'
       readonly node: string | { readonly variable: string }
       readonly seed: SetExpr | null
       readonly standby: boolean
     }
-  /** `nodes` must resolve to one node. `via` is the member that receives the request. */
+  /** Takes one node (`nodes`) out of the cluster. `via` is the member that receives the request. */
   | {
       readonly name: 'leave' | 'remove'
       readonly nodes: SetExpr
@@ -185,7 +185,7 @@ type MembershipChange =
   /** `nodes` must resolve to one node. */
   | { readonly name: 'promote' | 'transfer'; readonly nodes: SetExpr }
 
-/** An administrative operation specific to the mode, named by `word`. `about` is one node or a list of word arguments. */
+/** A mode's own administrative command, named by `word`. `about` holds its arguments: one node, or a list of words. */
 export interface ClusterCommand {
   readonly name: 'mode-cluster'
   readonly word: string
@@ -258,7 +258,7 @@ export type DisturbanceCommand =
         | { readonly kind: 'stop' }
     }
   | { readonly name: 'recover' }
-  /** Null `nodes` or `mode` keeps the current one. `settings` are overrides, and may include `preset`, `seed`, `sync` and `bug`. */
+  /** If `nodes` or `mode` is null, it stays unchanged. `settings` are overrides, including `preset`, `seed`, `sync` and `bug`. */
   | { readonly name: 'reset'; readonly nodes: number | null; readonly mode: string | null; readonly settings: readonly SettingChange[] }
 
 export type TimeCommand =
@@ -273,9 +273,9 @@ export type TimeCommand =
 export type InspectionCommand =
   | { readonly name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report' }
   | { readonly name: 'log' | 'stderr'; readonly nodes: SetExpr }
-  /** Null `nodes` means every node. */
+  /** Shows the local copies of `key` on `nodes`, or on every node if `nodes` is null. */
   | { readonly name: 'peek'; readonly key: string; readonly nodes: SetExpr | null }
-  /** Two event references as typed: `n1:42` or `$a`. */
+  /** Asks for the causal order of two events, each written as `n1:42` or `$a`. */
   | { readonly name: 'before'; readonly first: string; readonly second: string }
   | { readonly name: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
   /** A null `checker` runs the mode's default checks. */
@@ -324,5 +324,5 @@ export type CommandBody =
   | SessionCommand
   | ModeCommand
 
-/** `text` is the command as typed, without `&`, comment and surrounding spaces. `background` is set if the line ended in `&`. */
+/** A command with its source `text`, stripped of `&`, comment and outer spaces. `background` is set if the line ended in `&`. */
 export type ParsedCommand = CommandBody & { readonly text: string; readonly background: boolean }

@@ -1,4 +1,4 @@
-/** The shape of a course's glossary entry, and how a typed word is matched to one. */
+/** The type of an entry in the course glossary, and the matching of a word that the user entered to an entry. */
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export interface CourseTerm extends GlossaryEntry {
@@ -10,14 +10,14 @@ export interface CourseTerm extends GlossaryEntry {
 
 export const NO_LESSON = 'no lesson shows it, and Splitbrain does not run it'
 
-/** Ignores case, hyphens and a plural s: `stale reads`, `stale-read` and `Stale read` all match. */
+/** Whether `query` names the term `word`, ignoring case, hyphens and a plural s: `Stale reads` matches `stale-read`. */
 export function matchesTerm(query: string, word: string): boolean {
   const normalise = (text: string): string =>
     text
       .trim()
       .toLowerCase()
       .replaceAll(/[\s-]+/g, '-')
-  // `fs` is not the plural of `f`.
+  // A one-letter term has no plural: `fs` must not match `f`.
   return normalise(query) === normalise(word) || (word.length > 1 && normalise(query) === `${normalise(word)}s`)
 }
 

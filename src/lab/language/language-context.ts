@@ -28,7 +28,7 @@ export type ModeCommandSyntax = Omit<ViewCommandSpec, 'run'>
 /** Everything that a mode adds to the language, as data. Every `Mode` satisfies this interface. */
 export interface ModeSyntax {
   readonly name: string
-  /** The file of a user's protocol. */
+  /** The source file, if the mode is a protocol written by the user. */
   readonly source?: { readonly path: string }
   readonly synonyms?: readonly string[]
   readonly settings: readonly SettingSpec[]
@@ -48,9 +48,9 @@ export interface ModeSyntax {
   readonly hasOwnWorkload?: true
   readonly keySubjects?: readonly Omit<KeySubjectSpec, 'read'>[]
   readonly liveChecks?: readonly Omit<LiveCheckSpec, 'withinMs' | 'evaluate'>[]
-  /** Present if keys have preference lists, which enables sets such as `replica(K,1)`. */
+  /** Returns a key's replicas. Only modes with preference lists have it; it enables node sets such as `replica(K,1)`. */
   readonly replicasOf?: Mode['replicasOf'] | undefined
-  /** Kinds of helper process, such as `b0`, that run beside the nodes under some settings. */
+  /** Kinds of non-node process, such as the load balancer `b0`, that run beside the nodes under some settings. */
   readonly helperKinds?: readonly HelperKind[]
   readonly groups?: Mode['groups'] | undefined
   /** The mode's names for leader, follower and term. Present only in leader-based modes. */
@@ -61,7 +61,7 @@ export interface ModeSyntax {
   readonly glossary?: readonly GlossaryEntry[]
 }
 
-/** Returns the loaded protocol at a path as it is written, or why it cannot be used. */
+/** Returns the user's protocol loaded from `path` (spelled as in the command or file), or a message saying why it is unusable. */
 export type ProtocolLookup = (path: string) => ModeSyntax | string
 
 export interface LanguageContext {
@@ -97,7 +97,7 @@ export function liveCheckNames(mode: ModeSyntax): string[] {
   return (mode.liveChecks ?? []).map(({ name }) => name)
 }
 
-/** For a word that only other modes have, returns an error text (`ring belongs to dynamo`) with the command that switches mode. */
+/** For a word that only other modes have, returns an error such as `ring belongs to dynamo`, with the command to switch mode. */
 export function otherModeHint(
   context: LanguageContext,
   word: string,
@@ -112,7 +112,7 @@ export function otherModeHint(
   return `${ownershipText(word, owners)}${why === undefined ? '' : `: ${why}`}; for a new cluster with it, type: reset mode=${first.name}`
 }
 
-/** Like `otherModeHint`, for a helper such as `b0`. It suggests no `reset`, because the helper also depends on settings. */
+/** Like `otherModeHint`, for a non-node process such as `b0`. Suggests no `reset`, as such a process also depends on settings. */
 export function otherModeHelperHint(context: LanguageContext, word: string, has: (mode: ModeSyntax) => boolean): string | undefined {
   const owners = otherModesWith(context, has)
   return owners.length === 0 ? undefined : ownershipText(word, owners)

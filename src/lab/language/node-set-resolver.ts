@@ -16,16 +16,16 @@ export interface SetContext {
   /** The nodes that `follower` may select, which excludes learners and non-members. Defaults to all nodes. */
   readonly voters?: readonly EndpointId[]
   state(id: EndpointId): 'live' | 'asleep' | 'dead' | 'restarting'
-  /** The nodes of the last fault command. */
+  /** The nodes hit by the most recent fault command, which the node set `last` selects. */
   readonly last: readonly EndpointId[]
   /** The lab's seeded random stream, which makes choices reproducible. */
   readonly random: Random
   variable(name: string): readonly EndpointId[] | string | number | null | undefined
-  /** Helper processes such as `b0`. A set includes them only if it names them. */
+  /** Non-node processes, such as the load balancer `b0`. A set includes them only if it names them. */
   readonly helpers?: readonly EndpointId[]
-  /** Helper processes that have a disk. The node sets `dead` and `asleep` include them. */
+  /** The non-node processes that have a disk. The node sets `dead` and `asleep` include them. */
   readonly keepers?: readonly EndpointId[]
-  /** Whether this helper reports that another one of its kind is the active one. */
+  /** Whether this non-node process is a standby: it reports that another process of its kind is the active one. */
   isStandby?(id: EndpointId): boolean
   readonly groups?: ReadonlyMap<string, readonly EndpointId[]>
   readonly clients?: readonly EndpointId[]
@@ -39,7 +39,7 @@ export type SetResolution =
       readonly ok: true
       /** The distinct ids, sorted by number; never empty. */
       readonly ids: readonly EndpointId[]
-      /** The ids that were named individually. If the command cannot apply to one of them it is refused; other ids are just skipped. */
+      /** The ids that the user named one by one. A command is refused if it cannot apply to one of these, but skips other such ids. */
       readonly exact: readonly EndpointId[]
     }
   | { readonly ok: false; readonly why: string }
@@ -65,8 +65,8 @@ export function resolveSet(set: SetExpr, context: SetContext): SetResolution {
 }
 
 /**
- * Resolves the groups of `partition` (with `cover`, every node must be in exactly one), or the two sides of `cut`, `hold` or `link`, which
- * may overlap. `random` and `follower` choose among nodes that no other item took, and `rest` takes the remainder.
+ * Resolves the groups of `partition`, or the two sides of `cut`, `hold` or `link`, which may overlap. With `cover`, every node must be in
+ * exactly one group. `random` and `follower` choose among nodes not selected otherwise; `rest` takes the remainder.
  */
 export function resolveGroups(groups: readonly SetExpr[], context: SetContext, cover: boolean): GroupResolution {
   const found: EndpointId[][] = groups.map(() => [])
@@ -91,7 +91,7 @@ export function resolveGroups(groups: readonly SetExpr[], context: SetContext, c
   return { ok: true, groups: found.map((group) => group.sort(compareIds)) }
 }
 
-/** Explicit ids resolve first, then keywords, then random choices, then `rest`, so that a choice never takes a named node. */
+/** Sort key for the parts of a node set: ids, keywords, random choices, then `rest`, so that no choice takes a named node. */
 function resolutionOrder(item: SetItem): number {
   if (item.kind === 'rest') return 3
   if (item.kind === 'random' || item.kind === 'follow' || item.kind === 'followAll') return 2
@@ -180,7 +180,7 @@ function pickGroup(name: string, { groups = new Map() }: SetContext): ItemResolu
   return nonEmpty(groups.get(name) ?? [], `there is no group ${name}; the groups are ${[...groups.keys()].join(' ')}`)
 }
 
-/** Selects helper processes by role. A role's only helper is selected even if dead, so `restart monitor` undoes `kill monitor`. */
+/** Selects non-node processes by role. A role's only process is selected even if dead, so `restart monitor` undoes `kill monitor`. */
 function pickRole(
   { name, letter, all }: Extract<SetItem, { kind: 'role' }>,
   { helpers = [], state, isStandby }: SetContext,

@@ -27,7 +27,7 @@ export function rejectForeignRoleName(word: string, column: number, context: Lan
   }
 }
 
-/** Rewrites help text so that `kill leader` becomes `kill primary`. Parts of longer names, such as `election/first-leader`, stay. */
+/** Rewrites help text with the mode's role names: `kill leader` becomes `kill primary`, but `election/first-leader` stays. */
 export function withModeRoleNames({ leaderLabels: led }: ModeSyntax, text: string): string {
   if (led === undefined) return text
   return text.replace(/(?<![\w/-])(?:leader|followers?|term)(?![\w-])/g, (word) => {

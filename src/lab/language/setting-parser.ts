@@ -25,7 +25,7 @@ export const MAX_NODES = 128
 const NODE_LIST = /^n[1-9]\d*(,n[1-9]\d*)*$/
 const NODE_GROUPS = /^n[1-9]\d*([,/]n[1-9]\d*)*$/
 
-/** Returns the settings of every mode. `mode` and `preset` determine the other settings and their defaults. */
+/** Returns the settings that all modes have. Of these, `mode` and `preset` determine the other settings and their defaults. */
 export function generalSettings(mode: ModeSyntax, modes: readonly ModeSyntax[] = [mode]): Setting[] {
   const presets = Object.keys(mode.presets)
   return [
@@ -94,7 +94,7 @@ export function allSettings(mode: ModeSyntax, modes?: readonly ModeSyntax[]): Se
   return [...generalSettings(mode, modes), ...mode.settings]
 }
 
-/** Throws LanguageError for an unknown setting (at `column`) or an invalid value (at `valueColumn`). */
+/** Validates and normalizes a setting. Throws LanguageError for an unknown name (at `column`) or a bad value (at `valueColumn`). */
 export function readSetting(settings: readonly Setting[], name: string, value: string, column: number, valueColumn: number): SettingChange {
   const setting = settings.find((item) => item.name === name)
   if (setting === undefined)

@@ -150,7 +150,7 @@ function setWords(names: CompletionNames, { mode }: LanguageContext): string[] {
   return [...setWordsOf(mode).map(([word]) => word.replace(/\(.*/, '(')), ...names.nodes, ...(names.helpers ?? []), ...variables]
 }
 
-/** Whether the call that `head` opens takes a key: `siblings(`, `home(`. */
+/** Whether the function at the start of `head`, such as `siblings(` or `home(`, takes a key as its argument. */
 function takesKey(head: string, { mode }: LanguageContext): boolean {
   const word = /([A-Za-z-]+)\($/.exec(head)?.[1]
   const homes = mode.replicasOf === undefined ? [] : REPLICA_SET_KINDS.keys()

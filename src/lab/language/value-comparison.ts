@@ -32,7 +32,7 @@ export function compareValues(actual: string | number | null, op: ComparisonOp, 
   }
 }
 
-/** A node may be written as its bare number. */
+/** Expands an expected `3` to `n3` if the actual value is a node id, since a node may be written as its bare number. */
 function expandNodeNumber(actual: string, expected: string): string {
   return /^n\d+$/.test(actual) && /^\d+$/.test(expected) ? `n${expected}` : expected
 }

@@ -50,7 +50,7 @@ export class DataCopy {
     rmSync(this.#folder, { recursive: true, force: true })
   }
 
-  /** Yields to the event loop after each file, so that the copy can be interrupted. */
+  /** Copies the run's files, yielding to the event loop after each so that the copy can be interrupted. */
   async #copyFiles(from: string): Promise<void> {
     mkdirSync(this.#folder)
     writeFileSync(join(this.#folder, OWNER_FILE), ownerMark())
@@ -87,7 +87,7 @@ function removeOrphans(stagingRoot: string): void {
   }
 }
 
-/** Returns null if the folder is so new that it has no owner file yet. */
+/** Returns the identity of the process that is filling a staging folder, or null if its owner file is not written yet. */
 function ownerOf(folder: string): string | null {
   try {
     return readFileSync(join(folder, OWNER_FILE), 'utf8')

@@ -1,4 +1,4 @@
-/** Checks that a resumed cluster has every write that the earlier run acknowledged, by appending the initial reads to its history. */
+/** Checks that a resumed cluster lost no acknowledged write: appends its first reads to the earlier run's history, and checks that. */
 import { appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs'
 import type { Verdict } from '../../checkers/checker.ts'
 import { finalReadClients } from '../../history/final-reads.ts'
@@ -6,7 +6,7 @@ import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { CHECK_LIMITS, checkInThread } from '../expect/checks/checker-thread.ts'
 
-/** Process numbers for the appended reads start above any that a recorder assigns. */
+/** The first logical process number in the history for the appended reads. It is above any that a recorded operation has. */
 const FIRST_PROCESS = 2 ** 32
 /** How far back to search for the last line feed. Only a line with a very large value is longer. */
 const MAX_LAST_LINE_BYTES = 1_000_000

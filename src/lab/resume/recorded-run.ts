@@ -18,7 +18,7 @@ export interface RecordedRun {
   readonly folder: string
   readonly name: string
   readonly mode: string
-  /** The absolute path of a user's protocol. */
+  /** The absolute path of the protocol file, if the run used a protocol written by the user. */
   readonly source?: string
   /** The initial number of nodes. */
   readonly nodes: number
@@ -31,7 +31,7 @@ export interface RecordedRun {
   readonly cutOff: boolean
 }
 
-/** `run` is `latest`, a run name or a folder. Rejects with a UsageError that says why the run cannot be resumed. */
+/** Loads the run given as `latest`, a name or a folder. Rejects with a UsageError that says why it cannot be resumed. */
 export async function loadRecordedRun(base: string, run: string): Promise<RecordedRun> {
   const folder = findRun(base, run)
   const name = basename(folder)
@@ -46,7 +46,7 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
   try {
     const storedRecords = readIncarnationRecords(folder)
     const members = storedRecords.size > 0 ? storedRecords : inferMembers(folder, summary, started.nodes)
-    // Only helpers of a kind that has a disk have a data folder.
+    // Every node needs a data folder, but other processes only if their kind has a disk.
     const needsData = (id: EndpointId, { left, hasFiles }: IncarnationRecord): boolean => !left && (isNode(id) || hasFiles)
     const missing = [...members].find(([id, record]) => needsData(id, record) && !existsSync(join(folder, 'data', id)))
     if (missing !== undefined) refuse(`the data of ${missing[0]} are not there (${join(folder, 'data', missing[0])})`)
@@ -85,7 +85,7 @@ interface EventLogSummary {
   readonly ids: readonly EndpointId[]
   readonly lostDisk: ReadonlySet<EndpointId>
   readonly changed: Readonly<Record<string, string>>
-  /** One plus the number of command and fault events. Every restart needs such an event, so no incarnation is higher. */
+  /** An upper bound on any process's incarnation: one plus the number of command and fault events, as each restart needs one. */
   readonly maxIncarnations: number
 }
 
@@ -114,14 +114,14 @@ async function readEvents(file: string): Promise<EventLogSummary> {
   return { started, ids, lostDisk, changed: Object.keys(changed).length > 0 ? changed : legacyChanged, maxIncarnations: deeds }
 }
 
-/** Earlier versions wrote no `setting` events, so the changes come from the answer to a command such as `set r=1 w=3`. */
+/** Reads changed settings from the answer to a command such as `set r=1 w=3`, for old runs that have no `setting` events. */
 function legacySettingsChangedBy({ command, answer }: LabEvent): Record<string, string> {
   const done = typeof answer === 'object' && answer !== null && 'status' in answer && answer.status === 'ok'
   if (!done || typeof command !== 'string' || !/^\s*set\s/.test(command)) return {}
   return Object.fromEntries([...command.matchAll(/([a-z][a-z-]*)=(\S+)/g)].map(([, name = '', value = '']) => [name, value]))
 }
 
-/** Returns null for invalid JSON: a killed lab may leave a partial line. */
+/** Parses one line of the event file. Returns null for invalid JSON, since a killed lab may leave a partial line. */
 function parseEvent(text: string): LabEvent | null {
   try {
     return JSON.parse(text)

@@ -1,4 +1,4 @@
-/** Seeds a resumed history with the store's contents, so verdicts cover only this run, and reports lost acknowledged writes. */
+/** Starts a resumed run's history from the store's contents, so checks cover only this run, and reports lost acknowledged writes. */
 
 import { existsSync, rmSync } from 'node:fs'
 import { modeArgument } from '../../modes/load-mode.ts'
@@ -13,7 +13,7 @@ import type { RecordedRun } from './recorded-run.ts'
 import { recordedWrites } from './recorded-writes.ts'
 import { buildInitialWrites } from './synthetic-initial-writes.ts'
 
-/** Reads the resumed store and seeds the history. Rejects if the earlier history is unreadable or a client cannot open a socket. */
+/** Reads the store's keys to start the new history. Rejects if the earlier history is unreadable or a client gets no socket. */
 export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Promise<void> {
   const file = earlierHistoryPath(run.folder.path)
   const hasHistory = existsSync(file)

@@ -8,7 +8,7 @@ import type { RecordedRun } from './recorded-run.ts'
 /** Settings that come from the recorded run's own fields, not from its settings map. */
 const HANDLED_SEPARATELY: readonly string[] = ['mode', 'nodes', 'seed']
 
-/** Returns the earlier run's non-default settings, then `given`. Throws UsageError on changing a setting that stored data relies on. */
+/** Returns the earlier run's non-default settings, then `given`. Throws UsageError if `given` changes one that stored data needs. */
 export function settingsForResume(from: RecordedRun, mode: Mode, given: readonly SettingChange[]): SettingChange[] {
   const { name, nodes, seed, settings } = from
   const specs = allSettings(mode)

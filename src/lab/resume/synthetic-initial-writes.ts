@@ -16,7 +16,7 @@ export interface InitialReadResults {
  */
 export async function buildInitialWrites(file: string, { found, unread, queues }: InitialReadResults): Promise<EarlierWrite[]> {
   const writes: EarlierWrite[] = []
-  /** The key of each sibling version. A read does not say which value belongs to which version. */
+  /** Maps each sibling version to its key. Its value is looked up in the history, as a read does not pair values with versions. */
   const siblingVersions = new Map<string, string>()
   for (const [key, result] of found) {
     const seen = result.lineage?.seen ?? []

@@ -5,7 +5,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { ClockFault, DiskFault } from '../../runtime/process/ipc-messages.ts'
 
-/** `lost` returns whether a node cannot vote because it lost its disk. */
+/** Returns one line per active fault. The callback `lost` tells whether a node cannot vote because it lost its disk. */
 export function describeActiveFaults(cluster: Cluster, plan: NetworkPlan, lost: (id: EndpointId) => boolean): string[] {
   const views = [...cluster.views(), ...cluster.helperViews()]
   return [...views.flatMap((view) => faultsOf(cluster, view, lost)), ...plan.describe()]

@@ -10,7 +10,7 @@ export function clusterPortOf(run: RunPort): ClusterInspector {
       return run.views()
     },
     settings: run.settings,
-    // The node may have left since it was named; it then answers null.
+    // A node may have left the cluster since the command named it; querying it then gives null.
     inspect: async (node, query) => (run.processViews().some(({ id }) => id === node) ? run.inspect(node, query) : null),
   }
 }

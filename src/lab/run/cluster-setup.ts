@@ -26,7 +26,7 @@ export function openCluster(options: RunOptions, environment: ClusterEnvironment
   })
 }
 
-/** The cluster as the health monitor sees it. Nodes that have not joined yet or are leaving serve no requests, and are excluded. */
+/** Adapts the cluster for the health monitor, leaving out nodes that have not joined yet or are leaving: they serve no requests. */
 export function healthSubjectOf(cluster: Cluster, mode: Mode, lostForGood: (id: EndpointId) => boolean): MonitoredCluster {
   const isLeaving = ({ state, status }: NodeView): boolean => state === 'live' && (mode.leaveProgress?.(status) ?? null) !== null
   return {

@@ -9,7 +9,7 @@ import { completeSettings, findSettingsConflict } from '../language/setting-pars
 import { UsageError } from '../usage-error.ts'
 import type { RunOptions } from './run-options.ts'
 
-/** Throws UsageError for an invalid setting or an invalid combination. */
+/** Validates the given settings and builds run options. Throws UsageError for an invalid setting or combination. */
 export function optionsFromSettings(mode: Mode, given: readonly SettingChange[]): Omit<RunOptions, 'baseDir' | 'patience'> {
   const completed = completeSettings(mode, given, [...modes.values()])
   if (!completed.ok) throw new UsageError(describeProblemWithoutColumn(completed.error))

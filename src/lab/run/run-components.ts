@@ -46,7 +46,7 @@ export interface RunContext {
   onFailure(error: Error): void
 }
 
-/** Health that stays worse than predicted for this long is reported as a finding. A mode may ask for a longer delay. */
+/** If the cluster's health stays worse than predicted for this long, it is reported. A mode may ask for a longer delay. */
 const MIN_FINDING_DELAY_MS = 5_000
 
 /** Registers each component in `closers` as it opens, so that all are closed even if a later one fails. */

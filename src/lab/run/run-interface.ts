@@ -1,4 +1,4 @@
-/** The interface through which a run's components use it. It avoids an import cycle, because `Run` depends on them. */
+/** The interface through which a run's components call the `Run`. It avoids an import cycle, because `Run` imports them. */
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { HealthMonitor } from '../../cluster/health/health-monitor.ts'
 import type { Fault } from '../../history/event-types.ts'
@@ -14,7 +14,7 @@ import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
 import type { RunOptions } from './run-options.ts'
 
-/** The part of `Run` that its components use. The members are documented there. */
+/** The part of the class `Run` that its components use. The members are documented in run.ts. */
 export interface RunPort {
   readonly options: RunOptions
   readonly mode: Mode

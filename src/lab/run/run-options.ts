@@ -18,7 +18,7 @@ export interface RunOptions {
   readonly bugNodes: readonly EndpointId[]
   readonly resumeFrom?: RecordedRun | undefined
   readonly baseDir: string
-  /** A factor on operation timeouts. */
+  /** Multiplies the timeouts of operations. */
   readonly patience: number
   /** Maximum number of history events; later ones are not checked. Defaults to the recorder's limit. */
   readonly historyEvents?: number

@@ -39,7 +39,7 @@ import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunCo
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import type { RunOptions } from './run-options.ts'
 
-/** If the lab stalls this long, the cause is CPU contention and not its own work, so the nodes' priority is lowered. */
+/** A stall of the lab this long means CPU contention, not its own work, so the node processes get a lower priority. */
 const LONG_STALL_MS = 200
 
 export class Run implements RunPort {
@@ -57,7 +57,7 @@ export class Run implements RunPort {
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()
-  /** Set once a lesson has written its result, so that the session result does not overwrite it. */
+  /** Set once a lesson has written this run's result file, so that the interactive session does not overwrite it. */
   judged = false
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
@@ -70,14 +70,14 @@ export class Run implements RunPort {
   /** Settings that `set` changed, newest last. */
   readonly changed: SettingChange[] = []
   #components: RunComponents | null = null
-  /** A random id carried in every envelope, so that datagrams from other processes on the host are rejected. */
+  /** A random id carried in every datagram, so that datagrams from other processes on the host are rejected. */
   readonly runId = randomInt(1, 0xffffffff)
   readonly #ending = new AbortController()
   readonly #closers = new CleanupStack()
   #failure: Error | null = null
   #closing: Promise<void> | null = null
 
-  /** Opens a run. On failure (EnvironmentFailure, ShimError, a node that does not start), closes all it opened and rejects. */
+  /** Opens a run. If the host, the network shim or a node fails to start it, closes what was opened and rejects. */
   static async open(options: RunOptions, startedAt?: bigint): Promise<Run> {
     const { resumeFrom: goesOnFrom, baseDir } = options
     const data = goesOnFrom === undefined ? null : await DataCopy.of(goesOnFrom.folder, baseDir)
@@ -174,7 +174,7 @@ export class Run implements RunPort {
     return describeActiveFaults(this.cluster, this.plan, (id) => this.lostForGood(id))
   }
 
-  /** Fetches a fresh status from every live node and helper. A process that does not answer keeps its last status. */
+  /** Fetches a fresh status from every running process. One that does not answer keeps its last status. */
   async refresh(): Promise<void> {
     const live = this.processViews().filter((view) => view.state === 'live')
     await Promise.all(live.map((view) => this.cluster.refresh(view.id)))
@@ -270,7 +270,7 @@ export class Run implements RunPort {
       hasActiveFault: () => this.#components === null || this.faults().length > 0,
       changesRoles: (word) => [...membershipCommands, ...(this.mode.clusterCommands ?? [])].some(({ name }) => name === word),
       lastFaultChangeNs: () => this.history.recorder.faults().at(-1)?.time ?? Number.NEGATIVE_INFINITY,
-      // Defer the note until all listeners have received the event that it explains.
+      // Defer the stall explanation until all listeners have received the event that it explains.
       report: (text) => queueMicrotask(() => this.events.emit('stall', text)),
     })
     return this.events.listen((event) => explainer.onEvent(event))
@@ -336,7 +336,7 @@ export class Run implements RunPort {
   }
 }
 
-/** Discards the data copy if the run cannot be constructed. */
+/** Constructs the run with `make`. If that throws, discards the data that was copied for a resume. */
 function newRun(make: () => Run, data: DataCopy | null): Run {
   try {
     return make()

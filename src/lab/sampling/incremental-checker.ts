@@ -1,6 +1,6 @@
 /**
- * Reruns a checker on the growing history during a run, in the checker thread. A violation is permanent; a valid verdict states how many
- * operations it covers. Once the history is too long, the verdict stays limited to a prefix.
+ * Reruns a checker on the growing history during a run, in the checker thread. A violation stays reported; a valid verdict says how many
+ * operations it covers. Once the history is too long, only its beginning is checked.
  */
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
 import type { CheckRequest } from '../../checkers/checker-worker.ts'
@@ -18,12 +18,12 @@ export interface HistoryPrefix {
 const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
 /** Minimum time between checks, short enough for a stale read to show up quickly. */
 const MIN_INTERVAL_MS = 1_500
-/** After a check, wait this many times its duration, so that checking takes at most 5 % of a core from the cluster. */
+/** After a check, wait this many times as long as it took, so that checking uses at most 5 % of a core. */
 const IDLE_FACTOR = 20
 /** Only this many events are checked incrementally. The `check` command covers the whole history. */
 const MAX_EVENTS = 20_000
 
-/** `onStart` is called when checking begins, so that thread startup is not counted as checking time. */
+/** Runs one check. Calls `onStart` when checking begins, so that thread startup is not counted as checking time. */
 export type CheckFunction = (request: CheckRequest, onStart: () => void) => Promise<Verdict>
 
 export class IncrementalChecker {
@@ -32,7 +32,7 @@ export class IncrementalChecker {
   #row: InvariantRow
   /** Length of the last checked prefix. It is in bytes, because an event may be counted before it is written. */
   #checkedBytes = 0
-  /** The longest prefix seen that is within MAX_EVENTS. */
+  /** The longest prefix of the history seen so far that has at most MAX_EVENTS events. */
   #longestPrefix: HistoryPrefix | null = null
   /** Number of operations in the last prefix that was valid. */
   #validOperations: number | null = null

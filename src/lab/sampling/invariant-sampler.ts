@@ -1,4 +1,4 @@
-/** Samples the monitored invariants: the mode's own, the incremental checkers, no spontaneous crash, and health as predicted. */
+/** Samples the invariants shown during a run: the mode's own, history checks so far, no unprovoked crash, and health as predicted. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
@@ -49,7 +49,7 @@ export class InvariantSampler {
     else this.#noCrashRule.markViolated(text)
   }
 
-  /** The mode's own invariants. */
+  /** The current status of each invariant that the mode defines, one display row each. */
   get modeRows(): readonly InvariantRow[] {
     return this.#watch?.rows() ?? []
   }

@@ -4,7 +4,7 @@ import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { LinkRules } from '../../network/types.ts'
 import { formatShortDecimal } from '../../util/short-decimal.ts'
 
-/** Limit on links per sample. A hundred nodes have 9,900, plus the clients', and drawing a partition needs all blocked ones. */
+/** Limit on links per sample. High enough to draw any partition of 100 nodes, which have 9,900 links plus those of clients. */
 const MAX_LINKS = 12_000
 
 export class LinkFaultSampler {

@@ -7,13 +7,13 @@ import { describeDatagram, stampOfDatagram } from '../../runtime/node/wire/datag
 import type { EventStream } from '../run/recording/event-stream.ts'
 
 const POLL_MS = 250
-/** Limits per sample: all records, dropped messages, and delivered messages of common types. */
+/** The most messages in one sample. The next limits apply to dropped messages, and to delivered ones of common types. */
 export const MAX_RECORDS = 150
 export const MAX_DROPPED = 60
 export const MAX_COMMON = 40
 /** A limit per message type, so that heartbeats and vote requests do not crowd out their replies. */
 export const MAX_PER_TYPE = 10
-/** The quota for messages of the user's clients, which are the ones users ask about. */
+/** The most messages per sample from or to the user's clients. They get their own quota because users ask about them. */
 export const MAX_CLIENT_RECORDS = 40
 /** A message type counts as rare if a sample has at most this many of it. */
 const MAX_RARE_COUNT = 6

@@ -1,8 +1,8 @@
-/** Runs a sampling task that queries the nodes: one run at a time, and less often the longer it takes. */
+/** Runs a sampling task that queries the nodes, never twice at once, and less often the longer it takes. */
 
 const MIN_PAUSE_MS = 400
 const MAX_PAUSE_MS = 3_000
-/** The pause after a run, as a multiple of its duration. */
+/** After each execution, the task pauses for this many times as long as the execution took. */
 const PAUSE_FACTOR = 20
 
 export class PacedTask {

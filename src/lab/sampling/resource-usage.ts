@@ -19,7 +19,7 @@ interface UsageReading {
 export class ResourceUsageTracker {
   readonly #readings = new Map<EndpointId, UsageReading>()
 
-  /** Returns a process's usage from its metrics (`host`), which are null if it is dead or has not reported a status yet. */
+  /** Returns a process's memory and CPU usage. Its metrics, `host`, are null if it is dead or has not reported yet. */
   read(id: EndpointId, host: HostStatus | null, nowMs: number): ResourceUsage {
     if (host === null) {
       this.#readings.delete(id)

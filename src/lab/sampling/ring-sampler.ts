@@ -13,7 +13,7 @@ export class RingSampler {
     for (const key of keys) this.#keys = [key, ...this.#keys.filter((other) => other !== key)].slice(0, MAX_KEYS)
   }
 
-  /** Returns null if nothing changed since the last sample, or if the mode has neither a ring nor preference lists. */
+  /** Samples the ring and the preference lists. Returns null if nothing changed, or if the mode has neither. */
   sample(
     { ringLayout: ring, replicasOf }: Pick<Mode, 'ringLayout' | 'replicasOf'>,
     port: ClusterInspector,

@@ -1,4 +1,4 @@
-/** Emits a run's changes as events a few times a second, from cached statuses. Only user-defined views and rules query the nodes. */
+/** Emits a run's state changes as events a few times a second. Uses cached statuses, except for a user's own views and rules. */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { ShimReport } from '../../network/types.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
@@ -19,7 +19,7 @@ import { ThroughputMeter } from './throughput-meter.ts'
 import { TrafficMeter } from './traffic-meter.ts'
 
 const SAMPLE_MS = 250
-/** Large clusters are sampled less often: with a hundred nodes, each reports its status only once a second. */
+/** The sampling interval per node, so that large clusters are sampled less often: 100 nodes report only once a second. */
 const SAMPLE_MS_PER_NODE = 10
 const TRAFFIC_MS = 1_000
 const IDLE_THROUGHPUT_MS = 2_000

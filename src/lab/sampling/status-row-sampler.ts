@@ -1,4 +1,4 @@
-/** Samples the status row of each process: the mode's facts, plus its state, resource usage, and disk and clock faults. */
+/** Samples each process's row of the node table: mode-specific columns, state, resource usage, and disk and clock faults. */
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { SampledStatusRow, SampleEvent } from '../../events/event-types.ts'
 import type { NodeStatusRow } from '../../protocol/display-types.ts'
@@ -48,7 +48,7 @@ export class StatusRowSampler {
       id,
       state: state === 'restarting' && !this.#started.has(id) ? 'starting' : state,
       ...row,
-      // A helper's role is fixed, so show it even while the helper is down.
+      // A non-node process, such as a load balancer, has a fixed role, so show the role even while the process is down.
       role: row.role ?? helperKindOf(mode, id)?.name ?? null,
       ...this.#resourceUsage.read(id, state === 'dead' ? null : cluster.hostStatus(id), nowMs),
       disk: run.lostForGood(id) ? 'lost' : diskFaultLabel(cluster.diskOf(id)),

@@ -6,9 +6,9 @@ import { percentile } from '../../util/percentile.ts'
 type ThroughputSample = Extract<SampleEvent, { type: 'tempo' }>
 export type ThroughputCounts = Pick<ThroughputSample, 'ok' | 'fail' | 'info' | 'p50Ms' | 'p99Ms'>
 
-/** A bound on tracked pending operations. Each process has at most one, so it is not normally reached. */
+/** Limit on the pending operations tracked. Not normally reached, since each client has at most one. */
 const MAX_PENDING = 10_000
-/** Percentiles use only the first this many latencies of a sample interval. */
+/** The most latencies kept per sample interval for computing percentiles; later ones are ignored. */
 const MAX_LATENCY_SAMPLES = 100_000
 
 export class ThroughputMeter {
@@ -22,7 +22,7 @@ export class ThroughputMeter {
     return ok + fail + info > 0 || this.#invokedNs.size > 0
   }
 
-  /** The events of each process must arrive in order: the invocation, then its completion. */
+  /** Counts one history event. The events of each client process must arrive in order: the invocation, then its completion. */
   record({ type, process, time }: Pick<HistoryEvent, 'type' | 'process' | 'time'>): void {
     if (type === 'invoke') {
       if (this.#invokedNs.size < MAX_PENDING) this.#invokedNs.set(process, time)
@@ -44,7 +44,7 @@ export class ThroughputMeter {
   }
 }
 
-/** Returns milliseconds, rounded to microseconds. */
+/** Returns a quantile of the sorted latencies, in milliseconds rounded to microseconds. */
 function percentileMs(sortedNs: readonly number[], quantile: number): number | null {
   const ns = percentile(sortedNs, quantile)
   return ns === null ? null : Math.round(ns / 1e3) / 1e3

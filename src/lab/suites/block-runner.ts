@@ -16,7 +16,7 @@ export interface BlockRunnerOptions {
   readonly signal: AbortSignal
   /** A clock that continues across `reset`, unlike the run's own. */
   nowNs(): number
-  /** Returns why a block that ends now was cut short, or null if it was not. */
+  /** Returns why the lab is being stopped early, cutting the current block short, or null if it is not. */
   cut(): string | null
   /** Called when all commands of the block have ended, including background ones. */
   onOver(block: BlockState): void
@@ -28,7 +28,7 @@ export interface BlockRunnerOptions {
 export class BlockRunner {
   readonly #options: BlockRunnerOptions
   readonly #background = new Set<Promise<void>>()
-  /** The baseline at the start of each `todo` block, for its `check` blocks. */
+  /** The counter values at the start of each `todo` block (a student's solution), from which its `check` blocks count. */
   readonly #marks = new Map<string, CountBaseline>()
   #commandCount = 0
 
@@ -36,14 +36,14 @@ export class BlockRunner {
     this.#options = options
   }
 
-  /** `shouldContinue` is called before each command. */
+  /** Runs the block's commands in order. Asks `shouldContinue` before each. */
   async run(block: BlockState, shouldContinue: () => boolean): Promise<void> {
     await this.begin(block)
     await this.perform(block, block.block.steps, shouldContinue)
     this.end(block)
   }
 
-  /** A `check` block counts from the start of the `todo` block that it tests. */
+  /** Starts a block's counters. An exercise's `check` block counts from the start of the `todo` block that it tests. */
   async begin(block: BlockState): Promise<void> {
     const { lab } = this.#options
     const { role } = block.block

@@ -9,7 +9,7 @@ import { innermostCommand, VERDICT_COMMANDS } from '../language/command-classifi
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
 
 const MAX_KEPT_EVENTS = 10
-/** A stall is reported when it ends, which may be shortly after the block. */
+/** How long after a block a reported stall still counts for it, since a stall is reported only when it ends. */
 const STALL_SLACK_NS = 1e8
 
 /** `compare`: answers must match the file. `rewrite`: answers are collected for `--update`, and only `expect` and `check` can fail. */
@@ -70,7 +70,7 @@ export class BlockState {
     this.#stopping.abort()
   }
 
-  /** A block that was stopped before it began stays failed. */
+  /** Marks the block as started. A block that was stopped before it began stays failed. */
   begin(nowNs: number): void {
     this.#startNs = nowNs
     if (!this.wrong) this.#status = 'passed'
@@ -100,7 +100,7 @@ export class BlockState {
     return result
   }
 
-  /** Only the first failure is recorded. */
+  /** Marks the block as not passed. Only the first failure is recorded. */
   fail(status: 'failed' | 'unknown' | 'environment', why: string): void {
     if (this.wrong) return
     this.#status = status
@@ -108,7 +108,7 @@ export class BlockState {
   }
 
   /**
-   * Ends the block. If interrupted (`cut`) it is skipped, not failed: the run's outcome reports that. `begunNs` is on the events' clock.
+   * Ends the block. If `cut` gives a reason for an interruption, it is skipped, not failed. `begunNs` is its start on the events' clock.
    */
   end(nowNs: number, events: readonly LabEvent[], begunNs: number, cut: string | null): void {
     this.#endNs = nowNs

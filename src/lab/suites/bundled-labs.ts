@@ -13,7 +13,7 @@ export function bundledLabName(file: string): string | null {
   return name.startsWith('../') ? null : name.replace(/\.md$/, '')
 }
 
-/** Returns `path` if it exists; otherwise the bundled lab or theme of that name, following renames. */
+/** Returns `path` if it exists; otherwise the bundled lab or topic folder of that name, even if it has since been renamed. */
 export function resolveLabPath(path: string): string {
   return existsSync(path) ? path : (findBundledLab(path) ?? renamedLabPath(resolve(path)) ?? path)
 }

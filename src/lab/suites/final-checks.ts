@@ -1,4 +1,4 @@
-/** The checks at the end of a lab: recovery from all faults, live checks, history checkers, and the `always` rules. */
+/** The checks at the end of a lab: recovery from all faults, checks of node state, history checkers, and the `always` rules. */
 import { INVARIANTS_CHECK } from '../../protocol/mode.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { abortableDelay } from '../commands/command-context.ts'
@@ -12,7 +12,7 @@ import type { Run } from '../run/run.ts'
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
 const CHECK_TIMEOUT_MS = 180_000
 
-/** With `modeChecks` false (`checks: none`), only the `always` rules are judged. If `signal` aborts, returns the results so far. */
+/** Runs the final checks; without `modeChecks` (`checks: none`) only the `always` rules. On abort, returns the results so far. */
 export async function runFinalChecks(
   lab: Lab,
   modeChecks: boolean,
@@ -35,7 +35,7 @@ export async function runFinalChecks(
     if (run.options.bug === 'none' || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab)])
     else lab.session.cancelScheduledFaults()
     const [termination] = results
-    // Run live checks first, because the checkers' final reads trigger read repair. Skip them if the lab's own damage keeps nodes down.
+    // Check node state first, as the history checkers' final reads trigger read repair. Skip it if injected damage keeps nodes down.
     const live = termination?.verdict === 'invalid' && termination.passed ? [] : (run.mode.liveChecks ?? [])
     const names = [...live.map((spec) => spec.name), ...checks]
     for (const [at, name] of names.entries()) {
@@ -67,8 +67,8 @@ function timedOutResult(name: string, ms: number): CheckResult {
 }
 
 /**
- * Whether the lab expects this checker to find a violation. Only `expect not` after the last `reset` counts. For a live check it counts
- * only with a deliberately buggy variant, since a correct store may just not have converged yet.
+ * Whether the lab expects this checker to find a violation, through an `expect not` after the last `reset`. For a check of node state, such
+ * as `converged`, that counts only with a deliberately buggy variant: a correct store may just need more time.
  */
 export function expectsViolation({ options }: Run, { parts }: LabRun, checker: string): boolean {
   const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))

@@ -1,4 +1,4 @@
-/** Collects a suite's stalls, node exits, health findings, verdicts and datagrams dropped by the host. */
+/** Collects what happened while a lab ran: stalls, node exits, unexpected outages, verdicts and datagrams dropped by the host. */
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { withNestedCommands } from '../language/command-ast-queries.ts'

@@ -22,7 +22,7 @@ export interface LabSource {
   readonly file: string
   readonly text: string
   readonly lab: LabText
-  /** The users' protocols that the lab names, as they were when it was read. */
+  /** The user-written protocols that the lab names, as they were loaded when the lab was read. */
   readonly protocols?: readonly Mode[]
 }
 
@@ -32,7 +32,7 @@ export interface LabSelection {
   readonly stdin: string | null
   /** Selects the labs that have one of these tags; empty selects all. */
   readonly tags: readonly string[]
-  /** A protocol file that replaces those which the labs name. */
+  /** A protocol file to run instead of the protocol files that the labs name. */
   readonly mode?: string
   /** Receives a warning for each block or file that looks like a lab but does not run. */
   readonly note?: (text: string) => void
@@ -113,7 +113,7 @@ function readLabFilesAt(named: string, { stdin, note }: LabSelection): readonly 
   }
 }
 
-/** Folders may hold binary files named like labs, such as `._lab.md` from macOS. Undecodable text may be a lab, so it is never skipped. */
+/** Reads one lab file. `binary` says what to do with a binary one, like `._lab.md` from macOS. Undecodable text is never skipped. */
 function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] {
   try {
     return [{ file: displayPath(path), ...readTextFile(path) }]
@@ -124,7 +124,7 @@ function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] 
   }
 }
 
-/** Skips Markdown files that are not labs, with a note if one may have been meant as a lab. */
+/** Reads a Markdown file found in a folder. Skips it if it is not a lab, with a note if it may have been meant as one. */
 function labInFolder(path: string, note: LabSelection['note']): readonly LabFile[] {
   const file = displayPath(path)
   if (pathKindOf(path) !== 'file') {

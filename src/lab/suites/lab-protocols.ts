@@ -5,7 +5,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import { type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
 
 export class LabProtocols {
-  /** The mode or its error, by absolute path, so that many labs of one protocol compile it once. */
+  /** Caches each loaded protocol, or its error, by absolute path, so that a protocol used by many labs is compiled once. */
   readonly #loaded = new Map<string, Mode | string>()
   readonly #replacement: string | undefined
 

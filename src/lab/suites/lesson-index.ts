@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packagePath } from '../../package.ts'
 
-/** `seconds` is the lesson's measured running time. */
+/** A lesson in the index. `seconds` is its measured running time. */
 export interface ListedLesson {
   readonly name: string
   readonly title: string
@@ -20,9 +20,9 @@ export interface CourseWeek {
 
 const INDEX_HEADING = '## The labs that are here'
 const HEADING = /^### (.+)$/
-/** Matches `| election | [A split vote](election/split-vote.md) | 10 |`. */
+/** Matches a lesson's table row: `| election | [A split vote](election/split-vote.md) | 10 |`. */
 const LESSON_ROW = /^\| \w* \| \[(.+)\]\((\S+)\.md\) \| (\d+) \|$/
-/** Matches `| coming | MapReduce | |`. */
+/** Matches the table row of a planned lesson: `| coming | MapReduce | |`. */
 const PLANNED_ROW = /^\| coming \| ([^|[\]]+) \| *\|$/
 /** Matches an old and a new name: `| failures/five-crash-three | failures/how-many-failures |`. */
 const MOVED_ROW = /^\| (\S+\/\S+) \| (\S+\/\S+) \|$/

@@ -30,7 +30,7 @@ export function listSubfolders(folder: string): string[] {
   return entries.map(({ name }) => join(folder, name)).sort()
 }
 
-/** `visited` holds the real paths of folders already read, to stop symlink cycles. */
+/** Lists the wanted files recursively. `visited` holds the real paths of folders already read, to stop symlink cycles. */
 function filesBelow(folder: string, wanted: (path: string) => boolean, visited: Set<string>): string[] {
   const entries = entriesOf(folder, visited)
   if (entries === null) return [folder]
@@ -64,7 +64,7 @@ function isFolder(entry: Dirent, path: string): boolean {
   return entry.isSymbolicLink() ? pathKindOf(path) === 'folder' : entry.isDirectory()
 }
 
-/** Returns null for a special file, a missing path or a dangling symlink. */
+/** Tells whether the path is a file or a folder. Returns null for a special file, a missing path or a dangling symlink. */
 export function pathKindOf(path: string): 'file' | 'folder' | null {
   try {
     const stats = statSync(path)

@@ -35,7 +35,7 @@ export async function endSession(run: Run, alwaysResults: readonly AlwaysResult[
   }
 }
 
-/** Writes the result of an interactive session, a test, or a cluster replaced by `reset`. A suite overwrites this file. */
+/** Writes result.json for an interactive session, a test, or a cluster replaced by `reset`. A lab file's result overwrites it. */
 function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): void {
   const { mode, nodes, seed, given } = run.options
   const settings = Object.fromEntries(

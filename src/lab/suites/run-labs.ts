@@ -29,21 +29,21 @@ export interface RunLabsRequest extends LabSelection {
   readonly update: boolean
   readonly shard?: CiSlice
   readonly baseDir?: string
-  /** Protects the run folders from pruning. The caller must release each suite's folder, including those from before its resets. */
+  /** Protects the run folders from pruning. The caller must release every folder of each lab, including those left by `reset`. */
   readonly holdFolders?: boolean
   /** The lab files that are already running. None may be started again, which prevents infinite recursion. */
   readonly within?: readonly string[] | undefined
   readonly course?: Course | undefined
 }
 
-/** The round limit of `--until-fail` without `--repeat`. */
+/** How often `--until-fail` repeats the labs at most, unless `--repeat` is given. */
 const MAX_ROUNDS = 10_000
 
 interface SuiteTask {
   readonly source: LabSource
   readonly labRun: LabRun
   readonly round: number
-  /** The total number of suites; null if the run continues until a failure. */
+  /** The total number of lab executions (one per lab, mode and repeat); null if they continue until a failure. */
   readonly of: number | null
 }
 
@@ -138,7 +138,7 @@ async function runTask(
   return { ...outcome, unkept }
 }
 
-/** Returns a write error as a message instead of throwing it, so that it does not discard a verdict. */
+/** Calls `write` and returns any error as a message instead of throwing, so that a failed write does not discard a verdict. */
 function collectWriteError(write: () => void): readonly string[] {
   try {
     write()
@@ -169,7 +169,7 @@ export function runOptionsForLab(
   }
 }
 
-/** Rewrites a file once with the answers from all its modes, because their line numbers refer to the original text. */
+/** Rewrites a lab's expected answers for all its modes at once, because their line numbers refer to the original text. */
 function rewriteAnswers({ file, text }: LabSource, answers: readonly RecordedAnswer[]): void {
   if (file !== '-' && updateAnswers(text, answers) !== text) editTextFile(file, text, (exact) => updateAnswers(exact, answers))
 }

@@ -22,7 +22,7 @@ export interface SuiteOptions {
   readonly run: RunOptions
   readonly round: number
   readonly answers: AnswerRule
-  /** After a failure, `stop` ends the lab. `next` continues after a failed `todo` or `check`, so later blocks still count. */
+  /** What a failed block does: `stop` ends the lab; `next` goes on after an exercise's `todo` or `check`, so later ones still count. */
   readonly afterFailure: 'stop' | 'next'
   readonly signal: AbortSignal
   /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
@@ -146,7 +146,7 @@ class SuiteRunner {
     }
   }
 
-  /** Each `reset` creates a new run folder, which needs its own copy of the text. */
+  /** Saves the lab's text in the current run folder. Each `reset` creates a new folder, which needs its own copy. */
   async #storeLabText({ folder }: Lab): Promise<void> {
     if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, this.#options.source.text))
     this.#folder = folder

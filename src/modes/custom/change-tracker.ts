@@ -1,9 +1,7 @@
 /**
- * Records what a handler changes in a tree of plain data, at a cost that grows with the change.
- *
- * The handler sees the tree through proxies. An assignment only marks its slot, since the handler may still change the assigned object.
- * `settle` then replaces each marked slot with a copy. So between handlers the data is a tree again, which shares nothing with other state
- * or with messages, exactly as after a recovery.
+ * Records what a handler of a user's protocol changes in its state, a tree of plain data, at a cost that grows with the change. The handler
+ * sees the tree through proxies. An assignment only marks the property, since the handler may still change the assigned object; `settle`
+ * then stores a copy. So between handlers the state shares no objects with other state or messages, as after a recovery.
  */
 import { ProtocolMistake } from './mistake.ts'
 import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
@@ -11,13 +9,13 @@ import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
 type Key = string | number
 type Container = Record<Key, unknown>
 
-/** Each begins with the path of the object or array that it changes. A splice inserts empty slots, which later changes set. */
+/** One change to the state, with the path of the object or array that it affects. A splice inserts empty slots, set by later changes. */
 export type Change =
   | readonly ['set', Path, key: Key, value: unknown]
   | readonly ['delete', Path, key: Key]
   | readonly ['splice', Path, start: number, removed: number, inserted: number]
 
-/** Bounds the empty slots that one assignment adds to an array. */
+/** The most elements by which one assignment may extend an array. */
 const MAX_NEW_SLOTS = 1_000_000
 
 export function applyChange(root: object, change: Change): void {
@@ -27,7 +25,7 @@ export function applyChange(root: object, change: Change): void {
   else resize(target as unknown as unknown[], change[2], change[3], change[4])
 }
 
-/** Like `splice` with empty slots as the items, which may be too many for an argument list. */
+/** Like `splice`, but inserts `inserted` undefined elements, which may be too many to pass as arguments. */
 function resize(array: unknown[], start: number, removed: number, inserted: number): void {
   if (inserted === 0) {
     array.splice(start, removed)
@@ -39,17 +37,17 @@ function resize(array: unknown[], start: number, removed: number, inserted: numb
   for (const item of tail) array.push(item)
 }
 
-/** What the branches of one tree share. */
+/** The record of changes, shared by all proxies of one state tree. */
 interface Journal {
   readonly branches: WeakMap<object, Branch>
   readonly touched: Set<Branch>
-  /** Deletions and splices, in order. They precede the assignments, whose paths are those at the end of the handler. */
+  /** Deletions and splices, in order. Assignments are appended by `settle`, with the paths that hold when the handler ends. */
   changes: Change[]
   isOpen: boolean
 }
 
 export class ChangeTracker<T extends object> {
-  /** The tree as a handler sees it. */
+  /** The proxy of the state that a handler gets, which records its changes. */
   readonly view: T
   readonly #journal: Journal = { branches: new WeakMap(), touched: new Set(), changes: [], isOpen: false }
 
@@ -76,10 +74,10 @@ export class ChangeTracker<T extends object> {
   }
 }
 
-/** The proxy handler of one object or array that was in the tree when the handler began. */
+/** The proxy traps for one object or array that was already in the state when the protocol's handler began. */
 class Branch implements ProxyHandler<Container> {
   readonly proxy: Container
-  /** The slots that this handler assigned. They hold what it gave: a new object, or the proxy of an old one. */
+  /** The keys assigned by the running handler. Their values are not copied yet: each is a new object, or the proxy of an old one. */
   assigned = new Set<Key>()
   readonly #journal: Journal
   readonly #raw: Container
@@ -99,7 +97,7 @@ class Branch implements ProxyHandler<Container> {
 
   get(raw: Container, name: Key | symbol): unknown {
     const value = raw[name as Key]
-    // `toString` is hidden below, so a template string needs this.
+    // The proxy hides the inherited `toString`, so provide the conversion that a template string needs.
     if (name === Symbol.toPrimitive && this.#array === null) return () => String(raw)
     if (isScalar(value) || value === undefined) return value
     if (!Object.hasOwn(raw, name)) return this.#inherited(name, value)
@@ -164,7 +162,7 @@ class Branch implements ProxyHandler<Container> {
     }
   }
 
-  /** Returns null if this branch has left its place. If it was assigned elsewhere, the copy of that slot covers it. */
+  /** Returns this object's path from the root, or null if it was removed. If it was moved, the assignment that moved it records it. */
   #path(): Key[] | null {
     const parent = this.#parent
     if (parent === null) return []
@@ -194,7 +192,7 @@ class Branch implements ProxyHandler<Container> {
     this.#journal.touched.add(this)
   }
 
-  /** Checks an assigned value at once, while the stack still has the user's line. */
+  /** Throws if an assigned value is not plain data. Checked at once, while the stack trace still has the user's line. */
   #check(key: Key, value: unknown): void {
     if (!isScalar(value) && value !== undefined) copyPlain(value, this.#nameOf(key))
   }
@@ -202,10 +200,10 @@ class Branch implements ProxyHandler<Container> {
   #inherited(name: Key | symbol, value: unknown): unknown {
     const array = this.#array
     if (array === null) {
-      // A table whose keys come from users must not find `constructor` or `__proto__` in it.
+      // Hide inherited members, so that an object used as a map does not seem to have the keys `constructor` or `__proto__`.
       return name === 'hasOwnProperty' ? value : undefined
     }
-    // The built-in versions would assign every item that they move.
+    // Replace shift, unshift and splice: the built-in versions would record an assignment for every element that they move.
     if (name === 'shift') return () => this.#splice(array, 0, Math.min(1, array.length), [])[0]
     if (name === 'unshift')
       return (...items: unknown[]) => {

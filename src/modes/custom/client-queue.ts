@@ -1,4 +1,4 @@
-/** The operations that wait for a client, and the one in flight. */
+/** A client's queue of operations, which it runs one at a time. */
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Id, Op, Result } from '../../protocol/public/types.ts'
@@ -20,7 +20,7 @@ export class ClientQueue {
     this.#id = id
   }
 
-  /** Nodes remember a client's newest `seq`, so each incarnation numbers its operations above all earlier ones. */
+  /** Starts sequence numbers above those of all earlier incarnations, because nodes remember a client's newest `seq`. */
   start(incarnation: number): void {
     this.#seq = (incarnation - 1) * SEQS_PER_INCARNATION
   }
@@ -29,7 +29,7 @@ export class ClientQueue {
     return this.#current?.deadlineUs ?? Number.POSITIVE_INFINITY
   }
 
-  /** Returns the result if the operation is refused. */
+  /** Queues an operation and returns null, or returns a failure result if the operation is refused. */
   add(operation: Operation, wallMs: number): OperationResult | null {
     const { id, f, key, value } = operation
     const refuse = (code: string, why: string): OperationResult => ({ id, outcome: 'fail', code, why, attempts: 0 })
@@ -38,7 +38,7 @@ export class ClientQueue {
       return refuse('unsupported', `${this.#program.name} has no operation ${f}. Add it to operations in define()`)
     if (isTooLarge(key, value)) return refuse('too-large', 'keys take 256 bytes and values 64 kB')
     if (this.#waiting.length >= MAX_QUEUED) return refuse('overloaded', 'too many operations wait for this client')
-    // Several probes share one id and the operation ids, and their incarnation starts afresh when a run is resumed.
+    // Health probes take `seq` from the clock: they share one client id and operation ids, and their incarnation resets on a resume.
     const seq = isProbe ? Math.floor(wallMs) * 1000 + (id % 1000) : ++this.#seq
     try {
       this.#waiting.push({ operation, op: toOp(operation, this.#id, seq) })
@@ -48,7 +48,7 @@ export class ClientQueue {
     return null
   }
 
-  /** Returns null while an operation is in flight, or if none waits. */
+  /** Starts and returns the next queued operation. Returns null while one is in flight, or if the queue is empty. */
   beginNext(nowUs: number): Op | null {
     const next = this.#current === null ? this.#waiting.shift() : undefined
     if (next === undefined) return null

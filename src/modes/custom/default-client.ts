@@ -1,15 +1,15 @@
-/** The client of a protocol that brings none. It is an ordinary role, so `explore` searches its behaviour too. */
+/** The client for a user's protocol that defines none. It is an ordinary role, so `explore` searches its behaviour too. */
 import { protocol } from '../../protocol/public/index.ts'
 import type { ClientOptions, Id, Me, Op, Result, Role } from '../../protocol/public/types.ts'
 import { ProtocolMistake } from './mistake.ts'
 
-/** The runtime's own messages. `attempt` increases only when the client may ask a node afresh; null stands for any attempt. */
+/** Messages between the default client and the nodes. `attempt` grows only when the client may ask afresh; null matches any attempt. */
 export type RuntimeMessage =
   | { readonly type: '$request'; readonly op: Op; readonly attempt: number }
   | { readonly type: '$reply'; readonly id: string; readonly result: Result }
   | { readonly type: '$redirect'; readonly id: string; readonly attempt: number | null; readonly to: Id | null }
 
-/** `target` is the node that is asked, for the operation `id`. `inDoubt`: a node that was asked before may still carry out the write. */
+/** The client's state: `target` is the node asked for operation `id`; `inDoubt` means that an earlier node may still do the write. */
 const state = { memory: { id: '', target: '', attempt: 0, inDoubt: false, isUnasked: false } }
 type Client = Me<RuntimeMessage, typeof state>
 
@@ -39,7 +39,7 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
       if (serves(routed)) return routed
       throw new ProtocolMistake(`route returned ${JSON.stringify(routed)}. Return a process that has a request handler`)
     }
-    // An operation that is still noted here has timed out, so its node may be down.
+    // A leftover id means that the previous operation timed out, so its node may be down: try the next one.
     if (me.memory.id !== '') return nextNode(me)
     const nodes = candidates(me)
     return isUsable(me, me.memory.target) ? me.memory.target : (nodes[Number(me.id.slice(1)) % nodes.length] ?? '')
@@ -78,7 +78,7 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
     $reply(me, { id, result }) {
       const { op } = me
       if (op?.id !== id) return
-      // One node's refusal says nothing about what a silent node did. A result of `applyOp` is the operation's own outcome.
+      // A refusal cannot end the operation while a silent node may have done it. A failure from `applyOp` is a real outcome, not a refusal.
       const isRefusal = !result.ok && result.was === undefined && result.code !== 'not-a-number'
       if (!isRefusal || !me.memory.inDoubt) finish(me, op, result)
     },

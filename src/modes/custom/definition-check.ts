@@ -4,17 +4,17 @@ import type { Definition, Role } from '../../protocol/public/types.ts'
 import { type Locate, ProtocolMistake, suggest } from './mistake.ts'
 import { copyPlain, isPlainObject } from './plain-data.ts'
 
-/** The members of a role that are no message handlers. */
+/** The names in a role's handlers that have a special meaning, and do not handle a message type. */
 export const RESERVED_HANDLERS: readonly string[] = ['start', 'timers', 'request', 'row']
 
-/** The checkers that a protocol can name. They are in a higher layer, so a test keeps this list complete. */
+/** The checkers that a protocol can name. This layer may not import them, so a test keeps the list complete. */
 export const BUILT_IN_CHECKS: readonly string[] = `linearizable nothing-lost versions sessions set set-full counter staleness pbs
   availability available locks queue`.split(/\s+/)
 
 type Keys = readonly string[]
 type Check = (value: unknown, keys: Keys) => void
 
-/** `subject` is a function or the keys of the wrong value, for finding its line. */
+/** An error in a protocol's definition. `subject`, the offending function or path of keys, is used to find the source line. */
 class WrongDefinition extends Error {
   readonly subject: object
 
@@ -80,7 +80,7 @@ const tableOf =
     }
   }
 
-/** An object with only these fields, all optional unless `required`. */
+/** Builds a validator for an object that may have only these fields, all optional unless listed in `required`. */
 const fields =
   (checks: Readonly<Record<string, Check>>, ...required: Keys): Check =>
   (value, keys) => {
@@ -185,7 +185,7 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   }),
 }
 
-/** The rules that span several members. */
+/** Checks that the definition's roles, nodes, client and operations fit together. */
 function checkRoles({ roles, nodes, client = {}, operations = ['put', 'get'] }: Definition): void {
   const numbers = Object.keys(roles).flatMap((id) => (isNode(id) ? [Number(id.slice(1))] : []))
   const last = Math.max(1, ...numbers)
@@ -202,7 +202,7 @@ function checkRoles({ roles, nodes, client = {}, operations = ['put', 'get'] }: 
     )
 }
 
-/** Throws ProtocolMistake. */
+/** Validates a user's protocol definition. Throws ProtocolMistake if it is wrong. */
 export function checkDefinition(definition: Definition, locate: Locate): void {
   if (!isPlainObject(definition) || isRole(definition))
     throw new ProtocolMistake('the file exports no protocol. End it with: export default p.define({ roles: { n: server } })')

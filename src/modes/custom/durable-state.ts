@@ -3,17 +3,17 @@ import { decode, encode } from '../../protocol/codec.ts'
 import type { Output } from '../../protocol/machine.ts'
 import { applyChange, type Change } from './change-tracker.ts'
 
-/** A snapshot is due when the changes since the last one are as large as it was, and at least this large. So its cost is amortised. */
+/** A snapshot is due when the changes since the last one reach both this size and that snapshot's size, which amortises its cost. */
 const MIN_CHARACTERS_BETWEEN_SNAPSHOTS = 64 * 1024
 
-/** A record is JSON text, since the codec would rename the key `__proto__`: an object for a snapshot, an array for changes. */
+/** Logs a process's durable state as JSON: an object per snapshot, an array per change set. The codec would rename `__proto__`. */
 export class DurableState {
   readonly #root: object
   /** The records from the newest durable snapshot on, which is what a recovery needs. */
   #records: string[] = []
   #position = 0
   #synced = 0
-  /** The positions of snapshots that are not durable yet. */
+  /** The log positions of snapshots that are not durable yet. */
   #pendingSnapshots: number[] = []
   #charactersUntilSnapshot = 0
   readonly #initial: string
@@ -23,7 +23,7 @@ export class DurableState {
     this.#initial = JSON.stringify(root)
   }
 
-  /** Compaction is lazy, so the log may begin with changes whose snapshot is gone. */
+  /** Rebuilds the state from the log. Compaction is lazy, so the log may begin with changes whose snapshot is gone. */
   recover(log: readonly Uint8Array[]): void {
     const records = log.map((bytes) => decode(bytes) as string)
     this.#records = records.slice(Math.max(records.findLastIndex(isSnapshot), 0))
@@ -35,7 +35,7 @@ export class DurableState {
     this.#charactersUntilSnapshot = changes.reduce((left, text) => left - text.length, intervalAfter(snapshot))
   }
 
-  /** The position that a message must wait for, or null if everything is on disk. */
+  /** The log position that must be synced before an outgoing message may leave, or null if everything is on disk. */
   get unsynced(): number | null {
     return this.#position > this.#synced ? this.#position : null
   }
@@ -64,7 +64,7 @@ export class DurableState {
     if (snapshot > 1) output.compact.push({ stream: 'log', upTo: snapshot - 1 })
   }
 
-  /** A new copy of the state that survives any crash now. A crash may also keep later records. */
+  /** Returns a copy of the state that is certain to survive a crash now. A crash may also keep later records. */
   recoverable(): object {
     const [snapshot = this.#initial, ...rest] = this.#records.slice(0, this.#records.length - (this.#position - this.#synced))
     const root = JSON.parse(snapshot)

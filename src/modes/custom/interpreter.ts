@@ -11,8 +11,8 @@ import { Step } from './step.ts'
 export * from './process-state.ts'
 
 /**
- * Changes `state` in place. `afterwards` may check the new state, and its errors count as the handler's. Throws AssertionFailed or
- * ProtocolMistake, with a message of one line that names the place: `mine.ts:12: in n1, handler copy: …`.
+ * Runs the handler for one event, changing `state` in place. `afterwards` may check the new state; its errors count as the handler's.
+ * Throws AssertionFailed or ProtocolMistake with a one-line message that names the place: `mine.ts:12: in n1, handler copy: …`.
  */
 export function handle(
   program: Program,

@@ -1,4 +1,4 @@
-/** Runs a role of a user's protocol as a `Machine`: timers become the deadline, and changes of `disk` records of the write-ahead log. */
+/** Runs a role of a user's protocol as a `Machine`: its timers set the machine's deadline, and `disk` changes go to the write-ahead log. */
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import {
   type Control,
@@ -20,7 +20,7 @@ import { copyPlain } from './plain-data.ts'
 import { isClientId, type Program } from './program.ts'
 import { fromWire, toWire } from './wire-messages.ts'
 
-/** Bounds the handlers that a process triggers without any time passing: by timers of 0 ms, and by messages to itself. */
+/** The most handlers that a process may run without time passing, through timers of 0 ms and messages to itself. */
 export const MAX_IMMEDIATE_HANDLERS = 10_000
 
 export interface RoleMachineOptions {
@@ -28,7 +28,7 @@ export interface RoleMachineOptions {
   readonly role: Role
   readonly id: Id
   readonly nodes: readonly Id[]
-  /** Read anew for each handler, so the owner of the options may replace it. */
+  /** The protocol's settings. They are read again for each handler, so the caller may replace them at run time. */
   readonly settings: Settings
   readonly bug: string
   readonly random: Random
@@ -45,7 +45,7 @@ export interface HandlerObserver {
   before(event: ProcessEvent): void
   /** Gets each line that the handler prints. Omitted if nobody reads them. */
   printed?(line: string): void
-  /** `upTo` is the position in the log that makes this step durable, or null if it is durable already. */
+  /** Called after each handler. `upTo` is the log position that must be synced for the step to be durable; null if it already is. */
   after(effects: Effects, upTo: number | null, output: Output): void
 }
 
@@ -57,7 +57,7 @@ export class RoleMachine implements Machine {
   readonly #memory: ChangeTracker<{ readonly memory: object }>
   readonly #durable: DurableState
   readonly #queue: ClientQueue
-  /** The host carries no message from a process to itself. `held` ones wait for the log's position `upTo`. */
+  /** Messages from this process to itself, which the runtime does not carry. `held` ones wait until the log is synced to `upTo`. */
   readonly #loopback = { ready: new Fifo<Message>(), held: new Fifo<{ readonly message: Message; readonly upTo: number }>() }
   #start = { incarnation: 1, lostDisk: false }
   #reachable: readonly Id[] | null = null
@@ -87,7 +87,7 @@ export class RoleMachine implements Machine {
     return this.#state
   }
 
-  /** A copy of the `disk` that is durable now. A restart recovers this, or a later one whose write was in flight. Costs the whole state. */
+  /** Returns a full copy (costly) of the `disk` state that is durable now. A restart recovers it, or a later one that was being written. */
   recoverableDisk(): object {
     return (this.#durable.recoverable() as ProcessState['durable']).disk
   }
@@ -118,7 +118,7 @@ export class RoleMachine implements Machine {
   #control(control: Control, turn: Turn): void {
     if (control.type === 'reach') this.#reachable = control.nodes
     if (control.type === 'give-up') {
-      // The operation may have been invoked in this same batch.
+      // The operation to give up may have been queued in this same batch of inputs, so start it first.
       const op = this.#queue.beginNext(turn.nowUs)
       if (op !== null) this.#run({ kind: 'invoke', op }, turn)
       this.#endOperation(turn, null)
@@ -127,7 +127,7 @@ export class RoleMachine implements Machine {
     if (refusal !== null) turn.output.results.push(refusal)
   }
 
-  /** What the process can do now without further input. */
+  /** Returns the next event that needs no outside input: a message to itself, a due timer or a queued operation; else null. */
   #nextEvent(nowUs: number): ProcessEvent | null {
     const message = this.#loopback.ready.shift()
     if (message !== undefined) return { kind: 'message', from: this.#options.id, message }
@@ -183,7 +183,7 @@ export class RoleMachine implements Machine {
         if (mustWait) this.#loopback.held.push({ message, upTo })
         else this.#loopback.ready.push(message)
       } else if (this.#reachable === null || !isNode(to) || this.#reachable.includes(to)) {
-        // The host encodes a broadcast once if its sends share one object.
+        // Reuse one wire object for all recipients of a broadcast, so that the runtime encodes it only once.
         if (last?.given !== given) last = { given, wire: toWire(given) }
         if (mustWait) output.sendAfter.push({ to, message: last.wire, stream: 'log', upTo })
         else output.send.push({ to, message: last.wire })

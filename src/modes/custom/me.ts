@@ -1,10 +1,10 @@
-/** The `me` that a handler gets: the public face of a step. */
+/** Implements `me`, the object through which a handler of a user's protocol reads its state, sends messages and sets timers. */
 import { AssertionFailed } from '../../protocol/assert.ts'
 import type { Data, Id, Me, Message, Op, Random, Result, Settings } from '../../protocol/public/types.ts'
 import { ProtocolMistake } from './mistake.ts'
 import type { Environment, ProcessState } from './process-state.ts'
 
-/** The arguments come from untyped code too, so the step checks them. */
+/** The actions that `me` delegates to. Their implementation validates the arguments, which may come from untyped JavaScript. */
 export interface StepActions {
   readonly state: ProcessState
   readonly environment: Environment
@@ -18,7 +18,7 @@ export interface StepActions {
   emit(type: string, fields: Readonly<Record<string, Data>>): void
 }
 
-/** Its methods are getters of arrow functions, so that a handler may destructure them. */
+/** The `me` of one handler call. Its methods are getters of arrow functions, so that a handler may destructure them. */
 export class StepMe implements Me {
   readonly #actions: StepActions
 
@@ -31,7 +31,7 @@ export class StepMe implements Me {
     throw new ProtocolMistake('me is used after its handler returned. Use the me that each handler gets, and me.after for later work')
   }
 
-  /** A field on `me` would be gone in the next handler. */
+  /** Throws if the handler stored a field directly on `me`, where it would be lost before the next handler. */
   checkNoFields(): void {
     const [field] = Object.keys(this)
     if (field !== undefined) throw new ProtocolMistake(`me.${field} is lost when the handler returns. Write me.memory.${field}`)
@@ -52,11 +52,11 @@ export class StepMe implements Me {
   set memory(_: never) {
     throw new ProtocolMistake('me.memory cannot be replaced. Assign its fields, or write Object.assign(me.memory, …)')
   }
-  /** A copy, since the simulator's processes share the list. */
+  /** The ids of all nodes. Returns a copy, since the simulator's processes share the list. */
   get nodes(): readonly Id[] {
     return [...this.#step.environment.nodes]
   }
-  /** For the default client only. */
+  /** The nodes that this client may contact. Used only by the default client. */
   get reachable(): readonly Id[] {
     return this.#step.environment.reachable ?? this.#step.environment.nodes
   }

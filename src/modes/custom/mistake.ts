@@ -10,7 +10,7 @@ export class ProtocolMistake extends Error {
 /** Finds where a function, or the last of a path of keys such as `['roles', 'n1']`, is written: `mine.ts:12`. */
 export type Locate = (what: object | readonly string[]) => string | undefined
 
-/** The file and line of a V8 stack frame. */
+/** Matches a V8 stack frame, capturing its file and line. */
 const FRAME = /^\s+at (?:async )?(?:.*? \()?(?:file:\/\/)?(.+?):(\d+):\d+\)?$/
 /** The folder of Splitbrain's own code: `src/`, or that of the bundles. */
 const OWN_FOLDER = framesOf(new Error())[0]?.file.replace(/(?:modes[/\\]custom[/\\]|chunks[/\\])?[^/\\]*$/, '') ?? ''
@@ -24,8 +24,8 @@ function framesOf(error: unknown): { readonly text: string; readonly file: strin
 }
 
 /**
- * Words whatever a user's function threw as one line: `mine.ts:12: in n1, handler copy: …`. `fallback` gives the place if the stack has
- * none. An AssertionFailed stays one; everything else becomes a ProtocolMistake. The new stack has only the user's frames.
+ * Converts whatever a user's function threw to an error of one line: `mine.ts:12: in n1, handler copy: …`. `fallback` gives the place if
+ * the stack has none. An AssertionFailed keeps its class; all else becomes a ProtocolMistake. Only the user's frames are kept.
  */
 export function explainError(error: unknown, context: string, fallback?: () => string): Error {
   const frames = framesOf(error).filter(({ file }) => !file.startsWith(OWN_FOLDER) && !/^node:|[/\\]node_modules[/\\]/.test(file))
@@ -37,7 +37,7 @@ export function explainError(error: unknown, context: string, fallback?: () => s
   return explained
 }
 
-/** Calls a user's function that is no handler, such as a rule. */
+/** Calls a user's function other than a handler, such as a rule, and rewords its errors with `explainError`. */
 export function callExplained<A, R>(context: string, userFunction: (argument: A) => R, argument: A): R {
   try {
     return userFunction(argument)
@@ -54,7 +54,7 @@ function describeError(error: unknown): string {
   return message === undefined ? 'it threw an object. Throw new Error(text)' : `${name ?? 'Error'}: ${message}`
 }
 
-/** A question that names the nearest of `known`, or else `advice`. */
+/** Returns a "did you mean" question with the word in `known` that is closest to `word`, or `advice` if none is close. */
 export function suggest(word: string, known: readonly string[], advice: string): string {
   const lowered = known.map((name) => name.toLowerCase())
   const nearest = known[lowered.indexOf(nearestWord(word, lowered) ?? '')]

@@ -25,15 +25,15 @@ interface CustomMode extends Mode {
   readonly program?: Program
 }
 
-/** The weight in `load` of an operation that its default mix lacks. `put` has 40. */
+/** The weight that `load` gives an operation that is not in its default mix. For comparison, `put` has 40. */
 const LOAD_WEIGHT = 20
 
-/** Returns undefined for a built-in mode. */
+/** Returns the user's protocol behind a mode, or undefined for a built-in mode. */
 export function programOf(mode: CustomMode): Program | undefined {
   return mode.program
 }
 
-/** Throws ProtocolMistake. */
+/** Builds the `Mode` for a user's protocol. Throws ProtocolMistake if the protocol is invalid. */
 export function toMode(program: Program): CustomMode {
   checkNames(program)
   const { definition } = program
@@ -104,7 +104,7 @@ function probeOf({ definition, operations }: Program): ModeRequest | 'none' {
   return toModeRequest(KV_OPERATIONS.includes(probe.f) ? { key: PROBE_KEY, ...probe } : probe)
 }
 
-/** Without a `workload`, the lab's generator makes the key-value requests, and the load's mix chooses among all operations. */
+/** Returns the next request for `load`, or null to let the lab generate a key-value request if the protocol has no `workload`. */
 function loadRequest(program: Program, { f, key, ...context }: LoadContext): ModeRequest | null {
   if (program.definition.workload !== undefined) return toModeRequest(drawRequest(program, context))
   if (KV_OPERATIONS.includes(f)) return null

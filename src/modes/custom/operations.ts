@@ -3,16 +3,16 @@ import type { Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Id, Op, Result } from '../../protocol/public/types.ts'
 import { KV_OPERATIONS } from './program.ts'
 
-/** The incarnations of a client number their operations in ranges of this size. */
+/** Each incarnation (start) of a client gets its own range of this many operation sequence numbers. */
 export const SEQS_PER_INCARNATION = 1_000_000_000
 
-/** `c1.4` is the fourth operation of c1, and `c1.4.2` that of its second incarnation. */
+/** Formats an operation's id: `c1.4` is the fourth operation of c1, and `c1.4.2` the fourth of its second incarnation. */
 function opId(client: Id, seq: number): string {
   const earlier = Math.floor(seq / SEQS_PER_INCARNATION)
   return `${client}.${seq % SEQS_PER_INCARNATION}${earlier === 0 ? '' : `.${earlier + 1}`}`
 }
 
-/** The arguments of a protocol's own operation travel as JSON text in `Operation.value`. */
+/** Converts a lab operation to the `Op` that a handler gets. For a user-defined operation, `value` holds the arguments as JSON. */
 export function toOp({ f, key, value, via }: Operation, client: Id, seq: number): Op {
   const base = { id: opId(client, seq), client, seq, f, key, ...(via !== undefined && { via }) }
   if (typeof value === 'object' && value !== null) return { ...base, expected: value[0], value: value[1], args: {} }

@@ -6,12 +6,12 @@ const MAX_DEPTH = 100
 
 export type Path = readonly (string | number)[]
 
-/** `where` names the value in the error: `the message`, or its path. Fields that are undefined are left out. */
+/** Deep-copies plain data, without undefined fields, and throws on anything else. `where` names the value in the error. */
 export function copyPlain<T>(value: T, where: string | Path): T {
   try {
     return copy(value, typeof where === 'string' ? [where] : [...where]) as T
   } catch (error) {
-    // A stack holds ten frames, so one taken deep in the recursion would lack the user's line.
+    // Recreate the error here: a stack trace holds ten frames, so one from deep in the recursion would lack the user's line.
     throw error instanceof ProtocolMistake ? new ProtocolMistake(error.message) : error
   }
 }
@@ -37,7 +37,7 @@ export function encodedSize(value: unknown): number {
 }
 
 function copy(value: unknown, path: (string | number)[]): unknown {
-  // JSON has no negative zero, so it would change in a recovery.
+  // Turn -0 into 0 now, since storing it as JSON would change it during a recovery.
   if (isScalar(value)) return value === 0 ? 0 : value
   if (path.length > MAX_DEPTH) throw new ProtocolMistake(`${path[0]} contains itself, or is nested more than ${MAX_DEPTH} levels deep`)
   if (Array.isArray(value)) {
@@ -61,7 +61,7 @@ function copyAt(key: string | number, item: unknown, path: (string | number)[]):
   return copied
 }
 
-/** The prototype is not compared with `Object.prototype`, because a user's file may run in a realm of its own. */
+/** Whether the value is a plain object. Avoids comparing with `Object.prototype`, as a user's file may run in another realm. */
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
   const prototype = Object.getPrototypeOf(value)

@@ -1,9 +1,9 @@
-/** What one step of a user's protocol reads, changes and produces. */
+/** The types of what one handler call of a user's protocol reads, changes and produces. */
 import type { Data, EmittedEvent, Id, Message, Op, Random, Result, Role, Settings } from '../../protocol/public/types.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { copyPlain } from './plain-data.ts'
 
-/** The timer that calls a client's `request` again. */
+/** The name of the timer that calls a client's `request` handler again, to resend the operation. */
 export const RESEND_TIMER = '$resend'
 
 export interface Timer {
@@ -14,7 +14,7 @@ export interface Timer {
   readonly data: Data
 }
 
-/** A client's newest write at this node, and the answer if this node gave one. */
+/** A node's record of a client's newest write and of its answer, if any, used to filter repeated requests. */
 export interface Session {
   readonly id: string
   readonly seq: number
@@ -54,7 +54,7 @@ export interface Environment {
 }
 
 export interface Effects {
-  /** `waits`: the message may leave only when the changes of `durable` so far are on disk. */
+  /** The outgoing messages. One with `waits` set may leave only when all earlier changes to durable state are on disk. */
   readonly sends: { readonly to: Id; readonly message: Message; readonly waits: boolean }[]
   readonly events: EmittedEvent[]
   /** Set if a client's operation ended in this step. */

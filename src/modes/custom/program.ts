@@ -19,12 +19,12 @@ export interface Program {
   readonly resendMs: number
   readonly operations: Readonly<Record<string, OperationSpec>>
   readonly settings: Readonly<Record<string, SettingSpec>>
-  /** The rule that each known-bad variant breaks, by name. */
+  /** Maps the name of each deliberately buggy variant to the rule that it should break. */
   readonly bugs: Readonly<Record<string, string>>
   readonly checks: readonly string[]
 }
 
-/** Throws ProtocolMistake. */
+/** Validates a protocol's definition and fills in its defaults. Throws ProtocolMistake. */
 export function toProgram(definition: Definition, fileName: string, locate: Locate = () => undefined): Program {
   checkDefinition(definition, locate)
   const { roles, client = {}, operations = ['put', 'get'], settings = {}, bugs = [] } = definition
@@ -60,7 +60,7 @@ export function isClientId(id: Id): boolean {
   return isClient(id) || id === PROBE
 }
 
-/** Returns undefined for a process that the protocol does not have. */
+/** Returns the role that the process `id` runs, or undefined if the protocol has no such process. */
 export function roleOf({ definition: { roles }, client }: Program, id: Id): Role | undefined {
   if (isClientId(id)) return client
   return Object.hasOwn(roles, id) ? roles[id] : isNode(id) ? roles.n : undefined

@@ -1,4 +1,4 @@
-/** Refuses operations and settings whose names the lab's language could not tell from its own. A test keeps the lists complete. */
+/** Rejects a user's operations and settings whose names clash with the lab's built-in ones. A test keeps the lists complete. */
 import { ProtocolMistake } from './mistake.ts'
 import type { Program } from './program.ts'
 import { kebabCase } from './settings.ts'
@@ -7,7 +7,7 @@ export const RESERVED_COMMANDS: readonly string[] = `after always at await befor
   hold isolate kill learn let link links load log mark metrics nodes offset ops partition peek play powercut quit recover
   release report reset restart run save set sleep state status stderr wait wake wipe`.split(/\s+/)
 
-/** The settings of every mode, the other keys of front matter, and the lab's flags. */
+/** Names that a user's setting may not have: the settings common to all modes, other front matter keys, and command-line flags. */
 export const RESERVED_SETTINGS: readonly string[] = `bug bug-on checks folder help language limit mode nodes plain preset resume seed sync
   tags theme title version`.split(/\s+/)
 

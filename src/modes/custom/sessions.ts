@@ -1,4 +1,4 @@
-/** At-most-once delivery of the default client's writes. A session is on disk with the effects of its request, in the same record. */
+/** Filters repeats of the default client's writes. A node logs each client's newest request atomically with that request's effects. */
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { Id, Op } from '../../protocol/public/types.ts'
 import type { RuntimeMessage } from './default-client.ts'
@@ -8,13 +8,13 @@ import type { Program } from './program.ts'
 
 type Sessions = Record<Id, Session>
 
-/** Returns whether the handler gets the request, or the stored answer for a repeat. */
+/** Returns true if the handler should get the request, false to drop it, or the stored answer to resend for a repeat. */
 export function admit(program: Program, sessions: Sessions, { id, client, seq, f }: Op, attempt: number): boolean | RuntimeMessage {
   if (!program.filtersRepeats || client === PROBE || program.operations[f]?.readOnly === true) return true
   const known = sessions[client]
   if (known !== undefined && seq <= known.seq) {
     if (seq < known.seq) return false
-    // Only a redirect leaves the operation undone here, so only then may a later attempt begin afresh.
+    // A later attempt may run again only if this node redirected the earlier one, and so did not carry it out.
     const isAfresh = attempt > known.attempt && known.answer?.type === '$redirect'
     if (!isAfresh) return attempt >= known.attempt && known.answer !== null && copyPlain(known.answer, 'the answer')
   }
@@ -22,7 +22,7 @@ export function admit(program: Program, sessions: Sessions, { id, client, seq, f
   return true
 }
 
-/** Stores an answer for repeats. Returns false for a redirect of a write that has ended here, which the client would repeat elsewhere. */
+/** Stores an answer for repeats and returns whether to send it: not if it redirects a finished write, which would then run twice. */
 export function recordAnswer(sessions: Sessions, client: Id, answer: Exclude<RuntimeMessage, { type: '$request' }>): boolean {
   const session = sessions[client]
   if (session?.id !== answer.id) return true

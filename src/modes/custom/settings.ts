@@ -3,7 +3,7 @@ import type { SettingSpec, Settings as TextSettings } from '../../protocol/mode.
 import type { Settings, SettingValue } from '../../protocol/public/types.ts'
 import type { Program } from './program.ts'
 
-/** `heartbeatMs` is `heartbeat-ms` as a flag, in front matter and in `set`. */
+/** Converts a setting's name to its form in flags, front matter and `set`: `heartbeatMs` becomes `heartbeat-ms`. */
 export function kebabCase(name: string): string {
   return name
     .replace(/([a-z\d])([A-Z])/g, '$1-$2')
@@ -21,7 +21,7 @@ export function settingSpecsOf({ settings }: Program): SettingSpec[] {
   })
 }
 
-/** `given` holds values that the lab has validated. A missing setting takes its default. */
+/** Converts the lab's validated text settings to the protocol's typed values. A missing setting takes its default. */
 export function typedSettings({ settings }: Program, given: TextSettings): Settings {
   const typed = (text: string | undefined, fallback: SettingValue): SettingValue => {
     if (typeof text !== 'string') return fallback

@@ -1,4 +1,4 @@
-/** Checks what one handler asks for, and collects its effects. */
+/** Validates the actions of one handler call, such as sends, timers and replies, and collects their effects. */
 import type { Data, Handlers, Id, Message, Op, Result, State } from '../../protocol/public/types.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { RESERVED_HANDLERS } from './definition-check.ts'
@@ -9,9 +9,9 @@ import { abandonOperation, type Effects, type Environment, type ProcessState } f
 import { isClientId, type Program, roleOf } from './program.ts'
 import { recordAnswer } from './sessions.ts'
 
-/** Below the wire's limit of 1 MiB. */
+/** Size limit of a protocol's message, a little below the transport's limit of 1 MiB. */
 export const MAX_MESSAGE_BYTES = 1_000_000
-/** The messages and events of one handler. */
+/** The most messages and events that one handler call may produce. */
 export const MAX_EFFECTS = 10_000
 const MAX_EFFECT_BYTES = 64_000_000
 
@@ -24,7 +24,7 @@ export class Step implements StepActions {
   readonly effects: Effects = { sends: [], events: [], ended: null }
   readonly me: StepMe = new StepMe(this)
   isOpen = true
-  /** The user's function that this step calls, for errors. */
+  /** The user's function that this step is calling, so that error messages can name it. */
   running: { readonly name: string; readonly handler: object } | null = null
   /** The default client's request that this step handles. */
   request: { readonly id: string; readonly attempt: number } | null = null
@@ -152,7 +152,7 @@ export class Step implements StepActions {
   }
 }
 
-/** An operation's id begins with its client. */
+/** Returns the id and the client of an operation, given the operation or only its id, which begins with the client's id. */
 function identify(op: Op | string): { readonly id: string; readonly client: Id } {
   const id = typeof op === 'string' ? op : op?.id
   const client = /^(\w+)\.\d/.exec(id)?.[1] ?? ''
@@ -160,7 +160,9 @@ function identify(op: Op | string): { readonly id: string; readonly client: Id }
   return { id, client }
 }
 
-/** `f` is undefined where a server has only the operation's id. The client then checks the value. */
+/**
+ * Validates an operation's result. If a server has only the id, the operation's name (`f`) is undefined and the client checks the value.
+ */
 function checkResult(given: Result, f: string | undefined): Result {
   const result = copyPlain(given, 'the result')
   if (result?.ok === false) {

@@ -1,4 +1,4 @@
-/** The codec renames the key `__proto__` and replaces unpaired surrogates, so a message with either travels as JSON text. */
+/** Prepares a user's messages for sending. One with a `__proto__` key or a lone surrogate, which the codec would alter, goes as JSON. */
 import type { Message } from '../../protocol/public/types.ts'
 
 interface WireMessage extends Message {
@@ -10,7 +10,7 @@ export function toWire(message: Message): WireMessage {
   return text.includes('"__proto__":') || text.includes('\\ud') ? { type: message.type, $json: text } : message
 }
 
-/** Returns null for what no process of the protocol can have sent. */
+/** Decodes a received message. Returns null if it is malformed, so that no process of the protocol can have sent it. */
 export function fromWire(received: unknown): Message | null {
   const message = received as WireMessage | null
   if (typeof message?.type !== 'string') return null

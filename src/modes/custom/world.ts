@@ -1,4 +1,7 @@
-/** What the simulator, `explore` and the screen share: the `World` of a user's rules, their evaluation, and the workload. */
+/**
+ * Builds the `World` (the cluster state that a user's rules see), evaluates rules, and generates requests; for `sim`, `explore` and the
+ * TUI.
+ */
 import type { Data, Definition, EmittedEvent, Id, Random, Request, Role, Rule, Settings, World } from '../../protocol/public/types.ts'
 import { callExplained, ProtocolMistake } from './mistake.ts'
 import { copyPlain } from './plain-data.ts'
@@ -15,7 +18,7 @@ export interface ObservedProcess {
 export interface WorldSource {
   readonly nodes: readonly Id[]
   readonly settings: Settings
-  /** Called whenever a rule asks, so that one `World` can serve a whole run. */
+  /** Returns the processes' current states. Called each time that a rule asks, so that one `World` can serve a whole run. */
   processes(): readonly ObservedProcess[]
   events(type: string): readonly EmittedEvent[]
 }
@@ -40,7 +43,7 @@ export class EmittedEvents {
   readonly #seen = new Set<string>()
   readonly #byType = new Map<string, EmittedEvent[]>()
 
-  /** Returns false for a repeat. */
+  /** Adds an event. Returns false if an equal one was added before. */
   add(event: EmittedEvent): boolean {
     const text = JSON.stringify(event)
     if (this.#seen.has(text)) return false
@@ -88,7 +91,7 @@ export interface DefaultWorkload {
   lastSeen?(key: string): string | null
 }
 
-/** The next request of the protocol's `workload`, or of a default one over exactly its operations. Throws ProtocolMistake. */
+/** Draws the next request from the protocol's `workload`, or else from a default mix of its operations. Throws ProtocolMistake. */
 export function drawRequest(program: Program, context: WorkloadContext, defaults: DefaultWorkload = {}): Request {
   const { definition, operations } = program
   if (definition.workload === undefined) return drawDefaultRequest(program, context, defaults)
@@ -108,7 +111,7 @@ function drawDefaultRequest({ operations }: Program, { unique, random }: Workloa
     const args = Object.fromEntries(specs.map(([name, kind]) => [name, name === 'key' ? key : drawArgument(kind, unique, random)]))
     return { f, args, ...('key' in args && { key }) }
   }
-  // `add` fails on text, so a counter has a key of its own beside the texts.
+  // `add` fails on text, so if other operations write text, the counter gets a separate key.
   const hasText = names.some((name) => name === 'put' || name === 'cas' || name === 'append')
   const isCounter = f === 'add' || (f === 'get' && names.includes('add') && random.chance(0.3))
   if (isCounter) return { f, key: hasText ? `${key}.count` : key, value: f === 'add' ? '1' : null }

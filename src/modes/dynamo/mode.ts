@@ -1,4 +1,4 @@
-/** Dynamo mode is an always-writable store that keeps each key on N nodes of a hash ring and lets readers resolve conflicts. */
+/** Defines Dynamo mode: an always-writable store that keeps each key on N nodes of a hash ring and lets readers resolve conflicts. */
 import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { DataOptionSpec, Mode, Settings } from '../../protocol/mode.ts'
 import { bugs } from './bugs.ts'
@@ -55,7 +55,7 @@ export const dynamo: Mode = {
   glossary,
   bugs,
   situations: Object.values(situations),
-  // Size of V8's young generation, chosen so that pending writes are freed there. Saves 10 % CPU per put with all cores busy.
+  // V8's young generation size in MB, chosen so that pending writes are freed there. Saves 10 % CPU per put when all cores are busy.
   semiSpaceMb: 16,
   operations: DYNAMO_OPERATIONS,
   unsupported: UNSUPPORTED_OPERATIONS,

@@ -33,7 +33,7 @@ export class DynamoNode implements Machine {
   readonly #liveOptions: LiveOptions<DynamoOptions>
   #started = false
 
-  /** Throws RangeError for invalid settings or an unknown bug name. */
+  /** Creates a node and its components. Throws RangeError if the settings are invalid or the bug name is unknown. */
   constructor(options: NodeMachineOptions, factories: ComponentFactories = defaultComponents) {
     this.#liveOptions = new LiveOptions(settings, parseDynamoOptions, options.settings)
     const kernel = new NodeKernel(options, createVersioning)
@@ -137,7 +137,7 @@ export class DynamoNode implements Machine {
   }
 }
 
-/** Accepts any object with a short `type`. Its handler validates the other fields. */
+/** Returns the message if it is an object with a short `type`, otherwise null. The type's handler validates the other fields. */
 function parseBody(message: unknown): MessageBody | null {
   if (typeof message !== 'object' || message === null || Array.isArray(message)) return null
   const { type } = message as { readonly type?: unknown }

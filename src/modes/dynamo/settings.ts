@@ -245,7 +245,7 @@ export function parseDynamoOptions(given: Settings): DynamoOptions {
   }
 }
 
-/** Applies a new value for one of the two timeouts that clients and load balancers use. Other settings and invalid values are ignored. */
+/** Returns the options with one setting changed, if it is one of the two timeouts that clients and load balancers use and is valid. */
 export function withTimeoutSetting(options: DynamoOptions, name: string, value: string): DynamoOptions {
   if (name !== 'detector-timeout' && name !== 'forward-timeout') return options
   try {
@@ -265,7 +265,7 @@ function parseRacks(text: string): ReadonlyMap<EndpointId, string> {
   return new Map(parseGroups(text).flatMap((group, i) => group.map((node): [EndpointId, string] => [node, `rack${i + 1}`])))
 }
 
-/** Limit on the partitions or tokens of a ring. Each costs every node a replica list, and a Merkle tree once it holds a key. */
+/** Maximum number of partitions or tokens in a ring. Each costs every node a replica list, and a Merkle tree once it holds a key. */
 const MAX_PARTITIONS = 16_384
 
 export function validateDynamoSettings(given: Settings, nodes: number): string | null {

@@ -1,4 +1,4 @@
-/** The rare situations that a Dynamo node reports when it reaches them, for simulator coverage and targeted faults. */
+/** Names the rare code paths of a Dynamo node. The node reports reaching one, so the simulator can measure coverage and aim faults. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('dynamo', {

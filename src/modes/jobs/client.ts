@@ -1,4 +1,4 @@
-/** The jobs client: sends a job to a balancer and fails over on timeout. The option `via` pins it to one endpoint. */
+/** The client of jobs mode: sends a job to a load balancer, and to another on timeout. The option `via` fixes the receiver instead. */
 import { unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'
@@ -24,7 +24,7 @@ interface PendingOperation {
   request: JobSubmission | null
 }
 
-/** The operation value of a job without the duration option `for=`. Such a job lasts as long as the setting `work` says. */
+/** The placeholder sent as a job's duration if the option `for=` is absent. The job then lasts as long as the setting `work` says. */
 export const DEFAULT_WORK = 'usual'
 
 export class JobsClient extends DisklessMachine {
@@ -104,7 +104,7 @@ export class JobsClient extends DisklessMachine {
     else this.#finish(pending, { outcome: 'fail', code: 'malformed', why: `servers of this mode do jobs, and no ${operation.f}` })
   }
 
-  /** Serves the health probe's `get` by pinging the node until it replies. */
+  /** Implements `get`, which only the lab's health probe uses: pings the node until it replies. */
   #ping(pending: PendingOperation, to: EndpointId): void {
     pending.attempts++
     pending.cancel =
@@ -158,7 +158,7 @@ export class JobsClient extends DisklessMachine {
     pending.cancel = this.#rpc?.call(to, job, onReply, isOnlyTarget) ?? pending.cancel
   }
 
-  /** Ends the operation with outcome `info`: the job may still be executed. */
+  /** Ends the operation with an unknown outcome (`info`), because the job may still be executed. */
   #endIndeterminate(pending: PendingOperation, code: string, why: string): void {
     this.#finish(pending, { outcome: 'info', code, why })
   }

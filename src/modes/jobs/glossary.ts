@@ -1,4 +1,4 @@
-/** The glossary of jobs mode, in learning order. */
+/** Definitions of the terms used in jobs mode, in the order in which a learner should read them. */
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [

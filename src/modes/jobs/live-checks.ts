@@ -1,4 +1,4 @@
-/** The `settled` check on a live cluster: once the load has stopped, no server has a job and no balancer counts one as open. */
+/** The `settled` check on a live cluster: once the load has stopped, no server has a job and no balancer is waiting for one. */
 import type { ClusterInspector, LiveCheckSpec } from '../../protocol/mode.ts'
 import { plural } from '../../util/plural.ts'
 import { balancerIds } from './balancer/balancer-ids.ts'

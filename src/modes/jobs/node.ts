@@ -15,7 +15,7 @@ import { type JobRefusalCode, type JobReply, type JobRequest, parseRpcBody, type
 import { LiveJobsOptions, valueForServer } from './settings.ts'
 import { situations } from './situations.ts'
 
-/** If a timer fires up to this late, the delay counts as work on the next job. A longer one means the process was paused. */
+/** A job timer that fires up to this late has its delay credited to the next job. A longer delay means the process was paused. */
 const MAX_TIMER_LAG_US = 50 * MS
 
 interface QueuedJob extends JobRequest {

@@ -1,4 +1,4 @@
-/** Coverage points for the rare situations that servers, balancers and their clients handle. */
+/** Declares the rare situations that servers, balancers and their clients handle, so that the simulator can count them. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('jobs', {

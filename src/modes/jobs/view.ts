@@ -1,4 +1,4 @@
-/** Presents servers and balancers to the lab: `expect` subjects, the cluster summary and status rows. */
+/** How servers and balancers are shown: values that `expect` can test, the cluster summary and status rows. */
 import type { NodeStatusRow } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

@@ -42,7 +42,7 @@ export class PrimaryClient extends LeaderClient {
     this.#monitors = monitorIds(options.settings)
   }
 
-  /** Rewrites results in this mode's terms: the shared client's `no-leader` becomes `no-primary`. */
+  /** Runs a step of the shared client, and renames its `no-leader` error to `no-primary`. */
   override step(input: StepInput): Output {
     const output = super.step(input)
     return { ...output, results: output.results.map((result) => this.#reword(result)) }
@@ -72,10 +72,10 @@ export class PrimaryClient extends LeaderClient {
       this.#promoteId = job.operation.id
       this.#unansweredPromotes.add(job.operation.id)
     }
-    // Try the monitors in turn, since standbys refuse requests.
+    // Send role changes such as `promote` to the monitors in turn, since only the leading monitor accepts them.
     if (job.isChange) return this.#monitors[(job.refusals + job.timeouts) % this.#monitors.length] ?? null
     if (f !== 'get') this.#lastWriteUs = this.nowUs
-    // A replica that is behind refuses the read, and the retry goes to the primary.
+    // Only a read's first try may go to a replica. If the replica is behind and refuses, the retry goes to the primary.
     const readsReplica = f === 'get' && via === undefined && job.refusals === 0 && this.#canReadFromReplicas()
     return readsReplica ? this.#pickReadServer(job) : super.targetOf(job)
   }
@@ -97,7 +97,7 @@ export class PrimaryClient extends LeaderClient {
     return this.#options.now.reads === 'position' ? { seen: this.#seenPosition } : {}
   }
 
-  /** Positions compare by epoch first, because entries that a later epoch lacks are lost for good. */
+  /** Remembers the latest log position seen in a reply. Epochs compare first, as entries missing from a later epoch are lost for good. */
   protected override onReply({ at }: Extract<NodeReply, { type: 'reply' }>): void {
     if (at === undefined) return
     const { term, index } = this.#seenPosition

@@ -1,4 +1,4 @@
-/** The glossary of primary mode, in learning order. */
+/** Definitions of the terms used in primary mode, in the order in which a beginner should read them. */
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [

@@ -1,4 +1,4 @@
-/** Answers the read-only queries of screens, health checks, `expect` and invariants. Each answer is plain data of at most 64 KB. */
+/** Answers read-only queries about a server's state, for screens and checks. Each answer is plain data of at most 64 KB. */
 import { unreachable } from '../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
 import { utf8Length } from '../../protocol/size-limits.ts'
@@ -46,7 +46,7 @@ export interface PrimaryNodeStatus {
   readonly reads: number
   readonly digest: string
   readonly marks: readonly LogChecksum[]
-  /** The epochs of the newest entries, run-length encoded, oldest first. */
+  /** The epochs of the newest log entries, as [epoch, number of entries] pairs, oldest first. */
   readonly tail: readonly (readonly [epoch: number, count: number])[]
   readonly sessionDigest: string
   readonly life: number
@@ -56,7 +56,7 @@ export interface PrimaryNodeStatus {
 const MAX_LINES = 200
 const MAX_LOG_BYTES = 48_000
 const MAX_VALUE_CHARACTERS = 120
-/** Number of entries in `tail`: as many as a row on a wide screen has cells. */
+/** Maximum number of log entries described in a status's `tail`: enough to fill one row on a wide screen. */
 const MAX_TAIL_ENTRIES = 64
 
 export function inspect(state: ServerState, query: InspectQuery): unknown {

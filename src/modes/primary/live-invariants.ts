@@ -23,7 +23,7 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     for (const { id, status } of nodesWithFreshStatus(nodes)) {
       this.#compareStores(id, status)
       for (const [index, digest] of status.marks) {
-        // Only one server writes the log in an epoch, so all logs of that epoch must agree at each index.
+        // Compare logs by epoch and index, since each epoch has one writer. Skip servers that are joining or have lost their disk.
         if (status.role === 'joining' || status.lost) continue
         const firstDigest = this.#digests.getOrInsert(`${status.lastEpoch} ${index}`, digest)
         if (firstDigest !== digest)
@@ -33,7 +33,7 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     }
   }
 
-  /** Servers that applied the same entries must have the same store, including cached replies. */
+  /** Checks that servers that applied the same entries have the same store, including its cached replies. */
   #compareStores(id: EndpointId, { last, lastEpoch, sessionDigest }: PrimaryNodeStatus): void {
     const first = this.#stores.getOrInsert(`${lastEpoch} ${last}`, { id, sessionDigest })
     if (first.sessionDigest !== sessionDigest)

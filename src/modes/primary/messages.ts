@@ -14,12 +14,12 @@ export interface Ping {
   readonly last: number
   readonly lastEpoch: number
   readonly lost: boolean
-  /** The highest index that may have been acknowledged to clients while this incarnation was last the primary. */
+  /** The highest log index that this server, since its last restart, may have acknowledged to clients as primary. */
   readonly promised: number
   readonly life: number
   /** The send time on the server's clock, echoed in the reply. */
   readonly sentUs: number
-  /** From the primary only: the backups that have all entries of earlier epochs. `near`: followers almost ready to be backups. */
+  /** Sent only by the primary. `whole`: backups with all entries of earlier epochs. `near`: followers almost ready to be backups. */
   readonly whole: readonly EndpointId[]
   readonly near: readonly EndpointId[]
   /** From the primary only: the latest incarnation that it has seen of each follower. */
@@ -70,7 +70,7 @@ export type PrimaryPeerMessage =
       readonly epoch: number
       readonly last: number
       readonly lastEpoch: number
-      /** The snapshot's metadata. Its `epochs` cover the primary's whole log, which ends at `upTo`. */
+      /** The snapshot's metadata. Its `epochs` field describes the primary's whole log, which ends at index `upTo`. */
       readonly about: SnapshotMetadata
       readonly upTo: number
       readonly number: number

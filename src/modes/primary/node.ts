@@ -1,4 +1,4 @@
-/** A server of primary mode. Each step handles all its inputs in order, then sends replies, ships entries and writes snapshots once. */
+/** A server in primary mode. Each step handles its inputs in order, then sends replies, ships entries and writes snapshots in one batch. */
 import { assert, unreachable } from '../../protocol/assert.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'

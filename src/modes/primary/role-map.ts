@@ -1,4 +1,4 @@
-/** The monitor's role map names an epoch's primary and backups. Every process follows the newest one that it knows. */
+/** The role map, in which the monitor names the primary and backups of an epoch. Every process follows the newest map it knows. */
 import { compareIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { isCount } from '../../util/schema.ts'
@@ -8,7 +8,7 @@ export interface RoleMap {
   readonly epoch: number
   /** The primary, or null during a failover. */
   readonly primary: EndpointId | null
-  /** The primary's incarnation when appointed. After a restart, it may lack entries of this epoch that followers have. */
+  /** The primary's incarnation when appointed. A restart voids the appointment, as it may have lost entries that followers have. */
   readonly life: number
   /** The servers that a write waits for under `replication=sync`. */
   readonly backups: readonly EndpointId[]
@@ -20,7 +20,7 @@ export const EMPTY_ROLE_MAP: RoleMap = { epoch: 0, primary: null, life: 0, backu
 
 const MAX_SERVERS = 1_000
 
-/** The read replicas are the `count` servers with the highest numbers. */
+/** Returns the read replicas: the `count` servers with the highest numbers. */
 export function readReplicasAmong(servers: readonly EndpointId[], count: number): readonly EndpointId[] {
   return count === 0 ? [] : [...servers].sort(compareIds).slice(-count)
 }

@@ -1,4 +1,4 @@
-/** A server's role changes when it learns a new role map. */
+/** How a server takes on or gives up the roles of primary and follower when it learns a new role map. */
 import { reached } from '../../protocol/situations.ts'
 import { FollowerProgress } from './replication/follower-progress.ts'
 import type { RoleMap } from './role-map.ts'
@@ -19,7 +19,7 @@ export function applyRoleMap(state: ServerState, map: RoleMap): void {
   if (wasOrIsCandidate) state.nextPingUs = state.nowUs
 }
 
-/** Called once the monitor has noted the disk loss and removed this server from the backups. It then rejoins like a new server. */
+/** Lets a wiped server rejoin like a new one. Called once the monitor has noted the disk loss and removed it from the backups. */
 export function clearDiskLoss(state: ServerState): void {
   reached(situations.diskLossNoted)
   state.lost = false

@@ -39,7 +39,7 @@ export class ServerState {
   nextPingUs = 0
   lastServingHeartbeatUs = Number.NEGATIVE_INFINITY
   acknowledgedIndex = 0
-  /** The highest index that clients may have seen while this server was last primary: the log it took over, plus its commits. */
+  /** The highest log index that clients may have seen while this server was last primary, whether inherited or committed by it. */
   promised = 0
   reads = 0
   /** Number of entries discarded because a newer primary lacks them; `discardedAnswered` counts the acknowledged ones. */
@@ -49,7 +49,7 @@ export class ServerState {
   /** Number of WAL records written; `durable` counts those that are on disk. */
   position = 0
   durable = 0
-  /** The id of the newest series of snapshot chunks in the WAL. */
+  /** The id of the newest snapshot in the WAL, shared by all the records that hold its chunks. */
   series = 0
   loggedBytes = 0
   snapshotBytes = 0
@@ -129,7 +129,7 @@ export class ServerState {
   }
 }
 
-/** The `not-a-function` variant makes a command nondeterministic by adding the local time. */
+/** Adds the local time to a command, making it nondeterministic. Used by the known-bad variant `not-a-function`. */
 function withTime(command: ClientCommand, nowUs: number): ClientCommand {
   return command.kind === 'write' && command.f === 'append' ? { ...command, value: `${command.value} at ${nowUs} µs;` } : command
 }

@@ -1,4 +1,4 @@
-/** Presents primary mode to the lab: `expect` subjects, the cluster summary, status rows and event descriptions. */
+/** How primary mode is shown: values that `expect` can test, the cluster summary, status rows and event texts. */
 import type { LogStrip, NodeStatusRow, RoleClass } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
@@ -14,7 +14,7 @@ export const asPrimaryNodeStatus = statusWith<PrimaryNodeStatus>('role', 'settle
 
 export const asMonitorStatus = statusWith<MonitorStatus>('role', 'waitsFor')
 
-/** The active monitor's report of a state that needs an operator. It is withheld until the monitor knows of every lost disk. */
+/** Returns the monitor's report that only an operator can restore a primary. Null while a server not known to be wiped is down. */
 export function deadEnd({ members, isUp: up }: Pick<FaultView, 'members' | 'isUp'>, monitors: readonly NodeView[]): DeadEnd | null {
   const reported = monitors.flatMap(({ state, status }) => (state === 'live' ? (asMonitorStatus(status) ?? []) : []))
   const [active] = reported.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)
@@ -153,7 +153,7 @@ function monitorStatusRow({ state, status }: NodeView): NodeStatusRow {
   }
 }
 
-/** Builds the log strip of a status row. Entries up to the primary's commit index are drawn as committed. */
+/** Builds the small picture of the log in a server's status row. Entries up to the primary's commit index are drawn as committed. */
 function stripOf({ tail, last }: PrimaryNodeStatus, nodes: readonly NodeView[]): LogStrip {
   const shown = tail.reduce((sum, [, count]) => sum + count, 0)
   const settled = primaryOf(nodes)?.status.settled ?? last

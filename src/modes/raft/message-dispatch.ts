@@ -130,7 +130,7 @@ function dispatchReply(
   else handleHeartbeatReply(raft, from, message)
 }
 
-/** Becomes a follower of the sender and returns true, unless its term is stale or this node leads the same term. */
+/** Becomes a follower of the sender and returns true. Returns false if the sender's term is stale or this node leads that term. */
 function acceptLeader(raft: RaftState, from: EndpointId, term: number): boolean {
   if (term < raft.term) {
     rejectStaleTerm(raft, from)

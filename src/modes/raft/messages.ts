@@ -4,7 +4,7 @@ import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../s
 import { nameField } from '../shared/message-field-schemas.ts'
 import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot/snapshot-format.ts'
 
-/** In replies, `life` is the sender's incarnation, and `lost` means that it lost its disk and must not be counted. */
+/** A message between Raft nodes. In replies, `life` is the sender's incarnation; `lost` means it lost its disk and must not count. */
 export type RaftPeerMessage =
   /** PreVote (Raft dissertation §9.6). `term` is the term that the sender would campaign in; no node changes state. */
   | { readonly type: 'pre-vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }
@@ -22,7 +22,10 @@ export type RaftPeerMessage =
       /** The encoded entries, exactly as stored in the WAL. */
       readonly entries: readonly Uint8Array[]
     }
-  /** The append reply. If `ok`, the logs match up to `index`; else they differ there and may match at `hintIndex`/`hintTerm`. */
+  /**
+   * The reply to an append. If `ok`, the logs match up to `index`. If not, they differ there; `hintIndex` and `hintTerm` say where to
+   * retry.
+   */
   | {
       readonly type: 'append-reply'
       readonly term: number
@@ -59,7 +62,7 @@ export type RaftPeerMessage =
       readonly number: number
       readonly bytes: Uint8Array
     }
-  /** Requests chunk `next` of the snapshot up to `index`. `missing` means that a later chunk arrived out of order. */
+  /** The follower asks for chunk `next` of the snapshot that ends at `index`. `missing` means that a later chunk arrived first. */
   | {
       readonly type: 'snapshot-reply'
       readonly term: number

@@ -44,9 +44,9 @@ export const raft: Mode = {
   createClient: (options) => new RaftClient(options),
   validateSettings: findSettingsConflict,
   predictHealth: predictRaftHealth,
-  // Allows for one election timeout and several split votes.
+  // Time for the cluster to recover from a fault: enough for one election timeout and several split votes.
   settleTimeMs: (given) => (10 * parseRaftOptions(given).electionMaxUs) / 1_000,
-  // The last heartbeat may already be one heartbeat interval old.
+  // The shortest outage that can start an election: the election timeout, less one heartbeat interval that may have passed already.
   failureTimeoutMs: (given) => (parseRaftOptions(given).electionMinUs - parseRaftOptions(given).heartbeatUs) / 1_000,
   subjects: raftSubjects,
   keySubjects: lockQueueSubjects,

@@ -66,13 +66,13 @@ export interface LeaderState {
   readonly progress: Map<EndpointId, FollowerProgress>
   round: number
   nextHeartbeatUs: number
-  /** The highest index released for sending to followers, and when it was released. */
+  /** The highest log index that batching has cleared for sending to followers; `releasedUs` is when it was cleared. */
   released: number
   releasedUs: number
   /** When the next batched message is due; Infinity if none is waiting. */
   nextSendUs: number
   committedUs: number
-  /** The earliest time from which CheckQuorum measures silence. */
+  /** The leader measures its followers' silence from no earlier than this time when it checks for a quorum (CheckQuorum). */
   listeningSinceUs: number
   /** The client waiting for each uncommitted entry, by index. */
   readonly waiters: Map<number, WaitingClient>
@@ -90,7 +90,7 @@ export interface LeaderState {
   transfer: LeadershipTransfer | null
 }
 
-/** Number of membership requests that a leader remembers. Users issue them, so they are few. */
+/** Maximum number of membership requests that a leader remembers. Small, because users issue them by hand. */
 export const MAX_TRACKED_CHANGES = 256
 
 export class RaftState {
@@ -122,9 +122,9 @@ export class RaftState {
   matchedIndex = 0
   electionDeadlineUs = Number.POSITIVE_INFINITY
   lastLeaderContactUs = Number.NEGATIVE_INFINITY
-  /** The node must not vote until this time, because of a lease promise that it made or may have made before a restart. */
+  /** The node must not vote until this time, because it promised so for a leader's lease, or may have before a restart. */
   promisedUntilUs = Number.NEGATIVE_INFINITY
-  /** The longest lease promise that may still be in effect, and the WAL position of the record that stores it. */
+  /** The duration of the longest lease promise (not to vote) that may still bind this node, and the WAL position that stores it. */
   longestPromiseUs = 0
   private promiseAt = 0
   /** The promise duration that leaders currently request, and since when it has been unchanged. */
@@ -208,7 +208,7 @@ export class RaftState {
     this.isHardStateDirty = true
   }
 
-  /** Restores the hard state from a WAL record, without marking it dirty. */
+  /** Restores the hard state (term, vote and related fields) from a WAL record, without scheduling it to be written again. */
   recoverHardState({ term, vote, lostIn, promiseUs }: Extract<RaftWalRecord, { kind: 'hard' }>): void {
     assert(term >= this.term, `stored term goes back from ${this.term} to ${term}`)
     this.term = term
@@ -227,10 +227,10 @@ export class RaftState {
     this.isHardStateDirty = true
   }
 
-  /** Persists the longest promise duration. Returns true once it is durable. */
+  /** Persists how long this node may promise a leader not to vote. Returns true once that duration is durable. */
   storeLongestPromise(us: number): boolean {
     if (us !== this.requestedPromise.us) this.requestedPromise = { us, sinceUs: this.nowUs }
-    // All longer promises have expired. Keeping their duration would delay the first election after every restart.
+    // Lower the stored duration once all longer promises have expired, or it would delay the first election after every restart.
     if (us < this.longestPromiseUs && this.nowUs - this.requestedPromise.sinceUs >= this.longestPromiseUs) {
       this.longestPromiseUs = us
       this.isHardStateDirty = true
@@ -243,7 +243,7 @@ export class RaftState {
     return this.durable >= this.promiseAt
   }
 
-  /** Writes the hard state if it changed. Returns a WAL position that covers it. */
+  /** Writes the hard state (term and vote) if it changed. Returns the WAL position that must be synced for it to be durable. */
   storeHardState(): number {
     if (!this.isHardStateDirty) return this.position
     this.isHardStateDirty = false
@@ -285,7 +285,7 @@ export class RaftState {
     this.log.append(entry, this.storeRecord(entry.bytes))
   }
 
-  /** Ends the step: writes the hard state, and puts `sendDurably` messages behind a durability barrier unless the WAL is already synced. */
+  /** Ends the step and returns its output. Writes the hard state, and holds `sendDurably` messages until the WAL is synced. */
   finishStep(deadlineUs: number): Output {
     this.storeHardState()
     const messages: readonly { to: EndpointId; message: Message }[] = this.awaitingSync

@@ -1,4 +1,4 @@
-/** The Raft node as a `Machine`. Each step handles its inputs in order, and then commits, applies and replicates once for all of them. */
+/** The Raft node's state machine. Each step handles its inputs in order, then commits, applies and replicates in one batch. */
 import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../protocol/machine.ts'
@@ -32,7 +32,7 @@ import { writeSnapshot } from './snapshot/snapshot-writer.ts'
 import { recoverFromWal } from './storage/recovery.ts'
 import { inspectRaft } from './view/inspect.ts'
 
-/** A short first election timeout, so that a new cluster gets a leader quickly. */
+/** The range of the first election timeout, which is short so that a new cluster gets a leader quickly. */
 const FIRST_TIMEOUT_US = [20_000, 150_000] as const
 /** Minimum interval between commit events, which are only for display. */
 const COMMIT_EVENT_INTERVAL_US = 50_000
@@ -78,7 +78,7 @@ export class RaftNode implements Machine {
     return this.raft.lostDisk ? this.raft.lostIn : 0
   }
 
-  /** Clears the disk loss. Safe only if all nodes were wiped at the same time, so that no earlier vote or acknowledgement matters. */
+  /** Lets a wiped node vote again. Safe only if all nodes were wiped at once, so that no earlier vote or acknowledgement matters. */
   rebootstrap(): void {
     this.raft.clearDiskLoss()
     resetElectionTimer(this.raft)
@@ -124,7 +124,7 @@ export class RaftNode implements Machine {
     honourOldPromises(raft)
     raft.bulkDurable = raft.bulkPosition
     this.handleSynced(raft.position)
-    // A term below the log's last term means that the hard state was lost. Never vote in a term below the log's.
+    // If the stored term is below the log's last term, the term record was lost. Raise the term, so as never to vote in an old one.
     if (raft.term < raft.log.lastTerm) raft.setHardState(raft.log.lastTerm, null)
     // The runtime reports a lost disk in every later incarnation too, so record the loss only once.
     if ((lostDisk || hasLegacyLoss) && raft.lostIn === 0) {
@@ -173,7 +173,7 @@ export class RaftNode implements Machine {
       broadcastSlowReadRound(raft)
       return
     }
-    // Schedule from the last deadline, not from now. Otherwise delays accumulate and the nodes on one machine drift into phase.
+    // Schedule the heartbeat from the last deadline, not from now, or delays add up and nodes on one machine become synchronized.
     const next = leadership.nextHeartbeatUs + options.heartbeatUs
     leadership.nextHeartbeatUs = next > raft.nowUs ? next : raft.nowUs + options.heartbeatUs
     sendHeartbeats(raft)
@@ -192,7 +192,7 @@ export class RaftNode implements Machine {
     else raft.emit('setting-refused', { name: control.name, why })
   }
 
-  /** Applies a shortened election timeout at once: without a leader, no heartbeat would reset the timer. */
+  /** Brings the election deadline forward when the timeout setting is shortened. Without a leader, no heartbeat would reset it. */
   private clampElectionDeadline(): void {
     const { raft } = this
     const latest = raft.nowUs + raft.options.electionMaxUs

@@ -8,7 +8,7 @@ export function findSettingsConflict(given: Settings): string | null {
   return heartbeatConflict(options) ?? (options.reads === 'lease' ? leaseConflict(options) : null)
 }
 
-/** The heartbeat interval must be shorter than the election timeout, or followers start elections between heartbeats. */
+/** Returns an error message unless the heartbeat interval is below the election timeout, as it must be to prevent needless elections. */
 function heartbeatConflict({ electionMinUs, heartbeatUs }: RaftOptions): string | null {
   if (heartbeatUs < electionMinUs) return null
   const suggestedMs = Math.floor(electionMinUs / 3_000)

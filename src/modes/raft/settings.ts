@@ -4,7 +4,7 @@ import { rpcSetting } from '../../protocol/rpc-semantics.ts'
 import { parseRangeSetting } from '../../protocol/setting-parsers.ts'
 import { settingsReader } from '../shared/settings-reader.ts'
 
-/** An append is sent in one burst and must fit the socket buffer, or it is lost on every retry. */
+/** Upper limit on the size of one append. It is sent in one burst and must fit the socket buffer, or it is lost on every retry. */
 const MAX_BATCH_BYTES = 128 * 1_024
 
 export const settings: readonly SettingSpec[] = [

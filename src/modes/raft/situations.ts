@@ -1,4 +1,4 @@
-/** Rare situations in Raft, and the starts of multi-step procedures. The simulator counts them and aims faults at them. */
+/** Declares Raft's rare situations and the starts of its multi-step procedures. The simulator counts them and aims faults at them. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('raft', {

@@ -32,13 +32,13 @@ interface ActiveOperation {
   /** The operation's unique id, used for deduplication. */
   readonly name: string
   readonly rpc: RpcSemantics
-  /** The group that is handling the operation; `askedUs` is when it was sent there. */
+  /** The replica group that is handling the operation, or null. The next field, `askedUs`, is when the operation was sent there. */
   group: string | null
   askedUs: number
   readonly detours: Set<string>
   /** Whether an attempt ended without a definite result, so that it may have taken effect. */
   isIndeterminate: boolean
-  /** The controller's latest reason for waiting; `version` is its map version at that time. */
+  /** Why the controller last told the client to wait, or null. The field `version` holds the controller's map version at that time. */
   waitsFor: string | null
   waitCode: string
   version: number
@@ -76,7 +76,7 @@ export class ShardClient extends DisklessMachine {
     this.#groups = groupsOf(nodes, this.#options.replicas)
   }
 
-  /** The earliest future deadline. Past ones have been handled in this step. */
+  /** The client's next wake-up time. Deadlines in the past are left out, since this step has already handled them. */
   protected override get deadlineUs(): number {
     const active = this.#active
     const waits =
@@ -211,7 +211,7 @@ export class ShardClient extends DisklessMachine {
   #onGroupResult(active: ActiveOperation, result: OperationResult): void {
     if (result.code === 'moved' && active.operation.via === undefined) {
       reached(situations.redirected)
-      // The map may still name the same group while the shard is migrating.
+      // Count the refusal as a detour, which the result reports. During a migration the map may name the same group again.
       if (active.group !== null) active.detours.add(active.group)
       active.group = null
       active.isIndeterminate ||= result.outcome === 'info'

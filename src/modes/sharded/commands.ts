@@ -17,7 +17,7 @@ async function fetchNewestControllerStatus(port: ClusterInspector): Promise<Shar
   return statuses.reduce<ShardControllerStatus | null>((best, item) => (best === null || item.version > best.version ? item : best), null)
 }
 
-/** The list is truncated because directory placement has one shard per key. */
+/** Maximum number of shard ranges listed per group; under directory placement every key is a shard, so the list can be long. */
 const MAX_SHOWN_RANGES = 32
 
 function formatShardRanges(shards: readonly string[]): string {
@@ -80,7 +80,7 @@ export const commands: readonly ViewCommandSpec[] = [
   },
 ]
 
-/** Returns the servers to start for a group: only for the next group in order, or one that a killed lab left incomplete. */
+/** Returns the servers to start for `group`. Empty unless it is the next new group, or was left incomplete when the lab was killed. */
 function missingServers(group: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[] {
   const { replicas } = parseShardOptions(settings)
   const groups = [...groupsOf(nodes, replicas).keys()]
@@ -88,7 +88,7 @@ function missingServers(group: string, nodes: readonly EndpointId[], settings: S
   return isPossible ? serversOf(group, replicas).filter((id) => !nodes.includes(id)) : []
 }
 
-/** Rejects an empty or overlong argument here: the controller would drop it as malformed, and the client would time out. */
+/** Returns an error for an empty or overlong argument. The controller would silently drop it, and the client would time out. */
 function validateArguments({ usage, argumentHints: wanted = [] }: ClusterCommandSpec, words: readonly string[]): string | null {
   const at = words.findIndex((word) => !isName(word))
   if (at === -1) return null

@@ -2,7 +2,7 @@
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { glossary as raftGlossary } from '../raft/glossary.ts'
 
-/** Each group runs Raft, so a server's status row has Raft's roles and columns. */
+/** Glossary terms taken from Raft mode: each group runs Raft, so a server's status row has Raft's roles and columns. */
 const RAFT_ROW = ['leader', 'follower', 'candidate', 'pre-candidate', 'learner', 'outsider', 'term', 'last', 'commit', 'applied', 'lag']
 
 export const glossary: readonly GlossaryEntry[] = [

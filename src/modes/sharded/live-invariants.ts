@@ -23,7 +23,7 @@ export class ShardedLiveInvariants implements InvariantWatch {
     if (isNode(node)) this.#watchOf(groupOf(node, this.#replicas)).onEvent(node, event)
   }
 
-  /** An invariant is violated if it is violated in any group, which then supplies the explanation. */
+  /** Returns one row per invariant for the whole cluster. A violation in any group counts, and that group supplies the explanation. */
   rows(): readonly InvariantRow[] {
     const all = [...this.#groups].map(([group, watch]) => watch.rows().map((row) => ({ ...row, why: `${group}: ${row.why}` })))
     const [first = []] = all

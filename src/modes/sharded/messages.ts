@@ -10,7 +10,10 @@ export type ShardControllerRequest =
   | { readonly type: 'map-wanted'; readonly version: number }
   /** Looks up one key under directory placement. A write assigns the key to a group if it has none. */
   | { readonly type: 'row-wanted'; readonly request: string; readonly key: string; readonly f: string }
-  /** Requests a change to map `version`. `key` is a shard or group; `value` is the target group, split point or other shard. */
+  /**
+   * Asks to change the shard map whose version is `version`. `key` names a shard or group; `value` is the target group, split point or
+   * shard to merge with.
+   */
   | {
       readonly type: 'change'
       readonly request: string
@@ -26,7 +29,7 @@ export type MapChangeRequest = Extract<ShardControllerRequest, { type: 'change' 
 export type ShardControllerReply =
   /** The shard map; under directory placement, only the requested entry. */
   | { readonly type: 'shard-map'; readonly map: ShardMap }
-  /** The key has never been written or, if `why` is set, cannot be added to the directory. */
+  /** The directory has no entry for the key: it was never written or, if `why` is set, cannot be added. */
   | { readonly type: 'no-row'; readonly request: string; readonly why?: string }
   | (MapChangeResult & { readonly type: 'changed'; readonly request: string })
 

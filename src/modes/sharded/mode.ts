@@ -46,7 +46,7 @@ function inheritedFromRaft({
   return { ...(settlesMs && { settleTimeMs: settlesMs }), ...(silenceMs && { failureTimeoutMs: silenceMs }), ...(counters && { counters }) }
 }
 
-/** The Raft situations that a group's shard state must survive. */
+/** The rare Raft events that simulations of this mode must also cover, since a group's shards have to survive them. */
 const RAFT_SITUATIONS = [
   raftSituations.leaderElected,
   raftSituations.snapshotRestored,
@@ -64,7 +64,7 @@ export const sharded: Mode = {
   presets: raft.presets,
   banner: {
     claim: 'keep the keys in groups of three',
-    // Under every placement this key is in shard p0, which the first group owns.
+    // Example commands for the banner. Under every placement the key `Arles` is in shard p0, which the first group owns.
     tries: ['put Arles France', 'where Arles', 'move p0 g2'],
     keeps: { word: 'shards', means: 'which group has which shards' },
   },

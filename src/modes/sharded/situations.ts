@@ -1,4 +1,4 @@
-/** The rare situations of sharded mode, for coverage. The simulator reports a group's situations once per committed entry. */
+/** The rare situations that simulations of sharded mode should reach, for coverage. A group's are counted once per committed entry. */
 import { declareSituations } from '../../protocol/situations.ts'
 
 export const situations = declareSituations('sharded', {

@@ -1,4 +1,4 @@
-/** Base class of machines that store no records: clients, load balancers and stateless workers. */
+/** Base class of protocol state machines that write nothing to disk: clients, load balancers and stateless workers. */
 import { unreachable } from '../../protocol/assert.ts'
 import {
   type Control,

@@ -1,4 +1,4 @@
-/** Schemas for the fields that depend on the protocol's ids and size limits. The general ones are in util/schema.ts. */
+/** Validators for message fields that depend on the protocol's ids and size limits. The general ones are in util/schema.ts. */
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { fitsInBytes, MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../protocol/size-limits.ts'
 import type { TypePredicate } from '../../util/schema.ts'

@@ -46,7 +46,7 @@ export class LiveOptions<Options> {
     this.now = parse(given)
   }
 
-  /** Changes a setting. Returns null, or why the change was refused. `conflictOf` can veto a value that parses. */
+  /** Changes a setting. Returns null on success, or why it was refused. `conflictOf` can reject a well-formed value. */
   set(name: string, value: string, conflictOf?: (settings: Settings, options: Options) => string | null): string | null {
     if (this.#specs.find((spec) => spec.name === name)?.live !== true) return NOT_LIVE
     const changed = { ...this.#settings, [name]: value }

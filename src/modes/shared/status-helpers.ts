@@ -1,4 +1,4 @@
-/** What the modes' views share: recognising a node's status, and reading `expect` subjects from it. */
+/** Functions shared by the modes' views, to recognise a node's status report and to read the values that `expect` tests from it. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeView, SubjectSpec } from '../../protocol/mode.ts'
 import { plural } from '../../util/plural.ts'
@@ -6,13 +6,13 @@ import { isObject } from '../../util/schema.ts'
 
 /** A status older than this is ignored as stale. */
 export const MAX_STATUS_AGE_MS = 1_500
-/** Shown in place of a value that no status gives. */
+/** Placeholder shown for a value that no node has reported. */
 export const UNKNOWN = '–'
 
 type StatusCast<Status> = (status: unknown) => Status | null
 type SubjectReader<Status> = (status: Status, id: EndpointId, nodes: readonly NodeView[]) => string | number | null
 
-/** Returns a check that recognises a kind of status by its unique fields. Statuses come from this program, so that suffices. */
+/** Returns a cast that yields a status if it has all these fields, else null. Statuses come from this program, so that check suffices. */
 export function statusWith<Status>(...fields: readonly (keyof Status & string)[]): StatusCast<Status> {
   return (status) => (isObject(status) && fields.every((field) => field in status) ? (status as Status) : null)
 }
@@ -27,7 +27,7 @@ export function withFreshStatus<Status>(
   })
 }
 
-/** Returns a builder of per-node `expect` subjects such as `last(n1)`. A dead or paused node has a stale status, and gives no value. */
+/** Returns a factory for per-node values that `expect` can test, such as `last(n1)`. A dead or paused node gives no value. */
 export function nodeSubjectBuilder<Status>(
   cast: StatusCast<Status>,
 ): (name: string, help: string, read: SubjectReader<Status>, more?: Pick<SubjectSpec, 'hiddenInTable'>) => SubjectSpec {

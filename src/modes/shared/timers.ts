@@ -4,11 +4,11 @@ import { Heap, type HeapEntry } from '../../util/heap.ts'
 /** A timer's callback; null once it has run or was cancelled. */
 type Callback = (() => void) | null
 
-/** Most timers are cancelled long before they are due. A heap above this size is compacted once over half are cancelled. */
+/** Above this size, the heap is purged once over half of its timers are cancelled. Most are cancelled long before they are due. */
 const MIN_COMPACTION_SIZE = 256
 
 export class Timers {
-  /** Cancelled entries are removed lazily, when they reach the top. */
+  /** The pending timers, earliest first. Cancelled ones are removed lazily, when they reach the top. */
   readonly #heap = new Heap<Callback>()
   #activeCount = 0
   nowUs = 0
@@ -31,7 +31,7 @@ export class Timers {
     return heap.nextAt
   }
 
-  /** Runs all due timers. Timers that they create run in a later turn even if already due, so that each turn terminates. */
+  /** Runs all due timers. Timers created by their callbacks wait for a later call even if already due, so that this call terminates. */
   runDue(): void {
     if (this.deadlineUs > this.nowUs) return
     const due: HeapEntry<Callback>[] = []

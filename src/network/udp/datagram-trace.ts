@@ -1,4 +1,7 @@
-/** A ring buffer of each datagram's fate and first bytes. Typed arrays avoid allocation and speed the handover to the main thread. */
+/**
+ * A ring buffer that records each datagram's first bytes and whether it passed. Typed arrays avoid allocation and transfer quickly between
+ * threads.
+ */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { headLength } from '../../runtime/node/wire/envelope.ts'
 import type { DropReason } from '../link-model.ts'
@@ -7,7 +10,7 @@ import type { TraceRecord } from '../types.ts'
 export const TRACE_RECORDS = 16_384
 /** Size of the buffer for the first bytes (heads) of all traced datagrams: 256 bytes per record on average. */
 const HEADS_BYTES = TRACE_RECORDS * 256
-/** Flag in the fate byte of a datagram that the link corrupted. */
+/** Bit that is set in a record's `fate` byte if the link corrupted the datagram. */
 const DAMAGED = 0x80
 
 const FATES: readonly ('passed' | DropReason)[] = ['passed', 'cut', 'loss', 'rate', 'queue-full', 'unmapped', 'send-error']
@@ -16,7 +19,7 @@ const FATE_CODE = new Map(FATES.map((fate, code) => [fate, code]))
 /** Trace records in columns of equal length, oldest first, for transfer between threads. */
 export interface PackedTrace {
   readonly names: readonly EndpointId[]
-  /** Nanoseconds since the run began; `left` is NaN for a datagram that did not pass. */
+  /** Each record's time in nanoseconds since the run began. `left` holds the departure times, with NaN for dropped datagrams. */
   readonly time: Float64Array
   readonly left: Float64Array
   readonly from: Uint16Array
@@ -39,7 +42,7 @@ export class TraceRing {
   readonly #bytes = new Uint16Array(TRACE_RECORDS)
   readonly #fate = new Uint8Array(TRACE_RECORDS)
   readonly #heads = new Uint8Array(HEADS_BYTES)
-  /** Where each record's datagram prefix (head) starts, as an offset that never wraps. The next field holds its length. */
+  /** Where each record's first datagram bytes are stored, as an ever-growing offset (not wrapped). The next field holds their length. */
   readonly #headAt = new Float64Array(TRACE_RECORDS)
   readonly #headBytes = new Uint16Array(TRACE_RECORDS)
   #headsEnd = 0

@@ -1,4 +1,4 @@
-/** Sends datagrams that passed their link to the receiver's real port, paced to fit its socket buffer, and traces their fate. */
+/** The relay's sending side: forwards datagrams to the receiver's process, paced to fit its socket buffer, and traces each outcome. */
 import type { Socket } from 'node:dgram'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -8,7 +8,7 @@ import type { DropReason, Link, LinkDatagram } from '../link-model.ts'
 import type { TraceRing } from './datagram-trace.ts'
 import { PacingQueue } from './pacing-queue.ts'
 
-/** Limit on one endpoint's incomplete sends. Further datagrams are dropped as `send-error`. */
+/** Maximum number of socket sends in progress per endpoint. Further datagrams are dropped as `send-error`. */
 const MAX_PENDING_SENDS = 65_536
 
 export class RelayEndpoint {
@@ -30,7 +30,7 @@ export class RelayEndpoint {
 
 export interface RelayLink {
   readonly link: Link
-  /** The sender, whose virtual socket sends the datagrams, and the receiver. Each is null until its socket is open. */
+  /** The sending endpoint, whose relay socket forwards the datagrams; `to` is the receiver. Each is null until its socket is open. */
   source: RelayEndpoint | null
   to: RelayEndpoint | null
   readonly fromCode: number
@@ -64,7 +64,7 @@ export class Egress {
     return nextMs
   }
 
-  /** Sends, queues or drops a datagram that has left its link. A `passed` one may still wait for pacing, usually for milliseconds. */
+  /** Sends, queues or drops a datagram that has left its link, and returns its fate. `passed` may include a brief wait for pacing. */
   finish(wire: RelayLink, datagram: LinkDatagram, nowMs: number): DatagramFate {
     assert(datagram.fate !== 'travels', 'what leaves a link has arrived or is dropped')
     if (datagram.fate !== 'passed') {

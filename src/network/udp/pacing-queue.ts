@@ -2,7 +2,7 @@
 import { Pacer, RECEIVER_PACE } from '../../runtime/node/wire/pacer.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 
-/** Queue limit per endpoint, large enough for releasing many links at once. */
+/** Maximum datagrams queued per endpoint; large enough for many held links to be released at once. */
 const MAX_QUEUED = 65_536
 
 export class PacingQueue<T extends { readonly length: number }> {
@@ -33,7 +33,7 @@ export class PacingQueue<T extends { readonly length: number }> {
   }
 }
 
-/** Rounds to whole microseconds, so that floating-point error cannot make a datagram early at `nextMs`. */
+/** Converts to whole microseconds, so that floating-point error cannot make a datagram seem not yet due at `nextMs`. */
 function toUs(ms: number): number {
   return Math.round(ms * 1000)
 }

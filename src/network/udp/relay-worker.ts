@@ -14,8 +14,8 @@ const port = parentPort
 const { seed, startNs } = workerData as ShimWorkerData
 
 /**
- * Returns the run clock in milliseconds. `performance.now()` is cheaper per datagram than a bigint, but counts from this thread's start, so
- * its offset is calibrated from the tightest of a few readings.
+ * Creates a clock that gives milliseconds since the run began. It uses `performance.now()`, which is cheaper than a bigint but counts from
+ * this thread's start, so the offset is calibrated from the most precise of a few readings.
  */
 function createRunClock(): () => number {
   let offsetMs = 0
@@ -83,7 +83,7 @@ function post(message: FromRelayWorker): void {
   port.postMessage(message)
 }
 
-/** Reports request errors and system errors (such as EMFILE) to the caller. Any other error ends the thread. */
+/** Serves one request. Invalid requests and system errors (such as EMFILE) are reported back; any other error ends the thread. */
 async function serve({ ticket, ask: request }: ToRelayWorker): Promise<void> {
   try {
     const value = handleRequest(request)

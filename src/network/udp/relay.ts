@@ -13,7 +13,7 @@ import { type PackedTrace, TraceRing } from './datagram-trace.ts'
 import { type DatagramFate, Egress, RelayEndpoint, type RelayLink } from './egress.ts'
 import { PreciseTimer } from './precise-timer.ts'
 
-/** A scheduled event of a link: the release of a datagram or, if `passage` is null, the link's reorder timeout. */
+/** A scheduled event on a link: the end of a datagram's delay or, if `passage` is null, of its wait to be overtaken. */
 interface ScheduledItem {
   readonly wire: RelayLink
   readonly passage: LinkDatagram | null
@@ -44,7 +44,7 @@ export class Relay {
     this.#timer = new PreciseTimer(nowMs, () => this.#releaseDue(nowMs()))
   }
 
-  /** Opens the endpoint's virtual address and returns its port; the same port when it is open already. */
+  /** Opens the relay socket that stands in for the endpoint, unless it is already open, and returns its port. */
   async open(id: EndpointId): Promise<number> {
     const existing = this.#endpoints.get(id)
     if (existing !== undefined) return existing.socket.address().port
@@ -75,7 +75,7 @@ export class Relay {
     const endpoint = this.#getEndpoint(id)
     if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new RelayRequestError(`${port} is no port`)
     this.detach(id)
-    // A port belongs to one process at a time, so its previous owner has exited.
+    // If the port is mapped to another endpoint, that endpoint's process has exited: a port has one owner at a time.
     const previous = this.#byRealPort.get(port)
     if (previous !== undefined) previous.realPort = null
     endpoint.realPort = port
@@ -88,7 +88,7 @@ export class Relay {
     endpoint.realPort = null
   }
 
-  /** Applies all updates atomically and returns the time. A link whose hold ends delivers its held datagrams. */
+  /** Applies all link updates atomically and returns when they took effect. A link whose hold ends delivers its held datagrams. */
   apply(updates: readonly LinkUpdate[]): number {
     const nowMs = this.#nowMs()
     for (const { from, to, rules } of updates) {
@@ -214,7 +214,7 @@ export class Relay {
     this.#setTimer()
   }
 
-  /** Keeps at most one reorder timeout per link in the queue. */
+  /** Schedules the timeout of a datagram that waits to be overtaken, unless the link already has such a timeout queued. */
   #scheduleReorderTimeout(wire: RelayLink): void {
     if (wire.hasReorderTimer || wire.link.deferredUntilMs === Number.POSITIVE_INFINITY) return
     wire.hasReorderTimer = true

@@ -1,4 +1,4 @@
-/** The network shim: starts the relay's worker thread and forwards requests to it. */
+/** The network shim, which is the main thread's handle on the UDP relay: starts the relay's worker thread and forwards requests to it. */
 import { Worker } from 'node:worker_threads'
 import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
@@ -22,11 +22,11 @@ export class ShimError extends Error {
 
 export interface ShimOptions {
   readonly seed: string | number
-  /** `process.hrtime.bigint()` at the run's clock zero, nanoseconds. */
+  /** The value of `process.hrtime.bigint()` when the run began, in nanoseconds. */
   readonly startNs: bigint
 }
 
-/** Time for the worker to close its sockets. Terminating it during a receive aborts the process (`FromJust` in `UDPWrap::OnRecv`). */
+/** How long the worker gets to close its sockets. Terminating it mid-receive aborts the process (`FromJust` in `UDPWrap::OnRecv`). */
 const CLOSE_TIMEOUT_MS = 2_000
 
 interface PendingRequest {

@@ -1,4 +1,4 @@
-/** Messages between the main thread and the relay's worker thread. Each request carries a ticket and gets one response. */
+/** Messages between the main thread and the relay's worker thread. Each request has an id (`ticket`) and gets one response. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { DelaySample } from '../delay-sampler.ts'
 import type { FateCounts, LinkUpdate, ShimReport } from '../types.ts'
@@ -6,7 +6,7 @@ import type { PackedTrace } from './datagram-trace.ts'
 
 export interface ShimWorkerData {
   readonly seed: string
-  /** `process.hrtime.bigint()` at the run's clock zero, in nanoseconds. */
+  /** The value of `process.hrtime.bigint()` when the run began, in nanoseconds. */
   readonly startNs: bigint
 }
 

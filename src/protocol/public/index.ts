@@ -1,4 +1,7 @@
-/** The entry point `splitbrain/protocol`. It only tags plain objects, so a file may import it from any copy of the package. */
+/**
+ * The module `splitbrain/protocol`, with which users write their own protocols. It only tags plain objects, so any copy of the package
+ * works.
+ */
 import { computeDecimal } from '../../util/decimal.ts'
 import type { Message, ProtocolBuilder, Request, Result } from './types.ts'
 
@@ -14,7 +17,7 @@ export function protocol<M extends Message = never>(): ProtocolBuilder<M> {
 export function applyOp(values: Record<string, string>, { f, key = '', value = null, expected = null }: Request): Result {
   const was = Object.hasOwn(values, key) ? (values[key] ?? null) : null
   const write = (next: string | null, reply: string | null): Result => {
-    // An assignment would ignore the key `__proto__`.
+    // Use `defineProperty` to store the value, because a plain assignment would ignore a key named `__proto__`.
     if (next === null) delete values[key]
     else Object.defineProperty(values, key, { value: next, writable: true, enumerable: true, configurable: true })
     return { ok: true, value: reply }

@@ -1,9 +1,11 @@
-/** The types of `splitbrain/protocol`. This file has no imports, because it ships as the declarations. See docs/own-protocol.md. */
+/**
+ * The public types for writing a protocol (docs/own-protocol.md). No imports: this file ships as the declarations of `splitbrain/protocol`.
+ */
 
-/** `n1` is a node, `c1` a client, and any other letter a helper process such as `v0`. */
+/** A process id. `n1` is a node, `c1` a client, and any other letter marks an auxiliary (helper) process such as `v0`. */
 export type Id = string
 
-/** What JSON can hold. State, messages and timer data consist of it: no class instance, Map, Set or function. */
+/** Any JSON value. State, messages and timer data must have this type: no class instances, Maps, Sets or functions. */
 export type Data = null | boolean | number | string | readonly Data[] | { readonly [field: string]: Data | undefined }
 
 /** A message between processes. `type` chooses the receiver's handler. */
@@ -11,12 +13,12 @@ export interface Message {
   readonly type: string
 }
 
-/** What a user or a workload asks for. */
+/** An operation with its arguments, as a user or a workload requests it. */
 export interface Request {
   /** The operation's name: `get`, `put`, `del`, `cas`, `add`, `append`, or one of your own. */
   readonly f: string
   readonly key?: string
-  /** The text of `put` and `append`, the number of `add` as text, or the new value of `cas`. */
+  /** The operation's argument: the text for `put` and `append`, the amount for `add` (as text), or the new value for `cas`. */
   readonly value?: string | null
   /** The value that `cas` expects; null for an absent key. */
   readonly expected?: string | null
@@ -26,12 +28,12 @@ export interface Request {
 
 /** A request as a client sends it. Plain data: store it, log it or forward it. */
 export interface Op extends Request {
-  /** Unique in a run, and the same in every resend. */
+  /** The operation's id, which is unique within a run and stays the same when the request is resent. */
   readonly id: string
   readonly client: Id
-  /** Increases with each operation of this client. A client has one operation in flight. */
+  /** The client's sequence number, which increases with each operation. A client has only one operation in flight. */
   readonly seq: number
-  /** Empty if the operation has no key. */
+  /** The key that the operation acts on; empty if it has none. */
   readonly key: string
   readonly value: string | null
   readonly args: { readonly [name: string]: Data }
@@ -55,11 +57,14 @@ export interface Random {
   shuffle<T>(items: readonly T[]): T[]
 }
 
-/** A role's initial state. Each process gets its own copy. An object that a handler puts in two places becomes two when it returns. */
+/**
+ * The initial state of a role (a kind of process), copied for each process. If a handler stores one object in two places, they become
+ * separate copies when it returns.
+ */
 export interface State {
-  /** Survives a crash. */
+  /** The persistent state, which survives a crash. */
   readonly disk?: object
-  /** Starts afresh after a crash. */
+  /** The volatile state, which is reset to its initial value after a crash. */
   readonly memory?: object
 }
 
@@ -73,13 +78,13 @@ export interface Process<S extends State = State> {
   readonly memory: S extends { readonly memory: infer V } ? V : Record<string, never>
 }
 
-/** The process that a handler runs in. It is valid only until the handler returns. */
+/** A handler's access to its own process: state, clocks, messages and timers. Valid only until the handler returns. */
 export interface Me<M extends Message = Message, S extends State = State> extends Process<S> {
   /** All nodes, in order: `n1`, `n2`, … */
   readonly nodes: readonly Id[]
   /** The nodes other than this process. */
   readonly peers: readonly Id[]
-  /** More than half of the nodes. */
+  /** The number of nodes that form a majority (more than half). */
   readonly majority: number
   /** Counts this process's starts, from 1. */
   readonly incarnation: number
@@ -96,7 +101,7 @@ export interface Me<M extends Message = Message, S extends State = State> extend
   /** Whether this known-bad variant is switched on (`--bug NAME`). */
   bug(name: string): boolean
 
-  /** Sends once this handler's and all earlier changes of `disk` are durable. A message may be lost, duplicated or reordered. */
+  /** Sends a message once all changes to `disk`, including this handler's, are durable. It may be lost, duplicated or reordered. */
   send(to: Id | readonly Id[], message: M): void
   /** Sends without waiting for the disk. A process may send to itself. */
   sendNow(to: Id | readonly Id[], message: M): void
@@ -122,17 +127,20 @@ export interface Me<M extends Message = Message, S extends State = State> extend
   assert(condition: unknown, rule: string): void
 }
 
-/** `start`, `timers`, `request` and `row` are no message types. */
+/** A role's handlers: one per message type, plus `start`, `timers`, `request` and `row`, which therefore cannot name message types. */
 export type Handlers<M extends Message, S extends State> = {
   /** Runs at each start, with `disk` recovered and `memory` fresh. */
   start?(me: Me<M, S>): void
   // biome-ignore lint/suspicious/noExplicitAny: each timer annotates its own data
   timers?: { readonly [name: string]: (me: Me<M, S>, data: any) => void }
-  /** In a server: a request of the default client arrived. In a client: an operation begins, or is still unanswered after `resendMs`. */
+  /**
+   * Called on a server when the default client's request arrives. Called on a client when an operation begins, or has no answer after
+   * `resendMs`.
+   */
   request?(me: Me<M, S>, op: Op): void
   /**
-   * The process's columns on the screen, which are also subjects of `expect`: `term(n1)`. With `role: 'leader'` (and `term`, if several may
-   * claim it), `leader` and `follower` are sets of nodes. Default: a summary of the state.
+   * Returns the process's columns in the status table; by default, a summary of its state. `expect` can test each column, as in `term(n1)`.
+   * Return `role: 'leader'` (plus `term`, if several may claim it) to let commands select `leader` and `follower`.
    */
   row?(process: Process<S>): { readonly [column: string]: Data }
 } & { readonly [T in M['type']]?: (me: Me<M, S>, message: Extract<M, { readonly type: T }>, from: Id) => void }
@@ -150,41 +158,41 @@ export interface Observed<S extends State = State> extends Process<S> {
 
 export interface EmittedEvent {
   readonly type: string
-  /** The process that emitted it. */
+  /** The process that emitted the event. */
   readonly from: Id
   readonly [field: string]: Data
 }
 
-/** The state of all processes at one moment. Read it; do not change it. */
+/** A read-only view of the state of all processes at one moment. */
 export interface World {
   readonly nodes: readonly Id[]
   readonly majority: number
   readonly settings: Settings
   /** The processes that have this role. */
   all<S extends State>(role: Role<S>): readonly Observed<S>[]
-  /** All nodes and helpers, whatever their roles. For rules that do not know the roles, such as an exercise's. */
+  /** Returns all nodes and helper processes, whatever their roles. For rules that cannot know the roles, as when grading an exercise. */
   all(): readonly Observed<{ disk: object; memory: object }>[]
   /** The distinct events of this type that were emitted so far, also before a crash, in no particular order. */
   events(type: string): readonly EmittedEvent[]
 }
 
-/** Returns true if the rule holds. Otherwise false, or a sentence that says what is wrong. */
+/** A correctness rule: returns true if it holds, and otherwise false or a sentence that says what is wrong. */
 export type Rule<T> = (subject: T) => boolean | string
 
 /** An operation in a history. `start` and `end` order the operations in real time. */
 export interface HistoryEntry extends Request {
   readonly client: Id
   readonly outcome: 'ok' | 'fail' | 'unknown'
-  /** The value of an `ok`. */
+  /** The value that the operation returned, if it succeeded. */
   readonly result: Data
   readonly start: number
-  /** Infinity if the outcome is unknown. */
+  /** When the operation ended, comparable with `start`; Infinity if its outcome is unknown. */
   readonly end: number
 }
 
 export interface OperationSpec {
   readonly help?: string
-  /** The arguments in the order in which they are typed at the prompt. One named `key` becomes `op.key` too. */
+  /** The names and types of the operation's arguments, in command-line order. An argument named `key` also becomes `op.key`. */
   readonly args?: { readonly [name: string]: 'text' | 'number' | 'json' }
   readonly readOnly?: boolean
 }
@@ -198,48 +206,49 @@ export interface SettingSpec {
 }
 
 export interface ClientOptions {
-  /** The node that gets an operation first. Default: the one that answered last. */
+  /** Chooses the node to which the client first sends an operation. Default: the node that answered last. */
   route?(op: Op, nodes: readonly Id[]): Id
   /**
-   * `at-most-once` (the default): a write goes to another node only after a `redirect`, and a node's `request` sees it once, whatever the
-   * network does, as long as the node keeps its disk. `at-least-once`: the client tries the nodes in turn, and the protocol must recognise
-   * repeats by `op.id` or `op.seq`. Once it has left a silent node, it believes no `fail` of a write except a result of `applyOp`.
+   * How the client retries writes. `at-most-once` (the default): it tries another node only after a `redirect`, and a node that keeps its
+   * disk calls `request` only once per write, whatever the network does. `at-least-once`: it tries the nodes in turn, so the protocol must
+   * recognise repeats by `op.id` or `op.seq`. After giving up on a silent node, that client trusts a write's failure only if `applyOp`
+   * produced it.
    */
   readonly delivery?: 'at-most-once' | 'at-least-once'
 }
 
 /** The faults that `sim` and `explore` inject. All are on by default, except `wipe`. */
 export interface Faults {
-  /** Kill or power cut, then a restart with the disk. */
+  /** Whether to kill processes or cut their power, and then restart them with their disks. */
   readonly crash?: boolean
   readonly pause?: boolean
   readonly partition?: boolean
   readonly loss?: boolean
   readonly duplicate?: boolean
-  /** Drift and jumps of a process's clocks. */
+  /** Whether to make the clocks of processes drift and jump. */
   readonly clock?: boolean
-  /** A restart with an empty disk. */
+  /** Whether to restart processes with an empty disk. */
   readonly wipe?: boolean
 }
 
-/** The default bounds of `explore`. Its flags override them. */
+/** Default limits on the state-space search of the `explore` command. Command-line flags override them. */
 export interface ExploreOptions {
   readonly nodes?: number
   readonly clients?: number
-  /** How many operations each client makes, or each client's list of them. */
+  /** The number of operations per client, or an explicit list of requests for each client. */
   readonly operations?: number | readonly (readonly Request[])[]
   readonly crashes?: number
   /** How many timers may fire in one trace. */
   readonly timers?: number
   readonly depth?: number
-  /** Returns true for a state that is out of bounds, such as one with a term above 2. */
+  /** Returns true for a state that the search should not go beyond, such as one with a term above 2. */
   prune?(world: World): boolean
 }
 
 export interface Definition {
-  /** Default: the file's name. */
+  /** The protocol's name. Default: the name of its file. */
   readonly name?: string
-  /** `n` is every node, `n1` one node, and `v0` a helper (any letter but c, l, n and p). */
+  /** The role that each process runs, by id: `n` means every node, `n1` one node, and `v0` a helper process (any letter but c, l, n, p). */
   readonly roles: { readonly [id: string]: Role }
   /** The default number of nodes: 3, or as many as `roles` names. */
   readonly nodes?: number
@@ -247,7 +256,7 @@ export interface Definition {
   readonly client?: Role | ClientOptions
   /** How long a client waits before `request` is called again. Default 200. */
   readonly resendMs?: number
-  /** Default: `put` and `get`. The key-value operations need only their name. */
+  /** The operations that clients may request. Default: `put` and `get`. Built-in key-value operations need only their name. */
   readonly operations?: readonly string[] | { readonly [name: string]: OperationSpec }
   readonly settings?: { readonly [name: string]: SettingValue | SettingSpec }
   /** The names of the known-bad variants, or each name with the rule that it breaks. */
@@ -267,7 +276,7 @@ export interface Definition {
   readonly faults?: Faults
   /** Whether operations must succeed again once all faults have ended. Default true. */
   readonly recovers?: boolean
-  /** The request that shows whether the system works, or false for none. It must change nothing. Default: a `get`, if there is one. */
+  /** The request used to test whether the system works, or false for none. It must change nothing. Default: `get`, if supported. */
   readonly probe?: Request | false
   /** The lines of the protocol's own view on the screen. */
   view?(world: World): readonly string[]
@@ -282,15 +291,19 @@ export interface Protocol extends Definition {
 export interface Stage {
   readonly name: string
   readonly points: number
-  /** The points are given if seeds 1 to `seeds` of `sim` pass, and each `sometimes` of `rules` occurs in one of them. */
+  /**
+   * The number of `sim` seeds to run. The stage earns its points if all pass and each situation in `rules.sometimes` occurs in some seed.
+   */
   readonly seeds: number
-  /** The definition that is tested. Only `roles`, `client`, `resendMs`, `settings` and `bugs` come from the submission, unless set here. */
+  /**
+   * The definition to test against. The student's file supplies only `roles`, `client`, `resendMs`, `settings` and `bugs`, unless set here.
+   */
   readonly rules: Partial<Definition>
 }
 
 export interface ProtocolBuilder<M extends Message> {
   role<S extends State>(state: S, handlers: Handlers<M, S>): Role<S>
-  /** The result is the file's default export. */
+  /** Completes the protocol from its definition. The protocol's file must export the result as its default export. */
   define(definition: Definition): Protocol
 }
 

@@ -1,4 +1,4 @@
-/** GitHub Actions output: error annotations on lab lines, and the Markdown step summary. */
+/** Formats results for GitHub Actions: error annotations on the lines of lab files, and the Markdown step summary. */
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
 import { exitCodeLabel, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
@@ -120,7 +120,7 @@ function escapeCell(text: string): string {
   return escapeControls(text.replace(/[\r\n]+/g, ' ')).replace(MARKUP, (char) => (char === '<' ? '&lt;' : `\\${char}`))
 }
 
-/** Escapes an annotation's message. GitHub's runner logs it unescaped, so workflow commands in it are neutralised too. */
+/** Escapes an annotation's message. Also disables any `::command::` in it, because GitHub's runner logs the message unescaped. */
 function escapeData(text: string): string {
   return withoutWorkflowCommands(escapeControls(text)).replaceAll('%', '%25').replaceAll('\n', '%0A')
 }

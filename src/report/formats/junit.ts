@@ -28,7 +28,7 @@ interface TestCase {
   /** The `type` attribute of a failure or error: failed, unknown, environment, death, finding, time-limit or interrupted. */
   readonly type: string
   readonly message: string
-  /** The element's text. It must include the reason, because GitLab shows nothing else. */
+  /** The text inside the `failure` or `error` element. It must include the reason, because GitLab shows nothing else. */
   readonly body: string
 }
 
@@ -225,7 +225,7 @@ function seconds(ms: number): string {
   return (ms / 1000).toFixed(3)
 }
 
-/** Escapes for both text and attributes. */
+/** Escapes a string for use in XML text or attribute values. */
 export function escapeXml(text: string): string {
   return escapeMarkup(text, /[&<>"\t\n]/g)
 }

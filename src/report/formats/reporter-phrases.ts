@@ -4,7 +4,7 @@ import type { LabEvent } from '../../events/event-types.ts'
 import { plural } from '../../util/plural.ts'
 import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
 
-/** A shorter host stall cannot explain a failure, because election and operation timeouts are longer. */
+/** The shortest stall of the host machine that could explain a failure; election and operation timeouts are longer. */
 const SIGNIFICANT_STALL_MS = 250
 
 export function significantStalls(stalls: readonly Stall[]): readonly Stall[] {
@@ -22,7 +22,7 @@ export function formatReportDuration(ms: number): string {
   return `${Math.floor(seconds / 60)}m ${seconds % 60}s`
 }
 
-/** Returns text such as `healthy 3.0s | degraded 6.1s | unhealthy 4.2s`. */
+/** Formats how long each health state lasted, in order: `healthy 3.0s | degraded 6.1s | unhealthy 4.2s`. */
 export function formatHealthTimeline(ribbon: readonly HealthSpan[]): string {
   return ribbon.map((one) => `${one.state} ${(one.ms / 1000).toFixed(1)}s`).join(' | ')
 }
@@ -31,7 +31,7 @@ export function eventLine(event: LabEvent): string {
   return `# +${formatHistoryTime(event.time)} ${event.text ?? event.type}`
 }
 
-/** Formats the last events that have a text. Stalls are listed separately, because they would crowd out the others. */
+/** Formats up to `max` of the latest events that have a text. Omits stalls, which would crowd out the rest and are listed separately. */
 export function eventLines(events: readonly LabEvent[], max: number): readonly string[] {
   return events
     .filter(({ type, text }) => text !== undefined && type !== 'stall')
@@ -39,7 +39,7 @@ export function eventLines(events: readonly LabEvent[], max: number): readonly s
     .map(eventLine)
 }
 
-/** Marks an expected violation as such, since a tick next to a bare `invalid` would look contradictory. */
+/** Formats a check's verdict. An expected violation is labelled as expected, since a tick beside `invalid` would look contradictory. */
 export function formatCheckVerdict({ verdict, passed }: Pick<CheckResult, 'verdict' | 'passed'>): string {
   return passed && verdict === 'invalid' ? 'invalid, as this lab expects' : verdict
 }
@@ -71,7 +71,7 @@ export function incidentLine({ time, kind, text }: Incident): string {
   return `${text} (+${formatHistoryTime(time)})${kind === 'death' ? ', and no command of the lab explains it' : ''}`
 }
 
-/** Describes a suite that was interrupted or timed out: the requirement, the reason and the line. Returns null if it ran to the end. */
+/** Returns a title, reason and line number for a suite that was interrupted or timed out, or null if it ran to the end. */
 export function describeEarlyEnd(suite: SuiteResult): { readonly title: string; readonly why: string; readonly line: number } | null {
   const at = commandAtEarlyEnd(suite)
   const line = at?.line ?? 1
@@ -94,7 +94,9 @@ export function commandAtEarlyEnd({ cases }: Pick<SuiteResult, 'cases'>): { read
   return running.at(-1) ?? null
 }
 
-/** Returns the aborted command of a block that did not fail: the last that did not pass, as earlier ones ran in the background. */
+/**
+ * Returns the command that was cut off when a block was aborted: the last that did not pass. Earlier such commands ran in the background.
+ */
 export function abortedCommand(commands: readonly CommandResult[]): CommandResult | null {
   return commands.findLast(({ passed }) => !passed) ?? null
 }

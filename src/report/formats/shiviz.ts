@@ -8,10 +8,12 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
 import { escapeControls } from '../../util/control-characters.ts'
 
-/** The value for ShiViz's "log parsing regular expression" field. ShiViz's default would expect the description first. */
+/** The regular expression with which ShiViz parses this log. Its default one would expect the description before the clock. */
 export const SHIVIZ_REGEX = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'
 
-/** ShiViz reads line 1 of an upload as the regular expression and line 2 as the execution delimiter, empty here (js/shiviz.js). */
+/**
+ * Builds the file to upload to ShiViz. Line 1 is the parsing regular expression; line 2, the execution delimiter, is empty (js/shiviz.js).
+ */
 export function shivizLog(all: readonly StampedEvent[]): string {
   const hosts = new Map<EndpointId, EventName[]>()
   for (const { name } of all) {
@@ -27,7 +29,7 @@ export function shivizLog(all: readonly StampedEvent[]): string {
   return `${SHIVIZ_REGEX}\n\n${events.join('')}`
 }
 
-/** For each host, counts its recorded events in the causal past of this event, including the event itself. */
+/** Returns an event's vector clock: for each host, the number of its recorded events that happened before this one or are this one. */
 function vectorClockOf({ stamp }: StampedEvent, hosts: ReadonlyMap<EndpointId, readonly EventName[]>): Readonly<Record<string, number>> {
   const clock: Record<string, number> = {}
   for (const entry of stamp.split(' ').slice(1)) {

@@ -1,8 +1,11 @@
-/** An optional script adds copy buttons, chart zoom, message filters and happens-before highlighting, and expands details to print. */
+/**
+ * The report page's optional script: copy buttons, chart zoom, message filters, happens-before highlighting, and expanding sections for
+ * print.
+ */
 import { MAX_TRACKED_LOAD_CLIENTS } from '../../protocol/logical-timestamps.ts'
 import { Html } from './html.ts'
 
-/** The script must not contain `<` or `&`, so that the page stays well-formed XML. */
+/** The script's source. It must not contain `<` or `&`, so that the page stays well-formed XML. */
 export const PAGE_SCRIPT = new Html(`
 'use strict';
 (function () {
@@ -62,7 +65,7 @@ export const PAGE_SCRIPT = new Html(`
       return one.life === wanted.life ? one.count >= wanted.count : one.life >= wanted.life + 2;
     });
   };
-  // Only the first few load clients have an entry in other endpoints' vector clocks.
+  // Whether vector clocks track this process. Of the load generator's clients, only the first few are tracked.
   var hasPlace = function (name) { return !(name.charAt(0) === 'l' ? read(name).id.slice(1) > ${MAX_TRACKED_LOAD_CLIENTS} : false); };
   document.querySelectorAll('.moment').forEach(function (moment) {
     var messages = Array.from(moment.querySelectorAll('[data-stamp]'));

@@ -12,7 +12,7 @@ export class Html {
 
 export type HtmlPart = string | number | Html | null | readonly HtmlPart[]
 
-/** Escapes for both text and quoted attributes. */
+/** Escapes a string for use in HTML text or quoted attribute values. */
 export function escapeHtml(text: string): string {
   return escapeMarkup(text, /[&<>"']/g)
 }

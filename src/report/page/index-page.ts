@@ -1,4 +1,4 @@
-/** Renders the index page of a multi-lab report, with one row and link per suite. */
+/** Renders the index page of a multi-lab report, with one row and link per suite (one lab run in one mode). */
 import { plural } from '../../util/plural.ts'
 import { exitCodeLabel, exitOfRun, exitOfSuite } from '../exit-codes.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
@@ -9,7 +9,7 @@ import { PAGE_STYLES } from './styles.ts'
 
 export interface SuitePage {
   readonly suite: SuiteResult
-  /** Path relative to the index, or null if the page could not be written. */
+  /** The path of the suite's page relative to the index, or null if the page could not be written. */
   readonly file: string | null
 }
 

@@ -12,7 +12,7 @@ export interface FenceText {
 
 type DrawFence = (fence: FenceText) => Html | null
 
-/** `fence` renders special fenced blocks at any nesting depth, and returns null for ordinary code. */
+/** Renders Markdown as HTML. The callback `fence` renders special fenced blocks at any depth, and returns null for ordinary code. */
 export function renderMarkdown(text: string, fence: DrawFence): Html {
   const lines = splitLines(text)
   const front = findFrontMatter(lines)

@@ -7,7 +7,10 @@ import { makeFolder } from '../../util/io/make-folder.ts'
 import { requireRunFolder } from '../run-lookup.ts'
 import type { PageRequest } from './render-worker.ts'
 
-/** Returns the size in bytes. Rejects with RunNotFound if the folder holds no run, or EnvironmentFailure if the file cannot be written. */
+/**
+ * Writes a run's HTML page and returns its size in bytes. Rejects with RunNotFound (no run in the folder) or EnvironmentFailure (write
+ * failed).
+ */
 export async function writePage(folder: string, file: string): Promise<number> {
   const request: PageRequest = { folder: resolve(requireRunFolder(folder)), file: resolve(file) }
   try {

@@ -1,4 +1,7 @@
-/** Duplicates the `predict` grammar, which the report layer may not import; `grammar-parity.test.ts` checks that the two agree. */
+/**
+ * Parses a lesson's multiple-choice `predict` question. Duplicates a parser that reports may not import; `grammar-parity.test.ts` compares
+ * the two.
+ */
 import { parseCheckboxChoice, parseWrongReason } from '../../util/markdown/checkbox-choice.ts'
 
 export interface ReportQuestion {
@@ -22,7 +25,7 @@ export function parseReportQuestion(body: readonly string[]): ReportQuestion {
   return { question: joinLines(first < 0 ? asked : asked.slice(0, first)), choices, because }
 }
 
-/** Returns the text from the first `no:` up to the next choice. */
+/** Returns the explanation of why a choice is wrong: the text after `no:` in the lines below that choice. */
 function choiceReason(below: readonly string[]): string {
   const begin = below.findIndex((line) => parseWrongReason(line) !== null)
   return begin < 0 ? '' : joinLines([parseWrongReason(below[begin] ?? '') ?? '', ...below.slice(begin + 1)])

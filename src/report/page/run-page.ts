@@ -53,7 +53,7 @@ ${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarg
 
 function titleOf({ result, story, lab }: ReportData): string {
   const lesson = /^#\s+(.+)$/m.exec(lab?.text ?? '')?.[1]
-  // A cluster that `reset` replaced has a session result, which lacks the lab's title.
+  // The result saved for a cluster that `reset` replaced lacks the lab's title, so use the title from the lesson text.
   if (result?.kind === 'session' && lesson !== undefined) return `${lesson} (before a reset)`
   return result?.title ?? lesson ?? `A session of ${story.started.mode === '' ? 'an unknown mode' : story.started.mode}`
 }
@@ -101,7 +101,7 @@ function commandBox(command: string): Html {
   return html`<div class="again"><code data-copy="">${command.replace(/^splitbrain(?= )/, PROGRAM)}</code></div>`
 }
 
-/** Without a result, builds a command that opens a lab with the same mode, size and seed. */
+/** Returns the command that reproduces the run. If the run has no result, the command opens a lab with the same mode, size and seed. */
 function reproductionCommand({ result, story }: ReportData): string {
   if (result !== null) return result.reproduce
   const { mode, source, nodes, seed, bug } = story.started

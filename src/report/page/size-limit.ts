@@ -3,7 +3,7 @@ import { scaleBudget } from '../recording/page-size-limits.ts'
 import { readRecording } from '../recording/run-folder-reader.ts'
 import { renderRunPage } from './run-page.ts'
 
-/** Slightly under 1 MiB, to leave room for mail overhead. */
+/** The size limit of a report page: slightly under 1 MiB, to leave room for mail overhead. */
 export const MAX_PAGE_BYTES = 1_000_000
 const MAX_TRIES = 6
 

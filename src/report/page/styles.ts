@@ -54,7 +54,7 @@ export const PAGE_STYLES = new Html(
   `:root{${LIGHT}}@media (prefers-color-scheme:dark){:root{${DARK}}}@media print{:root{${LIGHT}}}\n${TEXT}\n${CHARTS}\n${PRINT}`,
 )
 
-/** SVG hatch patterns that back up the health colours, defined once for all charts. */
+/** SVG hatch patterns that make health states distinguishable without colour, defined once for all charts. */
 export const HATCH_PATTERNS = new Html(
   `<svg width="0" height="0" style="position:absolute" aria-hidden="true" xmlns="http://www.w3.org/2000/svg"><defs><pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7" stroke="#000" stroke-opacity=".3" stroke-width="2"/></pattern><pattern id="crossed" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7M0,0H7" stroke="#000" stroke-opacity=".35" stroke-width="1.6"/></pattern></defs></svg>`,
 )

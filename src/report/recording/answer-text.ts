@@ -20,7 +20,7 @@ function valuesOf({ value, siblings }: JsonObject): readonly (string | null)[] {
   return values.length > 1 ? values.sort() : [asString(value)]
 }
 
-/** Quotes the strings "none" and "", so that they do not look like a missing value. */
+/** Formats a stored value for display. The strings "none" and "" are quoted, so that they do not look like a missing value. */
 function formatValue(value: string | null): string {
   if (value === null) return 'none'
   return value === '' || value === 'none' || /[\x00-\x1f\x7f]/.test(value) ? JSON.stringify(value) : value

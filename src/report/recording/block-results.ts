@@ -1,4 +1,4 @@
-/** Collects block results from `result.json`, or from events if the run has no result yet, plus the commands typed outside blocks. */
+/** Collects the result of each command block of a lab, from `result.json` or else from events, and the commands entered outside blocks. */
 import type { CaseResult, CaseStatus, CommandResult } from '../result.ts'
 import type { BlockMark, EventSummary, RecordedCommand, SavedResult } from './model.ts'
 
@@ -26,7 +26,10 @@ interface CaseFromEvents extends ShownCase {
   readonly lines: readonly RecordedCommand[]
 }
 
-/** Rebuilds a block's result from events, using its scripted commands. An exercise, or a block without any, gets all the user's. */
+/**
+ * Rebuilds a block's result from events, with the lab file's commands. For an exercise, or if there are none, includes those the user
+ * entered.
+ */
 function caseFromEvents(begun: BlockMark, nextNs: number, { blocks, commands, lastNs }: EventSummary, isTodo: boolean): CaseFromEvents {
   const end = blocks.find(({ line, status, atNs }) => line === begun.line && status !== 'begun' && atNs >= begun.atNs)
   const untilNs = Math.min(nextNs, end?.atNs ?? nextNs)

@@ -2,7 +2,7 @@
 import type { EventSummary, ReportedCheck, SavedResult } from './model.ts'
 import { toShownOperations } from './operation-pairing.ts'
 
-/** Each violation shows at least this many operations, whatever the budget. */
+/** The fewest operations shown as evidence for each violation, however much the page must shrink. */
 const MIN_WITNESS_OPERATIONS = 8
 
 /** Whether the check found a violation with operations to draw as evidence, even one that the lab expected. */
@@ -11,8 +11,8 @@ export function isViolation({ verdict, witness }: ReportedCheck): boolean {
 }
 
 /**
- * Returns each checker's last verdict. An earlier violation is kept if that verdict is `unknown`, but not if it is `valid` (for example,
- * replicas that have since converged). `maxOperations` limits all witnesses together.
+ * Returns each checker's last verdict. An earlier violation is kept if the last verdict is `unknown`, but not if it is `valid` (replicas
+ * may have converged since). `maxOperations` limits the operations shown as evidence, over all violations.
  */
 export function collectVerdicts({ checks }: EventSummary, result: SavedResult | null, maxOperations: number): readonly ReportedCheck[] {
   const interim = checks.map(({ witness, ...check }): ReportedCheck => {

@@ -1,9 +1,9 @@
-/** Aggregates a streamed history into per-client tracks, and into throughput and latency buckets. */
+/** Aggregates a history, as it is read, into each client's activity over time and into throughput and latency per time bucket. */
 import { compareIds } from '../../protocol/endpoint-ids.ts'
 import { percentile } from '../../util/percentile.ts'
 import type { ClientTrack, ShownOperation, ShownOutcome, ThroughputBucket } from './model.ts'
 
-/** Resolution of the time axis, about one slice per pixel. */
+/** Number of slices into which the run's duration is divided: about one per pixel of the chart. */
 export const TIME_SLICES = 1000
 const MAX_CLIENTS = 400
 const MAX_BUCKETS = 120
@@ -22,7 +22,7 @@ export class ClientTracks {
   readonly #maxIndividual: number
   readonly #tracks = new Map<string, TrackData>()
 
-  /** A client with more than `maxIndividual` operations is drawn as bands. */
+  /** A client with more than `maxIndividual` operations is drawn as continuous bands of activity, not as one bar per operation. */
   constructor(endNs: number, maxIndividual: number) {
     this.#endNs = Math.max(1, endNs)
     this.#maxIndividual = maxIndividual

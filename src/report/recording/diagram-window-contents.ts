@@ -61,7 +61,9 @@ export class WindowCollector {
     else this.#operationsDropped += 1
   }
 
-  /** Builds the window's diagram data. `ids` lists all nodes; those to draw are chosen first, as only their messages can be shown. */
+  /**
+   * Builds the diagram data for this time window. The nodes to draw are chosen from `ids` first, since only their messages can be shown.
+   */
   finish(ids: readonly EndpointId[]): WindowDetail {
     const first = this.#witnessOperations.map(({ client }) => client)
     const sampled = sampleByClient(this.#operations, first, this.#budget.operations)
@@ -82,7 +84,7 @@ export class WindowCollector {
     }
   }
 
-  /** Prefers the nodes named in the window's reasons, then those with the most traffic. The result keeps the order of `ids`. */
+  /** Chooses the nodes to draw: those named in the window's reasons, then the busiest. The result keeps the order of `ids`. */
   #selectNodes(ids: readonly EndpointId[]): readonly EndpointId[] {
     if (ids.length <= MAX_NODES) return ids
     const named = new Set(this.window.reasons.join(' ').split(/\W+/))
@@ -127,7 +129,7 @@ export function sampleByType(byType: ReadonlyMap<string, readonly MessageRecord[
   return selected
 }
 
-/** Samples operations by keeping whole clients, since a thinned-out client would show false pauses. Always keeps those in `first`. */
+/** Thins out operations by dropping whole clients, since a partly shown client would seem to pause. Clients in `first` are always kept. */
 export function sampleByClient(operations: readonly ShownOperation[], first: readonly string[], limit: number): readonly ShownOperation[] {
   const clients = [...new Set([...first, ...operations.map(({ client }) => client).sort(compareIds)])]
   const selected: ShownOperation[] = []

@@ -5,10 +5,10 @@ import type { EventSummary, NodeLane, ShownOperation, TimeWindow } from './model
 const BEFORE_NS = 150e6
 const AFTER_NS = 650e6
 const MAX_WINDOW_NS = 2_500e6
-/** Node status is sampled a few times a second, so a role change began some time before it was seen. */
+/** Time shown before a role change. Node status is polled only a few times a second, so the change began before it was seen. */
 const BEFORE_SAMPLED_NS = 450e6
 const WITNESS_PADDING_NS = 60e6
-/** A longer operation gets separate windows for its start and its end. */
+/** An operation that lasts longer than this gets two diagram windows, one for its start and one for its end. */
 const LONG_OPERATION_NS = 1_500e6
 
 export interface NotableMoment {
@@ -21,7 +21,7 @@ export interface NotableMoment {
 
 export interface SelectedWindows {
   readonly windows: readonly TimeWindow[]
-  /** Number of moments that got no window. `violationsLeft` counts those that belong to a violation. */
+  /** Number of notable moments that got no diagram. `violationsLeft` counts those among them that belong to a violation. */
   readonly left: number
   readonly violationsLeft: number
 }

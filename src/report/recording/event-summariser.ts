@@ -37,7 +37,7 @@ export class EventSummariser {
   readonly #counts = { fault: 0, undone: 0 }
   readonly #logEvents: TailBuffer<LogEvent>
   readonly #priorityEvents: Readonly<Record<(typeof PRIORITY_EVENT_TYPES)[number], TailBuffer<LogEvent>>>
-  /** User commands have their own buffer, so that chaos commands cannot evict them. */
+  /** The recorded commands. The user's (`typed`) have their own buffer, so that automatic chaos commands cannot evict them. */
   readonly #commands: { readonly typed: TailBuffer<CommandEntry>; readonly others: TailBuffer<CommandEntry> }
   readonly #unanswered = new Map<string, CommandEntry>()
   readonly #blocks = new TailBuffer<BlockMark>(MAX_BLOCKS)

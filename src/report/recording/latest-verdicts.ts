@@ -28,7 +28,7 @@ export class InterimChecks {
     return checks.sort((a, b) => a.atNs - b.atNs)
   }
 
-  /** Number of verdicts dropped because of the limit on names. */
+  /** Number of verdicts dropped because `MAX_NAMES` distinct checks were already stored. */
   get left(): number {
     return this.#dropped
   }

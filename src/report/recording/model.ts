@@ -81,9 +81,9 @@ export interface ShownOperation {
 export interface ClientTrack {
   readonly client: string
   readonly counts: Readonly<Record<ShownOutcome, number>>
-  /** The individual operations, or null if there were too many. */
+  /** The client's individual operations, or null if there were too many to draw one by one. */
   readonly single: readonly ShownOperation[] | null
-  /** For each outcome and time slice, whether such an operation was in flight. */
+  /** For each outcome, one flag per time slice: whether the client had an operation with that outcome in flight. */
   readonly covered: Readonly<Record<ShownOutcome, Uint8Array>>
 }
 
@@ -103,13 +103,13 @@ export interface ReportedCheck extends Omit<CheckResult, 'witness'> {
   readonly final: boolean
   readonly atNs: number | null
   readonly witness: readonly ShownOperation[]
-  /** Number of witness operations omitted from the page. */
+  /** Number of operations that prove the violation but are omitted from the page. */
   readonly witnessLeft: number
 }
 
 /** A suite result as saved in a run folder's `result.json`, with its status and program version. */
 export type SavedResult = SuiteResult & {
-  /** An interactive session has verdicts, but no overall pass or fail. */
+  /** Whether the run was a lab file or an interactive session. A session has verdicts, but no overall pass or fail. */
   readonly kind?: 'lab' | 'session'
   readonly status: string
   readonly version?: string
@@ -121,7 +121,7 @@ export interface TimeWindow {
   readonly fromNs: number
   readonly toNs: number
   readonly reasons: readonly string[]
-  /** Whether the time window shows part of a violation, whose operations must then be kept when the rest is sampled. */
+  /** Whether this time window shows part of a violation. If so, the violation's operations are kept when others are thinned out. */
   readonly violation: boolean
 }
 
@@ -147,7 +147,7 @@ export interface LabText {
 export interface EventSummary {
   readonly started: {
     readonly mode: string
-    /** The path of a user's protocol. */
+    /** The path of the protocol's file, if the mode is a user-written protocol. */
     readonly source?: string
     readonly nodes: number
     readonly seed: number | null
@@ -157,14 +157,14 @@ export interface EventSummary {
   readonly tolerates: number | null
   readonly lanes: readonly NodeLane[]
   readonly leaders: readonly LeaderInterval[]
-  /** The mode's name for a leadership term. */
+  /** The mode's word for a period of leadership, such as `term` or `epoch`. */
   readonly termWord: string
   readonly observed: readonly HealthInterval[]
   readonly predicted: readonly HealthInterval[]
   /** Number of health, leader and node changes removed by downsampling. */
   readonly changesLeft: number
   readonly marks: readonly FaultMark[]
-  /** Number of older fault marks that were dropped. */
+  /** Number of older faults and fault undos that were dropped from `marks`. */
   readonly marksLeft: number
   readonly faults: number
   readonly told: readonly LogEvent[]
@@ -185,13 +185,13 @@ export interface EventSummary {
     readonly rows: readonly (readonly string[])[]
   }[]
   readonly checksLeft: number
-  /** Whether the stream has node status rows. Without them the nodes' roles are unknown. */
+  /** Whether the run's events include node status reports. Without them the nodes' roles are unknown. */
   readonly drawn: boolean
   readonly lastNs: number
 }
 
 export interface TimelineOverview extends Pick<EventSummary, 'observed' | 'predicted' | 'lanes'> {
-  /** Number of changes removed by downsampling. */
+  /** Number of health and node state changes left out so that the timelines fit the overview chart. */
   readonly changesLeft: number
 }
 
@@ -208,7 +208,7 @@ export interface ReportData {
   readonly pace: readonly ThroughputBucket[]
   readonly judgements: readonly ReportedCheck[]
   readonly closeUps: readonly WindowDetail[]
-  /** Number of notable moments that got no diagram. */
+  /** Number of notable moments (violations, incidents, elections, faults) that got no space-time diagram. */
   readonly windowsLeft: number
   /** Number of notable moments that belong to a violation but got no diagram. */
   readonly violationWindowsLeft: number

@@ -1,4 +1,4 @@
-/** Builds each node's state timeline from the status rows (`faces` events) in the stream. */
+/** Builds each node's state timeline from the recorded node status reports (events of type `faces`). */
 import type { RoleClass } from '../../protocol/display-types.ts'
 import { compareIds, nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -23,7 +23,7 @@ export class NodeLanes {
     return this.#lanes.size > 0
   }
 
-  /** Number of changes removed by downsampling. */
+  /** Number of node state changes dropped to keep the timelines within their size limit. */
   get left(): number {
     return [...this.#lanes.values()].reduce((sum, { left }) => sum + left, 0)
   }
@@ -34,7 +34,7 @@ export class NodeLanes {
     for (const row of asArray(event.faces)) this.#addStatusRow(atNs, asJsonObject(row))
   }
 
-  /** Returns the node timelines in screen order, removed nodes last. Without status events, returns as many empty ones as `nodes`. */
+  /** Returns the node timelines in screen order, removed nodes last. If no status was recorded, returns `nodes` empty timelines. */
   all(nodes: number): readonly NodeLane[] {
     if (!this.drawn) return nodeIds(Math.min(nodes, MAX_NODES)).map((id) => ({ id, stretches: [] }))
     const removed = [...this.#lanes.keys()].filter((id) => !this.#order.includes(id)).sort(compareIds)

@@ -4,7 +4,7 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { asFiniteNumber, asString, type JsonObject } from '../../util/io/json-lines.ts'
 import type { ShownOperation } from './model.ts'
 
-/** Bounds memory for a malformed history. Real runs never have this many pending operations. */
+/** Limit on operations that await completion, to bound memory for a malformed history. Real runs never have this many. */
 const MAX_PENDING = 100_000
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const
 
@@ -48,12 +48,12 @@ function shownOperation(invoke: HistoryEvent, completion: HistoryEvent | null): 
   }
 }
 
-/** A key that identifies an operation in both the history and a witness. */
+/** Returns a key that matches an operation in the history with the same operation in a checker's evidence. */
 export function operationIdentity({ process, beginNs }: Pick<ShownOperation, 'process' | 'beginNs'>): string {
   return `${process}@${beginNs}`
 }
 
-/** Returns null for a line that is not a client event. `value` is not validated, because it is only displayed. */
+/** Parses one history line; null if it is not a client event. `value` is not validated, because it is only displayed. */
 export function parseHistoryEvent(fields: JsonObject | null): HistoryEvent | null {
   if (fields === null || asFiniteNumber(fields.process) === null || asFiniteNumber(fields.time) === null || asString(fields.f) === null)
     return null

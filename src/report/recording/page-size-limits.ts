@@ -5,13 +5,13 @@ export interface DetailBudget {
   readonly violationWindows: number
   readonly messagesPerWindow: number
   readonly operationsPerWindow: number
-  /** Operations drawn individually in the timeline. A client with more is drawn as bands. */
+  /** The most operations per client that the timeline draws individually. A client with more is drawn as continuous bands. */
   readonly operationsPerClient: number
   /** Limit on the operations shown as evidence, summed over all violations. */
   readonly witness: number
   readonly changes: number
   readonly cuts: number
-  /** Separate limit for each of event lines, commands and faults. */
+  /** The most log events to list. The same limit applies separately to commands and to faults. */
   readonly lines: number
 }
 
@@ -27,7 +27,7 @@ export const FULL_BUDGET: DetailBudget = {
   lines: 1_500,
 }
 
-/** Scales the budget by a factor between 0 and 1. Every limit has a floor. */
+/** Returns the full page limits multiplied by `scale` (0 to 1). No limit falls below its own minimum. */
 export function scaleBudget(scale: number): DetailBudget {
   const scaled = (full: number, min: number): number => Math.max(min, Math.round(full * scale))
   // Each diagram also gets fewer messages, so the number of diagrams shrinks only with the square root of the scale.

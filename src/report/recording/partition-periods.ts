@@ -1,4 +1,4 @@
-/** Extracts network partitions from the events: the members and leaders of each side, and what clients got there at the end. */
+/** Extracts the periods of network partition from a run's events: each side's members and leaders, and whether it answered clients. */
 import { validateEvent } from '../../events/event-schema.ts'
 import { MIN_OUTAGE_NS } from '../../events/health-intervals.ts'
 import { type SideAvailability, sideAvailabilityOf } from '../../events/partition-availability.ts'
@@ -21,10 +21,10 @@ export interface PartitionPeriod {
 
 const SCENE_EVENT_TYPES: readonly unknown[] = ['started', 'faces', 'cluster', 'links', 'copies']
 
-/** A period during which the same sides were available to clients. */
+/** A period of a network partition, still being tracked, in which the set of sides that answer clients does not change. */
 interface OpenPeriod {
   readonly fromNs: number
-  /** Encodes which sides are available. Null until that is known. */
+  /** Which sides of the partition answer clients, as encoded by `availabilityKey`; null until that is known. */
   readonly answered: string | null
   readonly scene: Scene
 }

@@ -1,4 +1,4 @@
-/** Streams a run folder's files twice, because the interesting time windows are known only after the first pass. */
+/** Reads a run folder into the data for its report. Files are read twice, since the time windows to draw are known only after one pass. */
 import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'

@@ -10,7 +10,7 @@ import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import type { CheckResult } from '../result.ts'
 import type { SavedResult } from './model.ts'
 
-/** Marks a folder that `saveRun` wrote, and may write again. */
+/** The name of the marker file that shows that `saveRun` wrote a folder, and so may overwrite it. */
 const MARK_FILE = '.saved-run'
 /** Messages are recorded in batches of this many microseconds, the interval at which a lab samples them. */
 const BATCH_US = 100_000
@@ -54,7 +54,7 @@ export function saveRun(folder: string, run: RunDescription): void {
 function eventsOf(run: RunDescription): LabEvent[] {
   const { mode, seed, bug, servers, endUs } = run
   const { name, passed: _, ...verdict } = checkOf(run)
-  // A recording that ends at time 0 counts as empty.
+  // Use an end time of at least 1 ns, because a recording that ends at time 0 would be treated as empty.
   const time = Math.max(1, endUs * 1000)
   const batches = groupBy(
     run.messages.toSorted((a, b) => a[0] - b[0]),

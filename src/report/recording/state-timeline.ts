@@ -17,7 +17,7 @@ export class StateTimeline<T extends { readonly fromNs: number }> {
     return this.#entries
   }
 
-  /** Number of changes removed by downsampling. */
+  /** Number of state changes dropped to keep the list within its size limit. */
   get left(): number {
     return this.#dropped
   }

@@ -7,7 +7,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 
 const FRAME_BYTES = 27
-/** Limit on the frames handled in one turn. Further ones are dropped. */
+/** Limit on the clock probe requests and responses that may wait for the node's next turn. Further ones are dropped. */
 const MAX_WAITING = 64
 
 export interface OffsetSample {
@@ -31,7 +31,7 @@ export class ClockOffsetProbe {
   #received: { readonly from: EndpointId; readonly payload: Uint8Array }[] = []
   #toProbe: EndpointId[] = []
 
-  /** Schedules one more probe, and returns the samples so far. `fresh` starts a new round and discards them. */
+  /** Schedules one more probe of `of`'s clock, and returns the offsets measured so far. `fresh` discards the earlier measurements. */
   sample(of: EndpointId, fresh: boolean): readonly OffsetSample[] {
     const peer = this.#peers.get(of) ?? { round: 0, samples: [] }
     if (fresh) {
@@ -47,7 +47,7 @@ export class ClockOffsetProbe {
     if (payload.length === FRAME_BYTES && this.#received.length < MAX_WAITING) this.#received.push({ from, payload })
   }
 
-  /** Handles the received frames and returns those to send, all timestamped with `wallMs`. */
+  /** Handles received probes and responses, and returns the ones to send, all timestamped with `wallMs`. */
   turn(wallMs: number): readonly TimeFrame[] {
     if (this.#received.length === 0 && this.#toProbe.length === 0) return []
     const frames = this.#toProbe.map((to) => ({ to, payload: encodeFrame(0, this.#peers.get(to)?.round ?? 0, [wallMs, 0, 0]) }))

@@ -17,12 +17,15 @@ export interface CoreCounters {
   readonly bytesIn: number
   readonly bytesOut: number
   /**
-   * Drops by reason. Inbound: `short version crc run receiver sender malformed inbox-full fragment` (a message that could not be
-   * reassembled). Outbound: `too-large outbox-full gate-full`.
+   * Drop counts by reason. Inbound reasons: `short`, `version`, `crc`, `run`, `receiver`, `sender`, `malformed`, `inbox-full`, `fragment`
+   * (reassembly failed). Outbound: `too-large`, `outbox-full`, `gate-full`.
    */
   readonly dropped: Readonly<Record<string, number>>
   readonly messagesOut: Readonly<Record<string, number>>
-  /** Count of datagrams that seem to arrive before they were sent, by wall clock and by Lamport time (the latter only with a clock bug). */
+  /**
+   * Number of datagrams that, by wall clock, arrived before they were sent. The next field counts by Lamport time, where only a bug causes
+   * this.
+   */
   readonly receivedBeforeSent: number
   readonly receivedBeforeSentLamport: number
 }

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 
-/** Limit on the bytes held by one barrier. While the disk is this far behind, further messages are dropped. */
+/** Limit on the bytes of messages that wait for an fsync in one barrier. Beyond it, further messages are dropped. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024
 
 export interface HeldMessage {

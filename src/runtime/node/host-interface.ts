@@ -3,24 +3,24 @@ import type { EndpointId, HostTask, MachineEvent, OperationResult, Stream } from
 
 export interface Datagram {
   readonly to: EndpointId
-  /** An envelope of at most `MAX_DATAGRAM_BYTES`, with several messages or one fragment. */
+  /** The encoded datagram: at most `MAX_DATAGRAM_BYTES`, holding several messages or one fragment of a large message. */
   readonly bytes: Uint8Array
 }
 
 /**
- * One batch to append. The host writes `bytes` at `offset`, fsyncs according to the sync mode, overwrites the sync mark file with `mark`,
- * and only then calls `stored`. Each stream has at most one write in flight.
+ * A batch of records to append to a log stream. The host writes `bytes` at `offset`, fsyncs according to the sync mode, writes `mark` to
+ * the file that records the synced length, and only then calls `stored`. Each stream has at most one write in flight.
  */
 export interface DiskWrite {
   readonly stream: Stream
   /** The start offset of the batch's segment. If it equals `offset`, the batch starts a new segment. */
   readonly segment: number
-  /** The offset in the stream, not in the segment. */
+  /** The byte offset at which to write, counted from the start of the whole log stream, not of the segment file. */
   readonly offset: number
   readonly bytes: Uint8Array
   /** The position of the last record in the batch. */
   readonly upTo: number
-  /** The content of the sync mark file: the synced length twice and a CRC, followed by the logical clock. */
+  /** The new content of the sync mark file, which records how much is on disk: the length twice, a CRC, then the node's logical clock. */
   readonly mark: Uint8Array
 }
 
@@ -30,7 +30,7 @@ export interface SegmentDrop {
   readonly before: number
 }
 
-/** The output of one turn. The host may send and write in any order, since the core holds back messages that need an fsync. */
+/** The output of one turn (one step of the node). The host may send and write in any order: messages that need an fsync are held back. */
 export interface Turn {
   readonly datagrams: readonly Datagram[]
   readonly writes: readonly DiskWrite[]
@@ -38,7 +38,7 @@ export interface Turn {
   readonly events: readonly MachineEvent[]
   readonly results: readonly OperationResult[]
   readonly hostTasks: readonly HostTask[]
-  /** The absolute time of the next turn, on the `nowUs` clock; Infinity for none. */
+  /** The time at which the host must next run the node, on the `nowUs` clock; Infinity if no timer is pending. */
   readonly deadlineUs: number
 }
 
@@ -49,7 +49,7 @@ export interface WalSegment {
   readonly bytes: Uint8Array
 }
 
-/** A stream as read from disk at start, oldest segment first. `mark` is null if there is no sync mark file. */
+/** A log stream as read from disk at start, oldest segment first. `mark` is the file that records the synced length, or null if missing. */
 export interface StoredStream {
   readonly segments: readonly WalSegment[]
   readonly mark: Uint8Array | null
@@ -58,7 +58,7 @@ export interface StoredStream {
 /** The stream that an endpoint without a disk recovers from. */
 export const EMPTY_STREAM: StoredStream = { segments: [], mark: null }
 
-/** A segment's byte offset, and the number of records before the segment, in this incarnation's numbering. */
+/** Where a log segment starts: its byte offset, and the number of records before it as counted since this process started. */
 export interface SegmentStart {
   readonly offset: number
   readonly records: number

@@ -1,4 +1,4 @@
-/** The bounded queue of received messages that wait for a turn. A node that cannot keep up drops messages, as its kernel would. */
+/** The bounded queue of received messages that the node has not yet processed. When it is full, messages are dropped, as by a kernel. */
 import { decodeZeroCopy } from '../../protocol/codec.ts'
 import type { EndpointId, Input } from '../../protocol/machine.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
@@ -57,7 +57,7 @@ export class Inbox {
     }
   }
 
-  /** Moves queued messages into a step's inputs. A fragment's timeout starts only now, so a pause does not make it expire. */
+  /** Moves queued messages into `inputs`. A fragment's reassembly timeout starts only now, so pausing the node does not make it expire. */
   drainInto(inputs: Input[], max: number, nowUs: number): void {
     this.#reassembly.expire(nowUs)
     while (inputs.length < max) {

@@ -57,7 +57,7 @@ export class LogicalClock {
   readonly #incarnation: number
   readonly #bug: ClockBug
   readonly #entries: VectorEntry[] = []
-  /** The entries indexed by id letter and number. Every received datagram looks up each of them. */
+  /** The vector clock's entries, indexed by the letter and number of the endpoint id, since every received datagram looks them all up. */
   readonly #table: (VectorEntry | undefined)[][] = Array.from({ length: 26 }, () => [])
   readonly #codes = new Map<EndpointId, number | null>()
   #encodedVector: Uint8Array | null = null
@@ -90,7 +90,9 @@ export class LogicalClock {
     this.#lamport++
   }
 
-  /** Counts a send and returns its timestamp. The probe sends no clocks, so that it creates no causality between nodes. */
+  /**
+   * Advances the clocks for a send and returns its timestamp. The health probe sends no clocks, so it creates no causality between nodes.
+   */
   onSend(): SendTimestamp {
     this.tick()
     const isProbe = this.#id === PROBE
@@ -147,7 +149,7 @@ export class LogicalClock {
     return this.#encodedVector
   }
 
-  /** Counts a machine event and returns its stamp. */
+  /** Advances the clocks for an event that the protocol emitted, and returns the event's logical timestamp as text. */
   stamp(): string {
     this.tick()
     return formatStamp(this.#id, { incarnation: this.#incarnation, count: this.#count, lamport: this.#lamport, vector: this.vector })
@@ -232,7 +234,7 @@ export class LogicalClock {
 
 const EMPTY_VECTOR = new Uint8Array(0)
 
-/** Compares 32-bit times, which wrap around every 49 days. */
+/** Whether `sentMs` is later than `nowMs`, allowing for these 32-bit times wrapping around every 49 days. */
 function isLater(sentMs: number, nowMs: number): boolean {
   return ((sentMs - nowMs) | 0) > 0
 }

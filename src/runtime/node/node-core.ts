@@ -1,4 +1,4 @@
-/** The I/O-free runtime around a machine: each turn yields datagrams and writes. The host owns sockets, files and time. */
+/** Runs a protocol state machine without doing I/O: each turn returns datagrams and disk writes. The host owns sockets, files and time. */
 import { assert } from '../../protocol/assert.ts'
 import { encodeTransient } from '../../protocol/codec.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
@@ -33,7 +33,7 @@ import { decodeDatagram, readSendTimestamp } from './wire/envelope.ts'
 
 /** Limit on the inputs of a normal step. A node that wakes late takes all queued inputs in one step. */
 const MAX_INPUTS = 256
-/** Limit on queued control inputs and completed writes. They come from the local host, which never queues this many. */
+/** Limit on queued control inputs and write completions. Both come from the local host, which never queues this many. */
 const MAX_PRIORITY_INPUTS = 65_536
 
 export interface NodeCoreOptions {
@@ -51,7 +51,7 @@ export interface NodeCoreOptions {
   readonly stampEvents?: true
 }
 
-/** Instructions for the host before the first turn: truncate each stream to `keep`, fsync it, and write its sync mark. */
+/** What the host must do before the first turn: truncate each log stream to `keep`, fsync it, and record the synced length (sync mark). */
 export interface RecoveryResult {
   readonly keep: Readonly<Record<Stream, number>>
   readonly tornBytes: number
@@ -95,10 +95,8 @@ export class NodeCore {
 
   /**
    * Recovers the write-ahead log and queues its records as the machine's first input. Call once before the first turn, with empty streams
-   * for an endpoint without a disk. Throws DamagedStream.
-   *
-   * Recovered records above the sync mark may be in the page cache only, yet the machine treats them as durable. So the host must fsync and
-   * mark them before the first turn.
+   * if there is no disk. Throws DamagedStream. Records beyond the length last marked as synced may be only in the page cache, yet the
+   * machine treats them as durable, so the host must fsync and mark them before the first turn.
    */
   recover(stored: Readonly<Record<Stream, StoredStream>>, lostDisk: boolean): RecoveryResult {
     assert(this.#streams === null, 'a core recovers once')
@@ -142,7 +140,7 @@ export class NodeCore {
     this.#pushPriorityInput({ kind: 'control', control })
   }
 
-  /** Reports that the write ending at this position is synced, and its sync mark written. */
+  /** Tells the core that the log is fsynced up to record `upTo`, and that the synced length has been recorded. */
   stored(stream: Stream, upTo: number): void {
     const disk = this.#recoveredStreams()[stream]
     const before = disk.durable
@@ -155,7 +153,7 @@ export class NodeCore {
     return this.#priorityInputs.length + this.#inbox.length
   }
 
-  /** The absolute time of the next turn that the machine or paced datagrams need, on the `nowUs` clock. */
+  /** The time, on the `nowUs` clock, at which the next turn is due: for the machine's timer, or to send rate-limited datagrams. */
   get deadlineUs(): number {
     return Math.min(this.#deadlineUs, this.#outbox.nextUs)
   }
@@ -205,7 +203,7 @@ export class NodeCore {
     this.#priorityInputs.push(input)
   }
 
-  /** Takes the start input, completed writes and controls before messages: they are few, and much depends on them. */
+  /** Dequeues the inputs for one step. Start, write completions and controls go before messages: they are few, and much depends on them. */
   #takeInputs(max: number, nowUs: number): Input[] {
     const inputs: Input[] = []
     while (inputs.length < max) {

@@ -31,7 +31,7 @@ class DestinationQueue {
   readonly pacer = new Pacer(SENDER_PACE)
   messages: Uint8Array[] = []
   messageBytes = 0
-  /** Packed datagrams that wait for the pacer. They are sent before `messages`. */
+  /** Datagrams that are ready but held back by the send rate limit. They are sent before `messages`. */
   readonly packed = new Fifo<Uint8Array>()
   packedBytes = 0
 
@@ -54,7 +54,7 @@ export class Outbox {
     this.#clock = options.clock ?? new LogicalClock(options.id, options.incarnation)
   }
 
-  /** The time at which the next paced datagram may be sent; Infinity if none waits. */
+  /** The time at which the rate limit next allows a waiting datagram to be sent; Infinity if none waits. */
   get nextUs(): number {
     return this.#nextUs
   }
@@ -84,7 +84,7 @@ export class Outbox {
     return datagrams
   }
 
-  /** Packs a payload into its own datagram, bypassing the queue and the pacer. */
+  /** Packs a payload into its own datagram, bypassing the queue and the send rate limit. */
   packUnpaced(kind: EnvelopeKind, to: EndpointId, payload: Uint8Array): Datagram {
     const envelope = createEnvelope(this.#header(kind, to), payload.length, this.#slab)
     envelope.set(payload, envelope.length - payload.length)
@@ -102,7 +102,7 @@ export class Outbox {
     return queue
   }
 
-  /** Sends what pacing allows from one queue. Returns when the rest may be sent; Infinity if the queue is empty. */
+  /** Adds to `datagrams` what the rate limit allows from one queue. Returns when the rest may be sent; Infinity if nothing is left. */
   #flushQueue(to: EndpointId, queue: DestinationQueue, nowUs: number, datagrams: Datagram[]): number {
     for (;;) {
       for (let bytes = queue.packed.peek(); bytes !== undefined; bytes = queue.packed.peek()) {

@@ -2,9 +2,9 @@
  * Reads all waiting datagrams before an overdue timer fires, so that a resumed node sees the leader's heartbeats and starts no election.
  */
 
-/** A tick that is later than this waits until the socket is empty. */
+/** If a timer is overdue by more than this, the node reads all waiting datagrams before firing it. */
 const LATE_US = 50_000
-/** Limit on the event-loop iterations spent draining. Each reads 32 datagrams; a full buffer of small ones takes about 320 iterations. */
+/** Limit on event-loop iterations spent emptying the socket. Each reads 32 datagrams; a buffer full of small ones takes about 320. */
 export const MAX_DRAIN_TURNS = 1024
 
 export function isLate(nowUs: number, deadlineUs: number): boolean {
@@ -14,7 +14,7 @@ export function isLate(nowUs: number, deadlineUs: number): boolean {
 export class DrainPolicy {
   #turns = 0
 
-  /** Decides whether to keep reading the socket or run a turn. `hasNewInput`: something arrived since the last decision. */
+  /** Decides whether to keep reading the socket (`drain`) or step the node (`turn`). `hasNewInput`: data arrived since the last call. */
   decide(nowUs: number, deadlineUs: number, hasNewInput: boolean): 'drain' | 'turn' {
     const first = this.#turns === 0
     if (isLate(nowUs, deadlineUs) && (first || hasNewInput) && this.#turns < MAX_DRAIN_TURNS) {

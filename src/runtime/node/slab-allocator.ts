@@ -1,6 +1,6 @@
 /**
- * A bump allocator for short-lived buffers such as datagrams and batches, where a separate allocation would cost more than filling it. No
- * byte is handed out twice; a slab is collected with its last view.
+ * Carves short-lived buffers, such as datagrams, out of larger blocks (slabs), since allocating each one would cost more than filling it.
+ * No byte is handed out twice; a slab is garbage-collected once none of its buffers is in use.
  */
 const SLAB_BYTES = 16 * 1024
 /** Larger buffers are allocated separately, so that little is wasted at the end of a slab. */

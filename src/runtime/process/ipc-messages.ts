@@ -3,13 +3,13 @@ import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../../prot
 import type { Settings } from '../../protocol/mode.ts'
 import type { CoreCounters } from '../node/counters.ts'
 
-/** `always` fsyncs before dependent replies, `batch` also groups writes for 10 ms, and `never` replies first and fsyncs every 5 s. */
+/** When a node fsyncs. `always`: before dependent replies. `batch`: likewise, but grouping writes for 10 ms. `never`: only every 5 s. */
 export type SyncMode = 'always' | 'batch' | 'never'
 
 /** The one command-line argument of a node process, as JSON. */
 export interface NodeConfig {
   readonly mode: string
-  /** For a user's protocol: the file that holds its `ModeSource` as JSON. */
+  /** For a user-written protocol: the JSON file that holds its path and compiled code (`ModeSource`). */
   readonly sourceFile?: string
   readonly id: EndpointId
   /** Whether the process is a node or a helper that runs beside the nodes (`Mode.createHelper`). */
@@ -33,7 +33,7 @@ export interface NodeConfig {
 }
 
 export interface ClockFault {
-  /** Added to the wall clock, milliseconds. */
+  /** The offset added to the node's wall clock, in milliseconds. */
   readonly skewMs: number
   /** Rate error of the monotonic clock: 0.01 runs 1 % fast, a negative value runs slow. */
   readonly drift: number
@@ -52,7 +52,7 @@ export type ToChild =
   /** Gives the node every endpoint's relay port on 127.0.0.1. After the first `go` message the node may send. */
   | { readonly type: 'go'; readonly addresses: Readonly<Record<EndpointId, number>> }
   | { readonly type: 'addresses'; readonly addresses: Readonly<Record<EndpointId, number>> }
-  /** The processes to kill if the lab dies. */
+  /** The pids of the other node processes, which this node kills if the lab dies. */
   | { readonly type: 'siblings'; readonly pids: readonly number[] }
   | { readonly type: 'inspect'; readonly id: number; readonly query: ProcessQuery }
   | { readonly type: 'control'; readonly control: Control }
@@ -79,7 +79,7 @@ export interface HostStatus extends CoreCounters {
 export interface WatchedKey {
   readonly key: string
   readonly value: string | null
-  /** The value that the node holds as a hint for another node. */
+  /** The key's value that this node keeps on behalf of another node (hinted handoff), or null. */
   readonly hinted: string | null
   readonly elsewhere: boolean
 }

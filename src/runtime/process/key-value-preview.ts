@@ -1,4 +1,4 @@
-/** Shortens a machine's response to `peek`, so that it can be sent with every status report. */
+/** Shortens a node's local value of a key (the response to `peek`), so that it can be sent with every status report. */
 import type { WatchedKey } from './ipc-messages.ts'
 
 /** No view shows more characters of a value than this. */

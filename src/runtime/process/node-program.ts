@@ -21,7 +21,7 @@ import { SkewedClock } from './skewed-clock.ts'
 import { StallProbe } from './stall-probe.ts'
 import { type Addresses, UdpEndpoint } from './udp-endpoint.ts'
 
-/** Replaying a shorter log leaves too little garbage to justify a forced collection. */
+/** The log size above which replay is followed by a forced garbage collection. A shorter log leaves too little garbage. */
 const LONG_LOG_BYTES = 1_048_576
 const STALL_CHECKS_PER_STATUS = 5
 const KERNEL_DROPS_EVERY = 10
@@ -30,7 +30,7 @@ const HALT_TIMEOUT_MS = 500
 
 type InspectRequest = Extract<ToChild, { type: 'inspect' }>
 
-/** Creates the handler of a mode's host tasks. It is called at the node's first task. */
+/** Creates the handler for host tasks: work that the state machine asks its process to do asynchronously. Called at the first task. */
 export type OpenHostTasks = (
   dataDir: string,
   id: EndpointId,
@@ -55,7 +55,7 @@ export class NodeProgram {
   #tornBytes = 0
   #replayedBytes = 0
   #halted = false
-  /** Inspect requests that wait for the first turn, since the state is empty until the log is replayed. Null afterwards. */
+  /** The lab's state queries, held until the node's first step has replayed the log and so rebuilt the state. Null afterwards. */
   #earlyRequests: InspectRequest[] | null = []
 
   constructor(config: NodeConfig, openHostTasks?: OpenHostTasks) {
@@ -201,7 +201,7 @@ export class NodeProgram {
     this.#earlyRequests = null
   }
 
-  /** Runs a host task asynchronously. The machine receives the result as a control in a later turn. */
+  /** Runs work that the state machine requested, asynchronously. The machine later receives the result as a control input. */
   #runHostTask(task: HostTask): void {
     const { dataDir, id } = this.#config
     if (dataDir === null) throw new Error('only a node with a disk has a place for files')

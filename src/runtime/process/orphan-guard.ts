@@ -1,4 +1,4 @@
-/** Ends a node when its IPC channel to the lab closes. Running nodes first kill the others, since a paused node cannot notice. */
+/** Ends a node process when the lab dies. The node first kills the other nodes, since a paused one cannot notice the lab's death. */
 import { processState } from '../../util/io/process-identity.ts'
 
 interface Sibling {

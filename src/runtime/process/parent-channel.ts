@@ -2,7 +2,7 @@
 import type { MachineEvent } from '../../protocol/machine.ts'
 import type { FromChild } from './ipc-messages.ts'
 
-/** Limit on messages that the channel has not yet accepted. */
+/** Limit on messages passed to `process.send` whose sending has not yet completed. */
 const MAX_OUTSTANDING = 256
 
 export class ParentChannel {

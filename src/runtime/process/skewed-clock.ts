@@ -9,7 +9,7 @@ export interface HostClock {
 }
 
 export interface TimeSource {
-  /** Monotonic milliseconds with a fraction. */
+  /** Returns the monotonic time in milliseconds, including fractions. */
   monotonicMs(): number
   wallMs(): number
 }

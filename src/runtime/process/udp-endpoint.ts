@@ -8,7 +8,7 @@ import type { NodeCore } from '../node/node-core.ts'
 import { DrainPolicy } from '../node/receive-before-tick.ts'
 import type { HostClock } from './skewed-clock.ts'
 
-/** Virtual ports on 127.0.0.1, by endpoint. */
+/** Each endpoint's virtual address: the port on 127.0.0.1 at which the network relay accepts datagrams for it. */
 export type Addresses = Readonly<Record<EndpointId, number>>
 
 export interface UdpEndpointOptions {
@@ -23,7 +23,7 @@ export interface UdpEndpointOptions {
 
 /** Limit on the user-space send queue, which grows when the kernel's buffer is full. Further datagrams are dropped. */
 const MAX_SEND_QUEUE_BYTES = 8 * 1024 * 1024
-/** Longer timers are re-armed when they fire, since setTimeout takes only 31 bits. */
+/** The longest delay given to `setTimeout`, which takes only 31 bits. A longer wait sets the timer again when it fires. */
 const MAX_TIMER_MS = 3_600_000
 
 export class UdpEndpoint {
@@ -75,14 +75,14 @@ export class UdpEndpoint {
     }
   }
 
-  /** Starts running turns, the first one immediately. The core must have recovered. */
+  /** Starts stepping the node core, the first time immediately. `NodeCore.recover` must have been called before. */
   start(): void {
     if (this.#state !== 'bound') return
     this.#state = 'turning'
     this.wake()
   }
 
-  /** Schedules a turn. Call after giving the core a control or a completed write, or after changing the clock. */
+  /** Schedules a step of the node core. Call after giving the core a control input or a completed write, or after changing the clock. */
   wake(): void {
     this.#hasNewInput = true
     this.#schedule()
@@ -163,7 +163,7 @@ export class UdpEndpoint {
     if (error !== null) this.#dropped.add('code' in error ? String(error.code) : error.message)
   }
 
-  /** Sets the wake-up timer. If the deadline moved later, as on every heartbeat, the old timer stays and rechecks it when it fires. */
+  /** Sets the wake-up timer. If the deadline only moved later, as on every heartbeat, the old timer is kept and checks again on firing. */
   #armTimer(): void {
     const { deadlineUs } = this.#core
     if (deadlineUs === Number.POSITIVE_INFINITY || this.#state !== 'turning') return

@@ -1,4 +1,4 @@
-/** The report that `sim --json` writes for a range of seeds, and the table that joins the reports of several CI slices. */
+/** The report that `sim --json` writes for a range of seeds, and the table that combines the reports of a split CI run. */
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
@@ -9,9 +9,9 @@ export interface SimReport {
   readonly kind: 'sim'
   readonly mode: string
   readonly bug: string
-  /** The inclusive range `A..B`; `none` for an empty CI slice. */
+  /** The seeds that ran, as an inclusive range `A..B`; `none` if this part of a split CI run got no seeds. */
   readonly seeds: string
-  /** The CI slice, such as `2/5`, and the full seed range. Omitted without `--shard`. */
+  /** Which part of a split CI run this is, such as `2/5`, and the whole run's seed range. Omitted without `--shard`. */
   readonly shard?: string
   readonly allSeeds?: string
   readonly done: number
@@ -27,7 +27,7 @@ export interface SimReport {
 
 type ReportHeader = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds' | 'coverage'>
 
-/** The report of a CI slice without seeds. `join` needs it, or counts the slice as missing. */
+/** Builds the report for a part of a split CI run that got no seeds. Without a report, `join` would count the part as missing. */
 export function emptySimReport(header: Omit<ReportHeader, 'seeds'>): SimReport {
   return { kind: 'sim', ...header, seeds: 'none', done: 0, valid: 0, invalid: [], thin: [], unknown: [], seconds: 0 }
 }
@@ -53,7 +53,7 @@ export const isSimReport = fields<SimReport>({
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
 })
 
-/** Finds missing CI slices, separately for each combination of mode, known-bad variant and seed range. */
+/** Finds the parts of a split CI run that have no report, separately for each combination of mode, injected bug and seed range. */
 export function findSimSliceGaps(given: readonly { readonly file: string; readonly report: SimReport }[]): readonly SliceGaps[] {
   const parts = given.flatMap(({ file, report: { mode, bug, shard, allSeeds } }) =>
     shard === undefined ? [] : [{ file, shards: [shard], work: `the seeds ${allSeeds} (${bug === 'none' ? mode : `${mode}, ${bug}`})` }],

@@ -19,7 +19,7 @@ const HOW_TO_READ = [
   'Rows after "peace" are a last test that the cluster works. Its cuts and operations are not counted below.',
 ]
 
-/** Returns the exit code: 0 if the seed passes, 1 if it fails and was shrunk. */
+/** Shrinks the seed's failure and prints the trace. Returns the exit code: 0 if the seed passes, 1 if it fails. */
 export function runMinimiseCommand({ mode, seed, bug, onRun }: MinimiseArgs, print: (line: string) => void): number {
   const failing = { mode, seed, ...(bug !== undefined && { bug }) }
   const shrunk = shrinkSeed(failing)

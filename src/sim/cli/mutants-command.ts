@@ -1,4 +1,4 @@
-/** `splitbrain sim --mutants`: prints each known-bad variant with the invariant that caught it. */
+/** `splitbrain sim --mutants`: runs each deliberately broken variant of a protocol, and prints the invariant that caught it. */
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { runKnownBadVariants, type VariantResult } from '../runner/variant-runner.ts'
 import type { SimulatedMode } from '../simulation.ts'

@@ -1,4 +1,4 @@
-/** The command that runs a seed again. */
+/** Builds the `splitbrain sim` command line that reproduces the run of one seed. */
 import { relative } from 'node:path'
 import type { Mode } from '../../protocol/mode.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'

@@ -17,7 +17,7 @@ import { countSituations, coverageTable, isCovered } from './situation-coverage.
 
 export interface SimCommandArgs {
   readonly mode: Mode
-  /** An inclusive range `A..B`, or one seed. */
+  /** The seeds to run: an inclusive range `A..B`, or a single seed. */
   readonly seeds: string
   readonly bug?: string
   /** The number of nodes, for a user's protocol. */
@@ -44,7 +44,7 @@ const MAX_SEEDS = 10_000_000
 /** If too few operations succeeded in more than this fraction of the seeds, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
 
-/** Resolves to the exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a checker gave up, or too many vacuous seeds). */
+/** Runs the seeds. Exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a checker gave up, or too few operations succeeded). */
 export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const print = args.print ?? ((line: string) => console.log(line))
   const allSeeds = parseSeeds(args.seeds)
@@ -75,7 +75,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     args.coverage ? { coverage: countSituations(mode.situations ?? [], seeds) } : {}
   if (range === null) {
     args.onReport?.(emptySimReport({ ...about, ...counted({}) }))
-    // Having fewer seeds than CI slices is not an error.
+    // With more `--shard` parts than seeds, some parts get none, which is not an error.
     print('sim: no seed is left for this part')
     return PASSED
   }
@@ -187,7 +187,10 @@ function formatSeedList(seeds: readonly number[]): string {
   return seeds.length === 0 ? '' : ` (${seeds.slice(0, 10).join(' ')}${seeds.length > 10 ? ' …' : ''})`
 }
 
-/** Returns the exit code. An undecided history never passes, but a few seeds without progress do: some fault mixes prevent any. */
+/**
+ * Returns the exit code. An undecided history never passes. A few seeds with too few successful operations may, as faults can block all
+ * progress.
+ */
 export function simExitCode({
   done,
   invalid,

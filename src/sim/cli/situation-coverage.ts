@@ -1,4 +1,4 @@
-/** `sim --coverage`: in how many seeds each of a mode's declared situations occurred. */
+/** `sim --coverage`: counts in how many seeds each of the rare situations that a mode declares (its coverage probes) occurred. */
 import type { Situation } from '../../protocol/situations.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 
@@ -21,7 +21,7 @@ export function isCovered(counts: readonly SituationCount[]): boolean {
   return counts.every(({ seeds }) => seeds > 0)
 }
 
-/** Adds up the reports of each mode. Reports made without `--coverage` are left out. */
+/** Sums the coverage counts of several reports, per mode. Reports made without `--coverage` are left out. */
 export function joinCoverage(
   reports: readonly { readonly mode: string; readonly done: number; readonly coverage?: readonly SituationCount[] }[],
 ): ModeCoverage[] {

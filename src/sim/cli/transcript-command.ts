@@ -1,4 +1,6 @@
-/** `splitbrain sim --transcript FILE`: prints the transcript with its actual output. */
+/**
+ * `splitbrain sim --transcript FILE`: runs a file of commands and expected output in the simulator, and prints it with the actual output.
+ */
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'

@@ -1,4 +1,4 @@
-/** A small simulated cluster that lets directed scenarios send requests, advance time and block links, and records the history. */
+/** A small simulated cluster for hand-written scenarios, which can send requests, advance time and block links. Records the history. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
 import { MS } from '../../protocol/time.ts'

@@ -1,4 +1,4 @@
-/** Creates a small cluster on a fault-free network, for directed scenarios that steer it into one specific state. */
+/** Creates a small simulated cluster on a fault-free network, for hand-written scenarios that steer it into one specific state. */
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { SECOND } from '../../protocol/time.ts'

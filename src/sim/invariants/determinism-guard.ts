@@ -1,4 +1,4 @@
-/** Makes the nondeterministic globals (clocks, randomness, timers) throw while machines run. */
+/** Replaces the nondeterministic globals (clocks, randomness, timers) with ones that throw while protocol code runs. */
 
 const FORBIDDEN_FUNCTIONS = ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch', 'requestAnimationFrame'] as const
 

@@ -1,6 +1,6 @@
 /**
- * Checks a mode's health prediction against its machines under lasting partitions. If the mode is certain that the store is available, a
- * new client's write must succeed; if it is certain of the opposite, no write may be acknowledged.
+ * Checks a mode's health prediction against the simulated cluster under lasting partitions. If the mode is certain that the store is
+ * available, a new client's write must succeed; if it is certain of the opposite, no write may be acknowledged.
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
@@ -25,7 +25,7 @@ export interface PredictionCheckOptions {
   write(): ClientRequest
 }
 
-/** Throws Violation if the prediction is wrong. Heals all links before it returns. */
+/** Partitions the cluster and throws Violation if it does not behave as the mode predicts. Heals all links before returning. */
 export function checkPredictionUnderPartitions(phase: RecoveryPhase, options: PredictionCheckOptions): void {
   const { mode, random } = options
   const ids = phase.nodeViews().map(({ id }) => id)
@@ -56,7 +56,7 @@ function mustServe(phase: RecoveryPhase, options: PredictionCheckOptions, when: 
   phase.mustSucceed(options.write(), when)
 }
 
-/** Draws links to block, often the leader's, since a leader that is cut off in one direction is the hard case. */
+/** Picks random links to block, often the leader's, since a leader that is cut off in one direction is the hard case. */
 function drawCuts(ids: readonly EndpointId[], leader: EndpointId | null, random: Random): readonly DirectedLink[] {
   if (random.chance(0.3)) {
     const side = new Map(random.shuffle(ids).map((id, i) => [id, i < 2 ? i : random.between(0, 1)]))

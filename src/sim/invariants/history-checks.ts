@@ -1,10 +1,10 @@
-/** Runs the regular history checkers on a simulated run. They must agree with the simulator's own oracles. */
+/** Runs the lab's history checkers on a simulated run. Their verdicts must agree with the checks that the simulator makes as it runs. */
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
 import { storeOfOperation } from '../../checkers/history-filter.ts'
 import { checkers } from '../../checkers/registry.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 
-/** Bounded by work rather than by time, so that a seed gives the same verdict on a slow machine. */
+/** The checkers' limits. Only the work limit binds in practice, so that a seed gives the same verdict on a slow machine. */
 const LIMITS: CheckLimits = { timeMs: 3_600_000, configurations: 200_000 }
 
 export interface HistoryCheckResult {

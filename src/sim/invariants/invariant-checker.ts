@@ -27,7 +27,7 @@ export interface NodeStep {
   readonly status: unknown
 }
 
-/** The simulator's omniscient view of a node. */
+/** Direct access to a simulated node's internal state, for invariant checkers. */
 export interface SimNodeView {
   readonly id: EndpointId
   readonly state: 'up' | 'asleep' | 'down'
@@ -48,9 +48,12 @@ export interface InvariantChecker {
   /** Disables the checks that stop a run before a wrong vote or reply leaves its node, so that a transcript can show the consequences. */
   skipEarlyChecks?(): void
   onStep(step: NodeStep): void
-  /** Called after a step of a helper, such as a controller. `status` is null; use the function from `attach` to query it. */
+  /**
+   * Called after each step of a non-node process, such as a controller. `status` is null; query the process with the function from
+   * `attach`.
+   */
   onHelperStep?(step: NodeStep): void
-  /** Called when a message between nodes enters the network, after any durability barrier. */
+  /** Called when a message between nodes enters the network, that is, after any fsync that it had to wait for. */
   onSend(from: EndpointId, to: EndpointId, message: unknown): void
   /** Called when all records up to and including this position are durable. */
   onDurable(node: EndpointId, stream: Stream, upTo: number): void

@@ -1,4 +1,4 @@
-/** Tracks a stream's record positions, which restart with each incarnation, to check that recovery loses no synced record. */
+/** Counts a log's written, synced and compacted records since the node's start, to check that recovery loses no synced record. */
 import type { EndpointId, Stream } from '../../protocol/machine.ts'
 import { Violation } from './invariant-checker.ts'
 
@@ -14,7 +14,7 @@ export class WalRecordCount {
     this.#stream = stream
   }
 
-  /** Starts an incarnation that recovered `count` records. Throws Violation if a synced, uncompacted record is missing. */
+  /** Call when a restarted node has recovered `count` records. Throws Violation if a synced, uncompacted record is missing. */
   checkRecovered(count: number, lostDisk: boolean): void {
     const required = this.#synced - this.#compacted
     if (!lostDisk && count < required) {

@@ -1,4 +1,4 @@
-/** Adds lock and queue requests to the workload in some seeds. It has its own random stream, so that other seeds are unaffected. */
+/** Adds lock and queue requests to the workload of some seeds. Uses its own random generator, so that other seeds are unaffected. */
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import type { ClientRequest } from '../sim-test.ts'
@@ -24,7 +24,7 @@ export class LockQueueWorkload {
   readonly #pending = new Map<EndpointId, ClientRequest>()
   #jobs = 0
 
-  /** Returns null if the seed or the mode uses keys only. */
+  /** Creates the seed's lock and queue workload, or returns null if the seed or the mode uses only key-value operations. */
   static draw(seed: number, operations: readonly string[]): LockQueueWorkload | null {
     const random = seededRandom(`${seed}/beside keys`)
     return operations.includes('lock') && random.chance(SEED_SHARE) ? new LockQueueWorkload(random) : null

@@ -1,7 +1,7 @@
 /**
- * Checks client results during the run against the simulator's global order. Written values are unique, so no rule raises a false alarm. A
- * key's type follows from its writes, not its name. Keys with writes of several types are left to the full linearizability check, which
- * runs afterwards.
+ * Checks key-value results during the run, using the true order of events that the simulator knows. Written values are unique, so there are
+ * no false alarms. A key's writes, not its name, make it a register, list or counter. Keys with mixed writes are left to the
+ * linearizability check after the run.
  */
 import type { OperationResult } from '../../protocol/machine.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
@@ -36,7 +36,7 @@ export class KvOracle {
   readonly #writes = new Map<string, Write[]>()
   readonly #types = new Map<string, KeyType>()
   readonly #observations = new Map<string, Observation[]>()
-  /** The results that adds have returned, as `key=number`. */
+  /** The results that `add` operations have returned so far, each as `key=number`. */
   readonly #addResults = new Set<string>()
   readonly #inFlight = new Map<KvInvocation, Write>()
   #clock = 0
@@ -94,7 +94,7 @@ export class KvOracle {
     return fresh
   }
 
-  /** Detects a stale read or lost write: the read returns v, although a certainly later write was acknowledged before it began. */
+  /** Detects a stale read or lost write: the value read had certainly been overwritten by a write acknowledged before the read began. */
   #checkRegister(invocation: KvInvocation, observed: string | null): void {
     const writes = this.#writesOf(invocation.key)
     const sources = writes.filter((write) => write.value === observed && !write.failed)
@@ -166,7 +166,9 @@ export class KvOracle {
   }
 }
 
-/** Returns the key type that a write implies. A list needs one token in each append, and a counter needs each add to be 1. */
+/**
+ * Classifies a key by this write: `register` for put, cas or del, `list` for an append of one token, `counter` for adding 1, else `other`.
+ */
 function keyTypeOf({ f, value }: KvInvocation): KeyType {
   if (f === 'put' || f === 'cas' || f === 'del') return 'register'
   if (f === 'append' && typeof value === 'string' && value.length > 1 && value.indexOf(TOKEN_END) === value.length - 1) return 'list'

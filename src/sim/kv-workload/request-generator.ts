@@ -6,7 +6,7 @@ import type { KvInvocation } from './oracle.ts'
 
 export interface KvClientState {
   readonly id: EndpointId
-  /** The last value this client saw or wrote in each register, for a cas that may succeed. */
+  /** The last value that this client read or wrote for each key. Used as the expected value of a `cas`, so that it can succeed. */
   readonly lastSeen: Map<string, string | null>
   serial: number
 }
@@ -20,7 +20,7 @@ const REGISTER_MIX = ['put', 'put', 'put', 'get', 'get', 'get', 'get', 'cas', 'c
 const APPENDS_PER_LIST = 25
 
 export interface KvWorkloadConfig {
-  /** The keys to use. Names starting with `s` get appends and with `n` adds, if the mode has them. No check depends on the names. */
+  /** The keys to use. Those starting with `s` get `append` and those with `n` get `add`, if supported. No check depends on the names. */
   readonly keys: readonly string[]
   readonly operations: readonly string[]
   readonly nodes: readonly EndpointId[]

@@ -1,4 +1,4 @@
-/** Draws the scenario for a linearizable key-value store: many elections' worth of faults in a few seconds, on few keys. */
+/** Generates a seed's test scenario for a linearizable key-value store: few keys, and enough faults for many elections in a few seconds. */
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
@@ -17,7 +17,9 @@ export interface KvScenario extends Scenario {
 
 const SHORT_TIMEOUT_SHARE = 0.15
 
-/** Clients time out early, leaders crash often, and duplicates arrive late. Tests that a rejected write never takes effect later. */
+/**
+ * Varies a scenario to test that a rejected write never takes effect: clients time out early, leaders crash often, duplicates arrive late.
+ */
 function withShortTimeouts(scenario: KvScenario, mode: Mode, random: Random): KvScenario {
   const preset = random.pick(['default', ...Object.keys(mode.presets)])
   return {
@@ -51,7 +53,10 @@ function withShortTimeouts(scenario: KvScenario, mode: Mode, random: Random): Kv
 
 const STALE_LEADER_SHARE = 0.12
 
-/** Varies a scenario so that deposed leaders still get requests and nodes switch to their side, to test stale follower knowledge. */
+/**
+ * Varies a scenario so that deposed leaders still get requests and nodes switch to their side, to test leaders' outdated views of
+ * followers.
+ */
 function withStaleLeader(scenario: KvScenario, settings: Settings, random: Random): KvScenario {
   return {
     ...scenario,

@@ -79,7 +79,7 @@ class KvSimTest implements SimTest, Workload {
 
   onRequest(client: EndpointId, request: ClientRequest): void {
     const { f, key, value } = request
-    // Administrative requests do not concern the data.
+    // Ignore administrative requests, since they neither read nor write data.
     if (f !== 'get' && storeOf(f) === null) return
     if (storeOfOperation(f) !== 'keys') {
       this.#locksAndQueues?.onRequest(client, request)

@@ -1,4 +1,4 @@
-/** Fault actions as plain data, so that a run's faults can be recorded, replayed without the nemesis, and removed during shrinking. */
+/** Fault actions as plain data, so that a run's faults can be recorded, replayed, and removed while minimising a failing run. */
 import { unreachable } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MS } from '../../protocol/time.ts'
@@ -16,7 +16,7 @@ export type FaultAction =
   | { readonly does: 'clock'; readonly node: EndpointId; readonly rate: number; readonly jumpMs: number }
   | { readonly does: 'set'; readonly node: EndpointId; readonly name: string; readonly value: string }
 
-/** Applies an action if it still fits the state. After shrinking, a node that was to be killed may already be down. */
+/** Applies a fault action unless it no longer makes sense: in a minimised run, a node that was to be killed may already be down. */
 export function applyFaultAction(injector: FaultInjector, action: FaultAction): void {
   switch (action.does) {
     case 'cut':
@@ -53,7 +53,7 @@ function applyToNode(injector: FaultInjector, node: SimEndpoint, action: NodeFau
       if (node.state !== 'down') injector.crash(node, action.does === 'power-cut')
       return
     case 'wipe':
-      // After shrinking, this wipe might exceed what the protocol tolerates, and the resulting stall would be no bug.
+      // In a minimised run this disk loss might be more than the protocol tolerates, and the resulting stall would not be a bug.
       if (node.state === 'down' && injector.canLoseDisk(node) !== false) injector.wipe(node)
       return
     case 'restart':
@@ -79,7 +79,7 @@ function applyToNode(injector: FaultInjector, node: SimEndpoint, action: NodeFau
   }
 }
 
-/** Formats actions as trace rows, one per kind of link action. Omits those that the world logs itself. */
+/** Formats fault actions as trace lines, one per kind of link action. Omits actions that the simulated cluster logs itself. */
 export function describeFaultActions(actions: readonly FaultAction[]): readonly string[] {
   const links = (does: FaultAction['does']): readonly string[] =>
     actions.flatMap((action) => (action.does === does && 'from' in action ? [`${action.from}>${action.to}`] : []))

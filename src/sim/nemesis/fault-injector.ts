@@ -1,4 +1,4 @@
-/** The interface through which the nemesis injects faults into the simulated world. */
+/** The interface through which the nemesis (the random fault generator) applies faults to the simulated cluster. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { SettingSpec } from '../../protocol/mode.ts'
 import type { MemberChange } from '../runner/scenario.ts'
@@ -9,7 +9,7 @@ export type LinkControl = Pick<SimNetwork, 'cut' | 'join' | 'hold' | 'slow' | 's
 
 export interface FaultInjector {
   readonly nodes: readonly SimEndpoint[]
-  /** The helpers that faults may hit: those with a disk, and redundant ones. */
+  /** The non-node processes, such as load balancers, that faults may hit: those that have a disk or are redundant. */
   readonly helpers: readonly SimEndpoint[]
   readonly network: LinkControl
   now(): number
@@ -31,7 +31,10 @@ export interface FaultInjector {
   readonly liveSettings: readonly SettingSpec[]
   set(node: SimEndpoint, name: string, value: string): void
   releaseHeld(): void
-  /** Starts a joining node first. `done` receives whether the change certainly happened. Returns false if the admin client is busy. */
+  /**
+   * Requests a membership change, first starting a joining node. `done` learns whether it certainly happened. False if the admin client is
+   * busy.
+   */
   changeMembership(what: MemberChange, node: SimEndpoint, done: (certain: boolean) => void): boolean
   /** Sends a mode-specific administrative request and returns its description; null if the admin client is busy or none applies. */
   sendAdminRequest(): string | null

@@ -1,14 +1,16 @@
-/** Decides which occurrences of a mode's rare situations trigger a targeted fault. */
+/** Decides when to inject a fault right after protocol code reports a rare situation, such as installing a snapshot. */
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import type { Situation } from '../../protocol/situations.ts'
 import { MS } from '../../protocol/time.ts'
 import type { Scenario } from '../runner/scenario.ts'
 
-/** The fractions of rare situations that a seed may aim faults at (swarm testing). Zero lets procedures also run undisturbed. */
+/**
+ * Each seed picks one of these as the fraction of rare situations that trigger faults (swarm testing). Zero leaves them all undisturbed.
+ */
 const TARGETED_SHARES = [0, 0, 0.1, 0.25, 0.5] as const
 /** Limit on the faults aimed at one situation. Without it, a frequent situation would attract them all and stop all progress. */
 const MAX_FAULTS_PER_SITUATION = 2
-/** Maximum delays from a rare situation to the fault aimed at it: from before its messages arrive to a few round trips later. */
+/** Choices for the maximum delay from a rare situation to its fault: from zero (before its messages arrive) to a few round trips. */
 const MAX_DELAYS_US = [0, 0, 2 * MS, 30 * MS] as const
 
 export class FaultTargeting {

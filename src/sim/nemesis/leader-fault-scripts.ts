@@ -13,15 +13,16 @@ export interface FaultScriptContext {
   mayWipe(node: SimEndpoint): boolean
 }
 
-/** Long enough for an election and a few writes. */
+/** The range of a long wait in a fault script: enough for an election and a few writes. */
 const LONG_MS = [700, 2_000] as const
 const SHORT_MS = [100, 900] as const
-/** Long enough for one round of heartbeats and their replies. */
+/** The range of a short wait in a fault script: enough for one round of heartbeats and their replies. */
 const HEARTBEATS_MS = [50, 200] as const
 
 /**
- * Leaves the leader in a minority, where it keeps accepting writes. One majority node joins that minority, usually with a wiped disk, and
- * later returns to a new leader that remembers the node's old progress. Returns a trace row, or null without a suitable leader.
+ * Partitions the leader into a minority, where it keeps accepting writes. A node from the majority joins it, usually with a wiped disk, and
+ * later returns to a new leader that remembers the node's old progress. Returns a line for the trace, or null if there is no suitable
+ * leader.
  */
 export function switchPartitionSides({ injector, random, after, mayWipe }: FaultScriptContext): string | null {
   const leader = injector.leader()
@@ -55,7 +56,7 @@ export function switchPartitionSides({ injector, random, after, mayWipe }: Fault
   return `${minority.join(' ')} apart from ${majority.join(' ')}`
 }
 
-/** Pauses the leader while others elect a new one. The old leader then resumes and sees client requests before its held replies. */
+/** Pauses the leader while the others elect a new one. On resuming, it gets client requests before the delayed replies from other nodes. */
 export function delayRepliesToLeader({ injector, random, after }: FaultScriptContext): string | null {
   const leader = injector.leader()
   if (leader === null || leader.state !== 'up' || injector.nodes.length < 3) return null

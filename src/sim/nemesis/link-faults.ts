@@ -1,4 +1,6 @@
-/** Injects partitions, blocked and held links, loss and delay. Partitions spare the clients, so that stale sides get requests too. */
+/**
+ * Injects partitions, blocked or stalled links, loss and delay. Clients reach all sides of a partition, so stale nodes get requests too.
+ */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
@@ -55,7 +57,7 @@ export class LinkFaults {
     this.#cutLinks('isolate', [...out, ...into])
   }
 
-  /** Cuts one helper off from some nodes, usually the leader, in one or both directions. The nodes stay connected to each other. */
+  /** Cuts a non-node process off from some nodes, usually the leader, in one or both directions. The nodes stay connected to each other. */
   isolateHelper(helpers: readonly SimEndpoint[]): void {
     const { random, injector } = this.#options
     if (helpers.length === 0) return

@@ -1,4 +1,4 @@
-/** The nemesis injects and undoes random faults. It is independent of protocol and bug, and finds the leader by `Mode.summarize`. */
+/** The nemesis injects and undoes random faults. It knows neither the protocol nor its injected bug; `Mode.summarize` names the leader. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import type { Situation } from '../../protocol/situations.ts'
@@ -30,7 +30,7 @@ const ALL_FAULTS: readonly FaultName[] = [
   ...HELPER_WIPE_FAULTS,
 ]
 
-/** The mode's additions to the shared fault mix. */
+/** The faults that a mode adds to those that all modes share. */
 export interface ModeFaults {
   readonly situations: readonly Situation[]
   readonly scripts: readonly ScriptedFault[]
@@ -43,7 +43,7 @@ export class Nemesis {
   readonly #injector: FaultInjector
   readonly #scenario: Scenario
   readonly #random: Random
-  /** Each fault of the mix, repeated according to its weight. */
+  /** The functions that inject the enabled faults, each repeated by its weight, so that a uniform pick respects the weights. */
   readonly #weightedFaults: readonly (() => void)[]
   readonly #modeFaults: ModeFaults
   readonly #targeting: FaultTargeting
@@ -107,7 +107,7 @@ export class Nemesis {
     ]
   }
 
-  /** Aims a fault at a rare situation that `process` has just reached. The fault is scheduled for after the current step. */
+  /** Called when `process` reports a rare situation. May schedule a fault aimed at that situation, for after the current step. */
   onReached(situation: Situation, process: SimEndpoint | null): void {
     if (this.#isStopped) return
     const now = this.#injector.now()
@@ -115,7 +115,7 @@ export class Nemesis {
       if (script.on !== situation || this.#isScriptRunning || !this.#random.chance(script.chance ?? 0.5)) continue
       this.#beginAt(now, () => this.#runModeScript(script, process?.id ?? null))
     }
-    // A fault in the middle of a multi-step fault would keep that from reaching its target state.
+    // Inject nothing while a multi-step fault runs, or it might never reach the state that it aims for.
     if (process === null || this.#isScriptRunning) return
     const delayUs = this.#targeting.delayUs(situation, now)
     if (delayUs !== null) this.#beginAt(now + delayUs, () => this.#injectTargeted(process, situation))
@@ -154,7 +154,9 @@ export class Nemesis {
     })
   }
 
-  /** Injects a fault aimed at a situation. Uses only the seed's kinds of fault, since the test's settings may not tolerate others. */
+  /**
+   * Injects a fault aimed at a rare situation. Uses only fault kinds that this seed enables, since its settings may not tolerate others.
+   */
   #injectTargeted(process: SimEndpoint, situation: Situation): void {
     const { faults, clients } = this.#scenario
     const has = (...names: FaultName[]): boolean => names.some((name) => (faults[name] ?? 0) > 0)
@@ -270,7 +272,7 @@ export class Nemesis {
     this.#count('join', `join ${node.id}`)
   }
 
-  /** Removes a random member, which may rejoin later. Keeps enough members for the store to serve. */
+  /** Removes a random node from the cluster's membership; it may rejoin later. Keeps enough members for the store to serve. */
   #leave(): void {
     const inside = this.#nodes.filter((node) => this.#members.has(node.id))
     if (inside.length <= this.#scenario.minMembers) return

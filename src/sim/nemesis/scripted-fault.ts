@@ -17,7 +17,10 @@ export type SendRequest = (
 ) => boolean
 
 export interface FaultScript extends FaultScriptContext {
-  /** The process whose rare situation (`on`) triggered this fault; null if the fault was drawn at random, or no process was running. */
+  /**
+   * The process that triggered this fault by reaching the situation `ScriptedFault.on`; null for a random start, or if no process was
+   * running.
+   */
   readonly trigger: EndpointId | null
   readonly ask: SendRequest
   /** Schedules an undo step. Unlike with `after`, other scripted faults may begin meanwhile. */
@@ -25,10 +28,10 @@ export interface FaultScript extends FaultScriptContext {
 }
 
 /**
- * A mode's multi-step fault; one runs at a time. When the fault phase ends, remaining steps are dropped and all is healed and restarted.
+ * A mode-specific multi-step fault; only one runs at a time. When faults end, its remaining steps are dropped and the cluster is restored.
  */
 export interface ScriptedFault {
-  /** The fault's weight in the random mix, on the scale of `Scenario.faults`. */
+  /** How often this fault is picked at random, relative to the weights in `Scenario.faults`. */
   readonly weight?: number
   /** The situation that triggers the fault, right after the step in which it occurs. */
   readonly on?: Situation

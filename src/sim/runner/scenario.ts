@@ -1,4 +1,4 @@
-/** The scenario that a seed draws before the run: cluster, settings, network, disks, fault mix and clients. */
+/** Generates a simulated run's scenario from its seed: cluster, settings, network, disks, kinds of fault, and clients. */
 import { unreachable } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, SettingSpec, Settings } from '../../protocol/mode.ts'
@@ -23,12 +23,12 @@ export const COMMON_FAULTS = [
   'clock',
   'settings',
 ] as const
-/** Membership and leadership changes, drawn only by modes that support them. */
+/** The faults that change membership or leadership, used only in modes that support such changes. */
 export const MEMBER_FAULTS = ['join', 'leave', 'promote', 'transfer'] as const
 export type MemberChange = (typeof MEMBER_FAULTS)[number]
-/** Faults of helper processes, drawn only by modes that have such helpers. */
+/** The faults that hit non-node processes, such as load balancers, used only in modes that have them. */
 export const HELPER_FAULTS = ['helper-down', 'helper-sleep', 'helper-apart'] as const
-/** Disk loss of a helper. With several helpers it happens at most once per run. */
+/** The fault that erases the disk of a non-node (helper) process. With several such processes it happens at most once per run. */
 export const HELPER_WIPE_FAULTS = ['helper-wipe'] as const
 /** Mode-specific administrative requests, which `SimTest.drawAdminRequest` supplies. */
 export const ADMIN_FAULTS = ['order'] as const
@@ -55,19 +55,19 @@ export interface Scenario {
   readonly lossless?: boolean
   readonly syncUs: readonly [number, number]
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
-  /** The fraction of the mode's situations that this seed targets with faults. Default: drawn from the seed. */
+  /** The fraction of the mode's declared rare situations that trigger a fault when they occur. Default: derived from the seed. */
   readonly aimedShare?: number
   /** No node leaves if the cluster would fall below this size. */
   readonly minMembers: number
   /** The probability that a node's process is stopped after it has left. Otherwise it keeps running. */
   readonly stopLeaverChance: number
-  /** The limit on disk losses: any number that leaves a majority intact, or a total for the run. */
+  /** The limit on disk losses: `majority-remembers` allows any that leave a majority of disks intact; a number is the total for the run. */
   readonly wipes: 'majority-remembers' | number
   /** Mean time between faults, and the maximum duration of one. */
   readonly faultEveryUs: number
   readonly faultHoldUs: number
   readonly keepMajority: boolean
-  /** The values that each live setting may take during the run. Null allows every live setting, with any value of its kind. */
+  /** The values to which faults may change each setting during the run. Null allows any changeable setting to take any valid value. */
   readonly liveSettingValues: Readonly<Record<string, readonly string[]>> | null
   readonly faultPhaseUs: number
   /** The fault phase is extended up to this time while too few operations have succeeded. */
@@ -83,7 +83,7 @@ export function defaultSettings(mode: Mode): Record<string, string> {
   return Object.fromEntries(mode.settings.map((spec) => [spec.name, spec.defaultValue]))
 }
 
-/** Draws an unusual but valid value, since the protocol must be safe under every allowed setting. */
+/** Picks an unusual but valid value for a setting, since the protocol must be safe under every allowed value. */
 export function drawUnusualValue(spec: SettingSpec, random: Random): string {
   switch (spec.kind) {
     case 'on-off':
@@ -112,7 +112,7 @@ export function drawSettings(mode: Mode, random: Random): { settings: Settings; 
   const names = Object.keys(mode.presets)
   const preset = names.length > 0 && random.chance(0.6) ? random.pick(names) : 'default'
   const settings = { ...defaultSettings(mode), ...mode.presets[preset] }
-  // Client-only settings keep their defaults, since the oracles check the default guarantees.
+  // Client-only settings keep their defaults, since the checks of client results assume the default guarantees.
   const unusual = random.chance(0.4) ? mode.settings.filter(({ clientOnly: ofClients }) => ofClients !== true && random.chance(0.35)) : []
   for (const spec of unusual) settings[spec.name] = drawUnusualValue(spec, random)
   return { settings, preset: unusual.length > 0 ? `${preset} with odd settings` : preset }
@@ -141,7 +141,7 @@ export function drawFaults(random: Random): Partial<Record<FaultName, number>> {
   return weights
 }
 
-/** Frequent faults are kept short, so that the cluster can make progress between them. */
+/** Picks how often faults occur and how long they last. Frequent faults are kept short, so the cluster can make progress between them. */
 export function drawFaultTiming(random: Random): { faultEveryUs: number; faultHoldUs: number } {
   const [every, hold] = random.pick([
     [100, 150],

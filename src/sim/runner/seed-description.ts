@@ -1,4 +1,4 @@
-/** Runs a seed under observation, and describes it for a run folder: servers, links, faults, messages, history and verdict. */
+/** Runs a seed and collects what a saved run folder needs: server and link states, faults, messages, history and verdict. */
 import type { MessageRecord } from '../../events/event-types.ts'
 import type { RunDescription, RunMoment, RunVerdict } from '../../events/run-description.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -73,7 +73,7 @@ class Sampler implements WorldObserver {
   servers: readonly string[] = []
   readonly #mode: Mode
   readonly #settings: Readonly<Record<string, string>>
-  /** The last text recorded about each subject. */
+  /** The last state recorded for each thing observed, as text, so that only changes are recorded. */
   readonly #last = new Map<string, string>()
   #shape = ''
   #sampledAtUs = 0

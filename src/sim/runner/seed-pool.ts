@@ -20,7 +20,7 @@ export interface SeedRange {
   /** Stop after this many invalid seeds; a known-bad variant needs only one. */
   readonly maxInvalid?: number
   readonly workerFile?: string
-  /** `invalid` lists the seeds that have failed so far. */
+  /** Called as seeds finish, with the number done and the seeds that have failed so far. */
   onProgress?(done: number, invalid: readonly number[]): void
 }
 
@@ -45,7 +45,7 @@ export interface SeedRangeSummary {
   readonly valid: number
   /** The failed seeds' results, in seed order. */
   readonly invalid: readonly SimResult[]
-  /** The vacuous seeds, in which too few operations succeeded. */
+  /** The seeds in which too few operations succeeded for the run to prove anything. */
   readonly thin: readonly number[]
   /** Seeds whose history a checker could not decide. */
   readonly unknown: readonly number[]
@@ -64,7 +64,7 @@ const COUNTS = ['virtualMs', 'steps', 'messages', 'crashes', 'powerCuts', 'opsOk
 const SEEDS_PER_JOB = 4
 const DEFAULT_MAX_INVALID = 10
 
-/** Rejects if a worker dies, which no seed should be able to cause. */
+/** Runs the seeds on worker threads and summarises the results. Rejects if a worker dies, which no seed should be able to cause. */
 export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   const { mode, from, to, bug = 'none', maxInvalid = DEFAULT_MAX_INVALID } = range
   const jobs = Math.max(1, Math.min(range.jobs ?? availableParallelism(), to - from + 1))

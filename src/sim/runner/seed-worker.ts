@@ -8,7 +8,7 @@ import type { SeedJob } from './seed-pool.ts'
 
 const port = parentPort
 assert(port !== null, 'the simulator worker runs in a worker thread')
-/** All jobs of a worker have the same mode. */
+/** The mode and its simulation, loaded only once, since all jobs of a worker use the same mode. */
 let loaded: ReturnType<typeof withSimulation> | undefined
 port.on('message', async ({ mode: handle, bug, nodes, seeds }: SeedJob) => {
   loaded ??= loadMode(handle).then((found) => withSimulation(found, nodes))

@@ -1,4 +1,4 @@
-/** A run has a fault phase, in which clients work under the nemesis, and a recovery phase that checks liveness and the final state. */
+/** Executes one simulated run: first clients work while faults are injected, then a recovery phase checks liveness and the final state. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { FaultView, Mode } from '../../protocol/mode.ts'
@@ -126,7 +126,7 @@ export class SimRun implements RecoveryPhase {
     return { virtualMs: Math.round(this.nowUs / MS), ...counts, marks: this.#test.checker.counters, situations: [...this.#situations] }
   }
 
-  /** Runs both phases. Throws Violation, or any error that a machine throws. */
+  /** Runs the fault phase and then the recovery phase. Throws Violation, or any error that protocol code throws. */
   execute(): void {
     const onReached = (situation: Situation): void => {
       this.#situations.add(situation.name)
@@ -228,7 +228,9 @@ export class SimRun implements RecoveryPhase {
     this.#isLoadRunning = false
   }
 
-  /** Sends one membership change at a time through the admin client. If membership is not in the log, any node may get a leave request. */
+  /**
+   * Requests a membership change; returns false if the admin client is busy. Without `membershipInLog`, any node may get a leave request.
+   */
   #changeMembership(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
     const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
     if (admin.pending !== null) return false
@@ -263,7 +265,7 @@ export class SimRun implements RecoveryPhase {
   #scheduleRequest(client: SimClientState): void {
     const { thinkUs, timeoutUs } = this.#test.scenario
     this.#world.at(this.nowUs + this.#random.between(1, thinkUs * 2), () => {
-      // A scripted fault may have given the client a request meanwhile; its completion schedules the next one.
+      // Send only if the client is idle. A scripted fault may have given it a request, whose completion will schedule the next one.
       if (this.#isLoadRunning && client.pending === null) this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs)
     })
   }

@@ -1,4 +1,4 @@
-/** Runs every known-bad variant of a mode until it is caught, by its directed scenario if it has one, or by random seeds. */
+/** Runs each deliberately broken variant of a mode until a check catches it, using its hand-written scenario, if any, or random seeds. */
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'
@@ -14,7 +14,7 @@ export interface VariantResult {
   readonly name: string
   /** The invariant that was violated; null if the variant was not caught. */
   readonly caughtBy: string | null
-  /** The first random seed that caught the variant; null if a directed scenario caught it, or it was not caught. */
+  /** The first random seed that exposed the bug; null if a hand-written scenario exposed it, or nothing did. */
   readonly seed: number | null
   /** Number of seeds that ran, up to and including the one that caught the variant. */
   readonly seeds: number
@@ -22,7 +22,7 @@ export interface VariantResult {
 
 const SCENARIO_SEEDS = 8
 
-/** Returns the results in the order of `Mode.bugs`. */
+/** Runs the mode's deliberately broken variants, and returns whether and how each was caught, in the order of `Mode.bugs`. */
 export async function runKnownBadVariants(options: VariantRunOptions): Promise<readonly VariantResult[]> {
   const results: VariantResult[] = []
   for (const { name } of ciSliceOf(options.mode.bugs, options.shard)) {
@@ -48,7 +48,7 @@ async function runVariant({ mode, from, to, nodes, jobs, workerFile }: VariantRu
   return { name, caughtBy: first.violation.invariant, seed: first.seed, seeds: first.seed - from + 1 }
 }
 
-/** Runs the variant's directed scenario, if any. It goes before the random seeds, which would rarely catch such a variant. */
+/** Runs the hand-written scenario for this bug, if any. It is tried before random seeds, which would rarely expose such a bug. */
 function tryDirectedScenario(mode: SimulatedMode, name: string): VariantResult | null {
   for (let seed = 1; seed <= SCENARIO_SEEDS; seed++) {
     const violation = runDirectedScenario(mode, name, seed)

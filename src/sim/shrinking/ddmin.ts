@@ -1,6 +1,8 @@
 /** Delta debugging: the ddmin algorithm of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). */
 
-/** Shrinks `all` to a failing subsequence with no removable item, or until the budget ends. `stillFails` only gets shorter lists. */
+/**
+ * Removes elements from `all` while `stillFails` holds, until none can go or `hasBudget` is false. `stillFails` never gets the full list.
+ */
 export function ddmin<T>(all: readonly T[], stillFails: (subset: readonly T[]) => boolean, hasBudget: () => boolean): readonly T[] {
   let current = all
   let chunks = 2
@@ -17,7 +19,7 @@ export function ddmin<T>(all: readonly T[], stillFails: (subset: readonly T[]) =
   return current
 }
 
-/** Returns the first failing list that lacks one chunk, or null. Tries the last chunk first. */
+/** Tries leaving out each chunk of the list, last chunk first. Returns the first shortened list that still fails, or null. */
 function removeOneChunk<T>(
   current: readonly T[],
   size: number,

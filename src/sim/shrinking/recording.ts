@@ -7,7 +7,7 @@ import type { ClientRequest } from '../sim-test.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'
 import type { NetworkProfile } from '../world/network.ts'
 
-/** An action with the number of its fault. A fault's actions, including its undo, are kept or removed together. */
+/** A fault action, tagged with the number of its fault. Shrinking keeps or removes a fault's actions together, including its undo. */
 export interface RecordedAction {
   readonly atUs: number
   readonly fault: number

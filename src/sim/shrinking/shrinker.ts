@@ -31,7 +31,7 @@ export interface ShrinkResult {
 }
 
 const MAX_RUNS = 500
-/** Virtual time to keep after the violation. */
+/** How much simulated time after the violation is kept when the run is cut short. */
 const MARGIN_US = 1_000
 
 /** Shrinks a failing seed. Returns null if the seed violates no invariant. */
@@ -93,7 +93,7 @@ class Shrinker {
 
   readonly #hasBudget = (): boolean => this.#runs < (this.#options.maxRuns ?? MAX_RUNS)
 
-  /** Runs a candidate, and adopts it if it violates the same invariant. */
+  /** Runs a reduced version of the failing run, and keeps it as the smallest so far if it violates the same invariant. */
   #tryCandidate(recorded: SimRecording, changes: ScenarioChanges): boolean {
     this.#runs++
     const { mode, seed, bug = 'none' } = this.#options
@@ -146,7 +146,7 @@ class Shrinker {
     if (this.#tryCandidate(this.#recorded, { ...this.#changes, ...change })) this.#simplifications.push(label)
   }
 
-  /** Yields a reset to the default for each non-default setting. Lazy, since each candidate builds on those accepted before it. */
+  /** Yields one simplification per changed setting: resetting it to its default. Lazy, since each builds on those accepted before it. */
   *#settingResets(): Generator<readonly [string, ScenarioChanges]> {
     const { mode, seed } = this.#options
     const { settings: drawn, nodes } = drawSimTest(mode, seed).scenario

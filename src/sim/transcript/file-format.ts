@@ -17,7 +17,7 @@ export interface Stanza {
 
 const DASHES = '----'
 
-/** Parses a transcript into stanzas. Every line belongs to one, so that `writeTranscript` reproduces the text. */
+/** Parses a transcript into stanzas (commands with their expected output). No line is lost, so `writeTranscript` reproduces the text. */
 export function readTranscript(text: string): readonly Stanza[] {
   const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/)
   const stanzas: Stanza[] = []

@@ -25,10 +25,10 @@ type CommandOptions = Readonly<Record<string, string>>
 
 /** A network without jitter, so that the order of rows is stable. */
 const CONSTANT_DELAY_NETWORK = { ...FAULT_FREE_NETWORK, jitterUs: 0 }
-/** Long enough for any response, and for an election under the slowest preset. */
+/** The longest that a command waits: enough for any response, and for an election under the slowest timing preset. */
 const MAX_WAIT_US = 5 * SECOND
 const DEFAULT_CLIENT: EndpointId = 'c1'
-/** Long enough for all traffic except heartbeats to end. */
+/** How long to run the cluster to let it go quiet: enough for all traffic except heartbeats to end. */
 const SETTLE_US = 20 * MS
 
 const NODE_ACTIONS = ['kill', 'restart', 'sleep', 'wake', 'wipe'] as const
@@ -56,7 +56,7 @@ export class TranscriptInterpreter {
     this.#mode = mode
     this.#settings = { ...defaults, ...given }
     const faultFree = { network: CONSTANT_DELAY_NETWORK, syncUs: [100, 100], timerLateUs: 0 } as const
-    // The workload's oracle is not used: it relies on unique values, and a transcript may repeat one.
+    // The workload's checks of client results are not used: they rely on unique values, and a transcript may write a value twice.
     const { scenario, checker } = drawSimTest(mode, Number(seed), { nodes: ids, spares: [], settings: this.#settings, ...faultFree })
     checker.skipEarlyChecks?.()
     this.#checker = new QuietChecker(checker)
@@ -170,7 +170,9 @@ export class TranscriptInterpreter {
     if (!this.#world.runUntil(this.#world.now() + MAX_WAIT_US, holds)) this.#rows.push(`${node.id} does not come to "${words}"`)
   }
 
-  /** Makes this node's election timer fire first. The others keep a low minimum timeout, since they refuse to vote for that long. */
+  /**
+   * Makes this node leader by shortening its election timeout. Others keep a low minimum timeout, since they refuse to vote for that long.
+   */
   #elect(node: SimEndpoint): void {
     const leads = (): boolean => this.#world.leader() === node
     const election = this.#settings.election ?? ''
@@ -201,7 +203,7 @@ export class TranscriptInterpreter {
           for (const a of side) for (const b of other) this.#apply({ does: 'cut', from: this.#node(a).id, to: this.#node(b).id })
   }
 
-  /** Applies the action to `n1>n2` (one way) or `n1-n2` (both ways). */
+  /** Blocks (`cut`) or stalls (`hold`) a link, written as `n1>n2` (one way) or `n1-n2` (both ways). */
   #applyToLink(does: 'cut' | 'hold', link: string): void {
     const [, a, way, b] = /^(n\d+)([>-])(n\d+)$/.exec(link) ?? this.#fail(`a link is n1>n2 or n1-n2, not ${link}`)
     const [from, to] = [this.#node(a).id, this.#node(b).id]
@@ -209,7 +211,9 @@ export class TranscriptInterpreter {
     if (way === '-') this.#apply({ does, from: to, to: from })
   }
 
-  /** Called for every outgoing datagram. Applies the `lose` rules, and prints its messages if requested. */
+  /**
+   * Returns whether a `lose` command drops this outgoing datagram. Also prints the datagram's messages if the transcript asked for that.
+   */
   #shouldDrop(from: EndpointId, to: EndpointId, bytes: Uint8Array): boolean {
     if (this.#dropRules.size === 0 && !this.#showsMessages) return false
     const messages = this.#sent.completedBy(from, bytes)

@@ -12,11 +12,11 @@ import { TranscriptError, TranscriptInterpreter } from './interpreter.ts'
 export interface TranscriptResult {
   /** The transcript with the actual output in place of the expected. */
   readonly text: string
-  /** The first stanza whose output differs, or null if all match. */
+  /** The line, expected output and actual output of the first mismatch, or null if all output matches. */
   readonly difference: { readonly line: number; readonly expected: readonly string[]; readonly actual: readonly string[] } | null
 }
 
-/** Throws TranscriptError for invalid text. A violated invariant becomes an output row, since a lesson may demonstrate one. */
+/** Runs a transcript; throws TranscriptError if it is invalid. A violated invariant is printed as output, since a lesson may show one. */
 export async function playTranscript(text: string, baseDir?: string): Promise<TranscriptResult> {
   let cluster: TranscriptInterpreter | null = null
   let difference: TranscriptResult['difference'] = null

@@ -74,7 +74,7 @@ export class QuietChecker implements InvariantChecker {
     this.#inner.onWipe?.(node)
   }
 
-  /** Returns a constant, so that no step produces a row. Transcripts request rows through `statusRow`. */
+  /** Returns a constant, so that a status change never prints a line. Transcripts ask for status explicitly, through `statusRow`. */
   formatStatus(): string {
     return ''
   }

@@ -1,4 +1,6 @@
-/** A simulated node's clocks. The monotonic one has its own origin and rate, and the wall clock can also jump. A pause stops neither. */
+/**
+ * A simulated node's clocks: a monotonic one with its own origin and rate, and a wall clock that can also jump. Both run during a pause.
+ */
 import { MS } from '../../protocol/time.ts'
 
 export class SimClock {

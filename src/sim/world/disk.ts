@@ -6,7 +6,7 @@ import type { Random } from '../../protocol/random.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../runtime/node/host-interface.ts'
 
 interface FileState {
-  /** All bytes ever written. `starts` tells which segments still exist. */
+  /** All bytes ever written to this log stream, including deleted segments. `starts` lists the segments that still exist. */
   bytes: Uint8Array
   length: number
   synced: number
@@ -16,7 +16,7 @@ interface FileState {
   deleted: number | null
   /** Segments that start before this offset are due for deletion. */
   dropBefore: number
-  /** The previous sync mark, which a power cut may restore, since the mark file is never fsynced. */
+  /** The previous content of the file that records the synced length. A power cut may restore it, since that file is never fsynced. */
   olderMark: Uint8Array | null
   mark: Uint8Array | null
   inFlight: DiskWrite | null
@@ -47,7 +47,7 @@ function truncate(file: FileState, length: number): void {
 
 export class SimDisk {
   readonly #random: Random
-  /** Decides whether a power cut undoes an unsynced deletion. */
+  /** The random generator that decides whether a power cut undoes a segment deletion that was not yet synced. */
   readonly #dropRandom: Random
   readonly #files: Record<Stream, FileState> = { log: emptyFile(), bulk: emptyFile() }
 
@@ -92,7 +92,10 @@ export class SimDisk {
     file.dropBefore = before
   }
 
-  /** Syncs the folder after the previous deletion, or deletes the oldest segment. Returns false if no segment is left to delete. */
+  /**
+   * Does one step of deleting old segments: syncs the folder after a deletion, or deletes the oldest. Returns false if none is left to
+   * delete.
+   */
   dropStep(stream: Stream): boolean {
     const file = this.#files[stream]
     if (file.deleted !== null) file.deleted = null
@@ -148,7 +151,7 @@ export class SimDisk {
     return { log: view('log'), bulk: view('bulk') }
   }
 
-  /** Truncates the torn tail, then syncs and marks the rest, so that the node may rely on recovered records at once. */
+  /** Truncates a torn last write, then syncs the rest and records its length, so that the node may rely on recovered records at once. */
   finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
     for (const stream of STREAMS) {
       const file = this.#files[stream]

@@ -1,4 +1,4 @@
-/** A simulated endpoint: the production node core around a machine, with a simulated socket buffer, clock and (for nodes) disk. */
+/** A simulated process: the real `NodeCore` and protocol code, with a simulated socket buffer, clock and (for nodes) disk. */
 import { assert } from '../../protocol/assert.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { Control, EndpointId, InspectQuery, Machine, OperationResult, Stream } from '../../protocol/machine.ts'
@@ -16,7 +16,7 @@ const INBOX_BYTES = 212_992
 /** Maximum latency from an input to the turn that handles it. */
 const MAX_WAKE_US = 60
 
-/** Segment sizes to draw from, small enough that a run of half a minute has many segments. */
+/** Log segment sizes to pick from at random, small enough that a run of half a minute has many segments. */
 const SEGMENT_BYTES = [500, 4_000, 30_000] as const
 /** Maximum duration of one segment deletion or folder fsync. */
 const MAX_DROP_STEP_US = 20_000
@@ -49,7 +49,7 @@ export interface SimEndpointOptions {
   readonly random: Random
   readonly fileRandom: Random
   readonly world: SimEnvironment
-  /** A known-bad variant of the mode or of the logical clock. */
+  /** The name of a deliberate bug to switch on, in the protocol or in the logical clock. */
   readonly bug?: string
   createMachine(incarnation: number): Machine
 }

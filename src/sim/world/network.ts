@@ -14,7 +14,7 @@ export interface NetworkProfile {
   /** The probability that a datagram gets an extra delay of up to `lateUs`. */
   readonly late: number
   readonly lateUs: number
-  /** The probability that the second copy of a duplicated datagram gets that extra delay. */
+  /** The probability that the second copy of a duplicated datagram gets an extra delay of up to `lateUs`. */
   readonly lateCopies: number
 }
 
@@ -40,7 +40,7 @@ export interface HeldDatagram {
   readonly bytes: Uint8Array
 }
 
-/** Datagrams beyond this limit on a held link are lost. */
+/** A held link queues its datagrams until it is released. Datagrams beyond this many per link are lost. */
 const MAX_HELD_PER_LINK = 64
 
 export class SimNetwork {
@@ -51,7 +51,7 @@ export class SimNetwork {
   readonly #heldLinks = new Set<string>()
   readonly #held: HeldDatagram[] = []
   readonly #heldCount = new Map<string, number>()
-  /** A hook with which directed scenarios and transcripts drop individual datagrams. */
+  /** Returns true to drop a datagram. Hand-written scenarios set this hook to lose specific messages. */
   shouldDrop: (from: EndpointId, to: EndpointId, bytes: Uint8Array) => boolean = () => false
 
   constructor(random: Random, profile: NetworkProfile) {
@@ -59,7 +59,7 @@ export class SimNetwork {
     this.#profile = profile
   }
 
-  /** Returns the copies that will arrive, with their times; none if the datagram is lost, blocked or held. */
+  /** Sends a datagram. Returns the copies that will arrive, with their arrival times; none if it is lost, blocked or held back. */
   send(nowUs: number, from: EndpointId, to: EndpointId, bytes: Uint8Array): Delivery[] {
     if (this.shouldDrop(from, to, bytes) || this.isCut(from, to)) return []
     const profile = this.#profile
@@ -116,7 +116,7 @@ export class SimNetwork {
     this.#extraDelayUs.set(`${from}>${to}`, extraUs)
   }
 
-  /** Lifts all holds, and returns the held datagrams in order. */
+  /** Stops holding back datagrams on all links, and returns the queued ones in the order they were sent. */
   release(): readonly HeldDatagram[] {
     this.#heldLinks.clear()
     this.#heldCount.clear()
@@ -127,7 +127,7 @@ export class SimNetwork {
     this.#profile = profile
   }
 
-  /** Removes all blocks, holds and impairments. Returns the held datagrams. */
+  /** Restores every link to normal. Returns the datagrams that were held back, for the caller to deliver. */
   heal(): readonly HeldDatagram[] {
     this.#cut.clear()
     this.#extraDelayUs.clear()

@@ -23,7 +23,7 @@ export class TraceWriter {
     this.#options = options
   }
 
-  /** Numbers the endpoints in order of creation, for the hash. */
+  /** Gives a new endpoint the next number, which stands for the endpoint in the trace hash. */
   addEndpoint(id: EndpointId): void {
     this.#numbers.set(id, this.#numbers.size + 1)
   }
@@ -54,7 +54,7 @@ export class TraceWriter {
     this.#hashAndLog(text, text.replaceAll('\n', '; '))
   }
 
-  /** Writes a row if the node's status row changed, and one for each event that the mode describes. */
+  /** Logs one step of a node: a trace row if its displayed status changed, and one for each event that the mode has text for. */
   logStep(id: EndpointId, status: unknown, events: readonly MachineEvent[]): void {
     const { checker, mode } = this.#options
     const row = checker.needsStatus ? checker.formatStatus(id, status) : null
@@ -68,7 +68,7 @@ export class TraceWriter {
     }
   }
 
-  /** Hashes `hashed` and logs `shown`. Rewording `hashed` changes the trace hash of every run. */
+  /** Adds `hashed` to the trace hash and `shown` to the readable rows. Rewording `hashed` changes the hash of every run. */
   #hashAndLog(hashed: string, shown: string): void {
     this.hashEvent('fault', '', hashed)
     this.#row(shown)

@@ -3,7 +3,7 @@ import { crc32 } from '../../util/io/native-crc32.ts'
 
 const TAIL_ROWS = 40
 
-/** Kinds of hashed events; the numbers are part of the hash. */
+/** The kinds of event that go into the trace hash. Each is hashed as a number, so renumbering them changes every hash. */
 export type TraceKind = 'send' | 'deliver' | 'drop' | 'turn' | 'write' | 'synced' | 'fault' | 'invoke' | 'result'
 const KIND_NUMBERS: Readonly<Record<TraceKind, number>> = {
   send: 1,
@@ -35,7 +35,7 @@ export class SimTrace {
     return this.#onRow !== null
   }
 
-  /** Folds one event into the hash: its time, kind, an actor's number, and any bytes. */
+  /** Adds one event to the trace hash: its time, its kind, the number of the endpoint involved (`actor`), and any content. */
   hashEvent(atUs: number, kind: TraceKind, actor: number, content: Uint8Array | string | null): void {
     this.#header[0] = atUs
     this.#header[1] = KIND_NUMBERS[kind]
@@ -58,7 +58,7 @@ export class SimTrace {
     return this.#rows.slice(-TAIL_ROWS)
   }
 
-  /** Returns sixteen hex digits, equal for identical runs. */
+  /** Returns the hash of all events so far as sixteen hex digits. Identical runs have the same hash. */
   hash(): string {
     return [this.#high, this.#low].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
   }

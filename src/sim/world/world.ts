@@ -35,7 +35,7 @@ export interface WorldOptions {
   readonly checker: InvariantChecker
   readonly trace: SimTrace
   onResult(client: EndpointId, result: OperationResult): void
-  /** Send an administrative request or a membership change through a client; null or false if none can be sent now. */
+  /** Sends an administrative request through a client; null if none can be sent now. The membership hook below returns false then. */
   onAdminRequest?(): string | null
   onMembershipChange?(what: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean
 }
@@ -47,7 +47,7 @@ export interface WorldStats {
   powerCuts: number
 }
 
-/** No correct run comes near this limit, which stops a spinning machine from hanging the simulator. */
+/** Limit on events per run, so that a node in an endless loop cannot hang the simulator. No correct run comes near it. */
 const MAX_EVENTS = 3_000_000
 
 export class World implements SimEnvironment, FaultInjector {
@@ -98,7 +98,7 @@ export class World implements SimEnvironment, FaultInjector {
     this.#heap.push(dueUs, run)
   }
 
-  /** Runs all events up to this time, and advances the clock to it. Returns true early as soon as `done` holds. */
+  /** Runs events and advances the clock up to `untilUs`, stopping early once `done()` holds. Returns whether `done()` holds. */
   runUntil(untilUs: number, done: () => boolean = () => false): boolean {
     while (this.#heap.nextAt <= untilUs) {
       if (done()) return true
@@ -113,12 +113,12 @@ export class World implements SimEnvironment, FaultInjector {
     return done()
   }
 
-  /** All nodes and helpers. */
+  /** Every endpoint except the clients: the nodes, and the mode's helper processes. */
   get servers(): readonly SimEndpoint[] {
     return [...this.nodes, ...this.#helpers]
   }
 
-  /** The helpers that faults may hit. A single diskless helper is exempt, since it is the only path from clients to nodes. */
+  /** The helper (non-node) servers that faults may hit. One without disk or backup is exempt: it is the clients' only path to nodes. */
   get helpers(): readonly SimEndpoint[] {
     const { mode } = this.#options
     return this.#helpers.filter(({ id }) => helperKindOf(mode, id)?.hasDisk === true || helperKindOf(mode, id)?.redundant === true)
@@ -249,7 +249,7 @@ export class World implements SimEnvironment, FaultInjector {
     this.#traceWriter.log(text)
   }
 
-  // The SimEnvironment interface.
+  // The methods of SimEnvironment, which the simulated endpoints call.
 
   transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
     this.stats.messages++

@@ -1,4 +1,4 @@
-/** Builds rows from cells or fixed-width columns. Adjacent cells of the same tone merge into one span, to save escape sequences. */
+/** Builds screen rows from character cells or fixed-width columns. Neighbouring cells of one colour share an escape sequence. */
 import { ellipsize, textWidth, wrapWords } from '../../util/text-width.ts'
 import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
 

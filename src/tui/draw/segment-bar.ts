@@ -1,4 +1,4 @@
-/** Draws a sequence of shards, ring partitions or tasks as a band, with one or more cells per item. */
+/** Draws shards, ring partitions or tasks as a horizontal bar, in which each gets one or more character cells. */
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import { joinCells, type ScreenCell } from './cells.ts'
 

@@ -1,4 +1,4 @@
-/** Sparklines and bars. A braille cell has 2 × 4 dots and block characters have eighths; the ASCII fallbacks are coarser. */
+/** Draws sparklines and bars with braille dots (2 × 4 per cell) and block characters (eighths of a cell), or coarser ASCII. */
 import type { Style } from '../style/styled-text.ts'
 
 /** One reading of a sparkline. Null means no measurement, as opposed to zero. */

@@ -1,6 +1,6 @@
 /** Compact formats for times and durations. */
 
-/** From this many seconds on, tenths are omitted to save width. */
+/** Run times of at least this many seconds are shown without tenths, to save width. */
 const WITHOUT_TENTHS_S = 6_000
 
 /** Formats whole seconds as `4:05`. */
@@ -14,19 +14,19 @@ export function formatElapsed(ns: number): string {
   return seconds < 3600 ? formatClock(seconds) : `${Math.floor(seconds / 3600)}:${formatClock(seconds % 3600).padStart(5, '0')}`
 }
 
-/** Formats `12 s`, `3 min` or `2 h`. */
+/** Formats a duration in a single unit: `12 s`, `3 min` or `2 h`. */
 export function formatRoughDuration(seconds: number): string {
   if (seconds < 60) return `${Math.floor(seconds)} s`
   return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`
 }
 
-/** Formats `12 s` or `3 min 5 s`. */
+/** Formats a duration in minutes and seconds: `12 s` or `3 min 5 s`. */
 export function formatMinutes(ms: number): string {
   const seconds = Math.round(ms / 1000)
   return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
 }
 
-/** Formats `12.3s`, `3:05.2` or `100:05`. With `fine`, shows milliseconds. */
+/** Formats a time within the run as `12.3s`, `3:05.2` or `100:05`. With `fine`, shows milliseconds. */
 export function formatRunTime(ns: number, fine = false): string {
   const digits = fine ? 3 : 1
   const scale = 10 ** digits

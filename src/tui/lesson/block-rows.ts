@@ -1,4 +1,4 @@
-/** Renders a lesson block with a status mark per step. Consecutive checks share a row; a task shows its description, not its command. */
+/** Renders a lesson's command block with a status mark per step. Consecutive checks share a row, and a student task hides its command. */
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
 import { rephraseForDisplay } from '../../lab/language/answers/answer-format.ts'
@@ -20,7 +20,7 @@ export interface BlockRowOptions {
   readonly columns: number
   readonly style: Style
   readonly open: boolean
-  /** Source line of the student task whose command has been revealed, or null. */
+  /** Line number in the lesson file of the student task whose solution is being shown, or null. */
   readonly shown: number | null
 }
 
@@ -39,7 +39,7 @@ export function blockRows(block: LabBlock, progress: BlockProgress | undefined, 
   const groups = groupSteps(untilStudentTask(executed), options.open)
   for (const [at, group] of groups.entries()) {
     if (group.some(({ status }) => status !== 'waiting')) focus = rows.length
-    // Hide a task until the earlier commands have passed, or the student would type it too soon.
+    // Hide a student task until the commands before it have passed, or the student would type the solution too soon.
     const isEarly = group[0]?.yours === true && groups.slice(0, at).some((before) => before.some(({ status }) => status !== 'passed'))
     if (isEarly) rows.push([span(`${MARGIN}${lessonGlyph('dot', style)} after that you get a task`, 'dim')])
     else rows.push(...groupRows(group, options, progress === undefined))
@@ -55,7 +55,7 @@ function untilFailed(steps: readonly StepProgress[], progress: BlockProgress | u
   return failed < 0 || progress?.result == null ? steps : steps.slice(0, failed + 1)
 }
 
-/** Drops the steps after the first open student task. */
+/** Drops the steps after the first task that the student has yet to do. */
 function untilStudentTask(steps: readonly StepProgress[]): readonly StepProgress[] {
   const taskIndex = steps.findIndex(({ yours, status }) => yours === true && status === 'waiting')
   return taskIndex < 0 ? steps : steps.slice(0, taskIndex + 1)
@@ -63,7 +63,7 @@ function untilStudentTask(steps: readonly StepProgress[]): readonly StepProgress
 
 const isCheckStep = ({ command, yours }: StepProgress): boolean => yours !== true && isBookkeeping(command)
 
-/** Groups consecutive checks; a check with its own description starts a new group. Every other step is a group by itself. */
+/** Groups consecutive check steps to share a row, unless `open` is set. A check with its own description starts a new group. */
 export function groupSteps(steps: readonly StepProgress[], open: boolean): readonly (readonly StepProgress[])[] {
   const groups: StepProgress[][] = []
   for (const step of steps) {
@@ -134,7 +134,7 @@ function todoRows(progress: BlockProgress | undefined, columns: number, style: S
 
 function stepRows({ command, status, answer }: StepProgress, { columns, style }: BlockRowOptions): readonly StyledRow[] {
   const look = STEP_MARKS[status]
-  // Strip `ok` and undo hints, and omit the result of `set`, which only echoes the command.
+  // Shorten the result: strip the leading `ok` and the undo hint, and omit the result of `set`, which only echoes the command.
   const answerLines = answer
     .map((line) => (status === 'failed' ? rephraseForDisplay(line) : line))
     .map((line) => printable(line.replace(/^ok\b,? ?/, '').replace(/; undo: .*$/, '')))
@@ -151,7 +151,7 @@ function stepRows({ command, status, answer }: StepProgress, { columns, style }:
   return [...words, ...stepAnswerRows(answerLines, columns, tone)]
 }
 
-/** Wraps a single-line result. A multi-line result is treated as a table, and each line is truncated. */
+/** Renders a step's result. A single line is wrapped; several lines are treated as a table, and each is truncated. */
 function stepAnswerRows(answerLines: readonly string[], columns: number, tone: Tone): readonly StyledRow[] {
   const lines =
     answerLines.length === 1

@@ -14,7 +14,7 @@ import { lessonGlyph } from './lesson-glyphs.ts'
 import { currentPartIndex, type LessonRows, lessonRows } from './lesson-rows.ts'
 import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines } from './status-panel.ts'
 
-/** The part of `Player` that the guide uses. Tests supply a fake. */
+/** The part of `LessonPlayer` that the lesson pane uses. Tests supply a fake. */
 export type PlayerPort = Pick<LessonPlayer, 'state' | 'subscribe' | 'advance' | 'handleInput' | 'interceptLine'>
 
 const PAGE_OVERLAP_ROWS = 1
@@ -79,7 +79,7 @@ export class LessonGuide implements Guide {
     return [...shown.slice(0, -1), more]
   }
 
-  /** The prompt's suggestion: the revealed command of a student task, or the next lesson once this one is done. */
+  /** The command to suggest at the prompt: a task's revealed solution, or the command to play the next lesson. Null if none. */
   get ghost(): string | null {
     const { phase, blocks } = this.#player.state
     if (phase.kind === 'turn' && phase.shown) return blocks.get(phase.at)?.steps.find(({ line }) => line === phase.line)?.command ?? null
@@ -185,7 +185,7 @@ export class LessonGuide implements Guide {
     }
   }
 
-  /** Handles a digit as an answer. If the question is not visible, scrolls to it instead. */
+  /** Takes a digit key as the answer to a question, or scrolls to the question if it is hidden. Returns false for any other key. */
   #choose(text: string, at: number): boolean {
     const part = this.#player.state.lesson.parts[at]
     // Only digits answer a question, because commands start with letters and may be typed at any time.
@@ -206,7 +206,7 @@ export class LessonGuide implements Guide {
       cached?.state === state && cached.columns === columns && cached.roomy === roomy && cached.open === open && cached.style === style
     if (cached !== null && same) return cached
     const lesson = lessonRows(state, columns, style, { roomy, open })
-    // On a small screen, omit the panel if the key hints below the prompt say the same.
+    // On a small screen, omit the status panel if the key hints below the prompt already say the same.
     const isRedundant = isPanelRedundant(state.phase) && (state.notice === null || state.phase.kind === 'asking')
     const panel = !roomy && isRedundant ? [] : lessonPanelRows(state, columns, style)
     const rows = panel.length === 0 ? lesson.rows : [...lesson.rows, [], ...panel]
@@ -220,7 +220,7 @@ export class LessonGuide implements Guide {
       this.rows(this.#lastViewport.area, this.#lastViewport.style)
   }
 
-  /** Keeps roughly the same text visible. A viewport at the end stays there; one that showed the whole lesson is positioned afresh. */
+  /** Adjusts the scroll position to a new pane size, so that roughly the same text stays visible. A pane at the end stays there. */
   #resize({ columns, rows }: Area, length: number): void {
     const height = Math.max(1, rows)
     const same = columns === this.#columns && height === this.#height
@@ -233,7 +233,7 @@ export class LessonGuide implements Guide {
     this.#columns = columns
   }
 
-  /** Positions the viewport: on the running command, at the start of new text, or at the end if the panel has a message. */
+  /** Scrolls to the running command, to the start of new text, or to the end if the status panel there has a message. */
   #autoScroll(length: number, { firstNewRow: fresh, followsBlock: ran, focus }: LessonRows): void {
     const { phase, notice } = this.#player.state
     const isWrongAttempt =
@@ -261,7 +261,7 @@ export class LessonGuide implements Guide {
   }
 }
 
-/** Whether the lesson text and the key hints already say what to do next. */
+/** Whether the status panel can be omitted, because the lesson text and the key hints already say what to do next. */
 function isPanelRedundant(phase: PlayPhase): boolean {
   return isReading(phase) || phase.kind === 'turn'
 }

@@ -1,4 +1,4 @@
-/** Renders a lesson up to its current position: prose, completed blocks with their results, revealed answers, and the next block dimmed. */
+/** Renders a lesson up to the student's position: prose, finished command blocks with results, answers, and the next block dimmed. */
 import { nextStopIndex } from '../../course/lessons/player/reducer.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
@@ -10,7 +10,7 @@ import { predictionAnswerRows, predictionRows } from './question-rows.ts'
 
 export interface LessonRows {
   readonly rows: readonly StyledRow[]
-  /** First row after the last completed block or prediction. */
+  /** Index of the first row of new text, which follows the last finished command block or answered question. */
   readonly firstNewRow: number
   /** Whether the rows just above `firstNewRow` show the result of a block. */
   readonly followsBlock: boolean
@@ -37,7 +37,7 @@ export function currentPartIndex({ phase, lesson, until }: PlayState): number {
   }
 }
 
-/** Renders the lesson so far. `roomy` allows decorative rows; `open` expands all checks. */
+/** Renders the lesson so far. `roomy` allows decorative rows; `open` lists each check instead of summarising them in one row. */
 export function lessonRows(
   state: PlayState,
   columns: number,
@@ -103,7 +103,7 @@ function ruleBelow(rows: readonly StyledRow[], columns: number, style: Style): S
   return [span((style.ascii ? '=' : '━').repeat(Math.min(columns, Math.max(0, ...rows.map(rowWidth)))), 'dim')]
 }
 
-/** A heading's mark: failed if any of its blocks failed, an arrow in the current section, a tick once all its blocks passed. */
+/** Returns the status mark for a section heading: failed if a command block failed, an arrow if current, a tick if all passed. */
 function sectionMark(state: PlayState, at: number): ReturnType<typeof blockMark> {
   const { parts } = state.lesson
   const next = parts.findIndex((part, i) => i > at && part.kind === 'heading')

@@ -49,7 +49,7 @@ function flattenBlock(block: MarkdownBlock, indent: number): readonly FlatBlock[
       return [{ kind: 'table', rows: block.rows }]
     case 'rule':
       return [{ kind: 'rule' }]
-    // HTML comments are notes for lesson authors.
+    // Hide HTML comments, which are notes for lesson authors.
     case 'html':
       return []
   }

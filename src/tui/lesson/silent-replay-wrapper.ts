@@ -1,4 +1,4 @@
-/** Wraps the lab during a lesson, so that commands replayed silently to reach a heading stay out of the transcript. */
+/** Wraps the lab during a lesson. Hides from the transcript the commands that are replayed to start a lesson at a later section. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
@@ -25,7 +25,7 @@ export class LessonLab implements LabPort {
     return this.#lab.do(line, options)
   }
 
-  /** Subscribes to events. During a silent replay only failures and events without text pass, which keep the screen's data current. */
+  /** Subscribes to events. While commands are replayed silently, forwards only failures and textless events (screen data updates). */
   on(name: 'event', listener: (event: LabEvent) => void): void {
     this.#lab.on(name, (event) => {
       if (event.text === undefined || event.failed === true || !this.#isQuiet()) listener(event)

@@ -1,4 +1,4 @@
-/** Renders the panel below a lesson: what Enter does next, failures, rebuild progress and the final verdicts. */
+/** Renders the panel below a lesson: what Enter does next, failures, progress in rebuilding the cluster, and the final verdicts. */
 import { witnessTable } from '../../checkers/explain/verdict-format.ts'
 import { playLine } from '../../course/lessons/catalogue.ts'
 import { PACE_MS } from '../../course/lessons/duration-estimates.ts'
@@ -21,7 +21,7 @@ import { lessonGlyph, withAsciiFallback } from './lesson-glyphs.ts'
 import { hangingIndent, inlineRows } from './markdown-rows.ts'
 import { retryQuestionRows } from './question-rows.ts'
 
-/** The prompt gives a time estimate for steps at least this long. */
+/** A lesson step that takes at least this long is announced with a time estimate. */
 const LONG_STEP_MS = 4_000
 const MAX_EVENTS = 8
 const MAX_WITNESS = 12
@@ -184,7 +184,7 @@ function doneRows(state: PlayState, { suite, next }: LessonOutcome, columns: num
   return rows
 }
 
-/** The lesson's score and what to play next; also printed after the TUI exits. `flags` is appended to each suggested command line. */
+/** Returns the lesson's score and what to play next, shown in the TUI or after exit. `flags` is appended to suggested commands. */
 export function lessonSummaryLines(state: PlayState, next: LessonOutcome['next'], at: 'prompt' | 'shell', flags = ''): readonly string[] {
   const { steps, of, right, learnt, asked } = progressCounts(state)
   const learntNote = learnt > right ? ` at first, ${learnt} at the end` : ''

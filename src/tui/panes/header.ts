@@ -1,4 +1,4 @@
-/** The two header rows: health with its reason, then leader, throughput and active faults. */
+/** The screen's two header rows. The first shows cluster health and its reason; the second shows leader, throughput and faults. */
 import { isStarting } from '../../events/health-intervals.ts'
 import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -28,7 +28,7 @@ export function headerRows({ scene, heldSeconds }: HeaderInput, columns: number,
   return [healthRow(scene, heldSeconds, columns, style), activityRow(scene, columns, style)]
 }
 
-/** Renders the health row. If space is short, drops the node count, then the prediction, to keep the observed health's reason. */
+/** Renders the health row. If space is short, drops the node count and then the predicted health, to keep the reason visible. */
 function healthRow(scene: Scene, heldSeconds: number | null, columns: number, style: Style): StyledRow {
   const whole = clusterLabel(scene, heldSeconds, style)
   const ends = heldSeconds === null ? [whole, modeLabel(scene, style)] : [whole]
@@ -39,7 +39,7 @@ function healthRow(scene: Scene, heldSeconds: number | null, columns: number, st
   return fitting === undefined ? [] : justifyRow(fitting.row, fitting.end, columns)
 }
 
-/** Renders health and reason, leaving the last cell blank. `withPrediction` adds the predicted change; `whole` is false if truncated. */
+/** Renders cluster health and its reason, plus the predicted change if `withPrediction`. `whole` is false if the reason was cut. */
 function healthSpans(
   scene: Scene,
   withPrediction: boolean,
@@ -55,7 +55,7 @@ function healthSpans(
   return withReason(row, why, withPrediction ? [span(expected)] : [], cells)
 }
 
-/** Puts the reason between two fixed parts, truncated at a word boundary to fit. */
+/** Puts the reason for the health state between `before` and `after`, truncated at a word boundary to fit. */
 function withReason(
   before: StyledRow,
   reason: string,
@@ -85,7 +85,7 @@ function modeLabel({ mode, bug }: Scene, style: Style): StyledRow {
   return [...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]), span(mode, 'bold')]
 }
 
-/** Renders leader, throughput and faults. Faults always show, at least as a count; sparklines, then figures, make room for them. */
+/** Renders leader, throughput and faults. If space is short, drops sparklines, then numbers; faults always show, at least as a count. */
 function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
   const leaderPart = leaderSpans(scene)
   const gap = span(`  ${style.ascii ? '|' : '│'}  `, 'dim')
@@ -109,7 +109,7 @@ function faultParts({ faults }: Scene, style: Style): readonly StyledRow[] {
   return labels.map((label) => [span(`${glyphFor('fault', style)} ${label}`, 'warn')])
 }
 
-/** The leader and its term, or the mode's cluster-wide facts if it has no single leader. */
+/** Renders the leader and its term, or the mode's cluster-wide status values if the mode has no single leader. */
 function leaderSpans({ facts, leader, term, led, observed }: Scene): StyledRow {
   if (facts !== null)
     return facts.flatMap(({ name, value, warn }, at): Span[] => [
@@ -123,7 +123,7 @@ function leaderSpans({ facts, leader, term, led, observed }: Scene): StyledRow {
 
 interface ThroughputVariant {
   readonly parts: readonly StyledRow[]
-  /** Extra cells to reserve in case the figures grow. */
+  /** Extra width to reserve in case the throughput and latency numbers get more digits. */
   readonly spare: number
 }
 

@@ -1,4 +1,4 @@
-/** The health badge. While observed health lags behind a new fault, it shows the predicted reason, to agree with the node table. */
+/** Renders the cluster health badge. Measured health lags behind a new fault, so the badge then gives the predicted reason. */
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
 import { glyphFor, healthBadges } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'

@@ -9,7 +9,7 @@ import { fitRow, type Span, type Style, type StyledRow, span } from '../style/st
 
 /** Possible time spans of the timeline. The shortest that covers the whole run is used, or else the longest. */
 const SPANS_NS = [30e9, 60e9, 120e9] as const
-/** A state must last this fraction of a cell's time to colour it, unless no state does. */
+/** A health state must last this fraction of a cell's time span to colour the cell, unless no state lasts that long. */
 const MIN_CELL_FRACTION = 0.25
 const LEFT_MARGIN = 8
 const RIGHT_MARGIN = 4
@@ -26,12 +26,12 @@ function stepNs(cells: number, nowNs: number): number {
   return span / Math.max(1, cells)
 }
 
-/** Returns the health band and its fault marks. `ribbon`, the health intervals, must already exclude the startup period. */
+/** Renders the band of health states and the fault marks below it. `ribbon` (the health intervals) must exclude the startup period. */
 export function healthTimelineRows(scene: Pick<Scene, 'ribbon' | 'marks' | 'nowNs'>, columns: number, style: Style): readonly StyledRow[] {
   const cells = columns - LEFT_MARGIN - RIGHT_MARGIN
   if (cells < 10) return []
   const step = stepNs(cells, scene.nowNs)
-  // Align cells to multiples of the step, so that a state does not jitter between cells as time passes.
+  // Align cells to multiples of `step` (the time per cell), so that a state does not jitter between cells as time passes.
   const newest = Math.ceil(scene.nowNs / step) - 1
   const first = newest - cells + 1
   const label = `-${formatRoughDuration(Math.round((cells * step) / 1e9))}`
@@ -90,7 +90,7 @@ function markSpans(marks: readonly SceneFaultMark[], first: number, cells: numbe
   return spans
 }
 
-/** Puts the label after the glyph, or else before it. If neither fits, omits the label instead of truncating it. */
+/** Puts a fault mark's label after its glyph, or else before it. If neither fits, omits the label instead of truncating it. */
 function labelMark(glyph: string, label: string, cellsBefore: number, cellsAfter: number): string {
   const width = textWidth(label) + 1
   if (width < cellsAfter) return glyph + label

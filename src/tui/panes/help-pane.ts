@@ -17,7 +17,7 @@ interface HelpTopic {
 export interface HelpInput {
   readonly topic: number
   readonly views: readonly BodyView[]
-  /** The current mode's banner, which supplies the example commands. */
+  /** The current mode's welcome banner, which supplies the example commands for the help text. */
   readonly banner: ModeBanner | null
   /** The mode's words for "leader" and "term"; null if it has no single leader and log. */
   readonly led: DisplayLabels | null

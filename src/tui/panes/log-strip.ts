@@ -91,7 +91,7 @@ function entriesIn({ from, runs }: LogStrip, window: StripWindow): ReadonlyMap<n
   return entries
 }
 
-/** Marks the partitions whose first replica is this node. If a cell covers several, its height shows the node's share of them. */
+/** Draws a node's share of the hash ring: the partitions whose first replica it is. A partly owned cell is partly filled. */
 export function ringShareRow(node: NodeScene, ring: RingLayout, cells: number, style: Style): StyledRow {
   const nodeIndex = ring.nodes.indexOf(node.id)
   const count = ring.owners.length

@@ -1,4 +1,4 @@
-/** The node table: one row per node with its state, role, facts, and its log or share of the ring. */
+/** The node table: one row per node with its process state, role, status values, and its log or its share of the hash ring. */
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import type { Area } from '../screen/types.ts'
@@ -14,9 +14,9 @@ export interface NodeTableInput {
   readonly moreBy: string
 }
 
-/** The log strip is omitted if it would be narrower than this. */
+/** The picture of a node's log (one cell per entry) is omitted if it would be narrower than this. */
 const MIN_STRIP_CELLS = 12
-/** Number of fact columns to keep, if possible, when making room for the log strip. */
+/** Number of status columns to keep, if possible, when making room for the picture of each node's log. */
 const MIN_FACT_COLUMNS = 2
 const MAX_LOCAL_FAULT_CELLS = 26
 const LOCAL_FAULT_HEADING = 'disk, clock'
@@ -43,7 +43,7 @@ export function nodeRows({ scene, chosen, moreBy }: NodeTableInput, area: Area, 
   const hidden = nodes.length - shown.length
   const more = hidden > 0 ? [span(` ${from + 1}-${from + shown.length} of ${nodes.length}, more: ${moreBy}`, 'accent')] : []
   const hasLogs = nodes.some(({ strip }) => strip !== null)
-  // The overflow notice takes space only in the header row, above the log strips.
+  // The notice that more nodes exist takes space only in the header row, above the log pictures.
   const cells = area.columns - (more.length === 0 ? 0 : rowWidth(more) + 1)
   const columns = fitColumns(columnsOf(nodes), cells, Math.min(cells, area.columns - 2 - MIN_STRIP_CELLS), hasLogs)
   const head = headerRow(columns)
@@ -77,8 +77,9 @@ function stripTitle({ nodes, ring }: NodeTableInput['scene'], first: number, cel
 }
 
 /**
- * Fits the table by dropping whole columns, as a truncated number would mislead: memory first, then status facts from the right. `room` is
- * the width that leaves space for the log or ring picture. Facts give way to a log, which shows lag itself, but not to a ring.
+ * Drops whole columns until the table fits, as a truncated number would mislead: memory first, then status columns from the right. `room`
+ * is the width that leaves space for a log or ring picture. Status columns are dropped for a log, which shows lag itself, but not for a
+ * ring.
  */
 function fitColumns(columns: ColumnWidths, cells: number, room: number, hasLogs: boolean): ColumnWidths {
   const minimums = hasLogs ? [MIN_FACT_COLUMNS, 0] : [columns.facts.length]

@@ -46,7 +46,7 @@ function lineRow(editor: EditorState, ghost: string | null, columns: number, sty
   return { row: [span(head, 'accent'), span(shown, 'bold'), span(rest, 'dim')], column: textWidth(head) + column }
 }
 
-/** Scrolls a long line by half a screen whenever the cursor would pass the right edge. */
+/** Returns the first visible position of the input line and the cursor's column. A long line scrolls by half a screen at a time. */
 function horizontalScroll(line: string, cursor: number, room: number): { readonly from: number; readonly column: number } {
   const cursorCells = textWidth(line.slice(0, cursor))
   if (cursorCells <= room) return { from: 0, column: cursorCells }
@@ -64,7 +64,7 @@ export function hintRow({ editor, hint }: ScreenState, tip: string, columns: num
   return fitRow([span(`  ${tip}`, 'dim')], columns)
 }
 
-/** Pages through the candidates so that the selected one is visible. */
+/** Renders the page of completion candidates that contains the selected one. */
 function completionSpans(candidates: readonly string[], chosen: number, cells: number): StyledRow {
   let first = 0
   let width = 0
@@ -98,7 +98,7 @@ export const FILTER_HINTS: readonly KeyHint[] = [
 /** Width reserved for the other key hints, including the quit key. */
 const OTHER_HINTS_CELLS = 36
 
-/** Names each view if all names fit, or else gives only the range of digits. */
+/** Returns the key hints for switching views: each view's name if all fit, or else only the range of number keys. */
 function viewHints(views: readonly BodyView[], banner: ModeBanner | null, columns: number): readonly KeyHint[] {
   if (views.length === 0) return []
   const named: readonly KeyHint[] = [['1', 'lab'], ...views.map((view): KeyHint => [view.digit, viewLabels(view, banner).name])]
@@ -110,7 +110,7 @@ export function keysRow({ state, views, banner, guide }: KeyHintsInput, columns:
   return hintsRow(hintsOf(state, viewHints(views, banner, columns), guide, style), state.view, columns)
 }
 
-/** Highlights the key of the current view, and drops hints from the right if they do not fit. */
+/** Renders the key hints, with the current view's key highlighted. Hints that do not fit are dropped from the right. */
 export function hintsRow(hints: readonly KeyHint[], view: string, columns: number): StyledRow {
   const spans: Span[] = []
   for (const [key, action] of hints) {

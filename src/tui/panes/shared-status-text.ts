@@ -1,4 +1,4 @@
-/** Text about a scene that the lab's screen and the dashboard share. */
+/** Cluster status text that both the lab's screen and the dashboard show. */
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import { printable } from '../../util/text-width.ts'
 

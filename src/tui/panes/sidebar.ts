@@ -11,13 +11,13 @@ import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
 
 type SidebarScene = Pick<Scene, 'tempo' | 'faults' | 'invariants'>
 
-/** The charts are hidden until this many samples have operations. */
+/** The charts are hidden until this many throughput samples contain at least one operation. */
 const MIN_CHART_SAMPLES = 4
-/** Two charts need a title and one row each. */
+/** Minimum height for the two charts, each of which needs a title and one row. */
 const MIN_CHART_ROWS = 4
 const MAX_TOPOLOGY_ROWS = 10
 
-/** Renders the sidebar. The charts get the height that other sections leave; a section that does not fit is cut, with a count. */
+/** Renders the sidebar. The charts get the height that is left; a section that does not fit is cut, and counts its hidden rows. */
 export function sidebarRows(scene: SidebarScene & TopologyScene, area: Area, style: Style): readonly StyledRow[] {
   const faults = faultRows(scene.faults, area.columns, style)
   const invariantLines = invariantRows(scene, area.columns, style)

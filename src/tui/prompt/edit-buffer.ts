@@ -7,7 +7,7 @@ export interface EditBuffer {
 
 /** Maximum line length in characters; enough for a command with a 64 kB value. */
 const MAX_LINE = 80_000
-/** Only this many code units around the cursor are segmented. Segmenting the whole line on every key would make long pastes slow. */
+/** Grapheme boundaries are searched only this many code units around the cursor. Scanning the whole line would make long pastes slow. */
 const MAX_GRAPHEME_LENGTH = 64
 
 const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' })

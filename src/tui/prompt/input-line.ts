@@ -1,4 +1,4 @@
-/** Input conventions shared by the interactive prompt and piped mode. */
+/** Rules for entered lines (quitting, clean-up of pasted text), shared by the interactive prompt and by commands piped to stdin. */
 import { normalizeLine } from '../../lab/language/parser/unicode-normalizer.ts'
 
 /** A second ctrl-c within this time quits. */

@@ -1,4 +1,4 @@
-/** The line editor is a pure reducer that owns all editing state, so that a burst of keys in one tick never sees stale state. */
+/** The prompt's line editor, as a pure reducer. It owns all editing state, so that a burst of keys never sees stale state. */
 import type { Completion } from '../session/lab-interface.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { insertText, nextGrapheme, nextWordEnd, previousGrapheme, previousWordStart, removeRange } from './edit-buffer.ts'
@@ -40,9 +40,9 @@ export interface EditorState {
   readonly killed: string
   readonly search: HistorySearch | null
   readonly choice: CompletionMenu | null
-  /** Whether this line arrived in the same burst as a submitted one, like the unterminated last line of a paste. */
+  /** Whether this line must wait for the lines submitted before it, as the unterminated last line of a paste must. */
   readonly follows: boolean
-  /** Pending effects in order, drained by `takeEffects`. */
+  /** Actions for the caller to carry out, such as submitting a line, oldest first. `takeEffects` removes them. */
   readonly effects: readonly EditorEffect[]
 }
 
@@ -204,7 +204,7 @@ export function isSearchFailing({ line, search }: EditorState): boolean {
   return search !== null && !line.includes(search.query)
 }
 
-/** Extends the search query one character at a time, so that the match of its longest matching prefix stays visible. */
+/** Adds text to the history search one character at a time, so that the last match stays visible if the full query has none. */
 function extendQuery(state: EditorState, search: HistorySearch, text: string): EditorState {
   let current = state
   for (const char of text) {

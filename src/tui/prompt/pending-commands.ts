@@ -17,7 +17,7 @@ export type CommandOutcome =
 
 export interface PendingCommand {
   readonly line: string
-  /** Id shared by lines that were submitted together. Stopping one of them drops the rest. */
+  /** Id of the script (a group of lines submitted together) that this command belongs to. Stopping one line drops the rest. */
   readonly script: number
   readonly sinceMs: number
   readonly abort: AbortController
@@ -37,7 +37,7 @@ export interface PendingCommandsOptions {
   /** Called exactly once for each started command. */
   ended(command: PendingCommand, outcome: CommandOutcome): void
   quit(): void
-  /** Exits to play a lesson, unless `signal` aborts first. Rejects with a usage error if there is no such lesson. */
+  /** Leaves the lab to start a lesson, unless `signal` aborts first. Rejects with a usage error if there is no such lesson. */
   play(lesson: string, signal: AbortSignal): Promise<void>
 }
 
@@ -45,7 +45,7 @@ export class PendingCommands {
   readonly #options: PendingCommandsOptions
   #list: readonly PendingCommand[] = []
   #scriptCount = 0
-  /** Resolves when the newest script, and any script that it waited for, has ended. */
+  /** Resolves when the most recently submitted group of lines, and any group that it waited for, has ended. */
   #lastScriptDone: Promise<void> = Promise.resolve()
   #opened: boolean
 
@@ -63,7 +63,7 @@ export class PendingCommands {
     return this.#list
   }
 
-  /** Runs the lines as one script, after the previous one if `follows` is set. Returns how many were accepted under MAX_PENDING. */
+  /** Runs the lines in order, after the previous submission if `follows` is set. Returns how many fitted under the MAX_PENDING limit. */
   submit(lines: readonly string[], follows = false): number {
     if (!follows) this.#scriptCount++
     const commands = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#register(line, this.#scriptCount))
@@ -73,7 +73,7 @@ export class PendingCommands {
     return commands.length
   }
 
-  /** Aborts the newest command and all other pending commands of its script. */
+  /** Aborts the newest command, and all pending commands that were submitted together with it. */
   stopNewest(): void {
     const newest = this.#list.at(-1)
     if (newest === undefined) return

@@ -17,16 +17,16 @@ export function bannerLines({ banner, nodes, faultCount }: Scene, columns: numbe
   return wrapWords(`${servers} Try: ${banner.tries.join(' · ')}. New to this? learn`, Math.max(10, columns - 2))
 }
 
-/** The ids of the two steps that write one key on both sides of a partition. */
+/** The ids of the two steps of the introductory tour that write the same key on both sides of a partition. */
 const CONFLICTING_WRITES = ['write-first-side', 'write-second-side'] as const
-/** Reads the key that both sides of the partition wrote. */
+/** The tour's command after the partition heals: it reads the key that both sides wrote. */
 const READ_AFTER_HEAL = 'get trip'
 
 const PARTITION = 'partition halves'
 const HEAL = 'heal'
 const MIN_NODES_TO_PARTITION = 3
 
-/** All commands that the tour may suggest, except `recover` and `check`. */
+/** Returns all commands that the introductory tour may suggest, except `recover` and `check`. */
 export function tourSteps(scene: Scene): readonly TourStep[] {
   const fixedLines = [...(scene.banner?.tries ?? []), PARTITION, HEAL, ...(scene.banner?.partsApart === true ? [READ_AFTER_HEAL] : [])]
   return [...fixedLines.map((line) => ({ id: line, line })), ...conflictingWriteSteps(scene)]
@@ -54,7 +54,7 @@ function conflictingWriteSteps({ banner, bent, nodes }: Scene): readonly TourSte
   ]
 }
 
-/** Returns the tour's next command, or null. Order: the banner's three commands, a partition, `recover` if needed, then `check`. */
+/** Returns the next command to suggest, or null. Order: the welcome banner's examples, a partition, `recover` if needed, `check`. */
 export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgress): string | null {
   const { banner, faultCount, faults, observed, predicted } = scene
   if (lesson !== null) return `play ${lesson}`
@@ -86,7 +86,7 @@ function isPartitioned({ nodes, bent }: Scene): boolean {
   )
 }
 
-/** The full line to show as ghost text: the suggestion on an empty line, or else the newest history entry with the typed prefix. */
+/** Returns the line to suggest in dim text: `suggestion` at an empty prompt, or else the newest history entry with the typed prefix. */
 export function ghostText({ line, cursor, history, at, search, choice }: EditorState, suggestion: string | null): string | null {
   if (search !== null || choice !== null) return null
   if (line === '') return at === history.length ? suggestion : null
@@ -111,7 +111,7 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   }
   if (conflictingWriteSteps(scene).length > 0) return 'each side goes on alone: write on both, as two people; heal lets them meet'
   if (observed.state === 'unhealthy') return 'restart, wake or heal what is missing, one by one; recover undoes everything'
-  // Use the prediction, because observed health lags: it still counts recent responses.
+  // Use the predicted health, because the observed health lags: it still counts responses from before the fault.
   if (predicted?.state === 'unhealthy')
     return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few are left to go on'} · recover undoes everything`
   if ((predicted?.spare ?? 0) < 0) return 'recover undoes everything'

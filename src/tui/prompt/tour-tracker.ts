@@ -14,7 +14,7 @@ export interface TourProgress {
   readonly tried: ReadonlySet<string>
   /** Whether any check has run since the last fault. */
   readonly checked: boolean
-  /** The worst verdict of the last `check` of all checkers. Any later command clears it, since the verdict does not cover that command. */
+  /** The worst verdict from the last `check` that ran all checkers. Any later command resets it to null, as the verdict is then stale. */
   readonly verdict: VerdictName | null
   /** The next lesson to suggest; set only directly after `learn`. */
   readonly lesson: string | null

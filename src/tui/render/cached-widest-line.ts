@@ -1,7 +1,7 @@
 /** Replaces Ink's `widest-line` dependency in the bundle, so that the whole screen uses one width function and results are cached. */
 import { textWidth } from '../../util/text-width.ts'
 
-/** Total capacity of the two cache generations; texts not used recently are evicted. */
+/** Maximum number of cached text widths, over both generations of the cache. Texts not used recently are evicted. */
 const CACHE_SIZE = 4000
 const SGR_SEQUENCES = /\x1b\[[0-9;]*m/g
 

@@ -23,7 +23,7 @@ export default class RowOutput {
   write(x: number, y: number, text: string, { transformers }: WriteOptions): void {
     if (text === '') return
     for (const [index, line] of text.split('\n').entries()) {
-      // Lines below the frame are dropped.
+      // The `?.` discards lines that fall below the bottom of the frame.
       this.#rows[y + index]?.push({ x, text: transformers.reduce((current, transform) => transform(current, index), line) })
     }
   }

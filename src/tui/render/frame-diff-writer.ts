@@ -55,7 +55,7 @@ export class FrameSink extends EventEmitter {
     return this.#port.size.rows
   }
 
-  /** Accepts a whole frame, as written by Ink's debug mode. */
+  /** Takes a complete frame to paint. Ink's debug mode writes one whole frame per call. */
   write(frame: string): boolean {
     this.#next = frame.split('\n')
     this.#schedule()

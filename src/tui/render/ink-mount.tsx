@@ -33,8 +33,8 @@ class ErrorBoundary extends Component<ErrorBoundaryProps, { readonly broken: boo
 }
 
 /**
- * Mounts the tree with Ink's `debug` option, which writes each frame whole. The stream casts are safe, because Ink uses only members that
- * the sink has. `failed` receives any render error, after which nothing is shown.
+ * Mounts the React tree with Ink's `debug` option, which writes each frame whole. Casting `sink` to a stream is safe, because Ink uses only
+ * members that `sink` has. `failed` receives any render error, after which nothing is shown.
  */
 export function mountInk(sink: FrameSink, tree: ReactNode, failed: (error: unknown) => void): MountedInk {
   const stdout = sink as unknown as NodeJS.WriteStream

@@ -1,4 +1,4 @@
-/** Hosts a full-screen UI: reads keys, draws frames, suspends on ctrl-z and restores the terminal. The delegate gets render errors. */
+/** Hosts a full-screen UI: reads keys, draws frames, suspends on ctrl-z, reports render errors and restores the terminal. */
 import { createElement } from 'react'
 import type { ScreenFrame } from '../screen/frame.ts'
 import { Screen } from '../screen/Screen.tsx'
@@ -14,7 +14,7 @@ export interface ScreenDelegate {
   /** Returns the current frame; called on every draw. */
   frame(size: Area): ScreenFrame
   hungUp(): void
-  /** Called if a frame cannot be drawn. The delegate should exit, because nothing more will be shown. */
+  /** Called if a frame cannot be drawn. The implementation should exit, because nothing more will be shown. */
   failed(error: unknown): void
   /** Returns the monotonic time in milliseconds. */
   now(): number

@@ -2,7 +2,7 @@
 import { validateEvent } from '../../events/event-schema.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 
-/** Returns null for a malformed line, such as the truncated last line of a killed run. */
+/** Parses one recorded event. Returns null for a malformed line, such as the truncated last line of a killed run. */
 export function parseEventLine(line: string): LabEvent | null {
   const event = validateEvent(tryParseJson(line))
   return event === null ? null : withText(event)
@@ -16,7 +16,7 @@ function tryParseJson(line: string): unknown {
   }
 }
 
-/** Adds text to check and block events. A live lab reports these by other means, but a replay has only the events. */
+/** Adds display text to the events for checker verdicts and lab-file blocks. A live lab reports these directly, but a replay cannot. */
 function withText(event: LabEvent): LabEvent {
   if (event.text !== undefined) return event
   if (event.type === 'check') return withCheckText(event)

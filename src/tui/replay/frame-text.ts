@@ -11,7 +11,7 @@ import { recordedTranscript } from './recorded-transcript.ts'
 import type { Recording } from './recording.ts'
 import { replayFrame } from './replay-frame.ts'
 
-/** Renders the frame at `atNs` as text, without key hints or trailing spaces. `view` is the digit of the view to show. */
+/** Renders the frame at `atNs` as text, without key hints or trailing spaces. `view` is the number key of the view, such as `2`. */
 export function replayFrameText(recording: Recording, atNs: number, size: Area, style: Style, view: string): string {
   recording.seek(atNs)
   const { scene, end, landmarks } = recording

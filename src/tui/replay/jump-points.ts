@@ -1,4 +1,4 @@
-/** Landmarks are the moments that a replay can jump to: faults, repairs, health and leader changes, and failures. */
+/** Finds a replay's landmarks, the moments that the user can jump to: faults, repairs, health and leader changes, and failures. */
 import type { LabEvent } from '../../events/event-types.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
@@ -10,18 +10,18 @@ export interface Landmark {
   readonly atNs: number
   readonly kind: LandmarkKind
   readonly text: string
-  /** Set only for `health` landmarks. */
+  /** The health state that the cluster entered. Set only if `kind` is `health`. */
   readonly state?: HealthState
 }
 
-/** Limit on failure landmarks, and separately on all others. Later events can still be played, but not jumped to. */
+/** Maximum number of jump targets, counted separately for failures and for all others. Later events can be played, but not jumped to. */
 export const MAX_LANDMARKS = 20_000
-/** A lab block that fails this soon after another failure has the same cause, and gets no jump target (landmark). */
+/** A lab-file block that fails this soon after another failure is taken to have the same cause, and gets no jump target. */
 const SAME_FAILURE_NS = 1_000_000_000
 /** Jumping to the first failure lands this long before it. */
 const FAILURE_LEAD_NS = 100_000_000
 
-/** Returns the landmarks, unsorted, for an event that changed the scene from `before` to `after`. */
+/** Returns the jump targets, unsorted, for an event that changed the displayed cluster state from `before` to `after`. */
 export function landmarksOf(before: Scene, after: Scene, event: LabEvent, previousFailure: Landmark | null): readonly Landmark[] {
   const atNs = after.nowNs
   const failure = describeFailure(before, after, event)
@@ -49,7 +49,7 @@ export function landmarksOf(before: Scene, after: Scene, event: LabEvent, previo
   }
 }
 
-/** A check runs long after the violation, so add a jump target at the last response in its evidence, which is the first wrong one. */
+/** Returns a jump target at the first wrong response (the last in the checker's evidence), since the check itself runs much later. */
 function witnessLandmarks({ type, name, verdict }: LabEvent, atNs: number): readonly Landmark[] {
   if (type !== 'check' || typeof verdict !== 'object' || verdict === null || !('witness' in verdict)) return []
   const times = Array.isArray(verdict.witness) ? verdict.witness.map((line: unknown) => timeOf(line)).filter((ns) => ns !== null) : []

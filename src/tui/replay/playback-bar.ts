@@ -23,7 +23,7 @@ export function cellAt(ns: number, endNs: number, cells: number): number {
   return Math.max(0, Math.min(cells - 1, Math.floor((ns / Math.max(1, endNs)) * cells)))
 }
 
-/** Two rows: health over the whole run, dimmed after the cursor, and the landmarks below it. */
+/** Renders two rows: cluster health over the whole run, dimmed after the playback position, and marks for the jump targets below. */
 export function runTimelineRows(run: RunOverview, cursorNs: number, columns: number, style: Style): readonly StyledRow[] {
   const cells = columns - 2 * MARGIN
   if (cells < 1) return []
@@ -43,14 +43,14 @@ export function runTimelineRows(run: RunOverview, cursorNs: number, columns: num
   ]
 }
 
-/** Ascending severity. If several landmarks share a cell, the most severe is shown. */
+/** The kinds of jump target, least severe first. If several fall in one timeline cell, the most severe is shown. */
 const KINDS_BY_SEVERITY: readonly LandmarkKind[] = ['health', 'leader', 'undone', 'fault', 'failure']
 const LANDMARK_GLYPHS: Readonly<Record<LandmarkKind, readonly [GlyphName, Tone] | null>> = {
   fault: ['fault', 'warn'],
   undone: ['undone', 'good'],
   failure: ['unhealthy', 'bad'],
   leader: ['lead', 'accent'],
-  // Health changes are already visible in the timeline.
+  // Health changes get no mark, because the timeline already shows them.
   health: null,
 }
 
@@ -68,15 +68,15 @@ function markCells({ landmarks, endNs }: RunOverview, cursor: number, cells: num
   })
 }
 
-/** Formats `45ms`, `2.3s` or `3:05.2`. During playback the precision is a tenth of a second. */
+/** Formats a time span as `45ms`, `2.3s` or `3:05.2`. During playback the precision is a tenth of a second. */
 function formatInterval(ns: number, playing: boolean): string {
   return playing || ns >= 100e9 ? formatRunTime(ns) : formatMicros(ns / 1000)
 }
 
-/** A landmark this close to the cursor is shown without an age. */
+/** A jump target this close to the playback position is shown without saying how long ago it was. */
 const JUST_NOW_NS = 1_000_000
 
-/** Shows play or pause, position, speed, and the previous and next landmark. */
+/** Renders the status row: playing or paused, position, speed, and the previous and next jump target. */
 export function playbackStatusRow(run: RunOverview, state: PlaybackState, columns: number, style: Style): StyledRow {
   const { cursorNs, playing } = state
   const glyph = playing ? (style.ascii ? ' > playing ' : ' ▶ playing ') : style.ascii ? ' = paused  ' : ' ‖ paused  '

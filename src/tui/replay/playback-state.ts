@@ -5,10 +5,10 @@ import { type Landmark, type LandmarkKind, nextLandmark, previousLandmark, timeB
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16] as const
 const REAL_TIME_INDEX = SPEEDS.indexOf(1)
-/** The fine step of the `,` and `.` keys. */
+/** How far the `,` and `.` keys move the playback position. */
 const STEP_NS = 100_000_000
 const LAB_VIEW = '1'
-/** The help view's key, used in place of a view digit. */
+/** The key that opens the help view. It also identifies that view, as number keys identify the others. */
 export const HELP_VIEW = '?'
 
 export interface PlaybackState {
@@ -55,7 +55,7 @@ export function reducePlayback(before: PlaybackState, key: Key, context: Playbac
   if (key.type === 'key') return handleNamedKey(state, key.name, context)
   let current = state
   for (const [at, char] of [...key.text].entries()) {
-    // After a `/`, the rest of the burst is filter text.
+    // Once a `/` has opened the filter, the remaining characters of this input are filter text.
     if (current.screen.focus === 'filter') return reducePlayback(current, { type: 'text', text: [...key.text].slice(at).join('') }, context)
     current = handleCharacter(current, char, context)
   }

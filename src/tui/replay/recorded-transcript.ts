@@ -5,7 +5,7 @@ import { mergeEvent } from '../transcript/event-merging.ts'
 import type { TranscriptItem } from '../transcript/transcript-items.ts'
 import { isAnswer, isSmallStall } from '../transcript/transcript-log.ts'
 
-/** Authors whose commands are shown. Chaos commands are omitted, because they appear as fault events. */
+/** Commands are shown if the user or a lab file issued them. Chaos commands are omitted, because they appear as fault events. */
 const SHOWN_AUTHORS: readonly string[] = ['person', 'lab']
 
 export function recordedTranscript({ events, commands }: Pick<Scene, 'events' | 'commands'>): readonly TranscriptItem[] {
@@ -21,7 +21,7 @@ export function recordedTranscript({ events, commands }: Pick<Scene, 'events' | 
   return items
 }
 
-/** Builds a command's transcript entry. The scene keeps fewer commands than events, so an old command has no result. */
+/** Builds a command's transcript entry. An old command is shown without its result, since only recent results are kept. */
 function commandItem(event: LabEvent, command: CommandScene | undefined): readonly TranscriptItem[] {
   if (typeof event.author === 'string' && !SHOWN_AUTHORS.includes(event.author)) return []
   if (command === undefined) return [{ type: 'event', event, others: [] }]

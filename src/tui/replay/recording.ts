@@ -1,4 +1,4 @@
-/** A seekable recorded run. A seek replays events from the nearest of a bounded set of checkpoints, so they need not fit in memory. */
+/** A seekable recorded run. A seek replays events from the nearest saved state (checkpoint), so the events need not fit in memory. */
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
 import type { LabEvent } from '../../events/event-types.ts'
 import { emptyScene, type Scene, startingNode } from '../../events/scene/scene.ts'
@@ -9,11 +9,11 @@ import { parseEventLine } from './event-parser.ts'
 import { type Landmark, landmarksOf, MAX_LANDMARKS } from './jump-points.ts'
 
 export interface RecordingLimits {
-  /** Initial distance between checkpoints in bytes: a few hundred events. */
+  /** Initial distance between checkpoints, in bytes of the event file: a few hundred events. */
   readonly spacing: number
   /** Maximum number of checkpoints. Beyond it, every second one is dropped and the spacing doubles. */
   readonly places: number
-  /** Number of events between waypoints: finer checkpoints within the current segment, which make stepping back cheap. */
+  /** Number of events between waypoints, the extra states saved between two checkpoints to make stepping back cheap. */
   readonly waypoint: number
 }
 
@@ -21,13 +21,13 @@ const DEFAULT_LIMITS: RecordingLimits = { spacing: 64_000, places: 96, waypoint:
 /** Number of parsed segments (the events between two checkpoints) to cache: the current one and the previous one. */
 const CACHED_SEGMENTS = 2
 
-/** The scene after all events before byte `offset`. */
+/** A saved state to resume replay from: the displayed state (`scene`) after all events before byte `offset` of the file. */
 interface Checkpoint {
   readonly offset: number
   readonly scene: Scene
 }
 
-/** A replay position: before event `index` of the segment that starts at checkpoint number `place`. */
+/** A replay position: `index` events after checkpoint number `place`. */
 interface Position {
   readonly place: number
   readonly index: number
@@ -37,7 +37,7 @@ interface Position {
 interface RecordingIndex {
   readonly places: readonly Checkpoint[]
   readonly size: number
-  /** The first scene that has a mode and nodes. */
+  /** The first displayed state in which the mode and the nodes are known. */
   readonly opening: Scene
   readonly end: Scene
   readonly landmarks: readonly Landmark[]
@@ -53,7 +53,7 @@ export class Recording implements SceneSource {
   readonly #segments = new Map<number, readonly LabEvent[]>()
   /** Mode and nodes to show before the first event. */
   readonly #opening: Pick<Scene, 'mode' | 'nodes'>
-  /** Waypoints of a single segment, in order. */
+  /** Extra saved positions between two adjacent checkpoints, in order. They make stepping back cheap. */
   #waypoints: Position[] = []
   #position: Position
   #scene: Scene
@@ -80,7 +80,7 @@ export class Recording implements SceneSource {
     return this.#index.landmarks
   }
 
-  /** Numbers of unreadable lines and of landmarks dropped over the limit. */
+  /** What the replay leaves out: the number of unreadable lines, and of jump targets beyond the limit. */
   get left(): { readonly lines: number; readonly landmarks: number } {
     return { lines: this.#index.unread, landmarks: this.#index.landmarksLeft }
   }
@@ -103,7 +103,7 @@ export class Recording implements SceneSource {
     closeSync(this.#file)
   }
 
-  /** Returns the latest known position that is not after `atNs`. */
+  /** Returns the latest saved position that is not after `atNs`, from which a seek can replay events. */
   #nearest(atNs: number): Position {
     const { places } = this.#index
     const place = Math.max(
@@ -197,7 +197,7 @@ async function buildIndex(
 class IndexBuilder {
   readonly #limits: RecordingLimits
   readonly #landmarks: Landmark[] = []
-  /** Failures have their own quota, because a soak test may exceed the limit with faults and then fail at its very end. */
+  /** Jump targets so far. Failures are limited separately, since a long run may use up the limit on faults and fail at its very end. */
   readonly #landmarkCounts = { failures: 0, others: 0 }
   #spacing: number
   #checkpoints: Checkpoint[] = [{ offset: 0, scene: EMPTY }]

@@ -43,7 +43,7 @@ export function replayFrame(model: ReplayModel, size: Area, style: Style): Scree
     views,
     heldSeconds: null,
     dashboard: null,
-    // A replay has no node selection (Esc quits), so point to view 4 instead.
+    // Tell the user to see hidden nodes in view 4. A replay cannot scroll the node table, since Esc quits instead of selecting a node.
     moreNodesBy: 'view 4',
     banner: [],
     transcript: transcript.rows,
@@ -55,7 +55,7 @@ export function replayFrame(model: ReplayModel, size: Area, style: Style): Scree
   return { props, layout, cursor }
 }
 
-/** For a short run, drops the timeline of recent health: the whole-run timeline at the bottom shows the same. */
+/** Returns the replay's screen layout. A short run omits the recent-health timeline, since the whole-run timeline shows the same. */
 function layoutFor({ scene, run }: ReplayModel, area: Area): ScreenFrame['layout'] {
   const layout = screenLayout({ ...area, nodes: scene.nodes.length, banner: 0, guided: false })
   if (run.endNs > BOTH_TIMELINES_NS || layout.ribbon === 0) return layout
@@ -72,7 +72,7 @@ function layoutFor({ scene, run }: ReplayModel, area: Area): ScreenFrame['layout
   }
 }
 
-/** Returns the bottom rows that fit, by priority: playback status, timeline, key hints, marks. */
+/** Returns as many bottom rows as fit, in order of priority: playback status, timeline, key hints, jump target marks. */
 function bottomRows({ scene, state, run, views }: ReplayModel, rows: number, columns: number, style: Style): readonly StyledRow[] {
   const [band = [], marks = []] = runTimelineRows(run, state.cursorNs, columns, style)
   const statusRow =

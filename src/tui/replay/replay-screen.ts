@@ -1,4 +1,4 @@
-/** The full-screen replay viewer. Keys and the playback timer move the cursor, and each frame shows the scene at the cursor. */
+/** The full-screen replay viewer. Keys and a timer move the playback position, and each frame shows the cluster at that moment. */
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
@@ -19,7 +19,7 @@ const FRAME_INTERVAL_MS = 100
 
 export interface ReplayScreenOptions {
   readonly recording: Recording
-  /** Initial cursor position. Playback starts paused. */
+  /** Initial playback position, in nanoseconds since the start of the run. Playback starts paused. */
   readonly atNs: number
   readonly style: Style
   readonly views: readonly BodyView[]
@@ -86,7 +86,7 @@ export class ReplayScreen {
     }
   }
 
-  /** Called on SIGCONT. */
+  /** Takes over the terminal again when the suspended process continues (SIGCONT). */
   resume(): void {
     this.#host.resume()
   }

@@ -27,11 +27,11 @@ export interface ScreenProps {
   readonly moreNodesBy: string
   readonly banner: readonly string[]
   readonly transcript: readonly StyledRow[]
-  /** The newest transcript rows, shown below a view. */
+  /** The newest transcript rows, shown below the selected view so that command results stay visible. */
   readonly tail: readonly StyledRow[]
   readonly guide: readonly StyledRow[]
   readonly columns: number
-  /** The rows below the body; exactly as many as `layout.bottom` has. */
+  /** The rendered prompt, hint and key rows at the bottom of the screen, one for each entry of `layout.bottom`. */
   readonly bottom: readonly StyledRow[]
 }
 
@@ -133,7 +133,7 @@ function alignBottom(rows: readonly StyledRow[], area: Area): readonly StyledRow
   return [...Array.from({ length: Math.max(0, area.rows - rows.length) }, (): StyledRow => []), ...rows]
 }
 
-/** Returns the time while an overwritten log entry is highlighted, and 0 otherwise, so that time alone re-renders no node table. */
+/** Returns the current time while an overwritten log entry is highlighted, or else 0, so that the node table is not redrawn needlessly. */
 function flashClockNs({ nodes, nowNs }: Scene): number {
   return nodes.some(({ overwritten }) => overwritten !== null) ? nowNs : 0
 }

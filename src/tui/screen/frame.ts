@@ -15,7 +15,7 @@ import { type ScreenState, viewState } from './screen-state.ts'
 import type { Area, BodyView, Guide } from './types.ts'
 
 export interface ScreenModel {
-  /** The displayed scene, which lags behind the cluster while the screen is frozen. */
+  /** The cluster state to display, which lags behind the real cluster while the screen is frozen. */
   readonly scene: Scene
   readonly heldSeconds: number | null
   /** The command that opens this lab's dashboard in another terminal, or null. */
@@ -39,7 +39,7 @@ export function promptSuggestion({ scene, state, done, guide }: Pick<ScreenModel
   return state.focus === 'prompt' ? ghostText(state.editor, guide === null ? nextTourStep(scene, done) : guide.ghost) : null
 }
 
-/** Returns how far the body can scroll. This costs as much as rendering it, so call it per key press, not per frame. */
+/** Returns how far the main area can scroll. This costs as much as rendering the area, so call it per key press, not per frame. */
 export function scrollRangeOf(
   model: Pick<ScreenModel, 'scene' | 'items' | 'views' | 'nowMs'>,
   state: ScreenState,

@@ -1,4 +1,4 @@
-/** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once; the source throttles scene updates. */
+/** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once, while cluster updates are throttled. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -34,7 +34,7 @@ import type { Area, LabScreenOptions } from './types.ts'
 const CLOSE_TIMEOUT_MS = 5000
 /** Redraw interval while idle, to keep elapsed-time counters moving. */
 const TICK_MS = 1000
-/** A node hotkey takes effect after this delay, unless a further key shows that the user is typing a command. */
+/** A hotkey on the selected node (such as `k` to kill) takes effect after this delay, unless the next key shows it began a command. */
 const HOTKEY_DELAY_MS = 500
 const QUIT_HINT: PromptHint = { text: 'ctrl-c again leaves', tone: 'warn' }
 
@@ -52,7 +52,7 @@ export class LabScreen {
   #resolveExit: (code: number) => void = () => {}
   #state: ScreenState
   #frozenScene: Scene | null = null
-  /** Time since the start of the run, in nanoseconds, of the last drawn scene. */
+  /** The time of the last drawn cluster state, in nanoseconds since the start of the run. */
   #drawnNs = 0
   #guideView: string | null = null
   #drawnItems: readonly TranscriptItem[] = []
@@ -166,12 +166,12 @@ export class LabScreen {
     return this.#openAtExit
   }
 
-  /** The scene at exit, before the nodes were stopped. */
+  /** The displayed cluster state at exit, before the nodes were stopped. */
   get lastScene(): Scene {
     return this.#finalScene ?? this.#options.source.scene
   }
 
-  /** Called on SIGCONT. */
+  /** Takes over the terminal again when the suspended process continues (SIGCONT). */
   resume(): void {
     this.#host.resume()
   }
@@ -246,7 +246,7 @@ export class LabScreen {
     else this.#frozenScene ??= this.#options.source.scene
   }
 
-  /** Unfreezes if the run's clock went backwards: the frozen scene belongs to a discarded run. */
+  /** Unfreezes the screen if the run's clock went backwards, which means that the frozen picture belongs to a discarded run. */
   #unfreezeOnRestart(): void {
     const { nowNs } = this.#options.source.scene
     if (nowNs < this.#drawnNs && this.#state.frozen) {
@@ -256,7 +256,7 @@ export class LabScreen {
     this.#drawnNs = nowNs
   }
 
-  /** Carries out the editor's effects. Lines submitted in one burst run in order; lines typed separately run concurrently. */
+  /** Carries out the line editor's requests, such as running a line. Pasted lines run in order; lines typed separately run concurrently. */
   #perform(effects: readonly EditorEffect[]): void {
     const lines: string[] = []
     const first = effects.find((effect) => effect.type === 'submit')

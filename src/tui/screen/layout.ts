@@ -1,4 +1,4 @@
-/** Divides the screen among the panes, purely by its size and content. Panes that do not fit are dropped, least important first. */
+/** Divides the screen among the panes, given its size and content. Panes that do not fit are dropped, least important first. */
 import type { Area } from './types.ts'
 
 export const WIDE_SCREEN_COLUMNS = 110
@@ -24,24 +24,24 @@ export interface ScreenLayout {
   readonly banner: number
   readonly transcript: Area
   readonly side: Area | null
-  /** The area between header and prompt, which help fills. */
+  /** The whole area between header and prompt. The help pane fills it when open. */
   readonly body: Area
-  /** The area of a view. `tail` is the end of the transcript below it. */
+  /** The area of the selected view, such as events or links. Below it, `tail` shows the last transcript rows. */
   readonly view: Area
   readonly tail: Area
   /** The bottom rows that fit: prompt, completions or errors, key hints. */
   readonly bottom: readonly ('prompt' | 'hint' | 'keys')[]
-  /** Number of horizontal rules: 3, 1 (above the transcript) or 0. */
+  /** Number of horizontal separator lines between panes: 3, 1 (above the transcript) or 0, depending on space. */
   readonly gaps: number
 }
 
 const MIN_TRANSCRIPT_ROWS = 5
-/** A lesson above the lab shows its own command results, so the transcript may shrink to one row in favour of the node table. */
+/** Minimum transcript height when a lesson is shown above the lab. The lesson shows its own results, so the node table gets the rows. */
 const MIN_GUIDED_TRANSCRIPT_ROWS = 1
 /** Minimum useful height of a lesson. The node table scrolls to make room for it. */
 const MIN_GUIDE_ROWS = 6
 const HEADER_ROWS = 2
-/** Height of the topology diagram: borders only, or with inner rows if the transcript can spare them. */
+/** Height of the topology diagram with box borders only. The taller form below is used if the transcript can spare the rows. */
 const TOPOLOGY_ROWS = 2
 const TALL_TOPOLOGY_ROWS = 4
 const TALL_TOPOLOGY_FROM_ROWS = 20
@@ -61,7 +61,7 @@ export function screenLayout(input: ScreenLayoutInput): ScreenLayout {
   return { guide, beside, columns: labColumns, bottom, ...inner }
 }
 
-/** Returns the number of transcript rows below a view. Even a small view leaves one or two, for the results of commands typed there. */
+/** Returns how many transcript rows to show below a view. Even a small view gets one or two, so command results stay visible. */
 function tailRows(body: number): number {
   if (body >= 30) return 4
   if (body >= 10) return 2

@@ -1,4 +1,4 @@
-/** Supplies the scene of a running lab to the screen, and throttles change notifications. */
+/** Supplies a running lab's displayed state (the scene) to the screen, and throttles change notifications. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabPort } from '../session/lab-interface.ts'
 import type { SceneSource } from './types.ts'

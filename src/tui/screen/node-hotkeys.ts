@@ -1,4 +1,4 @@
-/** Node hotkeys. Each submits an ordinary command, to teach the language. Heuristics tell a hotkey from the start of a typed command. */
+/** Hotkeys for the selected node, such as `k` to kill it. Each submits an ordinary command, so the user learns the command language. */
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import type { Completer } from '../prompt/line-editor.ts'
 
@@ -30,13 +30,13 @@ export function isCommandPrefix(text: string, { complete }: HotkeyContext): bool
 /** For each hotkey, the keys that undo it and so may plausibly follow it at once. */
 const UNDONE_BY: Readonly<Record<string, string>> = { k: 'r', r: 'k', s: 's', p: 'ph', h: 'p' }
 
-/** Whether `text` after the letter shows that the user is typing a command. */
+/** Whether the `text` that followed a hotkey letter shows that the user is typing a command instead. */
 export function continuesAsCommand(hotkey: PendingHotkey, text: string, context: HotkeyContext): boolean {
   const isFast = (context.nowMs ?? 0) - hotkey.atMs < PASTE_INTERVAL_MS
   return isFast || isCommandPrefix(`${hotkey.char}${text}`, context) || isMistyped(hotkey, text)
 }
 
-/** Detects a typo such as `ksill`: two letters that neither start a command nor make sense as hotkeys. `i` is the hotkey for the prompt. */
+/** Detects a mistyped command such as `ksill`: the letter after the hotkey is neither its undo key nor `i` (focus the prompt). */
 function isMistyped({ char, command }: PendingHotkey, text: string): boolean {
   return command !== null && /^[a-z]$/.test(text) && !`i${UNDONE_BY[char] ?? ''}`.includes(text)
 }

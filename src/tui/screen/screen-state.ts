@@ -1,4 +1,4 @@
-/** The screen's state and its pure reducer, which returns side effects, so that a burst of keys in one tick never sees stale state. */
+/** The screen's state and its pure reducer. Side effects are returned to the caller, so that a burst of keys never sees stale state. */
 import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-line.ts'
 import { type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
 import type { Tone } from '../style/styled-text.ts'
@@ -16,7 +16,7 @@ export interface PromptHint {
 export interface ScreenState {
   readonly editor: EditorState
   readonly focus: ScreenFocus
-  /** The digit of the current view; 1 is the main lab view. */
+  /** The current view, named by its number key; `1` is the main lab view. */
   readonly view: string
   readonly views: Readonly<Record<string, ViewState>>
   readonly node: string | null
@@ -30,13 +30,13 @@ export interface ScreenState {
 }
 
 export interface KeyContext extends HotkeyContext {
-  /** Returns the syntax error in the line's completed words, or null. Absent in a replay. */
+  /** Returns the syntax error in the words typed so far, ignoring an unfinished last word, or null. Absent in a replay. */
   wrongSoFar?(line: string, cursor: number): string | null
-  /** Digits of all views, including the lab view. */
+  /** The number keys that select a view, including that of the main lab view. */
   readonly digits: readonly string[]
   readonly ghost: string | null
   readonly page: number
-  /** Returns the end at which the current view is anchored, and how far it can scroll from there. */
+  /** Returns whether the current view starts at its top or its bottom, and how many rows it can scroll from there. */
   scrollRange(state: ScreenState): { readonly begins: 'top' | 'bottom'; readonly extent: number }
 }
 
@@ -114,7 +114,7 @@ function promptKey(state: ScreenState, key: Key, context: KeyContext): ScreenSta
   if (context.ghost !== null && acceptsGhostText(editor, name))
     return { ...state, editor: { ...editor, line: context.ghost, cursor: context.ghost.length } }
   if (name === 'escape' && editor.search === null && editor.choice === null) return focusNodes(state, context)
-  // The suggestion looks like typed text, so explain why Enter does not run it.
+  // The suggested command looks like typed text, so explain why Enter does not run it.
   if (name === 'enter' && isPromptIdle(state) && context.ghost !== null)
     return { ...state, hint: { text: 'the right arrow accepts the grey suggestion, then Enter runs it', tone: 'dim' } }
   // Submitting a command scrolls the transcript back to its newest row.
@@ -126,7 +126,7 @@ function acceptsGhostText({ line, cursor, search }: EditorState, name: string): 
   return ['right', 'ctrl-f', 'end', 'ctrl-e'].includes(name) || (name === 'tab' && line === '')
 }
 
-/** Handles a burst of text. On an empty line, characters that start no command act as shortcuts, one at a time. */
+/** Handles characters that arrived together. On an empty line, those that start no command act as shortcuts, one at a time. */
 function handleText(state: ScreenState, text: string, context: KeyContext): ScreenState {
   let current = state
   let rest = text

@@ -1,4 +1,4 @@
-/** The extension points of the full-screen lab: scene source, views and lesson guide. */
+/** The interfaces that plug into the full-screen lab: the source of cluster state, the views and the lesson pane. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
@@ -15,14 +15,14 @@ export interface Area {
 }
 
 export interface ViewState {
-  /** Rows scrolled from the view's anchor (`BodyView.begins`). Values above `extent` are clamped. */
+  /** Rows scrolled away from the view's starting end (`BodyView.begins`). Values above `BodyView.extent` are clamped. */
   readonly scroll: number
-  /** The text typed after `/`: words that must all occur, while `!word` must not. Empty matches everything. */
+  /** The filter typed after `/`. A row must contain each plain word and no word prefixed with `!`. Empty matches everything. */
   readonly filter: string
   readonly node: string | null
 }
 
-/** A stateless view, selected by its digit, that replaces the body of the screen. */
+/** A stateless view, selected with a number key, that fills the screen between header and prompt. */
 export interface BodyView {
   readonly digit: string
   readonly name: string
@@ -41,17 +41,19 @@ export interface BodyView {
 export interface Guide {
   rows(area: Area, style: Style): readonly StyledRow[]
   readonly ghost: string | null
-  /** The digit of the view that the lesson wants to show, or null. */
+  /** The view that the lesson wants shown, named by its number key (such as `2`), or null. */
   readonly view?: string | null
   /** Whether digits currently answer a question instead of selecting a view. */
   readonly takesDigits?: boolean
   /** Key hints for the bottom row, such as `Enter runs the next step · e explains`. */
   readonly keys: string
-  /** Offers a key pressed on an empty prompt. Returns true if the guide consumed it. */
+  /** Lets the lesson handle a key pressed at an empty prompt. Returns true if the lesson consumed the key. */
   key(key: Key): boolean
-  /** Offers a submitted line. Returns true if the guide consumed it, so that the lab must not run it. */
+  /** Lets the lesson handle a submitted line. Returns true if the lesson consumed the line, which the lab must then not run. */
   line(text: string): boolean
-  /** Offers a ctrl-c on an empty line. Returns true if the guide stopped a step, so that the user's commands keep running. */
+  /**
+   * Lets the lesson handle ctrl-c at an empty prompt. Returns true if that stopped a lesson step; the user's commands then keep running.
+   */
   interrupt(): boolean
   /** Subscribes to changes. Returns a function that unsubscribes. */
   listen(changed: () => void): () => void

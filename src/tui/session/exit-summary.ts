@@ -1,4 +1,4 @@
-/** The three or four summary lines printed to the normal screen when the user leaves the lab. */
+/** Builds the three or four summary lines that are printed in the shell when the user leaves the lab. */
 import { isStarting } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
@@ -29,7 +29,7 @@ export interface ExitSummaryInput {
   readonly tally: SessionCounts
   readonly scene: Scene
   readonly nowMs: number
-  /** The argument for `replay`: empty for the latest run in this folder, null if nothing was recorded. */
+  /** The argument that selects this run in the `replay` command: empty for the latest run in this folder, null if nothing was recorded. */
   readonly run: string | null
   readonly setup: LabSetup | null
   readonly judged: readonly VerdictCoverage[]
@@ -52,7 +52,7 @@ export function exitSummaryOf(
   return exitSummaryLines({ tally: counts, scene, nowMs: performance.now(), run, setup, judged, again, where })
 }
 
-/** Returns the activity, the verdict, and the commands to replay and rerun. The replay command shares the verdict's line if it fits. */
+/** Returns the summary lines: session activity, verdict, and the commands to replay and rerun the session. */
 export function exitSummaryLines({
   tally: counts,
   scene,
@@ -90,7 +90,7 @@ function describeActivity(counts: SessionCounts, nowMs: number): string {
   return `${plural(commands, 'command')}${split === '' ? '' : ` (${split})`} in ${formatMinutes(nowMs - counts.startMs)}, ${plural(counts.faults, 'fault')}`
 }
 
-/** Drops the online invariants that a check of the complete history has superseded. */
+/** Returns the continuously checked invariants that no check of the complete history has superseded. */
 function invariantsNotChecked(invariants: readonly InvariantRow[], judged: readonly VerdictCoverage[]): readonly InvariantRow[] {
   const covered = judged.filter(({ since }) => since === 0).map(({ name }) => `${name} so far`)
   return invariants.filter(({ name }) => !covered.includes(name))
@@ -111,7 +111,7 @@ function verdictOf(judged: readonly VerdictCoverage[], broken: readonly Invarian
   return `checked until ${Math.round(untilNs / 1e9)} s: ${verdicts.join(', ')}; ${plural(since, 'operation')} since`
 }
 
-/** The verdict line when no check ran. Online invariants cover only part of the guarantees, and silence would look like a pass. */
+/** The verdict line when no checker ran. Silence would look like a pass, though the live invariants cover only some guarantees. */
 function uncheckedVerdict(invariants: readonly InvariantRow[], { ok }: SessionCounts): string {
   if (ok === 0) return 'not checked: nothing was asked of the store'
   if (!invariants.some(({ holds }) => holds === true)) return 'not checked'

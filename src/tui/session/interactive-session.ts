@@ -62,7 +62,7 @@ export async function runInteractiveSession(
     locals: options.locals,
     views,
     guide,
-    // These modules are imported lazily: they pull in the whole lab language and would delay the first frame by a tenth.
+    // Import the lesson modules lazily: they pull in the whole lab language and would delay the first frame by a tenth.
     lessons: {
       whyNot: async (name) => (await import('../../course/lessons/catalogue.ts')).lessonLoadError(name),
       next: async () => (await import('../../course/lessons/learn-command.ts')).nextToLearn(options.env),

@@ -1,4 +1,4 @@
-/** The subset of the Lab interface that the TUI and piped mode use. Tests supply a fake. */
+/** The part of the Lab interface that the TUI and the mode for piped commands use. Tests supply a fake. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
@@ -11,7 +11,7 @@ export interface Completion {
 
 export interface LabSetup {
   readonly mode: string
-  /** The path that `--mode` takes for a user's protocol. */
+  /** The value to pass to `--mode` if the mode is a user-written protocol: the path of that protocol. */
   readonly modeArgument?: string
   readonly nodes: number
   readonly seed: string
@@ -25,15 +25,15 @@ export interface LabPort {
    * error (see `isUsageError`) or if the lab itself fails. After `signal` aborts, the result is unspecified.
    */
   do(line: string, options?: { readonly signal?: AbortSignal }): Promise<Answer>
-  /** Subscribes to the lab's events. An event with `failed: true` reports a violated `always` assertion. */
+  /** Subscribes to the lab's events. An event with `failed: true` reports that a condition set with the `always` command was violated. */
   on(name: 'event', listener: (event: LabEvent) => void): unknown
-  /** The current scene. Immutable: every change produces a new object. */
+  /** The current cluster state for display. Immutable: every change produces a new object. */
   readonly scene: Scene
   complete(line: string, cursor: number): Completion
   /** Returns the syntax error in the completed words before the cursor, or null if they could still form a valid command. */
   wrongSoFar?(line: string, cursor: number): string | null
   close(): Promise<void>
-  /** The run folder; null if the run is not recorded. */
+  /** The folder in which this run is recorded; null if it is not recorded. */
   readonly folder?: string | null
   /** Resolves when the lab is open; no command starts earlier. Absent if the lab is already open. */
   readonly opened?: Promise<unknown>

@@ -6,7 +6,7 @@ import { textWidth, wrapWords } from '../../util/text-width.ts'
 const SHELL_WORD = /(?:--[\w-]+ (?!-))?(?:'[^']*'|\\.|\S)+/g
 const CONTINUATION = ' \\'
 
-/** Moves the command of each overlong line onto its own lines, continued with backslashes if needed. Other lines are unchanged. */
+/** Wraps each overlong line that ends in a shell command: the command moves to its own lines, continued with backslashes if needed. */
 export function wrapShellCommands(lines: readonly string[], columns: number): readonly string[] {
   const program = `${commandHint('splitbrain')} `
   return lines.flatMap((line) => {

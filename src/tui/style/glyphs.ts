@@ -1,4 +1,4 @@
-/** The screen's glyphs and their tones. Each glyph has an ASCII fallback, and none relies on colour alone. */
+/** The screen's symbols and their colours. Each symbol has an ASCII fallback, and none relies on colour alone. */
 import type { NodeScene } from '../../events/scene/scene.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'

@@ -1,13 +1,13 @@
-/** The colour palettes. They use the fixed part of the 256 colours, with a contrast of at least 4.5:1 (WCAG 2) for projectors. */
+/** The colour palettes. They use the 256-colour codes that themes do not redefine, with at least 4.5:1 contrast (WCAG 2) for projectors. */
 
-/** Hues only distinguish things such as terms and nodes, and imply neither good nor bad. */
+/** One of six neutral colours that tell things such as terms and nodes apart, without implying good or bad. */
 type Hue = `hue${0 | 1 | 2 | 3 | 4 | 5}`
 type Severity = 'good' | 'warn' | 'bad'
 
-/** A semantic text style. A badge uses its tone's colour as the background. */
+/** A text style named by its meaning. A `-badge` style uses the colour as the background. */
 export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | 'reverse' | Severity | Hue | `${Severity | Hue}-badge`
 
-/** `sixteen` is for 16-colour terminals, which define the actual colours themselves. */
+/** The available palettes. `sixteen` is for 16-colour terminals, which define the actual colours themselves. */
 export type PaletteName = 'dark' | 'light' | 'sixteen'
 
 export type Palette = Readonly<Record<Tone, string>>

@@ -1,4 +1,4 @@
-/** Styled text as rows of spans, so that truncating a row never cuts an escape sequence. */
+/** Styled text as rows of spans (pieces of text with one style each), so that truncating a row never cuts an escape sequence. */
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { type PaletteName, palettes, type Tone } from './palette.ts'
 
@@ -13,7 +13,7 @@ export type StyledRow = readonly Span[]
 
 export interface Style {
   readonly colour: boolean
-  /** Whether to use bold, dim and reverse even without colour. Otherwise a suggestion would look like typed text. */
+  /** Whether to use bold, dim and reverse even with colour off. Without them a suggested command would look like typed text. */
   readonly weights?: boolean
   /** Whether to use only ASCII glyphs, for the Linux console and limited fonts. */
   readonly ascii: boolean

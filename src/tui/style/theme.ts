@@ -5,7 +5,7 @@ import type { Style } from './styled-text.ts'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** `auto` queries the terminal for its background colour. */
+/** The themes that the user can choose. `auto` asks the terminal for its background colour. */
 export const themes = ['auto', 'light', 'dark'] as const
 export type Theme = (typeof themes)[number]
 

@@ -1,4 +1,7 @@
-/** Detects the terminal's background colour by an OSC 11 query, or else `COLORFGBG`. The reply may be late, split, missing or amid keys. */
+/**
+ * Parses the terminal's background colour from its reply to an OSC 11 query, or else from `COLORFGBG`. The reply may be late, split,
+ * missing or mixed with keys.
+ */
 
 export const BACKGROUND_QUERY = '\x1b]11;?\x07'
 
@@ -12,7 +15,7 @@ const PARTIAL_REPLY = /^\x1b\]11;rgba?:?[0-9a-f/]{0,19}\x1b?$/i
 /** Extracts the OSC 11 reply from terminal input. Other bytes pass through at once, unless they could be the start of the reply. */
 export class BackgroundReplyParser {
   #partial = ''
-  /** Whether the last chunk ended in ESC. That byte was passed on, but may still turn out to start the reply. */
+  /** Whether the last input chunk ended in ESC. That byte was passed on as a key, but may still turn out to start the colour reply. */
   #endedInEscape = false
   #done = false
 

@@ -3,12 +3,12 @@ import type { ReadStream } from 'node:tty'
 import type { TerminalTheme } from '../style/theme.ts'
 import { BACKGROUND_QUERY, BackgroundReplyParser } from './background-colour.ts'
 
-/** On exit, input is still read until this long after the query. Otherwise the shell would receive a late reply as typed text. */
+/** On exit, wait for the colour reply until this long after the query. Otherwise the shell would receive a late reply as typed text. */
 const REPLY_TIMEOUT_MS = 1_000
 
 export interface PendingReply {
   readonly done: Promise<void>
-  /** Stops waiting, because another reader takes over the input. */
+  /** Stops waiting for the terminal's reply, because another reader takes over the input. */
   cancel(): void
 }
 
@@ -21,14 +21,14 @@ export class BackgroundQuery {
     this.#look = look
   }
 
-  /** Sends the query at most once, and only if the reply could change the palette. */
+  /** Asks the terminal for its background colour, at most once and only if the reply could change the palette. */
   send(write: (text: string) => void): void {
     if (this.#sentMs !== null || !this.#look.needsBackground) return
     this.#sentMs = performance.now()
     write(BACKGROUND_QUERY)
   }
 
-  /** Removes the terminal's background-colour reply from the input. `changed` is true if it was there, so the palette may differ. */
+  /** Removes the terminal's background-colour reply from the input. `changed` is true if a reply was found, so the palette may differ. */
   filterInput(bytes: Uint8Array): { readonly keys: Uint8Array; readonly changed: boolean } {
     if (this.#sentMs === null) return { keys: bytes, changed: false }
     const { keys, ground } = this.#parser.feed(bytes)

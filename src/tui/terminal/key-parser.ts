@@ -116,7 +116,7 @@ export class KeyParser {
       return key('unknown')
     }
     if (final === '') return 'wait'
-    // An invalid final byte aborts the sequence, and is then parsed as a key of its own.
+    // An invalid final byte aborts the escape sequence, and is then parsed as a key of its own.
     if (final < '@' || final > '~') {
       this.#consume(length)
       return key('unknown')
@@ -133,7 +133,7 @@ export class KeyParser {
   #takePaste(): Key | 'wait' {
     const end = this.#buffer.indexOf(PASTE_END)
     if (end < 0) {
-      // Keep a suffix that could be the start of the paste terminator.
+      // Keep any trailing bytes that could be the start of the sequence that ends the paste.
       const mark = this.#buffer.lastIndexOf('\x1b')
       const keep = mark >= 0 && PASTE_END.startsWith(this.#buffer.slice(mark)) ? this.#buffer.length - mark : 0
       this.#paste = `${this.#paste ?? ''}${this.#consume(this.#buffer.length - keep)}`.slice(0, MAX_PASTE)

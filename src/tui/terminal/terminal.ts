@@ -16,13 +16,13 @@ export interface Terminal {
   readonly ready: boolean
   write(text: string): void
   start(handlers: TerminalHandlers): void
-  /** Restores the terminal; idempotent. With `isSuspending`, releases the input without awaiting the background-colour reply. */
+  /** Restores the terminal; idempotent. With `isSuspending`, stops reading input without waiting for the background-colour reply. */
   stop(isSuspending?: boolean): void
   /** Suspends the process like ctrl-z. `resumed` runs when it continues, or shortly afterwards if it cannot be stopped. */
   suspend(resumed: () => void): void
 }
 
-/** Ample time for SIGTSTP to take effect: a signal sent to oneself arrives before the next event-loop turn. */
+/** How long to wait for our own SIGTSTP to suspend the process. This is ample: it arrives before the next event-loop turn. */
 const STOP_DELAY_MS = 20
 
 const PASTE_ON = '\x1b[?2004h'
@@ -93,7 +93,7 @@ export class TtyTerminal implements Terminal {
     if (this.#pendingReply === null) this.#releaseInput()
   }
 
-  /** Call after the final `stop`. Waits up to a second for the background-colour reply, so that it does not reach the shell. */
+  /** Waits up to a second for the terminal's background-colour reply, so that it does not reach the shell. Call after the final `stop`. */
   async drainInput(): Promise<void> {
     await this.#pendingReply?.done
   }

@@ -19,7 +19,7 @@ export function wrapToRows(lines: readonly string[], columns: number, tone: Tone
     .map((text) => [span(text, tone)])
 }
 
-/** Puts a command after its label if both fit, or else on its own line, so that it can be copied in one piece. */
+/** Puts a shell command after its label if both fit, or else on its own line, so that the command can be copied in one piece. */
 export function labelCommand(label: string, command: string, columns: number): readonly string[] {
   const oneLine = `${label} ${command}`
   return textWidth(oneLine) <= columns ? [oneLine] : [label, command]

@@ -1,4 +1,4 @@
-/** Formats command results and events as text, shared by the interactive prompt and piped mode. */
+/** Formats command results and events as text, both for the interactive prompt and for commands piped to stdin. */
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'
@@ -6,9 +6,9 @@ import { eventLine } from '../../report/formats/reporter-phrases.ts'
 import { printable } from '../../util/text-width.ts'
 
 export interface AnswerText {
-  /** The result, in the form that lab files compare against. */
+  /** The command's result, in the form that is compared with the expected output in lab files. */
   readonly lines: readonly string[]
-  /** Node, note and latency. Shown dimmed beside the first line, and never compared. */
+  /** Extra details (node, note and latency), shown dimmed beside the first line and never compared with expected output. */
   readonly aside: string
 }
 

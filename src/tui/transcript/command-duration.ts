@@ -3,7 +3,7 @@ import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { commandText, tokenize } from '../../lab/language/parser/tokenizer.ts'
 import { parseDuration } from '../../util/units.ts'
 
-/** Returns null if the command states no fixed duration. */
+/** Returns the duration that a command such as `wait 12s` states, or null if it states none. */
 export function declaredDurationMs(line: string): number | null {
   const parsed = tryParse(() => commandText(line, tokenize(line).tokens))
   const time = parsed.ok ? /^(?:wait|expect\s(?!.*\swithin\s).*\sfor)\s+(\S+)$/.exec(parsed.value)?.[1] : undefined

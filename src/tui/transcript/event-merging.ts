@@ -3,13 +3,13 @@ import type { LabEvent } from '../../lab/answer-types.ts'
 import { compareIds } from '../../protocol/endpoint-ids.ts'
 import type { EventItem, TranscriptItem } from './transcript-items.ts'
 
-/** Events merge into a line up to this long after its first event. */
+/** An identical event is merged into an existing line only if it comes within this time of that line's first event. */
 const MERGE_WINDOW_NS = 3e9
 const MAX_LOOK_BACK = 12
 /** Maximum number of node names in a merged line; the rest are counted. */
 const MAX_NAMED = 6
 
-/** Returns the index and new value of the item that `event` merges into, or null if it needs its own line. */
+/** Merges `event` into an earlier transcript entry. Returns that entry's index and new value, or null if the event needs its own line. */
 export function mergeEvent(items: readonly TranscriptItem[], event: LabEvent): { readonly at: number; readonly item: EventItem } | null {
   const report = parseNodeReport(event)
   if (report === null) return null

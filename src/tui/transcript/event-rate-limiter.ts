@@ -1,4 +1,4 @@
-/** Limits event lines to keep the prompt usable in a storm, and counts the rest. Verdicts, health changes and faults always pass. */
+/** Limits the rate of event lines so that a flood leaves the prompt usable. Verdicts, health changes and faults are never dropped. */
 import type { LabEvent } from '../../lab/answer-types.ts'
 
 /** The number of event lines allowed in one burst: enough for an election among nine nodes. */

@@ -6,7 +6,7 @@ export interface CommandItem {
   readonly type: 'command'
   readonly line: string
   readonly sinceMs: number
-  /** Set once the command is running, if its duration is known in advance. */
+  /** Start time and length for the command's progress bar. Set once the command is running, if its duration is known in advance. */
   readonly run?: { readonly fromMs: number; readonly lengthMs: number }
   readonly outcome: CommandOutcome | null
 }

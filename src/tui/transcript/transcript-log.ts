@@ -10,10 +10,10 @@ import { mergeEvent } from './event-merging.ts'
 import { EventRateLimiter } from './event-rate-limiter.ts'
 import type { CommandItem, TranscriptItem } from './transcript-items.ts'
 
-/** Older items are dropped; `events.jsonl` keeps everything. */
+/** Maximum number of transcript entries. Older ones are dropped; `events.jsonl` keeps everything. */
 export const MAX_TRANSCRIPT_ITEMS = 2000
 
-/** Shorter stalls are not shown: they are normal on a busy machine and explain nothing. */
+/** Stalls shorter than this are left out of the transcript: they are normal on a busy machine and explain nothing. */
 const MIN_STALL_MS = 1000
 
 export class TranscriptLog {
@@ -68,7 +68,7 @@ export class TranscriptLog {
     if (suppressed > 0) this.#add({ type: 'note', text: `… and ${suppressed} more events; the command events lists the newest` })
   }
 
-  /** Handles a command or answer event. Only a lesson's commands need a new item; typed ones are added by `started` and `ended`. */
+  /** Updates the transcript when a command starts or ends, and returns whether to redraw. Adds entries only for a lesson's commands. */
   #addCommandEvent(event: LabEvent, nowMs: number): boolean {
     if (event.author !== 'person') return false
     if (event.type === 'command') {

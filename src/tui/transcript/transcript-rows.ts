@@ -14,7 +14,7 @@ import { answerText } from './answer-text.ts'
 import { mergedEventText } from './event-merging.ts'
 import type { CommandItem, EventItem, TranscriptItem } from './transcript-items.ts'
 
-/** Maximum rows per item; the rest are only counted. */
+/** Maximum rows shown for one transcript entry; the rest are only counted. */
 const MAX_ITEM_ROWS = 400
 const BAR_CELLS = 20
 const MIN_BAR_CELLS = 4
@@ -22,7 +22,7 @@ const MIN_BAR_CELLS = 4
 export interface TranscriptView {
   /** Scroll offset, in rows from the end. */
   readonly back: number
-  /** Words that must all occur; `!word` must not occur. */
+  /** The filter text: an entry must contain each plain word and no word prefixed with `!`. */
   readonly filter: string
   readonly nowMs: number
 }
@@ -69,7 +69,7 @@ export function anchoredScrollOffset(
   let height = 0
   for (const item of before.toReversed()) {
     height += heightOf(item)
-    // Skip items below the viewport, and items that have been replaced since (completed commands).
+    // Do not anchor the scroll position to an entry below the viewport, or to one since replaced (a command that has completed).
     const at = height <= view.back ? -1 : after.lastIndexOf(item)
     if (at >= 0) return view.back + after.slice(at).reduce((sum, later) => sum + heightOf(later), 0) - height
   }
@@ -98,7 +98,7 @@ interface RenderedItem {
   readonly rows: readonly StyledRow[]
 }
 
-/** Caches rendered items by width and style, so that a 64 kB value is not measured on every frame. */
+/** Caches rendered transcript entries by width and style, so that a 64 kB value is not measured on every frame. */
 const renderCache = new WeakMap<TranscriptItem, RenderedItem>()
 
 function itemRows(item: TranscriptItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {

@@ -7,13 +7,13 @@ import { compareEndpointNames } from './endpoint-order.ts'
 export interface LinkFaultLine {
   readonly from: readonly EndpointId[]
   readonly to: readonly EndpointId[]
-  /** A one-way or two-way arrow, or `among each other` if `to` is empty. */
+  /** The text between the `from` and `to` endpoints: a one-way or two-way arrow, or `among each other` if `to` is empty. */
   readonly arrow: string
   readonly words: string
   readonly tone: Tone
 }
 
-/** Links beyond this number are not summarised; the matrix still shows them. */
+/** Maximum number of faulty links to summarise. The link matrix still shows the rest. */
 const MAX_LINKS = 5_000
 
 /** For each endpoint, the peers to which its link has a given fault. */
@@ -74,7 +74,9 @@ function groupByNeighbours(adjacency: Adjacency): readonly GroupPair[] {
   return [...sides.values()]
 }
 
-/** Lists each pair of groups once. A clique with no outside edges becomes one group with an empty `to`. */
+/**
+ * Turns two-way faults into pairs of endpoint groups. A group with faults only between all its own members is paired with an empty list.
+ */
 function undirected(adjacency: Adjacency): readonly GroupPair[] {
   const cliques = new Map<string, number>()
   const cliqueKey = ([from, to]: readonly [EndpointId, readonly EndpointId[]]): string => [from, ...to].sort(compareEndpointNames).join()
@@ -85,7 +87,7 @@ function undirected(adjacency: Adjacency): readonly GroupPair[] {
   const emitted = new Set<string>()
   const pairs: GroupPair[] = []
   for (const [from, to] of groupByNeighbours(new Map([...adjacency].filter((entry) => !isInClique(entry))))) {
-    // Skip exact mirror images only. An asymmetric grouping may list a pair twice, but never omits one.
+    // Skip a pair only if its exact reverse was already listed. Uneven groups may then list a link twice, but never omit one.
     if (emitted.has(`${to.join()} ${from.join()}`)) continue
     emitted.add(`${from.join()} ${to.join()}`)
     pairs.push([from, to])

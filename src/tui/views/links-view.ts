@@ -12,7 +12,7 @@ import { filterLabel, parseRowFilter } from './row-filter.ts'
 import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
 
 const MAX_COLUMN_CELLS = 11
-/** Narrower columns show only a glyph, without the rate. */
+/** A matrix column narrower than this shows only a glyph, without the datagram rate. */
 const NUMBER_COLUMN_CELLS = 6
 const MIN_COLUMN_CELLS = 3
 const COLUMN_GAP = 1

@@ -1,4 +1,4 @@
-/** The list of views, in the order of their digits. */
+/** The list of views, in the order of the number keys that select them. */
 import type { BodyView } from '../screen/types.ts'
 import { dataView } from './data/data-view.ts'
 import { eventsView } from './events-view.ts'

@@ -1,4 +1,4 @@
-/** Row filters: in `/vote n3 !append`, every word must occur and no `!word` may. Ids match whole words, so `n1` excludes `n12`. */
+/** Filters a view's rows: `/vote n3 !append` keeps rows with `vote` and `n3` but no `append`. Ids match whole words: `n1` is not `n12`. */
 
 interface FilterTerm {
   readonly word: string

@@ -9,7 +9,7 @@ export interface Sheet {
   readonly foot: readonly StyledRow[]
 }
 
-/** The input for building a sheet. `need` is the number of body rows, counted from the anchored end, that the caller will read. */
+/** The input for rendering a view's content. `need` is how many body rows the caller will read, counted from where scrolling starts. */
 export interface SheetRequest {
   readonly scene: Scene
   readonly state: ViewState
@@ -91,7 +91,7 @@ function withScrollIndicator(
   return [...cut, span(`${' '.repeat(room - rowWidth(cut))}  ${words}`, 'dim')]
 }
 
-/** Renders a view's name and its non-empty notes, as in `messages  repeated ones folded · only /vote`. */
+/** Renders a view's title: its name, then any notes. For the view `messages`: `messages repeated ones folded · only /vote`. */
 export function sheetTitle(name: string, words: readonly string[], style: Style): StyledRow {
   const subtitle = words.filter((word) => word !== '').join(style.ascii ? ', ' : ' · ')
   return [span(name, 'bold'), span(subtitle === '' ? '' : `  ${subtitle}`, 'dim')]

@@ -18,6 +18,6 @@ function remove(file: string): void {
   try {
     rmSync(file, { force: true })
   } catch {
-    // If the folder is not writable, no temporary file was created.
+    // Ignore a failed clean-up: if the folder is not writable, no temporary file was created.
   }
 }

@@ -1,4 +1,4 @@
-/** Locates the bundled programs of processes and worker threads. */
+/** Locates the bundled JavaScript files that child processes and worker threads run. */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { packagePath } from '../../package.ts'
@@ -22,7 +22,7 @@ export type BundleName =
   | 'puts.js'
   | 'etcd.js'
 
-/** Returns a bundle's path, preferably next to this file so that a lab's programs come from one build. Tests fall back to `dist/`. */
+/** Returns a bundle's path, preferably next to this file so that all processes run the same build. Tests fall back to `dist/`. */
 export function bundlePath(name: BundleName): string {
   // Inside a build's folder, ES modules have the extension `.mjs`.
   const sibling = fileURLToPath(new URL(name.replace(/\.js$/, '.mjs'), import.meta.url))

@@ -40,12 +40,12 @@ function currentFolder(): string | null {
 
 function programOf({ script, folder, path }: ProcessInvocation): string {
   const from = dirname(script)
-  // The script is a third-party program that imports the package.
+  // A script with another name is a third-party program that imports this package, so suggest the plain command name.
   if (!/^splitbrain(\.js)?$/.test(basename(script))) return 'splitbrain'
   const packaged = from.endsWith('/node_modules/.bin')
-  // A package in npx's own cache works from any folder; a project's dependency only inside that project.
+  // Suggest npx only where it works: from any folder if the package is in npx's cache, otherwise only inside the project.
   if (packaged && (folder !== null || from.includes('/_npx/'))) return 'npx splitbrain'
-  // npx adds a project's bin folder to PATH only for its child process, so that entry does not count.
+  // Suggest the plain name if the script's folder is on PATH. A project's bin folder does not count: npx adds it only temporarily.
   if (!packaged && basename(script) === 'splitbrain' && path.split(':').some((entry) => entry.replace(/(?<=.)\/+$/, '') === from))
     return 'splitbrain'
   const relativePath = folder === null ? script : relative(folder, script)

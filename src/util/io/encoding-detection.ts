@@ -15,7 +15,9 @@ export const HEAD_BYTES = 4096
 
 /** The largest share of control bytes that still counts as text. Random bytes have about 10 %. */
 const MAX_CONTROL_SHARE = 0.02
-/** Control characters other than bell, backspace, white space, ctrl-Z and escape, which logs and DOS files hold. */
+/**
+ * Control characters that suggest a binary file. Bell, backspace, white space, ctrl-Z and escape are exempt: logs and DOS files have them.
+ */
 const CONTROLS = /[\0-\x06\x0e-\x19\x1c-\x1f]/g
 
 const SIGNATURES: readonly (readonly [RegExp, string])[] = [
@@ -28,7 +30,7 @@ const SIGNATURES: readonly (readonly [RegExp, string])[] = [
   [/^[\s\S]{257}ustar(?:\0| {2}\0)/, 'a tar archive'],
 ]
 
-/** Detects a file's format from its first HEAD_BYTES. Text in a one-byte encoding counts as UTF-8 here, and fails in decoding. */
+/** Detects a file's format from its first HEAD_BYTES. Text in a one-byte encoding is reported as UTF-8, and fails later in decoding. */
 export function detectFormat(bytes: Uint8Array): FileFormat {
   const head = Buffer.from(bytes.subarray(0, HEAD_BYTES))
   const latin1 = head.toString('latin1')
@@ -43,7 +45,7 @@ export function detectFormat(bytes: Uint8Array): FileFormat {
   if (isUtf32(head)) return { kind: 'utf-32' }
   const wide = detectUtf16(head)
   if (wide !== null) return { kind: 'text', encoding: wide, bomBytes: 0 }
-  // A power cut can leave zeros at the end of a log. They do not make it binary.
+  // Ignore trailing zero bytes: a power cut can leave them at the end of a log, which is still text.
   const written = latin1.slice(0, head.findLastIndex((byte) => byte !== 0) + 1)
   return written !== '' && looksLikeText(written) ? { kind: 'text', encoding: 'utf-8', bomBytes: 0 } : { kind: 'binary', name: null }
 }
@@ -57,8 +59,8 @@ function isUtf32(head: Buffer): boolean {
 }
 
 /**
- * Detects UTF-16 without a byte-order mark by its ASCII characters, each a byte beside a zero. In non-Latin scripts these may be only
- * spaces and line ends; the bytes must then also be implausible as UTF-8 with a stray zero.
+ * Detects UTF-16 without a byte-order mark by the zero byte in each ASCII character. In non-Latin text only spaces and line ends may be
+ * ASCII; the bytes then count as UTF-16 only if they do not look like UTF-8 with a stray zero.
  */
 function detectUtf16(head: Buffer): UnicodeEncoding | null {
   // Accept an odd length unless the sample is very short: it may be the start of a stream or a truncated file.
@@ -67,7 +69,7 @@ function detectUtf16(head: Buffer): UnicodeEncoding | null {
   const [little, big] = [even.toString('utf16le'), Buffer.from(even).swap16().toString('utf16le')]
   const ascii = (text: string): number => count(text, /[\t\n\r -~]/g)
   const [encoding, text] = ascii(little) >= ascii(big) ? (['utf-16le', little] as const) : (['utf-16be', big] as const)
-  // The sample may end inside a surrogate pair.
+  // Reject unpaired surrogates, except a final one: the examined bytes may end in the middle of a pair.
   if (!looksLikeText(text) || /\p{Surrogate}/u.test(text.replace(/[\ud800-\udbff]$/, ''))) return null
   if (ascii(text) * 3 > text.length) return encoding
   const asUtf8 = head.subarray(0, head.lastIndexOf(0))

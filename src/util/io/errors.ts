@@ -2,7 +2,7 @@
 import { getSystemErrorMap } from 'node:util'
 import { messageOf } from '../error-message.ts'
 
-/** The operating system denied a process, folder or port. This is no verdict on the store; the run ends with exit code 3. */
+/** The operating system denied a process, folder or port. This says nothing about the store under test; the run exits with code 3. */
 export class EnvironmentFailure extends Error {
   static override readonly name = 'EnvironmentFailure'
   readonly code = 'environment'
@@ -12,7 +12,7 @@ export class EnvironmentFailure extends Error {
   }
 }
 
-/** A node exited before it was ready. `why` is its halt reason, or how it exited. */
+/** A node exited before it was ready. `why` is the reason that the node gave for stopping, or else how its process exited. */
 export class NodeDidNotStart extends Error {
   static override readonly name = 'NodeDidNotStart'
   readonly code = 'did-not-start'

@@ -1,6 +1,8 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
-/** Returns at most the last `limit` bytes after offset `from`, without a partial first line. Empty if the file cannot be opened. */
+/**
+ * Reads the end of a file: at most `limit` bytes, none before offset `from`, without a partial first line. Empty if it cannot be opened.
+ */
 export function readFileTail(file: string, limit: number, from = 0): string {
   let fd: number
   try {

@@ -1,10 +1,10 @@
-/** Streams a JSON Lines file one object at a time, and narrows untyped JSON values. */
+/** Streams a JSON Lines file one object at a time, and checks the types of parsed JSON values. */
 import { open } from 'node:fs/promises'
 import { type Line, LineSplitter } from './line-splitter.ts'
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
-/** Counts unparsable lines. A killed run leaves a torn last line. */
+/** Counts the lines that could not be parsed, such as the truncated last line that a killed run leaves. */
 export interface SkippedLines {
   lines: number
 }

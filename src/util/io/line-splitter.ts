@@ -1,11 +1,11 @@
 /** Splits chunks of text or of bytes into lines, in a single pass and in bounded memory. */
 
-/** Offsets and lengths count characters if the chunks are strings, and bytes if they are buffers. */
+/** One line of input. Its offsets and length count characters if the chunks are strings, and bytes if they are buffers. */
 export interface Line {
   readonly offset: number
   /** The offset after the line's terminator. */
   readonly next: number
-  /** Null if the line exceeds the length limit. */
+  /** The line's text; null if the line exceeds the length limit. */
   readonly text: string | null
 }
 
@@ -18,7 +18,7 @@ interface LineOptions {
   readonly decode?: (bytes: Buffer) => string
 }
 
-/** No event that the lab writes is longer than this. */
+/** The default limit on line length. No event that the lab writes is longer than this. */
 const DEFAULT_MAX_LENGTH = 8_000_000
 
 export class LineSplitter {

@@ -1,6 +1,9 @@
 import { setMaxListeners } from 'node:events'
 
-/** A signal that aborts with its parents until `release`. `AbortSignal.any` would leak a listener per command on a long-lived parent. */
+/**
+ * An abort signal that fires when any parent signal does, until `release` is called. `AbortSignal.any` would leak a listener per command on
+ * a long-lived parent.
+ */
 export class LinkedAbortSignal {
   readonly #controller = new AbortController()
   readonly #parents: readonly AbortSignal[]

@@ -26,7 +26,9 @@ export function processExists(pid: number): boolean {
   }
 }
 
-/** Identifies this boot and container, since a shared folder may hold pids of others. Eight characters keep socket paths short. */
+/**
+ * Returns an id for this boot and container, since pids in a shared folder may come from others. Eight characters keep socket paths short.
+ */
 export function pidNamespaceId(): string {
   cachedNamespaceId ??= createHash('sha256').update(describePidNamespace()).digest('hex').slice(0, 8)
   return cachedNamespaceId
@@ -38,7 +40,7 @@ function describePidNamespace(): string {
   try {
     return `${readProc('sys/kernel/random/boot_id')} ${readlinkSync(procPath('self/ns/pid'))}`
   } catch {
-    // The boot id and pid namespace are available on Linux only.
+    // Fall back to the host name, since the boot id and pid namespace are available only on Linux.
     return hostname()
   }
 }
@@ -53,10 +55,10 @@ export function startTimeOf(pid: number): string {
   return (state.alive ? state.start : null) ?? 'unknown'
 }
 
-/** The state of the process that owns a folder. `elsewhere`: unknown, as it ran on another machine or container, or before a reboot. */
+/** Whether a folder's owning process still runs. `elsewhere` means unknown: it ran on another machine or container, or before a reboot. */
 export type OwnerState = 'running' | 'gone' | 'elsewhere'
 
-/** Returns the state of the process that wrote an owner mark. Also accepts a bare pid, as earlier versions wrote it. */
+/** Returns whether the process that wrote `mark` (see `ownerMark`) still runs. Also accepts a bare pid, as earlier versions wrote. */
 export function ownerStateOf(mark: string): OwnerState {
   const [pid = '', start, namespace] = mark.trim().split(' ')
   const id = Number(pid)
@@ -64,7 +66,7 @@ export function ownerStateOf(mark: string): OwnerState {
   if (namespace !== undefined && namespace !== pidNamespaceId()) return 'elsewhere'
   const state = processState(id)
   if (!state.alive) return 'gone'
-  // This process never writes a bare pid, so a mark with only its pid is from an earlier process, as is common for pid 1 in containers.
+  // A bare pid equal to ours is from an earlier process (common for pid 1 in containers), since this process never writes bare pids.
   if (start === undefined) return id === process.pid ? 'gone' : 'running'
   return state.start === null || start === 'unknown' || state.start === start ? 'running' : 'gone'
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Tests set `SPLITBRAIN_PROC` to a missing folder, to simulate a system without /proc. */
+/** Where /proc is read from. Tests set `SPLITBRAIN_PROC` to a missing folder, to simulate a system without /proc. */
 const PROC_FOLDER = process.env.SPLITBRAIN_PROC ?? '/proc'
 
 export function procPath(name: string): string {
@@ -35,7 +35,7 @@ export interface ProcessStat {
   readonly cpuTicks: number
 }
 
-/** Returns null if the process is gone or /proc is unavailable. */
+/** Reads a process's state, start time and CPU time. Returns null if the process is gone or /proc is unavailable. */
 export function processStat(pid: number, folder = PROC_FOLDER): ProcessStat | null {
   const stat = readProc(`${pid}/stat`, folder)
   if (stat === null) return null

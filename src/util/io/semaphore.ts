@@ -1,9 +1,9 @@
-/** FIFO locks for async work. */
+/** A semaphore and a per-key mutex for async work. Both serve waiters in order of arrival. */
 import { LinkedAbortSignal } from './linked-abort-signal.ts'
 
 export class Semaphore {
   readonly #waiting: (() => void)[] = []
-  /** One promise per holder or waiter, which resolves on its release. */
+  /** One promise for each caller that holds or awaits a permit. It resolves when that caller releases the permit. */
   readonly #releases = new Set<Promise<void>>()
   readonly #permits: number
 
@@ -15,7 +15,7 @@ export class Semaphore {
     return this.#releases.size > 0
   }
 
-  /** Joins the queue synchronously. Resolves to the function that releases the permit. */
+  /** Waits for a permit, and resolves to the function that releases it. The place in the queue is taken synchronously. */
   async acquire(): Promise<() => void> {
     let onReleased = (): void => {}
     const released = new Promise<void>((resolve) => {
@@ -63,7 +63,7 @@ export class KeyedMutex {
   }
 }
 
-/** Runs `work` holding all the semaphores. It joins their queues in one step, so all have the same order and cannot deadlock. */
+/** Runs `work` while holding all the semaphores. Their queues are joined in one step, so callers have one order and cannot deadlock. */
 async function runHolding<T>(semaphores: readonly Semaphore[], work: () => Promise<T>): Promise<T> {
   const releases = await Promise.all(semaphores.map((semaphore) => semaphore.acquire()))
   try {

@@ -1,10 +1,7 @@
 /**
- * Decodes all text that users supply: labs, submissions, histories, marks and job inputs. Reads UTF-8 and UTF-16, with or without a
- * byte-order mark, and gzip as a stream. Strips the mark and preserves line ends. Anything else throws TextDecodingError.
- *
- * - a whole file: `decodeText`
- * - a stream from its first byte: `decodeStream`
- * - a byte range of a large file: `detectFormat` and `requireTextFormat` on its head, then a `ChunkDecoder` for the range
+ * Decodes all text files that users supply. Reads UTF-8 and UTF-16, and gzip in streams; anything else throws TextDecodingError. Strips any
+ * byte-order mark and preserves line ends. Use `decodeText` for a whole file and `decodeStream` for a stream. For a byte range of a large
+ * file, call `detectFormat` and `requireTextFormat` on the file's start, then use a `ChunkDecoder`.
  */
 import { isUtf8 } from 'node:buffer'
 import { pipeline, Readable } from 'node:stream'
@@ -16,7 +13,7 @@ export { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding }
 
 export type Encoding = UnicodeEncoding | 'windows-1252'
 
-/** What to do with invalid UTF-8. Windows-1252 is only a guess (F8 may be ø or ř), so it suits prose, never names or data. */
+/** Whether to reject invalid UTF-8 or read it as Windows-1252. That is a guess (F8 may be ø or ř), fit for prose but not names or data. */
 export type InvalidUtf8Policy = 'refuse' | 'windows-1252'
 
 export interface DecodedText {
@@ -56,7 +53,7 @@ export function requireTextFormat(format: FileFormat): Extract<FileFormat, { kin
   throw new TextDecodingError('binary', 0, `is ${format.name ?? 'binary data'}, not plain text: unpack it, or save it as text in UTF-8`)
 }
 
-/** Decodes a whole file. Throws TextDecodingError, also for gzip: files that are read whole are small, and some are written back. */
+/** Decodes a whole file, or throws TextDecodingError. Gzip is rejected too: files read whole are small, and some are written back. */
 export function decodeText(bytes: Uint8Array, notUtf8: InvalidUtf8Policy): DecodedText {
   const { encoding, bomBytes } = requireTextFormat(detectFormat(bytes))
   const body = asBuffer(bytes).subarray(bomBytes)
@@ -125,7 +122,7 @@ async function* gunzip(head: Buffer, rest: AsyncGenerator<Buffer, void>): AsyncG
   const packed = Readable.from(rest)
   packed.unshift(head)
   try {
-    // An error of either stream ends the iteration, so the callback has nothing to do.
+    // The callback can be empty, because an error in either stream already ends the iteration.
     yield* pipeline(packed, createGunzip({ chunkSize: 1 << 16 }), () => {})
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
@@ -134,7 +131,7 @@ async function* gunzip(head: Buffer, rest: AsyncGenerator<Buffer, void>): AsyncG
   }
 }
 
-/** Decodes chunks of a known encoding, which may end inside a character. Lines in errors count from the first chunk. */
+/** Decodes chunks of a known encoding, even if one ends inside a character. Line numbers in errors count from the first chunk. */
 export class ChunkDecoder {
   readonly #encoding: UnicodeEncoding
   readonly #mayBeTruncated: boolean
@@ -167,7 +164,7 @@ export class ChunkDecoder {
   #utf8(bytes: Buffer): string {
     const text = bytes.toString('utf8')
     if (isUtf8(bytes)) return text
-    // Invalid bytes were replaced, so re-encoding first differs at the first invalid byte.
+    // Find the first invalid byte: decoding replaced it, so the re-encoded text first differs from the input there.
     const reencoded = Buffer.from(text)
     const valid = bytes.findIndex((byte, at) => byte !== reencoded[at])
     throw this.#invalidAfter(bytes.toString('utf8', 0, valid === -1 ? bytes.length : valid))
@@ -189,7 +186,7 @@ export class ChunkDecoder {
     return new TextDecodingError('encoding', this.#line, why)
   }
 
-  /** LF, CRLF and CR each end a line. */
+  /** Advances the line count that error messages use. LF, CRLF and CR each end a line. */
   #countLines(text: string): void {
     if (text === '') return
     for (let at = text.indexOf('\r'); at !== -1; at = text.indexOf('\r', at + 1)) this.#line += 1

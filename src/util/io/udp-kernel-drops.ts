@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { procPath } from './procfs.ts'
 
 const PROC_NET_UDP = procPath('net/udp')
-/** The text before the port in the row of a socket on 127.0.0.1. A row starts with its number and a colon. */
+/** What precedes the port in the /proc/net/udp row of a socket on 127.0.0.1: the colon after the row number, then the address in hex. */
 const LOOPBACK_PREFIX = ': 0100007F:'
 const PORT_DIGITS = 4
 
@@ -16,7 +16,10 @@ export async function readKernelDrops(ports: ReadonlySet<number>, table = PROC_N
   }
 }
 
-/** Sums the `drops` column for these ports; null without it. Parses only matching rows, as each node polls hundreds every second. */
+/**
+ * Sums the `drops` column for these ports; null if there is no such column. Parses only matching rows, as each node polls hundreds a
+ * second.
+ */
 export function countDrops(table: string, ports: ReadonlySet<number>): number | null {
   const headerEnd = table.indexOf('\n')
   if (headerEnd < 0 || !table.slice(0, headerEnd).trimEnd().endsWith('drops')) return null

@@ -5,10 +5,10 @@ export const LOOPBACK = '127.0.0.1'
 
 /** Buffer sizes to try, in this order. Some systems clamp silently, others reject a size that is too large. */
 const BUFFER_BYTES = [8 << 20, 4 << 20, 2 << 20, 1 << 20, 512 << 10, 256 << 10]
-/** Caps the requested buffer size in bytes, for tests and packet loss studies. The Linux default (`net.core.rmem_max`) is 212992. */
+/** Environment variable that caps the socket buffer size in bytes, for tests and packet loss studies. Linux's default cap is 212992. */
 const BUFFER_LIMIT_ENV = 'SPLITBRAIN_SOCKET_BUFFER'
 
-/** Resolves when bound to a port the system chose; rejects with the system's error (`EMFILE`, `EPERM`, …). */
+/** Opens a UDP socket on a port that the system chooses. Rejects with the system's error, such as `EMFILE` or `EPERM`. */
 export function openSocket(): Promise<Socket> {
   // Addresses are literal, so skip the DNS lookup, which would delay every send by a tick.
   const socket = createSocket({ type: 'udp4', lookup: (host, _options, done) => done(null, host, 4) })

@@ -1,10 +1,10 @@
-/** Reads a user's scripts, and names their files in messages. */
+/** Reads a user's script files, lists the paths that their imports may mean, and formats file paths for error messages. */
 import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { systemReasonOf } from './errors.ts'
 import { decodeText, TextDecodingError } from './text-decoding.ts'
 
-/** Returns the path relative to the working directory if it is inside it, as the user probably typed it. */
+/** Returns a path for messages: relative if it lies inside the working directory, as the user probably typed it, or else unchanged. */
 export function displayPath(path: string): string {
   const inside = relative(process.cwd(), path)
   return inside === '..' || inside.startsWith('../') ? path : inside || '.'
@@ -30,7 +30,7 @@ export function readScript(path: string): string {
 
 const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
 
-/** Returns what a relative import may mean, in order: `./util` and `./util.js` may both mean `./util.ts`. */
+/** Returns the paths to try, in order, for a relative import: `./util` and `./util.js` may both mean `./util.ts`. */
 export function importCandidates(specifier: string): readonly string[] {
   return [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
 }

@@ -1,8 +1,7 @@
 /**
- * Parses Markdown into CommonMark blocks and GitHub tables. Inline markup is left as written.
- *
- * One deviation from CommonMark: blocks directly below an HTML line such as `<details>` are parsed without a blank line between, since a
- * lab there would otherwise be skipped silently. Comments, `<pre>`, `<script>` and the like still hide their content.
+ * Parses Markdown into CommonMark blocks and GitHub tables, leaving inline markup as written. Unlike CommonMark, it parses blocks directly
+ * below an HTML line such as `<details>`, since a block of lab commands there would otherwise be skipped silently. Comments, `<pre>`,
+ * `<script>` and the like still hide their content.
  */
 import type MarkdownIt from 'markdown-it'
 import ParserBlock from 'markdown-it/lib/parser_block.mjs'
@@ -42,7 +41,7 @@ export interface FencedCode {
 /** Maximum nesting of quotes and lists, which bounds the parser's recursion. A list and its item count as two levels. */
 export const MAX_DEPTH = 40
 const RAW_HTML_START = /^\s*<(?:[!?]|(?:pre|script|style|textarea)(?:[\s>]|$))/i
-/** CommonMark's HTML blocks 1 to 5, each with its end marker. */
+/** Matches an HTML block that has its end marker: a comment, declaration, `<pre>` or the like (CommonMark's block types 1 to 5). */
 const CLOSED_HTML = /^\s*(?:<!(?=--).*-->|<\?.*>|<!\[.*\]\]>|<![a-z].*>|<\w.*<\/(?:pre|script|style|textarea)>)/is
 
 const parser = new ParserBlock()
@@ -55,7 +54,7 @@ parser.ruler.at(
   },
   { alt: ['paragraph', 'reference', 'blockquote'] },
 )
-// At `maxNesting`, markdown-it drops the rest of the text. This rule consumes one line at a time instead.
+// Keep text that is nested too deeply as plain lines. With its own `maxNesting` limit, markdown-it would drop the rest of the text.
 parser.ruler.before('table', 'too_deep', (state, line) => {
   if (state.level < MAX_DEPTH) return false
   const token = state.push('too_deep', '', 0)

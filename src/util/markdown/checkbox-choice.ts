@@ -6,7 +6,9 @@ export interface CheckboxChoice {
   readonly unclear?: string
 }
 
-/** Accepted ticks: Latin and Cyrillic x, and the marks that editors and phones produce. In many countries a cross is a tick. */
+/**
+ * Marks that select a checkbox: Latin and Cyrillic x, and the ticks and crosses of editors and phones. In many countries a cross means yes.
+ */
 const TICK = /^(?:[xX×хХvV√*+]|[✓✔✗✘☑☒✅][\ufe0e\ufe0f]?)$/
 const CHECKBOX = /^([-*+]\s*)(?:\[([^\]]{0,4})\]|([☐☑☒✅])\ufe0f?)\s*(.*)$/
 
@@ -19,7 +21,7 @@ export function parseCheckboxChoice(line: string): CheckboxChoice | null {
   return TICK.test(mark) ? { text, ticked: true } : { text, ticked: false, unclear: mark }
 }
 
-/** Parses the line below a wrong option that explains it: `no: it was never answered`. Returns null for other lines. */
+/** Parses the explanation below a wrong quiz option, such as `no: it was never answered`. Returns null for other lines. */
 export function parseWrongReason(line: string): string | null {
   return /^\s*no:\s*(.*)$/i.exec(line)?.[1] ?? null
 }

@@ -11,15 +11,15 @@ export interface FrontMatterLines {
   /** The line number of `lines[0]`, from 1. */
   readonly line: number
   readonly closed: boolean
-  /** Number of lines up to and including the closing delimiter. */
+  /** Number of lines from the start of the file up to and including the closing `---`. */
   readonly end: number
 }
 
-/** Word processors turn `---` into one or two typographic dashes. */
+/** Matches a front matter delimiter: `---`, or the typographic dashes that word processors turn it into. */
 const DELIMITER = /^(?:-{3,}|[‐-―−][-‐-―−]{0,2})\s*$/
 const KEY = /^\s*[\w-]+\s*[:：]/
 
-/** Returns null if the text does not start with front matter. */
+/** Returns the lines of the front matter, or null if the text does not start with front matter. */
 export function findFrontMatter(lines: readonly string[]): FrontMatterLines | null {
   const first = firstContentLine(lines)
   const plain = lines[0]?.trimEnd() === '---'

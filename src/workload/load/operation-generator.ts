@@ -8,13 +8,13 @@ import type { KeyDistribution } from '../types.ts'
 export interface OperationGeneratorOptions {
   readonly client: EndpointId
   readonly keys: number
-  /** Weights by operation: `get put del cas add mul append`. */
+  /** The relative frequency of each operation, by name: `get`, `put`, `del`, `cas`, `add`, `mul` or `append`. */
   readonly mix: Readonly<Record<string, number>>
   readonly spread?: KeyDistribution | undefined
   readonly seed: string
-  /** The number of this load within the run, from 1. A second `load start` must not repeat the values of the first. */
+  /** Counts the `load start` commands of this run, from 1, so that a later load does not repeat the values of an earlier one. */
   readonly epoch: number
-  /** Draws a mode-specific request. If it returns null, this generator draws the request. */
+  /** The mode's own generator of random operations. If it returns null, a standard operation is generated instead. */
   readonly draw?: ((context: Omit<LoadContext, 'nodes'>) => GeneratedOperation | null) | undefined
 }
 
@@ -27,11 +27,11 @@ export interface GeneratedOperation {
 
 const UNIFORM: KeyDistribution = { hot: 0, zipf: false }
 
-/** Text, numbers and lists use separate keys; otherwise most operations would fail with a type error. */
+/** The key prefixes for text, numbers and lists. They use separate keys, or most operations would fail with a type error. */
 type KeyFamily = 'k' | 'sum' | 'list'
 
 const KEY_FAMILY: Readonly<Record<string, KeyFamily>> = { put: 'k', del: 'k', cas: 'k', add: 'sum', mul: 'sum', append: 'list' }
-/** Appends move to a new list before the old one reaches the size limit of a value. */
+/** After this many appends the client moves on to a new list, so that no list reaches the size limit of a value. */
 const APPENDS_PER_LIST = 200
 /** The factors for `mul`, chosen so that products stay within the digit limit however long the load runs. */
 const FACTORS = ['-1', '1'] as const
@@ -41,7 +41,7 @@ export class OperationGenerator {
   readonly #random: Random
   readonly #operations: readonly (readonly [f: string, weight: number])[]
   readonly #readWeights: readonly (readonly [KeyFamily, number])[]
-  /** The latest value that this client saw for each key, used as the expected value of a cas. */
+  /** The latest value that this client saw for each key, used as the expected value of a compare-and-set. */
   readonly #lastSeen = new Map<string, string | null>()
   #writes = 0
   #appends = 0

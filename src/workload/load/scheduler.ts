@@ -1,4 +1,4 @@
-/** Runs in the load worker, scheduling all clients' operations in a closed loop or at a fixed rate and recording their results. */
+/** Schedules the load clients' operations, at a fixed rate or as fast as they are answered, and records the results. Runs in the worker. */
 import type { HistoryEvent, OperationRequest } from '../../history/event-types.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { RunClock } from '../../history/run-clock.ts'
@@ -23,7 +23,10 @@ interface LoadClient {
   readonly id: EndpointId
   readonly sink: OperationSink
   readonly generator: OperationGenerator
-  /** End of the backoff after a failed operation. Without it, an unthrottled client would spin against a store that rejects at once. */
+  /**
+   * When this client may send again after a failure. Without a pause, an unthrottled client would spin against a store that rejects at
+   * once.
+   */
   backoffUntilNs: number
   current: { readonly id: number; readonly choice: GeneratedOperation; readonly request: OperationRequest; readonly startNs: number } | null
 }
@@ -99,7 +102,7 @@ export class LoadScheduler {
     return this.#clients.some(({ current }) => current !== null)
   }
 
-  /** Ends all in-flight operations as `info`, since they may still take effect. */
+  /** Ends all in-flight operations with an unknown outcome (`info`), since they may still take effect. */
   abandon(why: string): void {
     this.drain()
     for (const { id, current } of this.#clients) {
@@ -109,7 +112,7 @@ export class LoadScheduler {
 
   /** Returns the events since the last report, and the counts and latencies since the start. */
   report(): LoadReport {
-    // Events are appended at the moment of their timestamp, so no event older than this can follow.
+    // Events are appended as soon as they are timestamped, so no later report can hold an event older than this time.
     const upToNs = this.#options.clock.nowNs()
     const events = this.#events
     this.#events = []

@@ -13,13 +13,13 @@ export interface LoadWorkerData {
   readonly nodes: readonly EndpointId[]
   readonly epoch: number
   readonly runId: number
-  /** The origin of the run clock, as `process.hrtime.bigint()`. */
+  /** The time at which the run started, as `process.hrtime.bigint()`. Timestamps count from here. */
   readonly startNs: bigint
 }
 
 export type ToLoadWorker =
   | { readonly type: 'connected'; readonly id: EndpointId; readonly addresses: Addresses }
-  /** An endpoint joined or left after this client connected. */
+  /** New addresses for a client, sent when an endpoint joins or leaves after that client connected. */
   | { readonly type: 'addresses'; readonly id: EndpointId; readonly addresses: Addresses }
   | { readonly type: 'refused'; readonly id: EndpointId; readonly why: string }
   | { readonly type: 'reach'; readonly id: EndpointId; readonly nodes: readonly EndpointId[] | null }

@@ -15,7 +15,7 @@ const PACE_MS = 2
 const REPORT_MS = 200
 /** How long in-flight operations may still complete after the load stops. */
 const DRAIN_MS = 500
-/** How long clients then have to report what they know of abandoned operations, such as the write ids that a checker needs. */
+/** Extra time after DRAIN_MS for clients to report what they know of abandoned operations, such as write ids that a checker needs. */
 const GIVE_UP_MS = 200
 
 const { plan, mode: handle, bug, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
@@ -78,7 +78,7 @@ async function addClient(id: EndpointId): Promise<void> {
     id,
     runId,
     machine: mode.createClient({ id, nodes, settings, random, bug }),
-    // Each load runs in a new thread and reuses the client ids, so the load's number (`epoch`) serves as the incarnation.
+    // Each load reuses the client ids in a new thread, so the load's number (`epoch`) tells these clients from earlier ones.
     incarnation: epoch,
     connect: (client, realPort, onAddresses) =>
       new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** The per-cluster state of a lesson (block runner and observer), which is discarded when a retry replaces the cluster. */
+/** The part of a lesson's state that belongs to one cluster (command runner and observer). A retry discards it with the cluster. */
 import type { RunClock } from '../../../history/run-clock.ts'
 import { waitUntilReady } from '../../../lab/cluster-readiness.ts'
 import type { Lab } from '../../../lab/lab.ts'
@@ -17,9 +17,9 @@ export interface LessonCluster {
   detach(): Promise<void>
 }
 
-/** Callbacks for the progress of blocks, called until `detach`. */
+/** Callbacks that report the progress of the lesson's command blocks, until `detach` is called. */
 export interface LessonClusterHooks {
-  /** Returns the step to run, which may differ from the written one. */
+  /** Called before each step. Returns the step to run, which may be the student's version instead of the one in the lesson file. */
   beforeStep(lab: Lab, block: BlockState, step: LabStep): Promise<LabStep>
   onStepChecked(block: BlockState, result: CommandResult): void
   onBlockSettled(block: BlockState, witness: IncidentCollector): void

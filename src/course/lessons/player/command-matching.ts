@@ -5,8 +5,8 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 
 /**
- * Returns `written` if the commands differ only in spelling and timeouts, `typed` if the student validly filled in a wildcard like
- * `follower`, else null.
+ * Compares the student's command with the lesson's, and says which to run: `written` (the lesson's) if they differ only in spelling and
+ * timeouts, `typed` (the student's) if it names valid nodes for a wildcard like `follower`. Null if they do not match.
  */
 export function matchCommand(wanted: ParsedCommand, typed: ParsedCommand, context: SetContext): 'written' | 'typed' | null {
   if (wanted.text === typed.text) return 'written'
@@ -48,7 +48,7 @@ function setsIn(value: unknown): readonly Groups[] {
   return Object.values(value).flatMap(setsIn)
 }
 
-/** The two sides of a link fault may be swapped, unless the fault is one-way. */
+/** Whether the two node sets may be given in either order, as for a link fault that is not one-way. */
 function isSymmetric(groups: Groups): boolean {
   return groups.length === 2 && groups.oneWay !== true
 }
@@ -79,7 +79,7 @@ function sameWildcards(wanted: Groups, typed: Groups, context: SetContext): bool
   return wanted.every((set, i) => typed[i] !== undefined && signature(set) === signature(typed[i]))
 }
 
-/** Counts nodes, so that `follower follower` equals `followers(2)`. */
+/** Returns how many nodes one term of a node set stands for, so that `follower follower` equals `followers(2)`. */
 function nodeCountOf(item: SetItem): number {
   return 'count' in item ? (item.count ?? Number.POSITIVE_INFINITY) : 1
 }

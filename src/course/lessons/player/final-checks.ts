@@ -13,12 +13,12 @@ export interface PlayedLesson {
   readonly source: LabSource
   readonly labRun: LabRun
   readonly run: RunOptions
-  /** All blocks in file order, including those that did not run. */
+  /** The state of every command block of the lesson, in file order, including blocks that did not run. */
   readonly blocks: readonly BlockState[]
   readonly ms: () => number
 }
 
-/** Returns null if the lab was stopped meanwhile. `onProgress` receives the current check, the number finished and the total. */
+/** Runs the final checks; null if the lab was stopped meanwhile. `onProgress` gets the current check, the number finished and the total. */
 export async function runLessonChecks(
   { lab, runner, witness, startNs }: LessonCluster,
   { source, labRun, run, blocks, ms }: PlayedLesson,

@@ -9,8 +9,8 @@ import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import { matchCommand } from './command-matching.ts'
 
 /**
- * How a typed line relates to the task. `attempt`: meant for it, but would change the cluster differently. `other`: a harmless command of
- * the same kind, or a fault when the task is not one. `no`: unrelated.
+ * How the student's input relates to the command that the lesson asks for. `yes`: it matches. `attempt`: meant to match, but would change
+ * the cluster differently. `other`: a harmless command of the same kind, or a fault when none is asked for. `no`: unrelated.
  */
 export type TaskMatch = 'yes' | 'attempt' | 'other' | 'no'
 

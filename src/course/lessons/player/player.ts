@@ -40,7 +40,9 @@ export interface PlayerOptions {
 const REPAIR_TIMEOUT_MS = 5_000
 const RESET_POLL_MS = 50
 
-/** Ignores a replayed command's usage error, such as a variable the fresh cluster lacks. The exercise's checks report the gap. */
+/**
+ * Ignores a usage error of a replayed command, such as an unknown variable on the fresh cluster. The exercise's checks report the effect.
+ */
 function ignoreUsageError(error: unknown): void {
   if (!(error instanceof UsageError)) throw error
 }
@@ -85,7 +87,9 @@ export class LessonPlayer {
     this.#dispatch({ type: 'go-on', changes: this.#changes() })
   }
 
-  /** Sees a typed line before the lab does. Returns true to withhold it, because it answers a task or is a wrong attempt at one. */
+  /**
+   * Inspects the student's input before the lab runs it. Returns true to withhold it, if it is the requested command or a wrong attempt.
+   */
   interceptLine(text: string): boolean {
     const { phase, lesson } = this.#state
     const part = phase.kind === 'ready' ? lesson.parts[phase.at] : undefined
@@ -225,7 +229,7 @@ export class LessonPlayer {
   async #endTodo(stage: LessonCluster, at: number): Promise<void> {
     const draft = this.#currentDraft(at)
     stage.runner.end(draft)
-    // The student's changes in an exercise (todo) block become the new baseline.
+    // Accept what the student changed in an exercise (todo) block, so that it is not later reported as interference.
     if (!stage.lab.stopped.aborted) this.#student.accept(stage.lab)
     this.#reportBlockEnded(stage, at, draft, stage.witness)
   }
@@ -294,7 +298,9 @@ export class LessonPlayer {
     return this.#setUpStage(lab)
   }
 
-  /** Whether the block's todo has neither a student attempt nor a reference solution. A rebuild skips it and its checks. */
+  /**
+   * Whether the block is an exercise (todo) with neither a student attempt nor a solution. Replaying the lesson skips it and its checks.
+   */
   #isUnsolvedTodo(at: number): boolean {
     const { role } = this.#blockAt(at)
     if (role.kind === 'steps') return false
@@ -302,7 +308,7 @@ export class LessonPlayer {
     return this.#student.typedIn(todo) === null && this.#blockAt(todo).steps.length === 0
   }
 
-  /** Replays a block. For a todo this runs the student's earlier commands, or else the solution in the file. */
+  /** Reruns a block to rebuild the cluster. For an exercise (todo), runs the student's earlier commands, or else the file's solution. */
   async #replayBlock({ lab, runner }: LessonCluster, at: number): Promise<BlockState> {
     const draft = this.#newDraft(at)
     const typed = this.#student.typedIn(at)

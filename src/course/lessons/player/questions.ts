@@ -1,4 +1,4 @@
-/** The prediction questions of a lesson: choice order, the closing review of wrong answers, and the score. */
+/** Handles a lesson's multiple-choice prediction questions: choice order, the final review of wrong answers, and the score. */
 import type { Prediction } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import type { PlayState } from './state.ts'
@@ -7,7 +7,7 @@ function questionsOf({ lesson }: Pick<PlayState, 'lesson'>): readonly { readonly
   return [...lesson.parts.entries()].flatMap(([at, part]) => (part.kind === 'predict' ? [{ at, part }] : []))
 }
 
-/** Returns the choice indexes in display order, shuffled so that students cannot memorise positions. In the review, every choice moves. */
+/** Returns a question's choice indexes, shuffled so that students cannot memorise positions. When it is asked again, every choice moves. */
 export function choiceOrder({ lesson, shuffle }: Pick<PlayState, 'lesson' | 'shuffle'>, at: number, isReview: boolean): readonly number[] {
   const part = lesson.parts[at]
   const indexes = part?.kind === 'predict' ? [...part.choices.keys()] : []
@@ -22,7 +22,7 @@ export function isCorrectChoice({ choices }: Prediction, choice: number | undefi
   return choices[choice ?? -1]?.right === true
 }
 
-/** Returns the next question to review: answered wrongly, or skipped by `--until` in a second sitting. Handouts have no review. */
+/** Returns the next question to ask again at the end: one answered wrongly or skipped by `--until`. Lessons without answers have none. */
 export function nextReviewQuestion(state: PlayState): number | null {
   const { predictions, atLast } = state
   const due = questionsOf(state).find(
@@ -35,7 +35,7 @@ export function hasAnswers(state: PlayState): boolean {
   return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
 }
 
-/** `right` counts correct first answers, and `learnt` counts correct final answers. */
+/** Scores the lesson's questions: `right` counts those correct at the first try, and `learnt` those correct after the final review. */
 export function predictionScore(state: PlayState): { readonly right: number; readonly learnt: number; readonly asked: number } {
   const questions = questionsOf(state)
   const { predictions, atLast } = state

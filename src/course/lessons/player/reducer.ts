@@ -11,7 +11,7 @@ export interface PlayTransition {
   readonly effects: readonly PlayEffect[]
 }
 
-/** `until` is the index of the heading to fast-forward to. `shuffle` seeds the order of the choices. */
+/** Returns a lesson's initial state. `until` is the index of the heading to fast-forward to; `shuffle` seeds the order of the choices. */
 export function startPlay(lesson: Lesson, until: number | null = null, shuffle: number | null = null): PlayState {
   return {
     lesson,
@@ -90,7 +90,7 @@ export function nextStopIndex({ parts }: Lesson, from: number): number {
   return at < 0 ? parts.length : at
 }
 
-/** Returns where a retry (key `r`) starts: the first block under the same heading, or a check's todo block if that is earlier. */
+/** Returns the part at which a retry starts: the first block under the same heading or, if earlier, the exercise that the block checks. */
 export function retryStartIndex({ parts }: Lesson, at: number): number {
   const part = parts[at]
   const heading = parts.findLastIndex((one, i) => i <= at && one.kind === 'heading')
@@ -98,7 +98,7 @@ export function retryStartIndex({ parts }: Lesson, at: number): number {
   return part?.kind === 'lab' && part.role.kind === 'check' ? Math.min(first, findTodoIndex(parts, part.role.name)) : first
 }
 
-/** Returns the index of the named todo. Every check is guaranteed to have one. */
+/** Returns the index of the exercise (todo) block with this name. Every check block is guaranteed to have one. */
 export function findTodoIndex(parts: Lesson['parts'], name: string): number {
   return parts.findIndex((part) => part.kind === 'lab' && part.role.kind === 'todo' && part.role.name === name)
 }
@@ -148,7 +148,7 @@ function onContinue(before: PlayState, changes: StudentChanges | null): PlayTran
   const { phase } = state
   switch (phase.kind) {
     case 'asking':
-      // In the closing review, Enter skips the question and leaves it unlearnt.
+      // In the final review of wrong answers, Enter skips the question, which then still counts as wrong.
       if (phase.again !== undefined)
         return finish(withReviewAnswer(state, phase.at, phase.again.wrong ?? state.predictions.get(phase.at) ?? NO_CHOICE))
       return withoutEffects(withNotice(state, ['A guess is enough.'], 'warn'))
@@ -265,7 +265,7 @@ function choose(state: PlayState, choice: number): PlayTransition {
   return { ...transition, effects: [...transition.effects, { type: 'keep' }] }
 }
 
-/** Whether the task is its block's first step. It was visible beforehand, so the Enter that began the block asks for its command. */
+/** Whether the requested command is the first of its block. The student has then already seen the task, so Enter reveals the command. */
 function isFirstStep({ blocks }: PlayState, { at, line }: Extract<PlayInput, { type: 'turn-begun' }>): boolean {
   return blocks.get(at)?.steps[0]?.line === line
 }
@@ -285,7 +285,7 @@ function withStep(state: PlayState, at: number, line: number, change: Partial<St
 
 function withResult(state: PlayState, at: number, result: CaseResult): PlayState {
   const known = state.blocks.get(at)
-  // A skipped todo has no failures, but does not count as passed.
+  // An exercise (todo) that the student skipped has no failures, but does not count as passed.
   const status = known?.status === 'skipped' && result.status === 'passed' ? 'skipped' : result.status
   const block: BlockProgress = { steps: initialSteps(state.lesson.parts[at]), ...known, status, result }
   return { ...state, blocks: new Map(state.blocks).set(at, block) }
@@ -297,14 +297,14 @@ function onBlockEnded(state: PlayState, { at, result, changes = null }: Extract<
   return leaveBlock(clearUndoneChanges(state, state.lesson.parts[at]), at)
 }
 
-/** A `recover` undoes the student's faults, and a `reset` also undoes their writes. */
+/** Forgets the student's changes that this block undoes: `recover` undoes their faults, and `reset` also their writes. */
 function clearUndoneChanges(state: PlayState, part: LabPart | undefined): PlayState {
   const names = part?.kind === 'lab' && part.role.kind !== 'todo' ? part.steps.map(({ command }) => command.name) : []
   if (names.includes('reset')) return { ...state, meddled: [], dataChanges: [] }
   return names.includes('recover') ? { ...state, meddled: [] } : state
 }
 
-/** Moves past a block and reveals the answers to earlier predictions. A check that follows a todo runs immediately. */
+/** Moves past a block and reveals the answers to earlier questions. A check block that follows an exercise runs immediately. */
 function leaveBlock(state: PlayState, at: number): PlayTransition {
   const due = [...state.predictions.keys()].filter((index) => index < at)
   const shown = { ...state, revealed: new Set([...state.revealed, ...due]) }

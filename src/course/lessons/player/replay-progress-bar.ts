@@ -25,7 +25,7 @@ export class RebuildProgress {
   #currentMs: number
   #sinceMs = performance.now()
 
-  /** `measured` holds each block's earlier duration in milliseconds, by part index. */
+  /** `measured` holds how many milliseconds each block took when it last ran, by index into the lesson's parts. */
   constructor(
     lesson: Lesson,
     { to, fresh }: Pick<RebuildPlan, 'to' | 'fresh'>,
@@ -60,7 +60,7 @@ export class RebuildProgress {
     return Math.max(100, this.#measured.get(at) ?? this.#lesson.blockMs.get(at) ?? 0)
   }
 
-  /** The bar holds still while a block overruns its estimate. */
+  /** Advances the progress bar. The bar holds still while a block takes longer than estimated. */
   #tick(): void {
     const done = this.#completedMs + Math.min(this.#currentMs, performance.now() - this.#sinceMs)
     this.#onProgress({ what: this.#label, done, of: Math.max(1, this.#totalMs), leftMs: this.#totalMs - done })

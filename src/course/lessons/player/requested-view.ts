@@ -1,7 +1,7 @@
 import type { ViewName } from '../../../lab/language/lab-file/view-directive.ts'
 import type { PlayState } from './state.ts'
 
-/** Returns the TUI view that the latest block has requested so far, or null for the default view. It stays while the student reads on. */
+/** Returns the TUI view that the latest command block asked for, or null for the default. The view stays while the student reads on. */
 export function requestedView({ lesson, blocks, phase }: PlayState): ViewName | null {
   if (phase.kind === 'rebuilding' || phase.kind === 'judging' || phase.kind === 'done') return null
   const at = Math.max(...blocks.keys())

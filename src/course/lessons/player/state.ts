@@ -11,7 +11,7 @@ export interface Lesson {
   /** The shell command that plays the lesson in this mode. */
   readonly command: string
   readonly parts: readonly LabPart[]
-  /** Estimated duration of each block, by part index. */
+  /** Estimated duration of each command block, by index into `parts`. */
   readonly blockMs: ReadonlyMap<number, number>
 }
 
@@ -26,18 +26,18 @@ export interface StepProgress {
 }
 
 export interface BlockProgress {
-  /** `skipped` marks a todo in which the student typed nothing. */
+  /** The block's status. `skipped` marks an exercise (todo) in which the student entered no command. */
   readonly status: 'running' | CaseStatus
   readonly steps: readonly StepProgress[]
   readonly result: CaseResult | null
 }
 
 export interface RebuildPlan {
-  /** The part index at which the lesson continues after the rebuild. */
+  /** Index of the lesson part at which to continue, once the earlier blocks have been replayed. */
   readonly to: number
-  /** What follows the rebuild: `run` starts the block at `to` immediately, and `show` waits for the student. */
+  /** What happens after the replay: `run` starts the block at index `to` immediately, and `show` waits for the student. */
   readonly follow: 'run' | 'show'
-  /** Whether to replace the cluster first. */
+  /** Whether to start a new cluster before replaying the earlier blocks. */
   readonly fresh: boolean
 }
 
@@ -51,20 +51,20 @@ export interface LessonOutcome {
   readonly next: NextLesson | null
 }
 
-/** `at` is the part index of the current block or prediction, or `parts.length` at the end. */
+/** What the lesson player is doing now. `at` indexes the current block or question in `parts`, and is `parts.length` at the end. */
 export type PlayPhase =
   | { readonly kind: 'opening' }
-  /** A prediction is being asked. `again` is set in the closing review, with the last wrong choice. */
+  /** A multiple-choice question is being asked. `again` is set in the final review of wrong answers, and holds the last wrong choice. */
   | { readonly kind: 'asking'; readonly at: number; readonly again?: { readonly wrong: number | null } }
   /** The text before the block is shown, and Enter runs the block. */
   | { readonly kind: 'ready'; readonly at: number }
-  /** The student changed the faults since the last block, and chooses whether to undo that. */
+  /** The student has injected or repaired faults since the last block, and is asked whether to undo that. */
   | { readonly kind: 'changed'; readonly at: number; readonly changes: StudentChanges }
   | { readonly kind: 'mending'; readonly at: number }
   | { readonly kind: 'running'; readonly at: number }
   /** The running block waits for the student to type a command. `shown` is set once the student asks to see it. */
   | { readonly kind: 'turn'; readonly at: number; readonly line: number; readonly shown: boolean }
-  /** The student works on a todo block until Enter on an empty prompt. `told`: already warned that nothing was typed. */
+  /** The student works on an exercise until Enter on an empty prompt. `told`: has been warned that no command was entered yet. */
   | { readonly kind: 'doing'; readonly at: number; readonly typed: boolean; readonly told: boolean }
   | { readonly kind: 'failed'; readonly at: number; readonly explained: boolean }
   | {
@@ -89,13 +89,13 @@ export interface PlayState {
   readonly lesson: Lesson
   readonly phase: PlayPhase
   readonly blocks: ReadonlyMap<number, BlockProgress>
-  /** The zero-based choice for each answered prediction, by part index. */
+  /** The student's first answer (a zero-based choice) to each question, by the question's index in the lesson's parts. */
   readonly predictions: ReadonlyMap<number, number>
-  /** The choices made in the closing review, by part index. */
+  /** The student's answers in the final review of wrongly answered questions, by the question's index in the lesson's parts. */
   readonly atLast: ReadonlyMap<number, number>
-  /** Seed for the order of the choices. Null keeps the file's order. */
+  /** Seed for shuffling the choices of each question. Null keeps the order in the lesson file. */
   readonly shuffle: number | null
-  /** Predictions whose answer is visible, because the block after them has run. */
+  /** Indexes of the questions whose correct answer is visible, because the command block after them has run. */
   readonly revealed: ReadonlySet<number>
   readonly notice: PlayNotice | null
   /** Faults that the student injected and the lesson left in place, phrased to follow "you": `killed n3`. */
@@ -107,7 +107,7 @@ export interface PlayState {
 
 export type PlayInput =
   | { readonly type: 'opened' }
-  /** Enter on an empty prompt. `changes` holds the student's changes to the faults, or null. */
+  /** The student pressed Enter on an empty prompt. `changes` holds the faults that the student injected or repaired, or null. */
   | { readonly type: 'go-on'; readonly changes: StudentChanges | null }
   /** The student typed a command. `writes` holds its text if it changes stored data. */
   | { readonly type: 'typed'; readonly writes?: string }
@@ -117,9 +117,9 @@ export type PlayInput =
   | { readonly type: 'stop' }
   | { readonly type: 'choose'; readonly choice: number }
   | { readonly type: 'turn-begun'; readonly at: number; readonly line: number }
-  /** The typed line is not the expected command. `held` is the line, if it was withheld. */
+  /** The student entered something other than the requested command. `held` is that line, if it was kept from running. */
   | { readonly type: 'turn-missed'; readonly held?: string }
-  /** `command` is the text actually run, which may be the student's version. */
+  /** A step has started. `command` is the text actually run, which may be the student's version. */
   | { readonly type: 'step-begun'; readonly at: number; readonly line: number; readonly command?: string }
   | {
       readonly type: 'step-ended'
@@ -134,7 +134,7 @@ export type PlayInput =
   | { readonly type: 'block-over'; readonly at: number; readonly result: CaseResult }
   | { readonly type: 'mended'; readonly lines: readonly string[]; readonly whole: boolean }
   | { readonly type: 'rebuild-step'; readonly what: string; readonly done: number; readonly of: number; readonly leftMs: number }
-  /** `failed` is the index of a block that failed during the replay, or null. */
+  /** The replay of earlier blocks has finished. `failed` is the index of a block that failed during it, or null. */
   | { readonly type: 'rebuilt'; readonly failed: number | null }
   | { readonly type: 'judge-step'; readonly what: string; readonly done: number; readonly of: number }
   | { readonly type: 'judged'; readonly outcome: LessonOutcome }
@@ -142,7 +142,7 @@ export type PlayInput =
 
 export type PlayEffect =
   | { readonly type: 'run'; readonly at: number }
-  /** Run the task's command on the student's behalf. */
+  /** Run the command that the student was asked to type, on the student's behalf. */
   | { readonly type: 'do-turn' }
   /** Stop the running block immediately. It still reports `block-ended`. */
   | { readonly type: 'stop'; readonly at: number }
@@ -151,5 +151,5 @@ export type PlayEffect =
   | { readonly type: 'mend'; readonly changes: StudentChanges }
   | ({ readonly type: 'rebuild' } & RebuildPlan)
   | { readonly type: 'judge' }
-  /** Save the progress. */
+  /** Save the student's progress in the lesson to disk. */
   | { readonly type: 'keep' }

@@ -1,24 +1,22 @@
-/** Tracks the task (`# you:`) that a lesson is waiting for, and classifies the lines that the student types meanwhile. */
+/** Tracks the command that a lesson asks the student to type (marked `# you:`), and classifies the student's input meanwhile. */
 import type { Lab } from '../../../lab/lab.ts'
 import type { LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { PendingLessonTask } from './pending-task.ts'
 
 /**
- * - `done`: the expected command.
- * - `done-early`: the expected command, typed before its block began.
- * - `held`: a wrong attempt, withheld because it could break the rest of the lesson.
- * - `missed`: another command, or a repeated wrong attempt. It runs.
- * - `no-task`: unrelated to any task.
+ * How the student's input was handled. `done`: it is the requested command. `done-early`: the same, but before its block began. `held`: a
+ * wrong attempt, not run because it could break the rest of the lesson. `missed`: another command or a repeated wrong attempt, which runs.
+ * `no-task`: unrelated to any request.
  */
 export type TypedLineOutcome = 'done' | 'done-early' | 'held' | 'missed' | 'no-task'
 
 export class LessonTaskTracker {
   #waiting: PendingLessonTask | null = null
-  /** A task that was completed before its block began. */
+  /** A requested command that the student entered before its block began. */
   #early: PendingLessonTask | null = null
   #heldLine: string | null = null
 
-  /** Classifies a typed line. If the next block's first step (`upcoming`) is a task, it may be typed without pressing Enter first. */
+  /** Classifies the student's input. If the next block starts by asking for a command (`upcoming`), that command is accepted early. */
   classifyLine(text: string, upcoming: { readonly lab: Lab; readonly step: LabStep } | null): TypedLineOutcome {
     const early = upcoming?.step.yours === true ? new PendingLessonTask(upcoming.lab, upcoming.step) : null
     const match = (early ?? this.#waiting)?.match(text) ?? 'no'
@@ -31,7 +29,7 @@ export class LessonTaskTracker {
     return 'done-early'
   }
 
-  /** Resolves to the step as the student typed it, or as written if the task is skipped or `stopped` aborts. */
+  /** Waits for the student to enter the requested command. Resolves to their version, or to the lesson's if skipped or `stopped` aborts. */
   async wait(lab: Lab, written: LabStep, stopped: AbortSignal, onWaiting: () => void): Promise<LabStep> {
     const early = this.#early
     this.#early = null
@@ -50,7 +48,7 @@ export class LessonTaskTracker {
     this.#waiting?.skip()
   }
 
-  /** Forgets a task done before its block began. Called for a fresh cluster, where the named node may have another role. */
+  /** Forgets a requested command that was entered early. Called for a fresh cluster, where the node it names may have another role. */
   forgetEarly(): void {
     this.#early = null
   }

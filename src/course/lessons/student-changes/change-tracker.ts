@@ -55,13 +55,13 @@ interface TypedCommand {
 }
 
 const META_COMMANDS: ReadonlySet<string> = new Set(['help', 'learn', 'play', 'quit', 'run', 'save'])
-/** Pauses below `least` are typing time and are dropped. Pauses above `most` are reading time and are capped. */
+/** Bounds on a recorded pause between commands. Shorter ones are typing time and are dropped; longer ones are capped. */
 const PAUSE_MS = { least: 500, most: 3_000 }
 
 export class StudentChangeTracker {
   /** The state that the lab would be in without the student's changes. */
   #expected: LabSnapshot | null = null
-  /** The state at the most recent command start or end. */
+  /** The lab's state when a command last started or ended. */
   #lastSnapshot: LabSnapshot | null = null
   #pending: readonly PendingCommand[] = []
   #studentChangedState = false
@@ -71,11 +71,11 @@ export class StudentChangeTracker {
   /** The leader at the time the lesson last bound a variable to it. */
   #namedLeader: EndpointId | null = null
   #todo: number | null = null
-  /** Commands typed in each todo, by part index. */
+  /** The commands that the student entered in each exercise (`todo` block), keyed by the block's position in the lesson. */
   readonly #typed = new Map<number, TypedCommand[]>()
   readonly #starts = { chaos: 'chaos start', load: 'load start' }
 
-  /** Makes the current state the baseline, including the student's changes. */
+  /** Accepts the student's changes: the current state becomes the baseline to which later changes are compared. */
   accept(lab: Lab): void {
     this.#todo = null
     this.#studentChangedState = false
@@ -103,7 +103,10 @@ export class StudentChangeTracker {
     return this.#typed.get(at)?.map(({ text }) => text) ?? null
   }
 
-  /** A todo's commands as lab block lines, with `wait` for pauses and `*` where the answer was not ok. Null if none was typed. */
+  /**
+   * Returns the commands entered in exercise `at` as lab-file lines, or null if there are none. Pauses become `wait`, and a command that
+   * did not succeed expects any answer (`*`).
+   */
   linesIn(at: number): readonly string[] | null {
     const typed = (this.#typed.get(at) ?? []).filter(({ isMeta }) => !isMeta)
     const lines = typed.flatMap(({ text, sinceNs, ok }, i) => {
@@ -114,7 +117,7 @@ export class StudentChangeTracker {
     return lines.length === 0 ? null : lines
   }
 
-  /** Handles the start (before any effect) or the answer of a typed or scripted command. */
+  /** Tracks a command, from the student or the lesson, when it starts (before any effect) and when it is answered. */
   onEvent(lab: Lab, { type, time, text = '', command, sinceNs, scripted = false, answer }: LabEvent): void {
     if (type === 'answer') {
       const typed = [...this.#typed.values()].flat().find((one) => one.text === command && one.sinceNs === sinceNs)
@@ -172,8 +175,8 @@ export class StudentChangeTracker {
   }
 
   /**
-   * Takes a snapshot and attributes the change since the last one to the newest pending command. If none is pending, a crash counts as the
-   * student's change, unless the lesson has deferred commands. The end of a timed pause never counts.
+   * Takes a snapshot and attributes any change since the last one to the newest running command. With no command running, a crash counts as
+   * the student's change, unless the lesson has scheduled commands. The end of a timed pause never counts.
    */
   #takeSnapshot({ run, session }: Lab): void {
     const now: LabSnapshot = {
@@ -214,7 +217,7 @@ function withResumedNodes(was: FaultState, now: FaultState): FaultState {
   return { ...was, nodes: was.nodes.map((node) => (node.state === 'asleep' && awake.has(node.id) ? { ...node, state: 'live' } : node)) }
 }
 
-/** Returns null if the line does not parse. The lab itself reports that error to the user. */
+/** Parses a command line. Returns null on a syntax error, which the lab itself reports to the user. */
 function parseCommand({ language: { mode, modes } }: Lab, text: string): ParsedCommand | null {
   const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
   return parsed.ok ? parsed.command : null

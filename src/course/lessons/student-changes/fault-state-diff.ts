@@ -29,9 +29,9 @@ export interface FaultState {
 }
 
 export interface StudentChanges {
-  /** Descriptions that complete the sentence "you …", such as `killed n3`. */
+  /** What the student changed, as phrases that complete the sentence "you …", such as `killed n3`. */
   readonly words: readonly string[]
-  /** The commands that undo the changes, in order. Null if only a fresh cluster can. */
+  /** The commands that undo the changes, in order. Null if undoing them requires a fresh cluster. */
   readonly commands: readonly string[] | null
 }
 
@@ -125,7 +125,7 @@ function diffNetwork(from: FaultState, to: FaultState): Diff {
   return { words: parts.flatMap((part) => part.words), commands: parts.flatMap((part) => part.commands) }
 }
 
-/** For each node transition (`from to`), its description and the commands that reverse it. */
+/** For each change of a node's state, keyed as `OLD NEW`: how to describe the change, and the commands that reverse it. */
 const NODE_TRANSITIONS: Readonly<Record<string, { readonly word: (ids: string) => string; readonly back: readonly string[] }>> = {
   'live dead': { word: (ids) => `killed ${ids}`, back: ['restart'] },
   'live asleep': { word: (ids) => `put ${ids} to sleep`, back: ['wake'] },

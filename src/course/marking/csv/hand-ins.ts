@@ -11,9 +11,9 @@ export interface HandIn<Row> {
 export interface HandInFields {
   readonly work: string
   readonly block: string
-  /** The raw `handin` cell, which may be empty. */
+  /** The hand-in number as written in the CSV's `handin` column; may be empty. */
   readonly handin: string
-  /** The row's full contents, which identify a row without a `work` hash. */
+  /** The row's full contents, used to identify a row that has no submission hash (column `work`). */
   readonly content: string
 }
 
@@ -44,7 +44,7 @@ export function groupHandIns<Row>(rows: readonly Row[], fieldsOf: (row: Row) => 
   )
 }
 
-/** Merges the hand-ins of two tables. One found only in `theirs` goes last, unless `theirs` lists it before a shared one. */
+/** Merges a student's hand-ins from two tables. A hand-in found only in `theirs` goes last, unless it precedes a shared one there. */
 export function mergeHandIns<Row>(
   ours: readonly HandIn<Row>[],
   theirs: readonly HandIn<Row>[],

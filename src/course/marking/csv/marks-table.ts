@@ -14,7 +14,7 @@ export class MarksTable {
   #needsRewrite: boolean
   #hasSepLine: boolean
 
-  /** `text` is the file's contents, or empty for a new file. Throws UsageError if it is not a marks table. */
+  /** Loads the table from the file's contents (`text`, empty for a new file). Throws UsageError if it is not a marks table. */
   constructor(file: string, text: string, dialect: CsvDialect) {
     const withoutBom = text.replace(/^\ufeff/, '')
     const table = withoutBom.trim() === '' ? null : parseMarksCsv(file, withoutBom)
@@ -44,7 +44,10 @@ export class MarksTable {
     return this.#columns.flatMap((name) => CI_SLICE_COLUMN.exec(name)?.[1] ?? [])
   }
 
-  /** Sets the `--shard` parts covered, before any rows are added. An obsolete shard column is kept if it has any content. */
+  /**
+   * Records which parts of the class (`--shard`) the table covers. Call before adding rows. A column that names an earlier shard is kept if
+   * it has any content.
+   */
   set shards(shards: readonly string[]) {
     const wanted = new Set(shards.map((shard) => `shard ${shard}`))
     const keepColumn = this.#columns.map(
@@ -84,7 +87,10 @@ export class MarksTable {
     return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
   }
 
-  /** Merges in another table. If both mark a block, our row wins unless "not marked". Returns the students whose points conflict. */
+  /**
+   * Merges in another table, and returns the students whose points conflict. For a block in both tables, this table's row wins unless it
+   * says "not marked".
+   */
   merge(other: MarksTable): readonly string[] {
     this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
     const ours = this.#handIns()
@@ -112,7 +118,7 @@ export class MarksTable {
     return [...differing]
   }
 
-  /** Returns the text to append to the file. Blocks that already have marks are skipped, since a partly marked submission is rerun. */
+  /** Adds rows and returns the CSV text to append. Skips blocks that already have marks, as a partly marked submission is rerun. */
   add(rows: readonly MarkRow[]): string {
     const alreadyMarked = new Set(this.#existingRows.filter((cells) => !this.#isUnmarked(cells)).map((cells) => this.#workKeyOf(cells)))
     const from = this.#added.length
@@ -150,7 +156,7 @@ export class MarksTable {
     return new Map([...students].map(([student, own]) => [student, groupHandIns(own, fieldsOf)]))
   }
 
-  /** Returns the number of the hand-in with the same `work` hash, or else the student's next number. */
+  /** Returns the hand-in number for a row: that of the hand-in with the same submission hash, or else the student's next number. */
   #handInNumberFor(cells: Cells): number {
     const student = this.#cell(cells, 'student')
     const own = [...this.#existingRows, ...this.#added.map((one) => one.cells)].filter((one) => this.#cell(one, 'student') === student)
@@ -173,7 +179,7 @@ export class MarksTable {
 
   #cell(cells: Cells, column: (typeof MARK_COLUMNS)[number]): string {
     const text = unwrapExcelCell(cells[this.#columns.indexOf(column)] ?? '')
-    // Student names come from file names, where surrounding spaces are significant.
+    // Trim every cell except the student's name, which comes from a file name where surrounding spaces are significant.
     return column === 'student' ? text : text.trim()
   }
 

@@ -6,7 +6,9 @@ import { type CsvSeparator, MARK_COLUMNS, SEPARATORS } from './writer.ts'
 /** The columns that every version of the marks table has. */
 export const REQUIRED_COLUMNS = MARK_COLUMNS.slice(0, 7)
 
-/** Matches the empty column that records a table's `--shard`. It is in the header because a shard may have no rows. */
+/**
+ * Matches a column header such as `shard 2/5`: the part of the class that the table covers. It is a header since a shard may have no rows.
+ */
 export const CI_SLICE_COLUMN = /^shard (\d+\/\d+)$/
 
 /** Excel reads the separator from a first line such as `sep=;`. */
@@ -19,7 +21,7 @@ export interface CsvTable {
   readonly rows: readonly (readonly string[])[]
 }
 
-/** `text` must not start with a byte-order mark. Throws UsageError if it is not a marks table. */
+/** Parses the marks CSV. `text` must not start with a byte-order mark. Throws UsageError if it is not a marks table. */
 export function parseMarksCsv(file: string, text: string): CsvTable {
   const sepLine = SEP_LINE.exec(text)
   const separators = Object.values(SEPARATORS).filter((one) => sepLine === null || one === sepLine[1])

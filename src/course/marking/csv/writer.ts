@@ -31,7 +31,7 @@ export function formatCsvHeader({ separator, excel }: CsvDialect, columns: reado
   return `${excel ? '\ufeff' : ''}${sepLine ? `sep=${separator}\r\n` : ''}${formatCsvLine(columns, separator)}`
 }
 
-/** `columns` is the file's header. Columns that the teacher added are left empty. */
+/** Formats marks as CSV lines, in the order of the file's header (`columns`). Columns that the teacher added are left empty. */
 export function formatCsvRows(
   rows: readonly MarkRow[],
   { separator, excel }: CsvDialect,

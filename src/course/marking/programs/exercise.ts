@@ -1,4 +1,4 @@
-/** Reads a programming exercise: its stages, and the teacher's files that a submission may import. */
+/** Reads a programming exercise: its separately marked stages, and the teacher's files that a submission may import. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
@@ -10,14 +10,14 @@ import { RULES, SKELETON, SOLUTION } from '../../exercise-folder.ts'
 export interface Exercise {
   readonly folder: string
   readonly stages: readonly Stage[]
-  /** The text of `rules.ts` and of the source files beside it, by name. The skeleton and the solution are not among them. */
+  /** The teacher's files by name: `rules.ts` and the sources in its folder, except the starter code and the solution. */
   readonly provided: ReadonlyMap<string, string>
 }
 
 const MAX_SEEDS = 100_000
 const MAX_POINTS = 1000
 
-/** Rejects with a usage error if `rules.ts` does not load or its stages are invalid. */
+/** Loads the exercise in `folder`. Rejects with a usage error if its `rules.ts` does not load or has invalid stages. */
 export async function readExercise(folder: string): Promise<Exercise> {
   const file = join(folder, RULES)
   const { stages } = ((await loadExports(file)) ?? {}) as { stages?: unknown }

@@ -17,7 +17,7 @@ import { copySubmission, stagingFolder, writeStageFile } from './stage-files.ts'
 import { limitsFor } from './stage-job.ts'
 import { runStage, type StageOutcome } from './stage-process.ts'
 
-/** Like `markLabs`. `folder` is the exercise that `request.key` names. */
+/** Marks all submissions for the programming exercise in `folder`, as `markLabs` does for lab files. */
 export async function markPrograms(
   folder: string,
   request: MarkRequest,
@@ -94,7 +94,7 @@ async function markSubmission(
   return { student, rows, incidents: [], reproduceCommands, ms: performance.now() - startedMs }
 }
 
-/** The hash starts with a letter, so that spreadsheets do not read it as a number. */
+/** Hashes a submission with the teacher's files. The hash starts with a letter, so spreadsheets do not read it as a number. */
 function workOf({ provided }: Exercise, { student, content }: SubmissionFile): string {
   const parts = [[...provided], student, content.ok ? content.text : content.why]
   return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`

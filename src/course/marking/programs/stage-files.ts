@@ -1,4 +1,6 @@
-/** Writes the protocol file of a stage: a submission's code under the teacher's rules. It is an ordinary file for `--mode`. */
+/**
+ * Generates the file that runs one stage of an exercise: a protocol for `--mode` that combines the student's code with the teacher's rules.
+ */
 import { createHash } from 'node:crypto'
 import { realpathSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -6,7 +8,7 @@ import { makeFolder } from '../../../util/io/make-folder.ts'
 import { RULES } from '../../exercise-folder.ts'
 import type { Exercise } from './exercise.ts'
 
-/** Lies below `baseDir`, where installed packages resolve. The same `inputs` give the same folder. */
+/** Creates a working folder named by a hash of `inputs`. It is inside `baseDir`, so that imports find the packages installed there. */
 export function stagingFolder(baseDir: string, inputs: readonly unknown[]): string {
   const folder = join(baseDir, '.splitbrain', 'stages', createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12))
   makeFolder(folder)
@@ -22,7 +24,7 @@ export function copySubmission(folder: string, { provided }: Exercise, path: str
   return join(folder, name)
 }
 
-/** `index` counts from 0. The rules lie beside `submission`. Returns the file's path. */
+/** Writes the protocol file for stage `index` (from 0) and returns its path. The teacher's rules must be in the submission's folder. */
 export function writeStageFile(folder: string, submission: string, index: number): string {
   const file = join(folder, `stage+${index + 1}.mjs`)
   const source = `import * as submission from ${JSON.stringify(submission)}

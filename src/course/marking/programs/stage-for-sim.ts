@@ -1,4 +1,4 @@
-/** `splitbrain sim --stage`: prepares a stage of an exercise as `mark` runs it. */
+/** Implements `splitbrain sim --stage`: sets up one stage of a programming exercise in the same way as `splitbrain mark`. */
 import { readFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
@@ -7,7 +7,10 @@ import { findExercise, noExerciseMessage, RULES } from '../../exercise-folder.ts
 import { readExercise } from './exercise.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-files.ts'
 
-/** `stage` is a number from 1 or a name. Without `key` the rules lie beside `file`, which then runs in place. */
+/**
+ * Prepares a stage, given by name or number (from 1). Without the teacher's folder (`key`), `file` runs in place with the rules in its own
+ * folder.
+ */
 export async function prepareStage(
   file: string,
   stage: string,

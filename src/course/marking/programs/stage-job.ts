@@ -1,4 +1,4 @@
-/** What `mark` and the process that runs one stage tell each other, and that process's limits. */
+/** The messages between `splitbrain mark` and the child process that runs one exercise stage, and the child's resource limits. */
 
 export interface StageJob {
   readonly file: string
@@ -8,22 +8,22 @@ export interface StageJob {
 }
 
 export interface StageLimits {
-  /** CPU time for loading the file, and for each seed. */
+  /** Limit on CPU time, applied separately to loading the file and to simulating each seed. */
   readonly seedCpuMs: number
   readonly stageCpuMs: number
   readonly memoryMb: number
-  /** Real time for one seed. Only this limit depends on the machine's load, so it leads to `not marked`. */
+  /** Wall-clock limit for one seed. It depends on the machine's load, so exceeding it gives `not marked` instead of a failure. */
   readonly seedWallMs: number
 }
 
-/** One line of JSON on `REPORT_FD`. `seed` announces the seed that starts. */
+/** A progress or result message from the child process, sent as a JSON line on `REPORT_FD`. Kind `seed` means a seed is starting. */
 export type StageReport =
   | { readonly kind: 'ready' | 'passed' }
   | { readonly kind: 'seed'; readonly seed: number }
   | { readonly kind: 'failed'; readonly why: string; readonly seed: number | null }
   | { readonly kind: 'limit'; readonly limit: keyof StageLimits }
 
-/** Not standard output, which the submission may write to. */
+/** The file descriptor for the child's reports. Standard output is unsuitable, because the student's code may write to it. */
 export const REPORT_FD = 3
 
 const SEED_CPU_MS = 10_000

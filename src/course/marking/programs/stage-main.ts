@@ -9,7 +9,7 @@ import { messageOf } from '../../../util/error-message.ts'
 import { exitWithParent } from '../../../util/io/exit-with-parent.ts'
 import { REPORT_FD, type StageJob, type StageReport } from './stage-job.ts'
 
-/** Runs in a thread of its own, since a submission's loop blocks the main one. `current` holds the seed that is running. */
+/** Source of the thread that enforces the resource limits, even if the student's code loops forever. `current` is the running seed. */
 const WATCHDOG = `
 const { limits, current } = require('node:worker_threads').workerData
 const cpuMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000
@@ -38,7 +38,7 @@ report(await runSeeds().catch((error): StageReport => ({ kind: 'failed', why: me
 // A timer that the submission left behind must not keep this process alive.
 exit(0)
 
-/** Passes exactly if `sim --stage` would exit with 0. */
+/** Simulates the stage's seeds and returns the result. The stage passes exactly if `sim --stage` would exit with code 0. */
 async function runSeeds(): Promise<StageReport> {
   const mode = await withSimulation(await loadMode(job.file))
   const thin: number[] = []

@@ -6,7 +6,7 @@ import { processStarter } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { REPORT_FD, type StageJob, type StageLimits, type StageReport } from './stage-job.ts'
 
-/** `not marked`: the cause may be the machine, so it costs no points. `seed` is null if no seed had begun. */
+/** How a stage ended. `not marked` means the machine may be at fault, so no points are lost. `seed` is null if none had started. */
 export type StageOutcome =
   | { readonly result: 'passed' }
   | { readonly result: 'failed' | 'not marked'; readonly why: string; readonly seed: number | null }
@@ -19,7 +19,7 @@ export async function runStage(file: string, seeds: number, limits: StageLimits,
   const start = await processStarter()
   if (signal.aborted) return INTERRUPTED
   const job: StageJob = { file, seeds, limits, parentPid: process.pid }
-  // V8's default heap limit depends on the machine. This one lies above the watchdog's, which gives the clearer message.
+  // Set V8's machine-dependent heap limit above the watchdog's memory limit, so that the watchdog's clearer error comes first.
   const heap = `--max-old-space-size=${limits.memoryMb * 2}`
   const child = start([process.execPath, heap, bundlePath('stage.js'), JSON.stringify(job)], {
     cwd: dirname(file),

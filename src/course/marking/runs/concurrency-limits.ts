@@ -11,17 +11,17 @@ export interface ConcurrencyLimits {
   isIdle(): Promise<boolean>
 }
 
-/** A mostly idle five-node lab uses a quarter of a CPU. With seven labs on two CPUs, most of them starve (see cpu-starvation.ts). */
+/** Most labs to run per CPU. A mostly idle five-node lab uses a quarter of a CPU, yet seven labs on two CPUs mostly starve. */
 const MAX_LABS_PER_CPU = 3
 const MAX_LABS = 64
-/** Four labs on two CPUs wait for a CPU 14 % of the time, just under the starvation threshold. */
+/** A cautious number of labs per CPU. At two per CPU, labs wait for a CPU 14 % of the time, just under the starvation threshold. */
 const LOW_LABS_PER_CPU = 1.5
 /** Above this utilisation of all CPUs, another lab disturbs the running ones. Disturbed labs rerun alone, which is slower overall. */
 const MAX_CPU_UTILISATION = 0.75
-/** How long idle CPU is measured. This also spaces out new processes, whose costly first runs would spoil other runs. */
+/** How long CPU idleness is measured. The wait also spaces out new processes, whose CPU-heavy first runs would disturb others. */
 const IDLE_PROBE_MS = 8_000
 
-/** `jobs` is the concurrency that the user asked for, or null to derive it from the CPU count. */
+/** Returns the limits on concurrent labs. `jobs` is the number that the user asked for, or null to derive it from the CPU count. */
 export function concurrencyLimitsFor(jobs: number | null): ConcurrencyLimits {
   const processors = availableParallelism()
   const low = Math.min(MAX_LABS, Math.floor(processors * LOW_LABS_PER_CPU))

@@ -1,7 +1,10 @@
 /** Detects CPU starvation from the run-queue wait time that Linux reports. On other systems it never detects any. */
 import { readFileSync } from 'node:fs'
 
-/** Starvation threshold. On two CPUs, two labs wait at most 12 % of the time, and one lab beside six busy programs at least 16 %. */
+/**
+ * A lab counts as starved if it waits for a CPU more than this share of the time. Measured on two CPUs: at most 12 % for two labs, at least
+ * 16 % for one lab beside six busy programs.
+ */
 const MAX_WAIT_FRACTION = 0.15
 
 export function watchCpuStarvation(): () => boolean {

@@ -1,4 +1,4 @@
-/** Selects seeds that each elect a different first leader, so that no submission earns points because its node happened to lead. */
+/** Selects seeds that each elect a different first leader, so that no submission passes just because a node it names was leader. */
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -6,7 +6,7 @@ import { incarnationSeed, seededRandom } from '../../../protocol/random.ts'
 
 /** The head start the first election candidate needs over the second. A vote takes a few ms; a busy host adds tens of ms. */
 const MIN_LEAD_US = 60_000
-/** Limit on seeds tried. One seed in 22 gives a clear first candidate with five nodes, and one in 100 with nine. */
+/** Limit on seeds tried. Only one seed in 22 gives a predictable first leader with five nodes, and one in 100 with nine. */
 const MAX_SEEDS_SEARCHED = 3_000
 /** Exclusive upper bound of the `seed` setting. */
 export const SEED_LIMIT = 1_000_000_000

@@ -20,7 +20,7 @@ export class SubmissionGroup {
   readonly submissions: readonly ParsedSubmission[]
   readonly #key: AnswerKey
   readonly #signal: AbortSignal
-  /** Null if there is nothing to run. */
+  /** Runs the submission under several seeds; null if there is nothing to run. */
   readonly #sampler: SeedSampler | null
   #internalError: string | null = null
   #ms = 0
@@ -101,7 +101,7 @@ export class SubmissionGroup {
     )
   }
 
-  /** Adds up the elapsed time, and catches errors so that one submission cannot stop the marking of others. */
+  /** Runs `work` and adds its duration to the total. Catches errors, so that one submission cannot stop the marking of others. */
   async #timed(work: (sampler: SeedSampler) => Promise<void>): Promise<void> {
     const startedMs = performance.now()
     try {

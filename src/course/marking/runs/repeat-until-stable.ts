@@ -4,7 +4,7 @@ import type { MarkingAttempt } from './submission-seed-run.ts'
 export const DEFAULT_SEED_COUNT = 3
 /** This many undisturbed runs with equal points settle a mark. */
 const MIN_AGREEING_RUNS = 2
-/** If a seed loses the same points this many times, the loss is accepted as real. */
+/** Most attempts per seed. If all of them lose the same points, the loss is blamed on the submission instead of the host. */
 const MAX_TRIES_PER_SEED = 3
 
 export type PointsByBlock = ReadonlyMap<string, number>
@@ -14,12 +14,12 @@ export interface ScoredAttempt {
   readonly points: PointsByBlock
 }
 
-/** `alone` is true if no other submission was running. */
+/** One scored attempt at a seed. `alone` is true if no other submission was running at the time. */
 interface RecordedTry extends ScoredAttempt {
   readonly alone: boolean
 }
 
-/** `doubtful` is true if host load may have affected the points. */
+/** The attempt that counts for a seed. `doubtful` is true if host load may have affected its points. */
 export interface SeedSample extends ScoredAttempt {
   readonly doubtful: boolean
 }
@@ -47,7 +47,7 @@ export class SeedSampler {
     }
   }
 
-  /** Seeds whose result is doubtful and that have tries left. */
+  /** The seeds to run again: host load may have affected their points, and they have attempts left. */
   get seedsToRerun(): readonly string[] {
     const samples = this.samples
     const reliable = samples.filter(({ doubtful }) => !doubtful)
@@ -83,7 +83,7 @@ export class SeedSampler {
     return last.map((one) => ({ ...one, doubtful: unsure || this.#isDoubtful(one, last) }))
   }
 
-  /** The last unspoiled try of each seed, or its last try if all were spoiled. */
+  /** For each seed, the last attempt that no host problem invalidated, or else simply its last attempt. */
   get #lastTries(): readonly RecordedTry[] {
     return [...this.#triesBySeed.values()].flatMap((tries) => tries.findLast(({ attempt }) => attempt.spoiled === null) ?? tries.slice(-1))
   }
@@ -96,7 +96,7 @@ export class SeedSampler {
     return reliable.some(hasLost) && reliable.every(({ alone, attempt }) => attempt.starved && !alone)
   }
 
-  /** On a busy host, a run that scores below another one is doubtful until repeated tries confirm it. */
+  /** Whether host load may have affected the attempt's points. On a busy host, a score below another run's needs repeats to confirm it. */
   #isDoubtful({ attempt, points }: ScoredAttempt, all: readonly ScoredAttempt[]): boolean {
     if (attempt.spoiled !== null) return true
     const others = all.filter((one) => one.attempt.spoiled === null)
@@ -113,7 +113,7 @@ export class SeedSampler {
     )
   }
 
-  /** Requires agreeing runs on an idle host, because load can both fail correct solutions and pass wrong ones. */
+  /** Whether the mark is settled. That takes agreeing runs on an idle host: load can fail correct solutions and pass wrong ones. */
   #hasEnoughRuns(): boolean {
     const { samples } = this
     const [first] = samples

@@ -1,4 +1,4 @@
-/** Submissions run in separate processes: starting a cluster blocks the event loop for about 250 ms, which would stall other labs. */
+/** A pool of child processes that run submissions. In one process, each cluster start would block the other labs for about 250 ms. */
 import { processStarter, type StartedProcess, type StartProcess } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import type { RunnerReply, RunnerRequest } from './runner-main.ts'

@@ -5,7 +5,7 @@ import type { SubmissionGroup } from './identical-submissions.ts'
 
 export type SchedulableGroup = Pick<SubmissionGroup, 'runFirstPass' | 'runSecondPass' | 'runAlone' | 'needsRerun' | 'wasOnlyStarved'>
 
-/** Each callback is called once per group of identical submissions. */
+/** Progress callbacks of the marking passes. Each is called once per group of identical submissions. */
 export interface PassListener<P> {
   begin(group: P): void
   finish(group: P): void

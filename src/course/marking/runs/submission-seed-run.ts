@@ -18,7 +18,7 @@ import type { SubmissionRunner } from './submission-mode-run.ts'
 
 export interface MarkingAttempt {
   readonly seed: string
-  /** One result per mode. Line numbers refer to the merged lab text. */
+  /** One result per mode. Line numbers refer to the answer key with the student's blocks merged in. */
   readonly suites: readonly SuiteResult[]
   readonly saveErrors: readonly string[]
   /** The host problem that invalidates this attempt, or null if there was none. */
@@ -69,19 +69,19 @@ export async function runAttempt(
   return { seed, suites, saveErrors: unkept, spoiled: spoiled[0] ?? null, busy, starved }
 }
 
-/** The length of a stall that can trigger a leader change. Infinite for a single node. */
+/** Returns how long a process must stall to risk a leader change. Infinite for a single node. */
 function failoverTimeoutMs({ mode, nodes, settings }: RunOptions): number {
   return nodes === 1 ? Number.POSITIVE_INFINITY : (mode.failureTimeoutMs?.(settings) ?? Number.POSITIVE_INFINITY)
 }
 
-/** Returns the stalls after start-up. Start-up loads two CPUs, but its stalls can only change the leader (see `unexpectedLeader`). */
+/** Returns the stalls after the cluster became ready. Earlier ones can only change the first leader, which `unexpectedLeader` detects. */
 function stallsAfterReady({ readyNs, result }: SuiteOutcome): readonly Stall[] {
   return result.stalls.filter(({ time }) => readyNs === null || time >= readyNs)
 }
 
 /**
- * Returns why a run is invalid, or null. An environment failure always invalidates it. So does a stall of `silenceMs`, because a leader
- * change can let a wrong solution pass. A shorter stall matters only if something failed.
+ * Returns why a run must not count, or null. Reasons are an environment failure; a stall of `silenceMs` or more, since a leader change can
+ * let a wrong solution pass; or a shorter stall if something also failed.
  */
 function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: number): string | null {
   if (suite.cut === 'interrupted') return 'the marking was interrupted'
@@ -96,11 +96,14 @@ function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: 
   return hostLossLine(suite.hostLoss) ?? (stall === undefined ? null : stallLine(stall))
 }
 
-/** Reports a failure before the first todo, the fault of the answer key or host. `cases` match the run's blocks in order. */
+/**
+ * Describes a failure before the student's first block, for which the answer key or the host is to blame. `cases` has one result per block,
+ * in order.
+ */
 function failureBeforeFirstTodo({ cases }: SuiteResult, { parts }: LabRun): string | null {
   const blocks = parts.filter((part) => part.kind === 'lab')
   const firstExercise = blocks.findIndex(({ role }) => role.kind === 'todo' || role.kind === 'check')
-  // A mode may have no todo of its own.
+  // If this mode has no student block, search all the results.
   const failed = (firstExercise < 0 ? cases : cases.slice(0, firstExercise)).find(({ status }) => status !== 'passed')
   return failed === undefined ? null : `the lab failed before the first todo: ${failureSummary(failed)}`
 }

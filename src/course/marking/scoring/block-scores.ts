@@ -1,4 +1,4 @@
-/** Converts suite results into points. A check block earns all of its points or none. */
+/** Converts the results of a lab run into points. Each `lab check` block earns all of its points or none. */
 import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { statusOfCheck } from '../../../report/exit-codes.ts'
 import { failureLocation, failureSummary } from '../../../report/formats/reporter-phrases.ts'
@@ -19,7 +19,7 @@ export function notMarkedRows(key: AnswerKey, student: string, why: string): Mar
 
 const ROW_DEFAULTS = { prediction: '', seed: null, result: 'same', runs: '', work: '' } as const
 
-/** `suites` has one result per mode of the key, with source locations already mapped back. It is empty if nothing was run. */
+/** Scores a submission. `suites` has one result per mode (none if nothing ran), with line numbers of the original files. */
 export function scoreSubmission(
   key: AnswerKey,
   student: string,
@@ -58,7 +58,7 @@ interface BlockOutcome {
   readonly abortingCase: CaseResult | undefined
 }
 
-/** Awards no points if the todo itself or an end-of-lab check fails. Otherwise sums the check blocks that passed in every mode. */
+/** Scores one student block: the sum of its checks that passed in every mode, or 0 if the block itself or an end-of-lab check failed. */
 function scoreTodo(
   key: AnswerKey,
   extracted: ExtractedLab,
@@ -81,7 +81,7 @@ function scoreTodo(
   return { points, failed: first === undefined ? null : failureReason(first) }
 }
 
-/** Collects the results of a todo and its checks in every mode. A suite's cases correspond to the run's blocks, in order. */
+/** Collects the results of one student block and its checks in every mode. Each suite has one case per block, in order. */
 function outcomesOfTodo({ lab }: ExtractedLab, name: string, suites: readonly SuiteResult[]): BlockOutcome[] {
   return suites.flatMap((suite) => {
     const run = lab?.runs.find(({ mode }) => mode === suite.mode)

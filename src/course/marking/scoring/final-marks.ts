@@ -7,7 +7,7 @@ export interface SampleRows {
   readonly rows: readonly MarkRow[]
 }
 
-/** A block with fewer than `minReliableRuns` reliable runs is reported as "not marked". */
+/** Combines the runs of all seeds into one row per block. With fewer than `minReliableRuns` reliable runs, a block is "not marked". */
 export function combineSeedMarks(runs: readonly SampleRows[], minReliableRuns: number): readonly MarkRow[] {
   const [first] = runs
   if (first === undefined) return []

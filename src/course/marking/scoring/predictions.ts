@@ -6,7 +6,10 @@ import { normalizeForComparison } from '../../../lab/language/parser/unicode-nor
 import type { AnswerKey } from '../answer-key.ts'
 import { normaliseProse } from '../submissions/autocorrect-repair.ts'
 
-/** Finds each question in the student's copy, where `right` means ticked. Repeats match by order, reworded ones by their choices. */
+/**
+ * Maps each question of the answer key to the student's copy of it, in which `right` marks the ticked choice. Repeated questions are
+ * matched by order, and reworded ones by their choices.
+ */
 export function matchPredictions(text: string, { predictions }: Pick<AnswerKey, 'predictions'>): ReadonlyMap<Prediction, Prediction> {
   const submitted = readMarkdown(text).flatMap((piece) =>
     piece.kind === 'fence' && piece.info.split(/\s+/)[0]?.toLowerCase() === 'predict' ? [readPrediction(piece, '', () => {}, true)] : [],

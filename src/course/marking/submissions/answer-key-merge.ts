@@ -16,7 +16,7 @@ export interface LineOrigin extends SourceLocation {
 
 export interface StudentBlocks {
   readonly file: string
-  /** The student's blocks by id; a todo without one stays empty. */
+  /** The student's solutions by block id. A `lab todo` block without a solution stays empty. */
   readonly bodies: ReadonlyMap<string, ExerciseFence>
   readonly refused: ReadonlyMap<string, string>
 }
@@ -69,7 +69,7 @@ function isCommentOrBlank(text: string): boolean {
   return /^\s*(?:>\s*#.*)?$/.test(text)
 }
 
-/** Whether the line is expected output. A comment before such a line is kept, so that the parser reports the mistake. */
+/** Whether the line is a command's expected output. A comment just above such a line is an error, kept for the parser to report. */
 function isExpectedOutput(text = ''): boolean {
   return !/^\s*(?:>|$)/.test(text)
 }

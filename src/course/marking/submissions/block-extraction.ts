@@ -18,7 +18,7 @@ import { type MergedLab, mergeIntoKey } from './answer-key-merge.ts'
 import { type CommandPolicy, commandKeysOf, policyViolation, variablesDefinedIn } from './forbidden-commands.ts'
 
 export interface ExtractedLab extends MergedLab {
-  /** Null when there is nothing to run. */
+  /** The answer key with the student's blocks merged in, parsed; null if there is nothing to run. */
   readonly lab: ParsedLab | null
   /** Rejection reasons by todo name. A rejected todo earns no points. */
   readonly refused: ReadonlyMap<string, string>
@@ -28,7 +28,7 @@ export interface ExtractedLab extends MergedLab {
 }
 
 interface BlockProblem {
-  /** The faulty todo, or a check that cannot be parsed without it. Null if the problem concerns the whole lab. */
+  /** The block at fault: a student's `todo`, or a `check` that cannot be parsed without it. Null if the whole lab is at fault. */
   readonly block: ExerciseFence | null
   readonly text: string
 }
@@ -108,13 +108,15 @@ function isCommand(text: string): boolean {
   })
 }
 
-/** Empty blocks are rejected because an upper bound such as `expect faults <= 3` would hold vacuously. */
+/** Whether the block has no commands. Such a block is rejected, or it would trivially pass a check like `expect faults <= 3`. */
 function isEmpty(fence: Fence): boolean {
   const { steps, stray } = readSteps(fence)
   return stray.length === 0 && steps.every(({ source, expected }) => /^\s*(?:#|$)/.test(source) && expected.length === 0)
 }
 
-/** Returns a block's first forbidden command. Runs before the full parse, where `reset nodes=3` would cause misleading errors later. */
+/**
+ * Reports a block's first forbidden command, or null. Runs before the full parse, in which `reset nodes=3` would cause misleading errors.
+ */
 function firstPolicyViolation(key: AnswerKey, { name, fence }: ExerciseFence, file: string): string | null {
   const policy = policyFor(key, name)
   const language = key.source.lab.runs.flatMap(({ mode, nodes }) => {

@@ -22,14 +22,14 @@ export interface SubmissionFile {
 /** Document formats that count as a submission but cannot be run. */
 const DOCUMENT = /\.(?:docx?|odt|rtf|pages|pdf|zip)$/i
 const PICTURE = /\.(?:png|jpe?g|heic|gif|webp|html?|ipynb|7z|rar|gz)$/i
-/** Spreadsheets, settings and temporary files. Any other file in a shared folder counts as a submission. */
+/** Files that are never submissions: spreadsheets, settings and temporary files. */
 const IGNORED_FILE = /(?:\.(?:csv|tsv|xlsx?|ods|json|xml|ya?ml|ini|db|log|lnk|tmp|bak|sw[op])|~|\/~\$[^/]*)$/i
 const TODO = /^\s*(?:>\s*)?(?:`{3,}|~{3,})\s*lab\s(?:\S+\s+)?todo\b/m
 
 /** Size limit for a submission. A lab is a page or two: the largest bundled one has 8 kB. */
 const MAX_FILE_BYTES = 262_144
 
-/** What students hand in: labs or programs. */
+/** How to find one kind of submission: lab files or programs. */
 export interface SubmissionKind {
   readonly extension: string
   /** The submissions in a folder and its subfolders, sorted. */
@@ -39,7 +39,7 @@ export interface SubmissionKind {
 
 const LABS: SubmissionKind = { extension: '.md', below: submissionsBelow, repair: undoAutocorrect }
 
-/** Submissions as source files, except the teacher's (`provided`). A document counts too, unless a source file has its name. */
+/** Finds submitted programs: all source files except the teacher's (`provided`), plus documents with no source file of the same name. */
 export function programSubmissions(provided: readonly string[]): SubmissionKind {
   const isProgram = (path: string): boolean => /(?<!\.d)\.m?[jt]s(?:\.txt)?$/i.test(path) && !provided.includes(basename(path))
   const below = (folder: string): string[] => {
@@ -52,8 +52,8 @@ export function programSubmissions(provided: readonly string[]): SubmissionKind 
 }
 
 /**
- * Returns submissions in argument order. Within a folder they are sorted by name, with empty student folders last. The key is excluded.
- * Throws UsageError for a missing path.
+ * Lists the submissions under `paths`, excluding the answer key. The order is that of `paths`, then by name, with empty student folders
+ * last. Throws UsageError for a missing path.
  */
 export function findSubmissions(paths: readonly string[], key: string, kind = LABS): readonly SubmissionFile[] {
   const files = [...new Set(paths.flatMap((path) => filesAt(path, kind)))].filter((file) => file !== resolve(key))
@@ -62,7 +62,7 @@ export function findSubmissions(paths: readonly string[], key: string, kind = LA
   return files.map((path, i) => ({ student: names[i] ?? path, file: displayPath(path), path, content: readContent(path, kind) }))
 }
 
-/** Expands a path. Course platforms export one folder per student, and an unreadable entry must fail only that student. */
+/** Lists the submissions at a file or folder path. An unreadable entry must fail only the student whom it belongs to. */
 function filesAt(path: string, kind: SubmissionKind): string[] {
   const stats = statOf(path)
   if (stats === null) throw new UsageError(`there is no ${path}`)
@@ -72,7 +72,7 @@ function filesAt(path: string, kind: SubmissionKind): string[] {
   return found.length === 0 ? [resolve(path)] : [...found, ...emptyFolders(resolve(path), found)]
 }
 
-/** Finds student folders without a submission. A nested folder may be a mere subfolder, so it counts only if two siblings have one. */
+/** Finds the folders of students who submitted nothing. A nested folder counts only if two of its sibling folders hold submissions. */
 function emptyFolders(folder: string, found: readonly string[]): string[] {
   const full = new Map<string, Set<string>>()
   for (const file of found)
@@ -83,7 +83,10 @@ function emptyFolders(folder: string, found: readonly string[]): string[] {
   )
 }
 
-/** Finds Markdown files and files with a todo block. Other files count only for a student (by folder or name) who has neither. */
+/**
+ * Finds the submissions in a folder: Markdown files and files with a `lab todo` block. Other files count only for a student who has
+ * neither.
+ */
 function submissionsBelow(folder: string): string[] {
   const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsTodo(path))
   const folders = texts.map((path) => dirname(path))
@@ -137,7 +140,7 @@ function readContent(path: string, { extension, repair }: SubmissionKind): Submi
   }
 }
 
-/** Returns null if the path does not exist, or the error code if stat fails (ELOOP for a symlink cycle, EACCES). */
+/** Returns the path's file stats, null if it does not exist, or the error code if `stat` fails (ELOOP, EACCES). */
 function statOf(path: string): Stats | string | null {
   try {
     return statSync(path, { throwIfNoEntry: false }) ?? null
@@ -166,7 +169,7 @@ function uniqueStudentNames(files: readonly string[]): string[] {
       parts.some((other, j) => j !== i && other.slice(-count).join('/') === segments.slice(-count).join('/'))
     return segments.findIndex((_, at) => !isTaken(at + 1)) + 1 || 1
   })
-  // If one name needs its folder, folders identify students, so use the folder in the other names too.
+  // If any student's name needs its folder to be unique, assume that folders identify students and include them in all names.
   const above = commonPrefixLength(parts)
   const defaultDepth = Math.min(2, Math.max(...minDepths))
   const named = parts.map((segments, i) =>

@@ -45,7 +45,7 @@ export function commandKeysOf({ steps }: LabBlock): string[] {
   })
 }
 
-/** Returns the name to allow or forbid. For `chaos` and `load` it includes the subcommand, so `start` and `stop` can differ. */
+/** Returns the name under which a command is allowed or forbidden. It includes the subcommand of `chaos` and `load`: `load start`. */
 function commandKeyOf(command: ParsedCommand): string {
   return command.name === 'chaos' || command.name === 'load' ? `${command.name} ${command.change.kind}` : command.name
 }
@@ -56,7 +56,7 @@ export function variablesDefinedIn({ steps }: LabBlock): string[] {
 
 const VIOLATION = 'expect not'
 
-/** An expected violation makes a failed end-of-lab check count as a pass, so students must not declare one. */
+/** Whether the command declares that a violation is expected. Students must not, since a failed final check would then pass. */
 function expectsViolation(command: ParsedCommand): boolean {
   if (command.name !== 'expect' && command.name !== 'always') return false
   const { not, claim } = command.expectation

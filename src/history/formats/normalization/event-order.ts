@@ -3,7 +3,7 @@ import { BadHistory } from '../../bad-history-error.ts'
 import type { HistoryEvent } from '../../event-types.ts'
 import { processLabel } from '../../process-label.ts'
 
-/** A mutable event during import. `value` and `was` (what a failed cas found) still have the file's types (see `Literal`). */
+/** An event that is still being imported. `value` and `was` (the value a failed cas found) may still hold EDN types (`Literal`). */
 export type DraftEvent = { -readonly [Field in keyof HistoryEvent]: Field extends 'was' ? unknown : HistoryEvent[Field] }
 
 export interface DraftHistory {
@@ -63,7 +63,7 @@ interface ProcessState {
   answered: boolean
 }
 
-/** An invocation at the time of its client's last completion gets a new process number. Throws BadHistory if time goes backwards. */
+/** Renumbers a process that invokes at the very time its last operation completed. Throws BadHistory if its time goes backwards. */
 function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProcess: number, file: string): void {
   const clients = new Map<number, ProcessState>()
   let next = firstFreeProcess

@@ -6,7 +6,10 @@ const OPERATIONS_WITHOUT_ARGUMENT: ReadonlySet<string> = new Set(['read', 'get',
 
 type KeyValuePair = readonly [key: unknown, value: unknown]
 
-/** Unpacks Jepsen's `independent` `[key, value]` tuples, if all invocations are tuples and one is like a read of `[key, null]`. */
+/**
+ * Splits values of the form `[key, value]` (Jepsen's `independent` tests) into key and value. Applies only if every invocation has that
+ * form and one looks like a read, `[key, null]`.
+ */
 export function extractIndependentKeys(drafts: DraftHistory, file: string): void {
   const { events, lines } = drafts
   const keyOnlyAt = events.findIndex((event) => isKeyOnlyInvoke(event))
@@ -56,7 +59,7 @@ function isKeyOnlyInvoke({ type, f, key, value }: DraftEvent): boolean {
   return type === 'invoke' && key === null && OPERATIONS_WITHOUT_ARGUMENT.has(f) && isPair(value) && value[1] === null
 }
 
-/** Whether some completion of a `[key, null]` invocation is a tuple with the same key. */
+/** Whether completions also have the form `[key, value]`: some invocation of `[key, null]` completes with a pair for that key. */
 function completionsArePairs(events: readonly DraftEvent[]): boolean {
   const invokedKeys = new Map<number, string | null>()
   for (const event of events) {

@@ -29,7 +29,7 @@ export function expandDrains({ events, lines }: DraftHistory, file: string): Dra
 
 interface Drain {
   readonly elements: readonly unknown[]
-  /** The process number of the drain's first dequeue. */
+  /** The process number given to the first of the dequeues that replace this drain. */
   from: number
 }
 

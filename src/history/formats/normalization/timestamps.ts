@@ -1,9 +1,9 @@
-/** Nanoseconds since 1970 exceed the precision of a JavaScript number, so such timestamps are made relative to the first one. */
+/** Parses timestamps. Nanoseconds since 1970 exceed a JavaScript number's precision, so they are made relative to the first one. */
 export class TimestampParser {
   #base: bigint | null = null
 
   read(raw: unknown): number | null {
-    // An untimed note has time 0, which must not become the base.
+    // A note without a timestamp has time 0, which must not become the origin for later timestamps.
     if (raw === 0) return 0
     const exact = typeof raw === 'string' && /^-?\d+$/.test(raw) ? BigInt(raw) : null
     const approximate = exact === null ? raw : Number(exact)

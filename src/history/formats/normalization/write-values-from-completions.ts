@@ -4,8 +4,8 @@ import type { DraftEvent, DraftHistory } from './event-order.ts'
 const WRITES: ReadonlySet<string> = new Set(['write', 'enqueue', 'add', 'cas'])
 
 /**
- * Some Jepsen clients choose a write's value while executing it, so only the completion has it. This copies the value to the invocation.
- * Such a history is rejected if a write's value is never reported, because a read of it would look like a phantom.
+ * Copies a write's value from its completion to its invocation, for Jepsen clients that choose the value while executing. Rejects the
+ * history if a value is never reported, since a read of it would seem to return something never written.
  */
 export function copyWriteValuesToInvokes({ events, lines }: DraftHistory, file: string): void {
   if (!events.some(({ type, f, value }) => value === null && type === 'invoke' && WRITES.has(f))) return
@@ -33,7 +33,7 @@ export function copyWriteValuesToInvokes({ events, lines }: DraftHistory, file: 
   throw new BadHistory(lines[first] ?? 0, 'a write without a value, and no answer tells it: nobody knows what it wrote', file)
 }
 
-/** A string in an `info` completion may be an error such as `:timeout`, so it does not count as the value. */
+/** Whether a completion reports the written value. A string in an `info` completion does not count: it may be an error (`:timeout`). */
 function hasWrittenValue({ type, value }: DraftEvent): boolean {
   return type === 'ok' || typeof value === 'number' || Array.isArray(value)
 }

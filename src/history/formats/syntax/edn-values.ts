@@ -1,6 +1,6 @@
-/** History values: plain JSON, or a Literal for types that JSON lacks. Two values are equal exactly if their `canonicalText` is. */
+/** Represents the values in imported histories: plain JSON, or a `Literal` for EDN types. Equal values have equal `canonicalText`. */
 
-/** A keyword, symbol, character, ratio, EDN map or tagged value, or a number that JavaScript would round. */
+/** A value that JSON cannot hold: an EDN keyword, symbol, character, ratio, map or tagged value, or an overlong number. */
 export class Literal {
   /** The canonical text, in the file's notation. */
   readonly text: string
@@ -17,7 +17,7 @@ export class Literal {
   }
 }
 
-/** The brackets of sets and tagged vectors. These stay plain arrays, so that their elements can be read like any list's. */
+/** Remembers the original brackets of EDN sets and tagged vectors, which are stored as plain arrays like any other list. */
 const brackets = new WeakMap<readonly unknown[], readonly [string, string]>()
 const VECTOR = ['[', ']'] as const
 
@@ -55,7 +55,7 @@ export function canonicalText(value: unknown): string {
   return `{${fields.join(', ')}}`
 }
 
-/** Replaces Literals recursively: a keyword or long number becomes a string, and an EDN map an object. */
+/** Converts a value to plain JSON, recursively: an EDN keyword or long number becomes a string, and an EDN map an object. */
 export function toPlainJson(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (value instanceof Literal) return value.toJSON()

@@ -4,7 +4,7 @@ import Big from 'big.js'
 const NUMBER = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?$/
 /** A JavaScript number represents up to this many digits exactly. */
 const EXACT_DIGITS = 15
-/** A number with a larger exponent is kept as written, because expanding its digits could exhaust memory. */
+/** Largest exponent that is expanded into digits. A number with a larger one is kept as written, or it could exhaust memory. */
 const MAX_EXPONENT = 400
 
 /** Whether the text may contain a number that JSON.parse would round: one with many digits or an exponent. */

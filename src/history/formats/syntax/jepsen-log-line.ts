@@ -1,7 +1,7 @@
 /** Parses an operation as Jepsen prints it in history.txt and in its log: `3 :invoke :write 4`, separated by tabs. */
 import { BadForm, JsonEdnReader, Unfinished } from './json-edn-reader.ts'
 
-/** The process name is limited to 100 characters, to avoid quadratic backtracking on long words with colons. */
+/** Matches an operation line: process, type, name and value. The process is capped at 100 characters to avoid quadratic backtracking. */
 const OPERATION = /(?:^|[\s\]:])([\w:.-]{1,100})[ \t]+:(invoke|ok|fail|info)[ \t]+:?([^\s:]+)(?:[ \t]+(.*))?$/
 
 export interface JepsenLogOperation {
@@ -10,7 +10,7 @@ export interface JepsenLogOperation {
   readonly bare: boolean
 }
 
-/** Returns null if the line is not an operation. Throws Unfinished or BadForm if its value is missing or malformed. */
+/** Parses an operation line; null for any other line. Throws Unfinished if the value is missing, or BadForm if it is malformed. */
 export function parseJepsenLine(text: string): JepsenLogOperation | null {
   const match = OPERATION.exec(text)
   if (match === null) return null

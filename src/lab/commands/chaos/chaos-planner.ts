@@ -21,14 +21,14 @@ export interface PlannedFault {
   readonly undo: string
 }
 
-/** The current state of the cluster. Membership changes, and the user injects faults too. */
+/** What the chaos planner needs to know about the cluster now, since membership changes and the user injects faults too. */
 export interface ChaosClusterState {
   readonly members: readonly EndpointId[]
   /** Nodes that cannot currently take part in a quorum. */
   readonly unwell: readonly EndpointId[]
 }
 
-/** Faults that share one undo (`heal`) cannot overlap. */
+/** Faults that cut the network. They must not overlap, because one `heal` undoes them all. */
 const NETWORK_CUTS: readonly ChaosFault[] = ['cut', 'one-way']
 /** Faults that need no link between nodes, and so apply to a single-node cluster. */
 const SINGLE_NODE_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', 'clock', 'disk']

@@ -5,7 +5,7 @@ import type { Run } from '../../run/run.ts'
 import { abortableDelay } from '../command-context.ts'
 import type { ChaosOptions, ChaosPlanner, PlannedFault } from './chaos-planner.ts'
 
-/** Faults undone by a command on the process. The other kinds (network, clock, disk) record which part chaos injected. */
+/** Faults that stop a node's process. Unlike network, clock and disk faults, they keep no record of whether chaos injected them. */
 const PROCESS_FAULTS: readonly ChaosFault[] = ['kill', 'powercut', 'sleep']
 
 /** Executes one command line on behalf of chaos. Resolves when the command ends; never rejects. */
@@ -83,7 +83,7 @@ export class ChaosRunner {
 
   async #undo({ kind, undo, victim }: PlannedFault): Promise<void> {
     const answer = await this.#executeLine(undo)
-    // If another command killed the node while `wake` waited for its lock, the failed undo does not count as stuck.
+    // A failed undo is reported only if the node is still in one of these states. A paused node that another command killed is not.
     const downStates = kind === 'sleep' ? ['asleep'] : ['asleep', 'dead', 'restarting']
     const isStillDown = this.#run.views().some(({ id, state }) => id === victim && downStates.includes(state))
     if (!answer.ok && isStillDown) this.#stuck.push(`${undo}: ${answer.text}`)

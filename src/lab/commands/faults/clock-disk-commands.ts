@@ -27,7 +27,9 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
 }
 
-/** Returns the value that chaos should set. A `wanted` of 0 restores the value before the fault, unless the user has changed it. */
+/**
+ * Returns the clock or disk value that chaos should set. `wanted` = 0 means undo: restore the earlier value, unless the user changed it.
+ */
 function layerChaosValue({ chaosOverrides: chaosBends }: Run, target: string, current: number, wanted: number): number {
   const before = chaosBends.get(target)
   chaosBends.delete(target)
@@ -76,7 +78,7 @@ function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {
   return `work, but that does not repair the flipped bit in the log of ${flipped}; only wipe ${flipped} does`
 }
 
-/** Flips a bit in each node's log. Hold the node locks, so that no restart reads the disk before the damage is recorded. */
+/** Flips a bit in each node's log. The caller must hold the nodes' locks, so that none restarts before the damage is recorded. */
 async function flipLogBit(run: Run, ids: readonly EndpointId[]): Promise<void> {
   await run.cluster.flip(ids)
   for (const id of ids) run.damaged.set(id, 'disk flip')

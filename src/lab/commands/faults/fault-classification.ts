@@ -33,12 +33,12 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
 
 /** Returns the command with its node sets resolved, as the history recorded it: `kill leader` becomes `kill n3`. */
 export function resolvedFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
-  // For these commands the history omits the amount, so use the typed text.
+  // Use the command as entered, because the history's record of these faults omits their amount (such as the delay).
   if (command.name === 'clock' || command.name === 'disk' || command.name === 'link') return command.text
   return recorded.findLast(({ kind }) => kind === command.name)?.text ?? command.text
 }
 
-/** An all-zero impairment such as `loss=0% delay=0ms` undoes an earlier `link`. */
+/** Whether a `link` command only sets zeros, such as `loss=0% delay=0ms`, and so undoes a fault instead of injecting one. */
 function clearsImpairment(impairment: LinkImpairmentChange): boolean {
   return Object.values(impairment).every((amount) => amount === 0 || amount === 'uniform')
 }

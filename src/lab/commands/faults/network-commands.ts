@@ -1,4 +1,4 @@
-/** Executes network fault commands such as `partition`: updates the fault plan, then applies it to the network shim atomically. */
+/** Executes network fault commands such as `partition`: updates the set of link faults, then applies it to the network shim at once. */
 import type { Fault } from '../../../history/event-types.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
@@ -34,7 +34,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       return ok(`holding ${text}; undo: release`)
     }
     case 'release': {
-      // Release held datagrams first: applying a plan that ends the hold would deliver them without counting them.
+      // Release held datagrams first, to count them. Applying the new link faults would deliver them uncounted.
       const { passed = 0, ...dropped } = await run.shim.release()
       run.plan.clearHolds()
       await run.applyNetwork(faultRecord('release'))
@@ -48,7 +48,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
   }
 }
 
-/** Chaos heals only its own partitions and blocked links, and leaves the user's in place. */
+/** Executes `heal`. When issued by chaos, it removes only chaos's own partitions and blocked links, not the user's. */
 async function heal({ run, author }: CommandScope): Promise<CommandOutcome> {
   if (author === 'chaos') run.plan.healOwnedBy('chaos')
   else run.plan.heal()

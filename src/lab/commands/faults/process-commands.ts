@@ -108,7 +108,7 @@ function selectTargets(
   const { run } = scope
   const states = new Map(run.processViews().map((view) => [view.id, view.state]))
   const gone = resolved.exact.find((id) => !states.has(id))
-  // The node left while this command waited for its lock.
+  // The node left the cluster while this command waited for the node's lock.
   if (gone !== undefined) throw new Refusal(`${gone} is gone; the nodes are ${run.cluster.ids.join(' ')}`)
   const isApplicable = (id: EndpointId): boolean =>
     states.has(id) && APPLICABLE_STATES[command.name].includes(effectiveState(states.get(id)))
@@ -137,7 +137,7 @@ function describeNode({ run }: CommandScope, id: EndpointId): string {
   return id === leader && term !== null ? `${id} (${labels.lead}, ${labels.term} ${term})` : id
 }
 
-/** `sleep S for=6s`: resumes the nodes still in this pause, even after the block has ended. A later pause is left alone. */
+/** Ends a timed pause (`sleep n1 for=6s`), even after its lab block has ended. Nodes paused again in the meantime stay paused. */
 async function wakeLater(run: Run, targets: readonly EndpointId[], forMs: number): Promise<void> {
   const asleep = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
   await abortableDelay(forMs, run.ending)

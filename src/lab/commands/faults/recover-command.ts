@@ -12,7 +12,7 @@ import { faultRecord } from './fault-classification.ts'
 const RECOVER_TIMEOUT_MS = 20_000
 /** How long to wait for health if the protocol does not promise to recover. */
 const EXCUSED_TIMEOUT_MS = 5_000
-/** A halting node exits within this time, even on a busy host. */
+/** How long to wait for a node that is halting on a disk error to exit, even on a busy host. */
 const HALT_TIMEOUT_MS = 3_000
 
 /** Undoes every fault, then waits until the cluster is healthy again, or as healthy as lost disks allow. */
@@ -53,7 +53,7 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   return fail(state, summary(`still ${state} after ${timeoutMs / 1000} s: ${why}`))
 }
 
-/** Returns why the mode is not required to serve again, or null. A process that stays down is never such a reason. */
+/** Returns the mode's reason why a continuing outage is acceptable, or null. Always null while any process is down. */
 export function outageExcuseOf(run: Run): string | null {
   if (run.mode.excuseOutage === undefined || run.processViews().some(({ state }) => state !== 'live')) return null
   return run.mode.excuseOutage(processesOf(run).some((id) => run.cluster.lostDisk(id)))
@@ -141,7 +141,7 @@ async function undoFaults(run: Run, { disks }: ActiveFaults): Promise<void> {
   run.plan.clearLinks()
   run.plan.clearHolds()
   await run.applyNetwork(faultRecord('recover'))
-  // A node may be halting on a disk error right now. After this query it is either running on a sound disk or dead.
+  // Wait for each node with a disk fault to answer or exit, since it may be halting on a disk error right now.
   await Promise.all(disks.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
 }
 

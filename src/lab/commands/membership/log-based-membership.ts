@@ -37,7 +37,7 @@ async function join(
   const node = resolveJoiningNode(scope, named)
   await run.turns.runExclusive([node], async () => {
     await run.refresh()
-    // A node that left with `process=runs` still has a process: rejoin it, do not spawn one.
+    // A node that left with the option `process=runs` is still running, so rejoin that process instead of spawning one.
     const { members = run.cluster.ids } = run.mode.membership?.(run.views()) ?? {}
     if (members.includes(node)) refuseExistingNode(scope, node)
     if (!run.cluster.ids.includes(node)) await addNode(run, node)

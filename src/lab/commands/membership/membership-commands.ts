@@ -16,7 +16,7 @@ import {
 } from './membership-helpers.ts'
 import { executeLeave, executeRemove } from './ring-leave.ts'
 
-/** A join is acknowledged once the membership change is known; the data transfer follows later. */
+/** Timeout of `join` on a ring. It covers only the membership change; the data transfer follows after the acknowledgement. */
 const JOIN_TIMEOUT_MS = 10_000
 const MAX_SEEDS = 3
 
@@ -41,7 +41,7 @@ async function join(
 ): Promise<CommandOutcome> {
   const { run } = scope
   const node = resolveJoiningNode(scope, named)
-  // A node that is still draining has a process: rejoin it, do not spawn one.
+  // A leaving node that is still handing off its data is running, so rejoin that process instead of spawning one.
   const isDraining = run.leaving.isDraining(node)
   const first = await run.turns.runExclusive([node], async () => {
     if (!isDraining) refuseExistingNode(scope, node)
@@ -61,7 +61,7 @@ async function join(
   return fail(errorCodeOf(result), errorReasonOf(result))
 }
 
-/** Tries up to `maxSeeds` seeds, because an automatically chosen seed may leave or die during the request. */
+/** Asks a seed node to admit `node`. Tries up to `maxSeeds` seed nodes, as an automatically chosen one may leave or die meanwhile. */
 async function joinThrough(
   scope: CommandScope,
   node: EndpointId,

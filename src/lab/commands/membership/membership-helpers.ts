@@ -6,14 +6,14 @@ import type { Run } from '../../run/run.ts'
 import type { CommandScope } from '../command-context.ts'
 import { Refusal } from '../command-outcome.ts'
 
-/** Stops a node under its lock. The lock is not held during the protocol request, so a draining node can still be killed. */
+/** Stops a node's process under the node's lock. Only this step is locked, so a node can still be killed while it hands off data. */
 export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
   return run.turns.runExclusive([node], async () => {
     if (run.cluster.ids.includes(node)) await retireNode(run, node)
   })
 }
 
-/** Returns the node to join. Reads a variable directly, as set resolution would reject a node that has left. */
+/** Returns the id of the node to join. A variable is read directly, since the usual lookup would reject a node that has left. */
 export function resolveJoiningNode({ session }: CommandScope, named: string | { readonly variable: string }): EndpointId {
   if (typeof named === 'string') return named
   const { variable } = named

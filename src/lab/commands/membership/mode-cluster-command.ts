@@ -10,7 +10,7 @@ import { type CommandScope, resolveOneNode } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
 import { failureOutcome, invokeOperation } from '../data-commands.ts'
 
-/** New servers must elect a leader and receive their data before the command completes. The timeout equals that of `join`. */
+/** Timeout of a command that adds servers, which must first elect a leader and receive their data. The same as for `join`. */
 const NEW_SERVERS_TIMEOUT_MS = 30_000
 
 export async function executeClusterCommand(scope: CommandScope, { word, about, options }: ClusterCommand): Promise<CommandOutcome> {
@@ -34,7 +34,7 @@ export async function executeClusterCommand(scope: CommandScope, { word, about, 
   )
 }
 
-/** Starts all missing servers or none. Resolves to the ones it started, since a background command may have started some already. */
+/** Starts those `wanted` servers that are not yet running, all or none. Resolves to the ones that this call started. */
 async function startServers(run: Run, wanted: readonly EndpointId[]): Promise<readonly EndpointId[]> {
   if (wanted.length === 0) return []
   return run.turns.runExclusive(wanted, async () => {

@@ -18,17 +18,17 @@ import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-k
 import { checkReplicasConverge, checkRetryAdvice, findLiveCheck, runLiveCheck } from './live-checks.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
-/** Returns the mode's checkers whose data model the history uses. An empty history selects the key-value checkers. */
+/** Returns the names of the mode's checks that apply to the operations in the history. If it is empty, the key-value checks apply. */
 export function checksInUse(run: Run): readonly string[] {
   const history = run.history.settle()
   const usedStores = new Set<string>()
   for (let at = 0; at < history.length; at++)
     if (history.clientAt(at) !== EARLIER_RUN_CLIENT && history.dataKeyAt(at) !== null) usedStores.add(storeOfOperation(history.fAt(at)))
-  // A history of nothing but a protocol's own operations gives the key-value checkers nothing to judge.
+  // Do not default to the key-value checkers if the history has only protocol-defined operations, which they cannot check.
   const hasOwn = history.length > 0 && isOwnOperation(run.mode, history.fAt(0))
   if (usedStores.size === 0 && !hasOwn) usedStores.add('keys')
   return run.mode.finalChecks.filter((name) => {
-    // If no snapshot could judge the invariants, skip this check: they are left to the simulator.
+    // Include the invariants check only if some snapshot could evaluate an invariant. Otherwise only the simulator checks them.
     if (name === INVARIANTS_CHECK) return run.picture.modeInvariants.some(({ holds }) => holds !== null)
     const store = checkers.get(name)?.of
     return name === HISTORY_CHECK || (store === undefined && hasOwn) || usedStores.has(store ?? 'keys')
@@ -107,7 +107,7 @@ async function judgeOnce(run: Run, checker: Checker): Promise<TimedVerdict> {
   const found = acknowledged
     ? await checkInThread({ path: run.history.path, checker: name, limits: CHECK_LIMITS, ...scene })
     : emptyHistoryVerdict(name)
-  // A running load adds writes that the final reads have not covered.
+  // Suggest checking again if some keys could not be read, or if the load generator is still adding writes that no read has covered.
   const isRetryUseful = acknowledged && checker.wantsReads !== undefined && (!allKeysRead || run.load.running)
   const judged = isRetryUseful ? withAdvice(found, checkRetryAdvice(run)) : found
   return {
@@ -124,7 +124,7 @@ function withAdvice(verdict: Verdict, advice: string | null): Verdict {
   return verdict.verdict !== 'unknown' || advice === null ? verdict : { ...verdict, why: `${verdict.why}; ${advice}` }
 }
 
-/** Turns a missed write into `unknown` while the replicas differ, since the write may be safe on a partition's other side. */
+/** Downgrades a lost-write verdict to `unknown` while replicas differ, since the write may be safe across a partition. */
 function unknownWhileUnconverged({ why, operations, open }: Verdict, divergence: string): Verdict {
   const reason = `what a read missed may be on a copy that it did not reach: ${divergence}; until then: ${why}`
   return { verdict: 'unknown', why: reason, witness: [], operations, open }
@@ -134,7 +134,7 @@ type FinalReadSpec = Pick<ModeStore, 'name' | 'readAllOperation'>
 const KEYS: FinalReadSpec = { name: 'keys', readAllOperation: 'get' }
 const QUEUES: FinalReadSpec = { name: 'queues', readAllOperation: 'queue' }
 
-/** Breaks down the operation count of a valid verdict, since it includes final reads and resumed values that the user did not type. */
+/** Adds to a `valid` verdict how many of its operations were the lab's own: final reads, and writes from an earlier run. */
 function withOperationBreakdown(verdict: Verdict, history: EventColumns, { name, readAllOperation: look }: FinalReadSpec): Verdict {
   const reads = countFinalReads(history, 'invoke', look)
   const earlier = countEarlierWrites(history, (write) => storeOfOperation(write) === name)
@@ -182,8 +182,8 @@ function emptyHistoryVerdict(name: string): Verdict {
 const FINAL_READ_TIMEOUT_MS = 5_000
 
 /**
- * Performs the final reads, which expose lost writes. Dedicated clients issue them, and they are recorded in the history. Each reader stops
- * at its first failure, so an unavailable store costs one timeout, not one per key. Returns false if any key was not read.
+ * Reads every key before a check, to expose lost writes, and returns whether all reads succeeded. Dedicated clients record the reads in the
+ * history. Each stops at its first failure, so an outage costs one timeout, not one per key.
  */
 async function finalReads(run: Run, keys: readonly string[], f = 'get'): Promise<boolean> {
   if (!run.mode.operations.includes(f)) return keys.length === 0

@@ -4,7 +4,7 @@ import type { Verdict } from '../../../checkers/checker.ts'
 import type { CheckRequest, CheckWorkerMessage } from '../../../checkers/checker-worker.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 
-/** The search budget of a check that a user or a lab waits for. */
+/** Limits on a checker's search (time, and configurations explored) when a user or a lab file is waiting for the verdict. */
 export const CHECK_LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
 
 /** Time allowed beyond the checker's own limit, for the worker to start, read the history and finish. */
@@ -16,7 +16,10 @@ const MAX_REUSABLE_CHECK_MS = 200
 
 let idleWorker: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null = null
 
-/** Runs a check in a worker; `unknown` if that fails or times out. Not all checkers limit their time, and none limits memory. */
+/**
+ * Runs a check in a worker thread; `unknown` if the worker fails or times out. Some checkers have no time limit, and none has a memory
+ * limit.
+ */
 export function checkInThread(request: CheckRequest, onStart: () => void = () => {}): Promise<Verdict> {
   const { checker, limits } = request
   const worker = takeIdleWorker() ?? newThread()

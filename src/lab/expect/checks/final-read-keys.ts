@@ -1,4 +1,4 @@
-/** Finds the keys, queues and other objects that a checker needs a final read of. */
+/** Finds the keys, queues and other objects to read just before a check, so that the checker can see lost writes. */
 import { storeOfOperation } from '../../../checkers/history-filter.ts'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import type { ModeStore } from '../../../protocol/mode-store.ts'
@@ -40,7 +40,7 @@ export function usedQueues(history: EventColumns): readonly string[] {
   return [...names]
 }
 
-/** Returns the objects of a mode's own store that operations named, except those reported as absent. */
+/** Returns the names of the objects (such as queues) of one store that the history uses, except those reported as not found. */
 export function usedObjects(history: EventColumns, { operations, notFoundCode: absent }: ModeStore): readonly string[] {
   const names = new Set<string>()
   for (let at = 0; at < history.length; at++) {
@@ -50,7 +50,7 @@ export function usedObjects(history: EventColumns, { operations, notFoundCode: a
   return [...names]
 }
 
-/** Returns null if the event is not about a key, but about a lock, a queue or a node. */
+/** Returns the key of the event at index `at`, or null if the event is about a lock, a queue or a node instead. */
 function kvKeyAt(history: EventColumns, at: number): string | null {
   return storeOfOperation(history.fAt(at)) === 'keys' ? history.dataKeyAt(at) : null
 }

@@ -1,4 +1,4 @@
-/** Live checks such as `converged` query the nodes directly. They are polled, because an eventually consistent store needs time. */
+/** Runs live checks such as `converged`, which query the nodes instead of the history. They poll, as convergence takes time. */
 import type { Verdict } from '../../../checkers/checker.ts'
 import type { LiveCheckSpec } from '../../../protocol/mode.ts'
 import { abortableDelay } from '../../commands/command-context.ts'
@@ -35,7 +35,7 @@ export async function runLiveCheck(run: Run, spec: LiveCheckSpec): Promise<Verdi
 export async function checkReplicasConverge(run: Run): Promise<Verdict | null> {
   const spec = run.mode.liveChecks?.find(({ comparesReplicas }) => comparesReplicas)
   if (spec === undefined) return null
-  // Equal replicas are enough here: a write that none of them has is lost, however recent the last repair is.
+  // Pass as soon as the replicas are equal, however recent the last repair: a write that none of them has is lost either way.
   const look: LiveCheckSpec['evaluate'] = async (port) => {
     const { holds, why, equalNow = false } = await spec.evaluate(port)
     return { holds: holds || equalNow, why }

@@ -22,7 +22,7 @@ export async function checkTermination(lab: Lab): Promise<CheckResult> {
   }
 }
 
-/** Returns the damage by the lab that explains a failed recovery, or null. With damaged nodes down, health must match the prediction. */
+/** Returns the injected damage that excuses a failed recovery, or null. If damaged nodes are down, health must still be as predicted. */
 function explainFailedRecovery(run: Run): string | null {
   const { damaged, health, options } = run
   if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, may do so`

@@ -4,8 +4,8 @@ import type { Answer } from '../../answer-types.ts'
 import { quote } from '../parser/tokenizer.ts'
 
 /**
- * Formats an answer by command: `get` prints the bare value, `add`, `mul` and `append` print `ok NEWVALUE`, and other commands with a value
- * print its lines. `timeoutMs` is used for an unknown answer that has no reason.
+ * Formats an answer as lines: the bare value for `get`, `ok NEWVALUE` for `add`, `mul` and `append`, and the value's lines for other
+ * commands. `timeoutMs` is shown if the outcome is unknown and no reason is given.
  */
 export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000): string[] {
   switch (answer.status) {
@@ -24,7 +24,7 @@ export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000):
   }
 }
 
-/** Rewrites `fail expected:` for display. Scripts parse that code, but users misread it as "a failure was expected". */
+/** Rewords the error `fail expected:` for display, as users misread it as "a failure was expected". Scripts still get the original. */
 export function rephraseForDisplay(line: string): string {
   return line.replace(/^(fail|unknown) expected: /, '$1: expected ')
 }
@@ -38,7 +38,7 @@ function formatOk(answer: Answer, command: string): string[] {
   return [text === undefined || text === '' ? 'ok' : `ok ${stripControls(text)}`]
 }
 
-/** Formats the answer to a check. A verdict other than `valid` keeps its line breaks, because the lines hold the witness. */
+/** Formats the answer to `check`. A verdict other than `valid` keeps its line breaks, because its lines show the counterexample. */
 function formatVerdicts(status: string, { code, text = '' }: Answer): string[] {
   const [first = '', ...more] = text.split('\n')
   return [withCode(status, code, first), ...more.map(stripControls)]

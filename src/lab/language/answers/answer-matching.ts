@@ -62,7 +62,7 @@ function globMatches(pattern: string, text: string): boolean {
   return p === parts.length
 }
 
-/** Escapes an answer line as a pattern. Returns the wildcard `*` if a lab block would misread the line, e.g. as a command. */
+/** Escapes an answer line for use as expected output. Returns the wildcard `*` if the line would be misparsed, e.g. as a command. */
 export function asPattern(line: string): string {
   if (line.trim() === '' || /^\s*(?:>|`{3}|~{3})/.test(line)) return '*'
   return escapeControls(line).replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')
@@ -74,8 +74,8 @@ export interface RecordedAnswer {
 }
 
 /**
- * Returns the lab's text with the expected lines of these commands rewritten. Lines that already match stay, and a successful command
- * without expected lines gets none. Answers from several modes or rounds become alternatives.
+ * Returns the lab file's text with expected output replaced by the recorded `answers`. Lines that already match stay, and a successful
+ * command without expected output gets none. Answers from several modes or rounds become alternatives.
  */
 export function updateAnswers(text: string, answers: readonly RecordedAnswer[]): string {
   /** Each line keeps its own line ending. */
@@ -89,7 +89,7 @@ export function updateAnswers(text: string, answers: readonly RecordedAnswer[]):
     const wanted = step.expected.map((item) => item.text)
     if (given.every((answer) => (wanted.length === 0 ? !isNotOk(answer) : matchAnswer(wanted, answer).ok))) continue
     const [, command = '', end = ''] = /^([^\r\n]*)([\r\n]*)$/.exec(lines[step.line - 1] ?? '') ?? []
-    // The prefix that enclosing quotes and lists put before each line.
+    // The Markdown prefix of each line, if the block is inside a blockquote or a list.
     const margin = command.endsWith(step.written)
       ? command.slice(0, command.length - step.written.length)
       : (/^\s*/.exec(command)?.[0] ?? '')

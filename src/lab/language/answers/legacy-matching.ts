@@ -15,7 +15,7 @@ export function matchWithLegacyForms(expected: readonly string[], actual: readon
   return forms.some((lines) => matchAnswer(expected, lines).ok) || matchesLegacyLayout(expected, actual) ? { ok: true } : match
 }
 
-/** Matches an answer despite other line breaks and column widths, which the terms of earlier versions produced. */
+/** Whether the answer matches if line breaks and column widths are ignored. Earlier versions used other terms, so their layout differs. */
 function matchesLegacyLayout(expected: readonly string[], actual: readonly string[]): boolean {
   if (actual.every((line) => withLegacyTerms(line) === line)) return false
   const lines = actual
@@ -53,7 +53,7 @@ function toLegacyLine(line: string): string {
   return REWORDED.reduce((text, [today, before]) => text.replace(today, before), line)
 }
 
-/** Earlier versions of `check` listed verdicts in the mode's order, not worst first, and called the final reads "closing reads". */
+/** Returns the outputs that earlier versions of `check` could have printed: verdicts in any order, and "closing reads" for final reads. */
 function legacyCheckOutputs(lines: readonly string[]): readonly (readonly string[])[] {
   const [first = '', ...more] = lines
   const status = STATUS.exec(first)?.[0] ?? ''

@@ -1,6 +1,6 @@
 /** Maps the terms shard, replica, fallback node, partition and incarnation back to the words that earlier versions printed. */
 
-/** Rules from current to earlier terms. Each also matches the surrounding text, since a key or value may be the same word. */
+/** Replacements from current to earlier terms. Each pattern includes context, so that a key or value with the same word is untouched. */
 const TERM_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
   [/(?<=^map \d+: \d+ |\bare one |\bno |\bneeds (?:a|the) |\bof the new |\bkey (?:is|in) a |\brefused: the |\bmoving: the )shard/g, 'part'],
   [/\b(shows all|opened all|all|other|\d+|need) shards(?=$| are | move| still| yet| that hold)/g, '$1 parts'],

@@ -1,6 +1,6 @@
 /**
- * Rewords the reasons of failed operations for display, such as sharded mode's "part" for a shard. They cannot be changed at the source:
- * they are hashed into the simulator's traces, so every recorded seed would run differently.
+ * Rewords the reasons of failed operations for display, such as "part" to "shard". The protocols must keep the old wording: it is hashed
+ * into the simulator's traces, so changing it would make every recorded seed run differently.
  */
 
 const PART_AS_SHARD =

@@ -80,7 +80,7 @@ function parseLet(cursor: ArgumentCursor, inner: NestedParser): CommandBody {
   return { name: 'let', variable: name.text, value }
 }
 
-/** Parses the right side of `let`. A word like `leader` binds as a node set, usable as a fact too; a call like `last(n1)` is a fact. */
+/** Parses the right side of `let`: a node set such as `leader` (also usable in comparisons), or a value such as `last(n1)`. */
 function parseLetValue(
   cursor: ArgumentCursor,
   expression: ExpressionLexer,

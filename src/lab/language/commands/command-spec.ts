@@ -41,7 +41,7 @@ export type ArgKind =
 export interface ArgSpec {
   readonly name: string
   readonly kind: ArgKind
-  /** The allowed values of a `word` argument, or keywords that may replace another kind: `partition halves`. */
+  /** The allowed values of a `word` argument. For other kinds, keywords accepted instead, like `halves` in `partition halves`. */
   readonly choices?: readonly string[]
   readonly optional?: true
 }
@@ -66,7 +66,7 @@ export interface OptionSpec {
   readonly name: string
   readonly kind: OptionKind
   readonly choices?: readonly string[]
-  /** Bounds for counts, and for durations in milliseconds. */
+  /** The smallest allowed value (`max` is the largest): a count, or a duration in milliseconds. */
   readonly min?: number
   readonly max?: number
   readonly help: string
@@ -78,7 +78,7 @@ export interface CommandSpec {
   /** One entry per form of the command, such as `cut A | B`. */
   readonly usage: readonly string[]
   readonly help: string
-  /** The description of an alternative form that does something else: `add G: …`. */
+  /** Help text for a second form of the command that does something different, such as `add G: …`. */
   readonly also?: string
   /** Example lines. Each must parse in a five-node cluster. */
   readonly examples: readonly string[]

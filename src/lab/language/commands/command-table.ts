@@ -26,7 +26,7 @@ export const COMMANDS: readonly CoreCommand[] = [
 ]
 
 const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
-/** Commands that a client sends. A mode has only those that it lists in `operations`. */
+/** The names of commands that a client sends to the cluster. A mode supports only those listed in its `operations`. */
 const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
 
 /** The built-in commands adapted to the mode, plus the mode's own. A mode's operation replaces a built-in of the same name. */

@@ -5,14 +5,14 @@ import type { Token } from '../parser/tokenizer.ts'
 import type { CommandSpec } from './command-spec.ts'
 
 export interface CoreCommand extends CommandSpec {
-  /** How arguments are parsed. `free`: unknown options are settings. `raw`: by the command itself. `wraps`: a duration, then a command. */
+  /** Non-standard parsing. `free`: unknown options are settings. `raw`: the command parses itself. `wraps`: a duration, then a command. */
   readonly reads?: 'free' | 'raw' | 'wraps'
   parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody
 }
 
 /** Parser access for commands that contain raw text or another command. */
 export interface NestedParser {
-  /** Offsets of the text after the command's name. */
+  /** Offset in the line at which the text after the command's name starts; `end` is where it ends. */
   readonly start: number
   readonly end: number
   /** The tokens after the command's name, including options. */

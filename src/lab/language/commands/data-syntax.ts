@@ -18,7 +18,7 @@ export const CLIENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'how long to try; 3s by default' },
 ]
 
-/** Options of a free-form command. It may expand to several operations, so `via=` (the node to contact) does not apply. */
+/** The client options without `via=` (the node to contact), for free-form commands, which may expand to several operations. */
 const OPTIONS_WITHOUT_VIA = CLIENT_OPTIONS.filter(({ name }) => name !== 'via')
 
 const KEY: ArgSpec = { name: 'K', kind: 'key' }
@@ -142,7 +142,7 @@ function parseModeValue({ value }: DataCommandSpec, cursor: ArgumentCursor): str
   return ms === undefined ? value.defaultValue : formatDuration(ms)
 }
 
-/** Accepts a value that was pasted from an answer with its label and colon: `done jobs receipt 2.2:`. */
+/** Reads a value, also if it was pasted from the lab's output with its label and colon, as in `done jobs receipt 2.2:`. */
 function labelledValue(cursor: ArgumentCursor, label: string | undefined): string {
   if (label === undefined) return cursor.value()
   cursor.takeWord(label)

@@ -6,7 +6,7 @@ import { reject } from '../parser/parse-errors.ts'
 import type { CoreCommand } from './core-command.ts'
 import { CLIENT_OPTIONS, MAX_TIMEOUT_MS, parseDataOptions } from './data-syntax.ts'
 
-/** A sanity limit on node names, far above what one host can run. */
+/** The highest number in a node name (`n999`). A sanity limit, far above what one host can run. */
 const MAX_NODE_NUMBER = 999
 
 export const membershipCommands: readonly CoreCommand[] = [
@@ -71,7 +71,7 @@ const KEEP_PROCESS_OPTION: CoreCommand['options'][number] = {
   help: 'it is not stopped, and goes on as one that has not heard that it was removed',
 }
 
-/** Variants for modes that keep membership in the replicated log. The leader handles every change, so there is no `seed=` or `via=`. */
+/** The membership commands for modes that log membership changes. The leader handles them, so there is no `seed=` or `via=`. */
 const LOG_BASED_COMMANDS: readonly CoreCommand[] = [
   {
     name: 'join',

@@ -122,7 +122,7 @@ function rejectOverlap(groups: readonly SetExpr[], { context }: ArgumentCursor):
   }
 }
 
-/** Returns a set item's name as known at parse time, or null if only the running cluster can resolve it. */
+/** Returns the name of one element of a node set if it is known at parse time, or null if it depends on the running cluster. */
 function staticNameOf(item: SetItem, { leaderLabels: led }: ModeSyntax): string | null {
   if (item.kind === 'node' || item.kind === 'client') return item.id
   if (item.kind === 'lead') return led?.lead ?? null

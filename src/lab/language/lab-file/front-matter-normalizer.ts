@@ -1,4 +1,4 @@
-/** Repairs unambiguous mistakes so that front matter parses as YAML. Line numbers are kept, and a title may contain any character. */
+/** Repairs unambiguous mistakes in a lab file's front matter so that it parses as YAML, without changing line numbers. */
 import { normalizeForComparison, toAsciiPunctuation } from '../parser/unicode-normalizer.ts'
 
 const FREE_TEXT_KEYS = ['title']

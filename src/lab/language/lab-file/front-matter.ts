@@ -35,7 +35,7 @@ interface Entry {
   readonly node: Node | null
 }
 
-/** Reports every problem, and returns null if no mode can be determined. `firstLine` is the line of the file on which `text` starts. */
+/** Parses front matter that starts on line `firstLine` of its file, and reports every problem. Null if no mode can be determined. */
 export function readFrontMatter(
   text: string,
   firstLine: number,

@@ -18,7 +18,7 @@ import { parseViewDirective, type ViewName } from './view-directive.ts'
 
 export interface LabContext {
   readonly modes: readonly ModeSyntax[]
-  /** Checkers in addition to those of the modes. */
+  /** History checkers that the lab may name, in addition to those that the modes define. */
   readonly checkers?: readonly CheckDescription[]
   /** Looks up a user's protocol by path. If omitted, the lab may name no protocol file, so it can execute no user code. */
   readonly protocolAt?: ProtocolLookup

@@ -39,7 +39,7 @@ export interface Prediction {
   readonly line: number
   readonly heading: string
   readonly question: string
-  /** `unclear` is an unrecognized mark in a student's checkbox. `why` explains why a choice is wrong. */
+  /** The possible answers. `unclear` holds an unrecognized mark in a student's checkbox; `why` explains why a choice is wrong. */
   readonly choices: readonly { readonly text: string; readonly right: boolean; readonly unclear?: string; readonly why?: string }[]
   readonly because: string
 }
@@ -62,11 +62,11 @@ export type BlockRole =
 export interface LabStep {
   readonly line: number
   readonly command: ParsedCommand
-  /** Patterns for `matchAnswer`. If there are none, the answer's status must be ok. */
+  /** The expected lines of the answer, as patterns for `matchAnswer`. If there are none, the answer's status must be ok. */
   readonly expected: readonly string[]
   /** The comment above the command, which `play` shows. */
   readonly says?: string
-  /** Set if the student must type this step in `play`; `says` is then the task. */
+  /** Set if the student must enter this command during `play`; `says` then describes the task. */
   readonly yours?: true
   readonly view?: ViewName
 }

@@ -44,12 +44,12 @@ export function firstNonAsciiCommandLine(text: string): number | null {
   return null
 }
 
-/** Collects pieces in text order. Everything between headings and fences is kept verbatim as prose. */
+/** Collects the headings, fenced blocks and prose of a lab file in order. Prose is everything else, kept verbatim. */
 class PieceCollector {
   readonly #lines: readonly string[]
   readonly #offset: number
   readonly #pieces: MarkdownPiece[] = []
-  /** Index of the first line that belongs to no piece yet. */
+  /** Index of the first line that has not been collected yet. */
   #at: number
 
   constructor(lines: readonly string[], offset: number) {
@@ -101,7 +101,7 @@ function parseOpeningFence(line: string): Pick<Fence, 'mark' | 'info'> | null {
   return mark === '' ? null : { mark, info: info.trim() }
 }
 
-/** Returns the opening lines of lab blocks that this unclosed fence swallowed. A longer outer fence quotes them on purpose. */
+/** Returns the opening lines of lab blocks hidden inside this unclosed fence. A longer outer fence quotes them on purpose. */
 export function swallowedBlockLines({ mark, body, bodyLine }: Fence): readonly number[] {
   return body.flatMap((text, at) => {
     const inner = parseOpeningFence(text)
@@ -126,7 +126,7 @@ export interface RawSteps {
   readonly stray: readonly { readonly line: number; readonly text: string }[]
 }
 
-/** Matches the possibly indented `>` before a command. `asPattern` replaces an answer line that starts so with the wildcard `*`. */
+/** Matches the `>` before a command, even if indented. An answer line that starts this way is stored as the wildcard `*`. */
 const COMMAND_PREFIX = /^\s*>(?:\s|$)/
 
 export function readSteps(fence: Fence): RawSteps {

@@ -5,8 +5,8 @@ import type { Prediction } from './lab-file-types.ts'
 import type { Fence } from './markdown-pieces.ts'
 
 /**
- * A prediction has a question, two or more choices (at least one correct), an optional `no:` line under each wrong choice, and a `because:`
- * explanation. In an `exercise` the student ticks the choice, so the solution and explanation may be missing.
+ * Parses a `predict` block: a question, two or more choices (at least one correct), an optional `no:` line under each wrong choice, and a
+ * `because:` explanation. In an `exercise` the student ticks the choice, so solution and explanation may be missing.
  */
 export function readPrediction(fence: Fence, heading: string, report: ProblemReporter, exercise: boolean): Prediction {
   const question: string[] = []

@@ -11,7 +11,7 @@ import { describeLabProblem } from './lab-file-types.ts'
 
 export interface TranscriptEntry {
   readonly text: string
-  /** The times of the command's start and of its answer, on the same clock. */
+  /** When the command started, on the same clock as the time of its answer. */
   readonly startMs: number
   readonly endMs: number
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
@@ -33,9 +33,9 @@ export interface SessionToSave {
 
 export type SaveResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
 
-/** A shorter pause is typing time, and is not saved as a `wait`. */
+/** A shorter pause between two commands counts as typing time, and is not saved as a `wait`. */
 const MIN_PAUSE_MS = 500
-/** Longer pauses are capped: the user was away. */
+/** The longest pause saved as a `wait`. A longer one only means that the user was away. */
 const MAX_PAUSE_MS = 3_600_000
 /** Added to the lab's time limit, for slower hosts and for startup and checks. */
 const TIME_LIMIT_MARGIN_MS = 60_000
@@ -72,7 +72,7 @@ interface SavedStep {
   readonly command: ParsedCommand
 }
 
-/** Returns the step lines and an upper bound on their duration; overlapping commands are counted separately. */
+/** Returns the lines of the saved lab block, and an upper bound on its running time (overlapping commands are added up). */
 function scriptOf(
   steps: readonly SavedStep[],
   measured: Map<string, number>,
@@ -97,12 +97,12 @@ function scriptOf(
   return { lines, lengthMs }
 }
 
-/** Whether the command may be saved as a background command. Those that order or configure the script may not. */
+/** Whether the command may be saved with `&`, to run in the background. Commands that order or configure the script may not. */
 function mayOverlap(command: ParsedCommand): boolean {
   return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always'].includes(command.name)
 }
 
-/** Replaces a variable with its value if the `let` that defined it is not saved. Removes redefined variables from `measured`. */
+/** Returns the command's text with values in place of variables whose `let` is not saved. Drops redefined ones from `measured`. */
 function inlineMeasuredValues(command: ParsedCommand, measured: Map<string, number>): string {
   const { text } = command
   const inner = innermostCommand(command)
@@ -137,7 +137,7 @@ function frontMatter(session: SessionToSave, limitMs: number): string {
 
 const SAFE_YAML_SCALAR = /^[\w.,/%+-]+$/
 
-/** Rounds up to whole minutes, capped at one day, the longest duration that parses. */
+/** Formats the lab's time limit: rounded up to whole minutes and capped at one day, the longest duration that parses. */
 function limitOf(ms: number): string {
   return `${Math.min(24 * 60, Math.ceil(ms / 60_000))}m`
 }

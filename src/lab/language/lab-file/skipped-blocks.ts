@@ -7,7 +7,7 @@ export interface SkippedBlock {
   /** The line number, from 1. */
   readonly line: number
   readonly why: string
-  /** Whether Markdown renders the block as an example, which may be intended. If so it gets a note; otherwise it is an error. */
+  /** Whether Markdown renders the block as an example. That may be intended, so it gets a note instead of an error. */
   readonly shown: boolean
 }
 
@@ -91,10 +91,7 @@ function explainReadAsProse(block: MarkdownBlock, text: string): string {
 
 type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
 
-/**
- * Returns the lab blocks that a fence swallowed by mistake: it never closes, or a fence of its kind opens inside it. Others quote on
- * purpose.
- */
+/** Returns the lines of lab blocks hidden in a fence by mistake: the fence never closes, or one of its kind opens inside it. */
 function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
   const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
   return closed && !reopened ? [] : openings
@@ -108,7 +105,7 @@ function wrongName({ info, body }: BlockOfKind<'fence'>): string | null {
   return MISSPELT_NAME.test(plain) && COMMAND.test(nextText(body, 0)) ? `a block is called lab, not ${word}` : null
 }
 
-/** An HTML comment is the supported way to disable a block, so only a comment that is not closed properly is an error. */
+/** Finds lab blocks inside an HTML comment. That is the supported way to disable one, so only a badly closed comment is an error. */
 function skippedInComment(
   { line, end, closed }: BlockOfKind<'html'>,
   lines: readonly string[],

@@ -136,7 +136,7 @@ export class ArgumentCursor {
     return key
   }
 
-  /** Returns null for the unquoted word `none`, which stands for an absent value. */
+  /** Reads the next value. Returns null for the unquoted word `none`, which stands for an absent value. */
   valueOrNone(what: string): string | null {
     const token = this.#takeText(what)
     if (token.kind === 'word' && token.text === 'none') return null
@@ -293,7 +293,7 @@ function quoteToken(token: Token): string {
   return `"${abbreviate(textOf(token))}"`
 }
 
-/** Shortens typed text and strips control characters, so that an error message stays on one line. */
+/** Shortens user input and strips its control characters, so that an error message that quotes it stays on one line. */
 export function abbreviate(text: string): string {
   const plain = text.replace(/[\u0000-\u001f\u007f]/g, ' ')
   return plain.length > 40 ? `${plain.slice(0, 39)}…` : plain

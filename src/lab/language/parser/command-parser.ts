@@ -76,7 +76,7 @@ function unknownCommand(name: string, column: number, context: LanguageContext):
 }
 
 const NEVER_INSIDE = ['at', 'quit']
-/** Commands that the script must wait for. Only `at` may nest them, because it blocks too. */
+/** Commands that the script must wait for, so they cannot be scheduled in the background. Only `at`, which blocks, may wrap them. */
 const ONLY_INSIDE_AT = ['wait', 'await', 'let', 'run', 'save']
 
 function checkNesting(name: string, column: number, outer: EnclosingCommands): void {

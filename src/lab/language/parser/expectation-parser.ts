@@ -1,4 +1,4 @@
-/** Parses `[not] SUBJECT [= != < <= > >= VALUE] [within T] [for T]` into a typed claim, and the fact on the right side of `let`. */
+/** Parses the argument of `expect`, `[not] SUBJECT [OPERATOR VALUE] [within T] [for T]`, and a subject on the right of `let`. */
 import { normalizeDecimal } from '../../../util/decimal.ts'
 import { parseDuration } from '../../../util/units.ts'
 import {
@@ -25,13 +25,13 @@ import { reject, rejectUnavailable } from './parse-errors.ts'
 import { normalizeKey } from './unicode-normalizer.ts'
 
 export const DEFAULT_WITHIN_MS = 2000
-/** Default deadline of health claims. It is longer because an outage shows only once the last probe reply is two seconds old. */
+/** Default deadline for claims about health. Longer than others: an outage shows only once the last probe reply is 2 s old. */
 const HEALTH_WITHIN_MS = 4000
 
 const HEALTH_STATES = ['healthy', 'degraded', 'unhealthy'] as const
 const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']
 
-/** The `expect` subjects of every mode, with their help texts. Modes and checkers add more. */
+/** The values that `expect` can test in all modes, with their help texts. Modes and checkers add more. */
 export const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['healthy', 'the cluster answers through every node (observed)'],
   ['degraded', 'it answers through some (observed)'],
@@ -132,7 +132,7 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
   if (token.kind !== 'word') reject(`"${name}" is no subject`, token.column)
   const health = HEALTH_STATES.find((state) => state === name)
   if (health !== undefined) return { statement: { kind: 'health', state: health } }
-  // A name may stand for a fact of the cluster and for one of a node: `term`, `term(n1)`.
+  // Two subjects may share a name, one for the cluster and one for a node: `term` and `term(n1)`.
   const named = context.mode.subjects.filter((item) => item.name === name)
   const subjectSyntax = named.find(({ args }) => (args === 'node') === (expression.peek().text === '(')) ?? named[0]
   if (subjectSyntax !== undefined) {

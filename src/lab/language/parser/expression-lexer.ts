@@ -1,4 +1,4 @@
-/** The lexer for the expression syntax of facts and node sets. */
+/** The lexer for node sets and for the expressions of `expect` and `let`. */
 import { reject } from './parse-errors.ts'
 import { isBlank, readQuoted } from './tokenizer.ts'
 

@@ -21,7 +21,7 @@ export function normalizeKeywords(line: NormalizedLine, specOf: (name: string) =
   return { text, columnOf }
 }
 
-/** Returns a normalizer to call on each word in order. It is stateful, because the command decides which words may change. */
+/** Returns a function that converts a line's keywords to ASCII. Call it on each word in order: the command decides which change. */
 function createWordNormalizer(specOf: (name: string) => CommandSpec | undefined): (word: string) => string {
   let spec: CommandSpec | undefined
   let place: 'command' | 'duration' | 'inside' = 'command'

@@ -31,7 +31,7 @@ const REPLICA_WORDS: readonly SetWord[] = [
 
 type ReplicaSetKind = 'home' | 'homes' | 'fallback'
 
-/** The set words that take a key. `home` and `homes` are the earlier names of `replica` and `replicas`. */
+/** The node set keywords that take a key, as in `replica(K,1)`. `home` and `homes` are old names of `replica` and `replicas`. */
 export const REPLICA_SET_KINDS: ReadonlyMap<string, ReplicaSetKind> = new Map([
   ['replica', 'home'],
   ['replicas', 'homes'],
@@ -61,7 +61,7 @@ export function setWordsOf(mode: ModeSyntax): readonly SetWord[] {
   ]
 }
 
-/** Each helper kind has a singular and a plural keyword: `balancer` and `balancers` for `load balancer`. */
+/** Returns the node set keywords for the mode's non-node processes, singular and plural: `balancer` and `balancers`. */
 function roleItems({ helperKinds = [] }: ModeSyntax): readonly (readonly [word: string, item: Extract<SetItem, { kind: 'role' }>])[] {
   return helperKinds.flatMap(({ name, letter }) => {
     const word = name.slice(name.lastIndexOf(' ') + 1)
@@ -69,7 +69,7 @@ function roleItems({ helperKinds = [] }: ModeSyntax): readonly (readonly [word: 
   })
 }
 
-/** The set that a group name or a helper's role stands for in this mode. */
+/** Returns the node set element for the name of a group, or of a non-node role such as `monitor`, if this mode has it. */
 function namedItem(mode: ModeSyntax, text: string): SetItem | undefined {
   if (mode.groups !== undefined && /^g[1-9]\d{0,2}$/.test(text)) return { kind: 'group', name: text }
   return roleItems(mode).find(([word]) => word === text)?.[1]
@@ -78,7 +78,7 @@ function namedItem(mode: ModeSyntax, text: string): SetItem | undefined {
 /** Whether the word starts a node set in this or any other mode. */
 export function isSetWord(text: string, context: LanguageContext): boolean {
   if (/^(?:n?\d+|\$.*)$/.test(text) || REPLICA_SET_KINDS.has(text)) return true
-  // A role that is also an `expect` subject, such as `controller`, parses as the subject, which is `none` while no helper is active.
+  // A role that is also an `expect` subject, such as `controller`, parses as the subject, which is `none` while the role is vacant.
   if (namedItem(context.mode, text) !== undefined) return !context.mode.subjects.some(({ name }) => name === text)
   return setWordsOf(context.mode).some(([word]) => word === text) || roleNamesInOtherMode(context, text) !== undefined
 }
@@ -90,7 +90,7 @@ export function exampleNodeSet({ leaderLabels: roleNames, replicasOf }: ModeSynt
 
 export interface SetRules {
   readonly context: LanguageContext
-  /** Whether clients are allowed. They are network endpoints, but not processes. */
+  /** Whether the set may include clients. They are network endpoints, but not processes. */
   readonly clients: boolean
   /** Whether the set `rest` (all nodes not in the other groups) is allowed. */
   readonly rest: boolean
@@ -161,7 +161,7 @@ function parseItem(expression: ExpressionLexer, rules: SetRules): SetItem {
       return { kind: 'random', count: countArgument(expression, text) ?? 1 }
     default: {
       const kind = REPLICA_SET_KINDS.get(text)
-      // Without a key, `replica` is the role of primary mode, and no hint should point to Dynamo mode.
+      // Without a key, `replica` names a role in primary-backup mode, so the error must not point to Dynamo mode.
       const isRole = text.startsWith('replica') && rules.context.mode.replicasOf === undefined && expression.peek().text !== '('
       if (kind === undefined || isRole) return unknownWord(text, column, rules)
       return parseReplicaSet(text, kind, expression, column, rules.context)
@@ -177,7 +177,7 @@ function requireKnownNode(id: string, column: number, context: LanguageContext):
   return id
 }
 
-/** Whether the id fits one of the mode's helper kinds. Whether that helper exists is checked when the command runs. */
+/** Whether the id, such as `b0`, fits a kind of non-node process of this mode. Its existence is checked when the command runs. */
 function hasHelper({ helperKinds = [] }: ModeSyntax, id: string): boolean {
   return /^[a-z]\d+$/.test(id) && helperKinds.some(({ letter }) => id.startsWith(letter))
 }

@@ -2,7 +2,7 @@
 import { reject } from './parse-errors.ts'
 import { survivesNormalization } from './unicode-normalizer.ts'
 
-/** `start` and `end` are offsets; a column is an offset plus one. A quoted token is never an option, operator, set or comment. */
+/** One token, from offset `start` to `end` (column = offset + 1). A quoted token is never an option, operator, set or comment. */
 export type Token =
   | { readonly kind: 'word'; readonly text: string; readonly start: number; readonly end: number }
   | { readonly kind: 'quoted'; readonly text: string; readonly start: number; readonly end: number }
@@ -30,11 +30,11 @@ const MAX_LINE_LENGTH = 450_000
 
 const OPTION = /^([A-Za-z][A-Za-z0-9-]*)=/
 const CALL = /(?:^|,)[A-Za-z][A-Za-z-]{0,40}$/
-/** Bounds the lookahead for a closing bracket. Any key with its node set is shorter. */
+/** How far to search for the closing bracket of a call such as `replica(K,1)`. Any key with its node set is shorter. */
 const MAX_CALL_LENGTH = 1_000
 const ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', n: '\n', r: '\r', t: '\t' }
 
-/** Rejects an unclosed quote, a quote inside a word, a control character, and a line longer than MAX_LINE_LENGTH. */
+/** Splits a line into tokens. Rejects an unclosed quote, a quote inside a word, a control character, and an overlong line. */
 export function tokenize(source: string): TokenizedLine {
   if (source.length > MAX_LINE_LENGTH) reject(`the line has ${source.length} characters; ${MAX_LINE_LENGTH} are the most`, 1)
   const control = source.search(/[\u0000-\u0008\u000a-\u001f\u007f]/)
@@ -97,7 +97,7 @@ function readWord(source: string, start: number): Token {
   return { kind: 'option', name, value: text.slice(name.length + 1), valueStart: start + name.length + 1, start, end: at }
 }
 
-/** Whether the text ends in a call's name. Only the end of a long word is tested, so `f(((…` does not take quadratic time. */
+/** Whether the text before a `(` ends in a function name. Tests only the end of a long word, to avoid quadratic time on `f(((…`. */
 function isCallName(before: string): boolean {
   return CALL.test(before.length > 50 ? `.${before.slice(-50)}` : before)
 }

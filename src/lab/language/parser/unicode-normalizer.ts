@@ -10,9 +10,9 @@ export interface NormalizedLine {
 const BLANK = /[\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/
 /** Matches invisible characters: byte-order mark, soft hyphen, line-break hints and direction marks. */
 const INVISIBLE = /[\u00ad\u061c\u180e\u200b\u200e\u200f\u202a-\u202e\u2060-\u2064\u2066-\u2069\ufeff]/
-/** Zero-width joiners are meaningful in some scripts and in emoji, but not next to ASCII. */
+/** Matches the zero-width joiner and non-joiner, which are meaningful in some scripts and in emoji, but not next to ASCII. */
 const JOINER = /[\u200c\u200d]/
-/** Covers English “x”, German „x“, Swedish ”x”, French «x», Danish »x«, Finnish »x», and full-width quotes. */
+/** The closing quotes for each opening one: English “x”, German „x“, Swedish ”x”, French «x», Danish »x«, Finnish »x», full-width. */
 const CLOSING_QUOTES: Readonly<Record<string, string>> = {
   '“': '”',
   '„': '“”',

@@ -1,4 +1,4 @@
-/** Keeps client incarnations and load epochs across a resume. Dynamo write ids derive from them, and must not repeat. */
+/** Stores the counters that number each start of a client or load. Dynamo write ids use them, and must not repeat after a resume. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../util/error-message.ts'
@@ -32,7 +32,7 @@ export class ClientIncarnations {
   }
 }
 
-/** Returns null for a run from a version that did not store the counters. */
+/** Reads the stored counters of client and load starts. Returns null for a run from a version that did not store them. */
 export function readClientIncarnations(folder: string): IncarnationCounters | null {
   const file = counterFileIn(folder)
   if (!existsSync(file)) return null

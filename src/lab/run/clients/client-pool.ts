@@ -34,7 +34,7 @@ export class ClientPool {
     return opening
   }
 
-  /** Updates each client's reachable nodes after the fault plan changed. */
+  /** Tells each client which nodes it can reach, after the network faults have changed. */
   async reach(): Promise<void> {
     for (const opening of this.#clients.values()) this.#updateReach(await opening)
   }

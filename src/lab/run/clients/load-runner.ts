@@ -32,7 +32,7 @@ export class LoadRunner {
     return this.#active !== null
   }
 
-  /** Waits for a stopping load to end, and resolves once the new load's clients are running. */
+  /** Starts a load, after waiting for a previous one that is still stopping. Resolves once the new load's clients are running. */
   async start(plan: LoadPlan): Promise<void> {
     await this.#ending?.catch(() => {})
     if (this.#active !== null) throw new Refusal('a load is running already; load stop ends it')

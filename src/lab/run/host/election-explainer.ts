@@ -1,18 +1,18 @@
-/** Explains elections that happen without any fault, and so look like a bug, by reporting a host stall at the same time. */
+/** Tells the user when a stall of the host machine explains an election that no fault caused, which would otherwise look like a bug. */
 import type { LabEvent } from '../../../events/event-types.ts'
 import { commandNameOfLine } from '../../language/command-classification.ts'
 import { typeOfNodeEvent } from '../../session.ts'
 
 /** The maximum gap, in either order, between a stall and an election it explains. Stalls are reported up to 1 s after they end. */
 const CORRELATION_WINDOW_NS = 1.5e9
-/** A fault change, or an earlier explanation, accounts for all elections within this time. */
+/** Elections within this time after a change of faults, or after an earlier explanation, need no explanation of their own. */
 const EXPLAINED_NS = 5e9
 
 export interface ElectionExplainerContext {
   readonly elected: string
   minStallMs(): number
   hasActiveFault(): boolean
-  /** When the faults last changed. Events would be too late: `recover` emits its event after the elections that it caused. */
+  /** When a fault was last injected or undone. Not taken from events, since `recover` emits its event after the elections it caused. */
   lastFaultChangeNs(): number
   /** Whether the command changes roles on purpose, as `transfer` does. */
   changesRoles(word: string): boolean

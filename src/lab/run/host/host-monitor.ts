@@ -9,7 +9,7 @@ import { formatStall, wasContinuedWithin } from './stall-detector.ts'
 const POLL_MS = 1_000
 /** Shorter delays are normal scheduling jitter. */
 const STALL_MS = 50
-/** How late a node may report dropped datagrams. It checks with every tenth status report: every 13 s in the largest cluster. */
+/** The longest delay before a node reports dropped datagrams. It checks at every tenth status: every 13 s in the largest cluster. */
 const DROP_REPORT_DELAY_NS = 20e9
 const PAUSE_ENDING_KINDS: readonly string[] = ['wake', 'kill', 'restart', 'powercut', 'wipe', 'retired']
 
@@ -29,7 +29,7 @@ export class HostMonitor {
   #onReport: (report: ShimReport) => void = () => {}
   #shimDrops = 0
   #reportedMs = performance.now()
-  /** Drops reported so far, by pid, because each incarnation counts from zero. */
+  /** Number of dropped datagrams that each node has reported, keyed by pid because a restarted node counts from zero. */
   readonly #nodeDrops = new Map<number, number>()
 
   constructor(shim: Pick<Shim, 'report'>, events: Pick<EventStream, 'emit'>, nodes: () => readonly NodeDrops[], everyMs = POLL_MS) {
@@ -46,7 +46,7 @@ export class HostMonitor {
     if (report === null) return
     this.#onReport(report)
     const { stallMs, kernelDrops } = report
-    // If the whole process was suspended, the lab reports that stall itself, which covers the network shim's stall too.
+    // If the whole lab process was suspended, that stall is reported elsewhere, and covers the network shim's thread too.
     const wasStopped = wasContinuedWithin(performance.now() - this.#reportedMs)
     this.#reportedMs = performance.now()
     if (stallMs > STALL_MS && !wasStopped) this.#events.emit('stall', formatStall(stallMs, 'the network'), { where: 'shim', ms: stallMs })

@@ -1,16 +1,16 @@
-/** Tracks nodes that leave the ring: reports what each waits for, and stops it after its handoff, even if no command waits. */
+/** Tracks nodes that are leaving the ring: reports what each waits for, and stops its process once its data is handed off. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, NodeView } from '../../../protocol/mode.ts'
 import type { RunPort } from '../run-interface.ts'
 import { retireNode } from './node-lifecycle.ts'
 
 const POLL_MS = 200
-/** The reason for a wait is reported once it has been unchanged for this many polls. */
+/** What a leaving node waits for is reported to the user once it has been the same for this many polls. */
 const POLLS_BEFORE_REPORT = 10
 /** A member that has not started to leave after this many polls is considered unreachable. */
 const POLLS_BEFORE_SILENT = 50
 
-/** How a leave ended, as observed from node statuses instead of the protocol's reply. `silent` means that the node is still a member. */
+/** How a `leave` ended, judging by node statuses. `silent`: the node never began to leave. `back`: it is rejoining. */
 export type LeaveOutcome = 'left' | 'silent' | 'dead' | 'removed' | 'back'
 
 interface LeavingNode {
@@ -30,7 +30,7 @@ export class LeaveTracker {
     this.#run = run
   }
 
-  /** Watches a leave; `ended` may never resolve. `stop` only ends the wait, and the node may still leave. */
+  /** Waits for a node to leave; `ended` may never resolve. `stop` only ends the wait, and the node may still leave. */
   watch(node: EndpointId): { readonly ended: Promise<LeaveOutcome>; stop(): void } {
     const leaver = this.#leavers.get(node) ?? { waiters: new Set(), silentPolls: 0, waitingFor: '', unchangedPolls: 0 }
     this.#leavers.set(node, leaver)
@@ -61,7 +61,7 @@ export class LeaveTracker {
     return view !== undefined && this.#departureOf(view) !== null
   }
 
-  /** The nodes that are draining or were just asked to leave. */
+  /** The nodes that are handing off their data or were just asked to leave. */
   get nodes(): readonly EndpointId[] {
     return [...this.#leavers].flatMap(([id, { waiters: ends }]) => (ends.size > 0 || this.isDraining(id) ? [id] : []))
   }
@@ -120,7 +120,7 @@ export class LeaveTracker {
       this.#run.events.emit('note', `leave ${view.id} waits for ${waits}`)
   }
 
-  /** If the node is not live or has not started to leave, the wait is for the node itself. */
+  /** Names the nodes that a leaving node waits for, or the node itself if it is not running or has not started to leave. */
   #describeWait(view: NodeView): string {
     const awaited = view.state === 'live' ? (this.#departureOf(view)?.waitsFor ?? [view.id]) : [view.id]
     const states = new Map(this.#run.views().map(({ id, state }) => [id, state]))

@@ -4,7 +4,7 @@ import type { RunPort } from '../run-interface.ts'
 
 export type MembershipOperation = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
 
-/** Membership requests get their own clients, so they block no other operation. Users cannot name them: `as=` takes c0 to c99. */
+/** The clients reserved for membership requests, so that these block no other operation. Users can name only c0 to c99. */
 const CLIENTS: readonly EndpointId[] = Array.from({ length: 20 }, (_, i) => `c${100 + i}`)
 
 export interface MembershipRequest {
@@ -22,14 +22,14 @@ export interface MembershipRequest {
 export class MembershipClient {
   readonly #run: RunPort
   readonly #pendingCounts = new Map<EndpointId, number>()
-  /** Causal context of each node's last membership change. It goes with the next request, as the receiver may lack that change. */
+  /** The causal context of each node's last membership change. Sent with the next request, whose receiver may not know that change. */
   readonly #lastContext = new Map<EndpointId, string>()
 
   constructor(run: RunPort) {
     this.#run = run
   }
 
-  /** Membership requests are not data operations, so they are not recorded in the history. */
+  /** Sends one membership request. It is not a data operation, so it is not recorded in the history. */
   async send(f: MembershipOperation, { node, via, seed, as, timeoutMs, until }: MembershipRequest): Promise<OperationResult> {
     const context = this.#lastContext.get(node)
     const id = this.#leastBusyClient()

@@ -1,4 +1,4 @@
-/** Adds node processes to a running cluster and removes them, keeping the fault plan in step. */
+/** Adds node processes to a running cluster and removes them, updating the network faults to match. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { RunPort } from '../run-interface.ts'
 

@@ -15,7 +15,7 @@ export function emitSample(events: EventStream, { type, ...fields }: SampleEvent
   events.emit(type, undefined, fields)
 }
 
-/** Emits a violated invariant as an event. It fails no script or lab: those request their own verdict, and may expect it. */
+/** Emits a violated invariant as an event. The event fails no lab: a lab runs its own checks, and may expect the violation. */
 export function emitViolation(events: EventStream, { name, why }: InvariantRow): void {
   events.emit('broken', `BROKEN ${name}: ${why}`)
 }
@@ -40,7 +40,7 @@ export function emitClusterEvent(events: EventStream, mode: Mode, event: Cluster
   }
 }
 
-/** Returns the fields of the `started` event, which initializes the scene. */
+/** Returns the fields of the `started` event, from which the UI's view model is initialized. */
 export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'start'>, { observed }: Pick<HealthMonitor, 'observed'>) {
   const { mode, nodes, seed, settings, bug, bugNodes, sync } = options
   const { boundMs, readyMs } = start

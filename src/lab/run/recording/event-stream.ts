@@ -6,7 +6,7 @@ import type { LabEvent } from '../../answer-types.ts'
 const MAX_RECENT_EVENTS = 5_000
 /** The flush interval, which bounds the events lost if the lab is killed. */
 const FLUSH_EVERY_MS = 250
-/** If a stalled disk lets the buffer grow beyond this, samples are dropped from the file. Other events never are. */
+/** If a stalled disk lets the write buffer grow beyond this, periodic samples are left out of the file. Other events never are. */
 const MAX_BUFFERED_CHARS = 4_000_000
 
 export class EventStream {
@@ -41,7 +41,7 @@ export class EventStream {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Returns the most recent events, oldest first, without samples. */
+  /** Returns the most recent events, oldest first, without the periodic state samples. */
   recent(count = MAX_RECENT_EVENTS): readonly LabEvent[] {
     return this.#recent.slice(-count)
   }
@@ -81,7 +81,7 @@ export class EventStream {
     })
   }
 
-  /** A write error loses events but does not fail the run, because the checkers use the separate history file. */
+  /** Writes to the event file. An error loses events but does not fail the run, as the checkers use the separate history file. */
   #write(bytes: Buffer, from: number): Promise<void> {
     return new Promise((resolve) => {
       write(this.#file, bytes, from, bytes.length - from, null, (error, written) => {

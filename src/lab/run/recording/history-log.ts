@@ -35,7 +35,7 @@ export class HistoryLog {
     return this.recorder.events()
   }
 
-  /** Returns the live, growing list, slightly behind `events`. It forces no flush, so frequent polling does not affect the history. */
+  /** Returns the live, growing event list, which may lag behind `events()`. Forces no flush, so polling does not affect the history. */
   writtenEvents(): EventColumns {
     return this.recorder.written()
   }
@@ -78,7 +78,7 @@ export class HistoryLog {
     }
   }
 
-  /** A write error is permanent, because the file may end in a partial line. */
+  /** Appends the pending lines to the file. After one write error it gives up for good, as the file may end in a partial line. */
   #write(): void {
     if (this.#writeError !== null) throw this.#writeError
     if (this.#lines === '') return

@@ -1,4 +1,4 @@
-/** Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Twenty finished runs are kept, with priority for failed ones. */
+/** Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Keeps twenty finished runs, preferring failed ones. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { latestRun } from '../../../report/run-lookup.ts'
@@ -39,7 +39,7 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
   return { path, events: join(path, 'events.jsonl'), history: join(path, 'history.jsonl'), nodes: join(path, 'nodes') }
 }
 
-/** Creates the folder exclusively, because containers that share the directory may have the same pid. */
+/** Creates a folder that did not exist before. The name may be taken, as containers that share the directory can have equal pids. */
 function newFolder(runs: string, name: string): string {
   for (;;) {
     const path = join(runs, `${name}.${++folderCount}`)
@@ -65,7 +65,7 @@ export function removeRunFolder(path: string): void {
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
 
-/** Returns the argument that names this run in `replay` and `report`: none for the latest, its name, or its path if elsewhere. */
+/** Returns the argument that selects this run in `replay` and `report`: empty for the latest run, else its name or its path. */
 export function runArgumentFor(path: string, cwd = process.cwd()): string {
   const base = baseOfRun(path)
   if (base === null) return basename(path)
@@ -91,7 +91,7 @@ function updateLatestLink(runs: string, path: string): void {
     rmSync(link, { force: true })
     symlinkSync(relative(dirname(link), path), link)
   } catch {
-    // This also fails if two labs start at once; either may then be the latest.
+    // Updating the link also fails if two labs start at once; either may then count as the latest.
   }
 }
 
@@ -121,7 +121,7 @@ export function isRunOpen(path: string): boolean {
   }
 }
 
-/** A run without result.json does not count as failed. */
+/** Whether the run's result.json reports a failure. A run without that file does not count as failed. */
 function hasFailed(path: string): boolean {
   try {
     const result: unknown = JSON.parse(readFileSync(join(path, 'result.json'), 'utf8'))

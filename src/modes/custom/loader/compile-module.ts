@@ -7,7 +7,7 @@ import { instrument } from './instrument.ts'
 import { ModeLoadError } from './load-error.ts'
 import { isFunction, lineOf, walk } from './syntax-tree.ts'
 
-/** Throws ModeLoadError. */
+/** Compiles one source file to CommonJS and lists its imports. Throws ModeLoadError if the file is invalid. */
 export function compileModule(path: string, text: string): CompiledModule {
   const convert = (code: string, step: Transform): string => transform(code, { transforms: [step], disableESTransforms: true }).code
   const isTypeScript = /\.[cm]?ts$/.test(path)
@@ -27,7 +27,7 @@ export function compileModule(path: string, text: string): CompiledModule {
   }
 }
 
-/** Refuses what would make loading asynchronous. */
+/** Lists the file's imports. Rejects syntax that would make loading asynchronous. */
 function importsOf(tree: AnyNode, path: string): ModuleImport[] {
   const imports: ModuleImport[] = []
   walk(tree, (node, ancestors) => {

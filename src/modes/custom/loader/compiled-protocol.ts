@@ -4,26 +4,26 @@ export interface CompiledProtocol {
   readonly name: string
   /** The names of the built-in modes, which a user's mode must not take. */
   readonly reservedNames: readonly string[]
-  /** By absolute path. */
+  /** The compiled files, keyed by absolute path. */
   readonly modules: Readonly<Record<string, CompiledModule>>
 }
 
 export interface CompiledModule {
-  /** CommonJS, with every line at its number in the source. */
+  /** The compiled CommonJS code. Every line has the same number as in the source. */
   readonly code: string
   readonly imports: readonly ModuleImport[]
-  /** The keys of object literals, each behind those that enclose it: `['roles', 'n1']`. */
+  /** The line of each key in an object literal, for error messages. `path` includes the enclosing keys: `['roles', 'n1']`. */
   readonly keys: readonly { readonly path: readonly string[]; readonly line: number }[]
 }
 
 export interface ModuleImport {
   readonly specifier: string
   readonly line: number
-  /** Whether it is a call of `require`. */
+  /** Whether the import is a call of `require` instead of an `import` statement. */
   readonly isRequire: boolean
-  /** The names in its braces. */
+  /** The imported names: `a` and `b` in `import { a, b }`. */
   readonly names: readonly string[]
-  /** The user's file that it means. Omitted for a package. */
+  /** The path of the imported file, if it is one of the user's. Omitted for a package. */
   readonly path?: string
 }
 

@@ -21,7 +21,7 @@ interface Evaluation {
   readonly lines: SourceLines
 }
 
-/** `write` gets the lines that the protocol prints. Rejects with ModeLoadError. */
+/** Runs a compiled protocol and returns its mode; `write` gets the lines that it prints. Rejects with ModeLoadError. */
 export function evaluateMode(source: ModeSource, write?: (line: string) => void): Promise<Mode> {
   const { name, reservedNames }: CompiledProtocol = JSON.parse(source.compiled)
   const printer = new Printer(write)
@@ -33,13 +33,13 @@ export function evaluateMode(source: ModeSource, write?: (line: string) => void)
     freezeShared(shared, runner.packageValues(), (value) => lines.ofFunction(value) !== undefined)
     const locate: Locate = (what) => (Array.isArray(what) ? lines.ofKey(what) : lines.ofFunction(originals.get(what) ?? what))
     const program = toProgram(definition, name, locate)
-    // Tables by mode name would take the protocol for the built-in one.
+    // Rename a protocol that has a built-in mode's name, or lookups by mode name would confuse the two.
     const mode = toMode(reservedNames.includes(program.name) ? { ...program, name: basename(source.path) } : program)
     return { ...printer.attachTo(mode), source }
   })
 }
 
-/** Runs the files, and returns the exports of the first one. Rejects with ModeLoadError. */
+/** Runs the compiled files, and returns the exports of the entry file. Rejects with ModeLoadError. */
 export function evaluateExports(source: ModeSource): Promise<unknown> {
   return evaluate(source, new Printer(), ({ exported }) => exported)
 }
@@ -69,7 +69,7 @@ function protocolOf(exported: unknown): Protocol {
   throw new ProtocolMistake(`${wrong}. End the file with: export default p.define({ roles: { n: server } })`)
 }
 
-/** A variable whose declaration was never reached has no value. */
+/** Calls a variable's getter. Returns undefined if that throws because the declaration was never reached. */
 function readVariable(read: () => unknown): unknown {
   try {
     return read()

@@ -18,7 +18,7 @@ function refusal(call: string, why: string): () => never {
   const refuse = (): never => {
     throw new ProtocolMistake(`${call}() ${why}`)
   }
-  // For process.hrtime.bigint().
+  // The member `bigint` makes process.hrtime.bigint() throw the same error.
   return Object.assign(refuse, { bigint: refuse })
 }
 
@@ -47,7 +47,7 @@ const GLOBALS = {
     construct: (target, args, subclass) => (args.length === 0 ? refusal('new Date', TIME)() : Reflect.construct(target, args, subclass)),
     get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
   }),
-  // A copy, since a proxy would slow down every Math.max.
+  // Math without `random`. It is a copy, since a proxy would slow down every call such as Math.max.
   Math: Object.freeze({ ...Object.fromEntries(mathMembers), random: refusal('Math.random', RANDOM) }),
   performance: overlay('performance', () => performance, refusals('performance.', { now: TIME })),
   crypto: overlay('crypto', () => crypto, refusals('crypto.', CRYPTO)),
@@ -67,7 +67,7 @@ const BUILT_IN_MODULES = new Map<string, Readonly<Record<string, unknown>>>([
   ['perf_hooks', { performance: GLOBALS.performance }],
 ])
 
-/** Applies the same refusals to Node's modules, such as `node:crypto`. Returns any other package unchanged. */
+/** Makes the nondeterministic functions of Node's modules, such as `node:crypto`, throw. Returns any other package unchanged. */
 export function restrictPackage(specifier: string, loaded: object): object {
   const members = BUILT_IN_MODULES.get(specifier.replace(/^node:/, ''))
   if (members === undefined) return loaded

@@ -1,22 +1,22 @@
-/** What instrumented code calls at run time. It ends an endless loop, and refuses to change a variable that all nodes would share. */
+/** Run-time checks inserted into a user's code: they stop endless loops, and changes to variables that all nodes would share. */
 import { ProtocolMistake } from '../mistake.ts'
 
-/** The loop iterations that one call may make. A count gives the same verdict on every machine. */
+/** The most loop iterations in one call of a user's function, by kind. Unlike a timeout, a count is the same on every machine. */
 export const MAX_ITERATIONS = { handler: 2_000_000, rule: 20_000_000, history: 500_000_000 } as const
-/** For loops whose iterations are slow or large. CPU time does not advance while a process is stopped. */
+/** CPU time limit of one call, for loops with slow iterations. Unlike wall time, it does not advance while a process is paused. */
 const MAX_CPU_MS = 5_000
 const MAX_GROWTH_BYTES = 512 * 1024 * 1024
-/** CPU time and memory cost a system call, so only a call that has looped this long is measured. */
+/** Reading CPU time and memory use costs a system call, so it starts only once a call has looped this long. */
 const MEASURE_AFTER_MS = 50
-/** Instrumented loops call `check` whenever the fuel is a multiple of this. */
+/** Loops in the user's code call `check` once in this many iterations. */
 const CHECK_EVERY = 1024
 
 export const KEEP_STATE_INSIDE = 'The simulator would share it between all nodes. Keep state in me.memory or me.disk'
 
-/** V8's errors for a change of a frozen object. */
+/** Matches V8's error messages for an attempt to change a frozen object. */
 const FROZEN = /^Cannot (?:assign to read only property|delete property|redefine property)|object is not extensible$/
 
-// The simulator replaces the clocks while it runs.
+// Keep the real functions, because the simulator replaces the process's clocks while it runs.
 const { uptime, cpuUsage, memoryUsage } = process
 
 function usage(): { readonly cpuMs: number; readonly bytes: number } {
@@ -28,7 +28,7 @@ export class Guard {
   /** The iterations that the current call has left. */
   fuel = 0
   isLoading = true
-  /** Reads the variables that were created while the files loaded. */
+  /** Getters for the variables created while the user's files loaded. All nodes share their values, which are frozen afterwards. */
   readonly shared: (() => unknown)[] = []
   #budget = 0
   #isInCall = false
@@ -36,7 +36,7 @@ export class Guard {
   #usageBefore: ReturnType<typeof usage> | null = null
   #overrun: { readonly error: Error; readonly fuel: number; isBlamed: boolean } | null = null
 
-  /** Calls a user's function with a fresh budget. A nested call shares that of its caller. */
+  /** Calls a user's function with a fresh budget of loop iterations. A nested call shares its caller's budget. */
   call(target: CallableFunction, self: unknown, args: readonly unknown[], maxIterations: number): unknown {
     if (this.#isInCall) return Reflect.apply(target, self, args)
     this.#budget = Math.ceil(maxIterations / CHECK_EVERY) * CHECK_EVERY
@@ -67,7 +67,7 @@ export class Guard {
     throw this.#overrun.error
   }
 
-  /** Called by each loop that an error leaves. The culprit is the innermost one that used most of the budget, not a short loop inside it. */
+  /** Points an endless-loop error at the innermost loop that used most of the budget. Each loop calls this as an error leaves it. */
   blame(error: unknown, fuelAtEntry: number, file: string, line: number): unknown {
     const overrun = this.#overrun
     if (overrun === null || error !== overrun.error || overrun.isBlamed) return error

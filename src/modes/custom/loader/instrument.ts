@@ -1,4 +1,4 @@
-/** Inserts the calls of `Guard` into a user's JavaScript. No insertion contains a line break. */
+/** Inserts the checks of `Guard` (endless loops, shared variables) into a user's JavaScript, without changing line numbers. */
 import type { AnyNode } from 'acorn'
 import { analyseScopes, type Scope } from './scopes.ts'
 import { isFunction, lineOf, walk } from './syntax-tree.ts'
@@ -12,14 +12,14 @@ interface Wrapping {
   readonly after: string
 }
 
-/** The code expects the variables `$guard`, `$file` (its path), `$meta` and `$console`. */
+/** Returns the code with the checks inserted. It then needs the variables `$guard`, `$file` (its path), `$meta` and `$console`. */
 export function instrument(code: string, tree: AnyNode): string {
   const wrappings: Wrapping[] = []
   const wrap = ({ start, end }: Pick<AnyNode, 'start' | 'end'>, before: string, after: string): void =>
     void wrappings.push({ start, end, before, after })
   walk(tree, (node, ancestors) => {
     if (LOOP.test(node.type) && 'body' in node) {
-      // `continue outer` needs its label directly on the loop.
+      // Wrap the loop together with its labels, because `continue outer` needs the label directly on the loop.
       const labelled = ancestors[ancestors.findLastIndex(({ type }) => type !== 'LabeledStatement') + 1] ?? node
       wrap(labelled, '{const $fuel=$guard.fuel;try{', `}catch($error){throw $guard.blame($error,$fuel,$file,${lineOf(node)})}}`)
       wrap(node.body as AnyNode, '{if((--$guard.fuel&1023)===0)$guard.check();', '}')
@@ -28,7 +28,7 @@ export function instrument(code: string, tree: AnyNode): string {
     if (node.type === 'MemberExpression' && node.object.type === 'Identifier' && node.object.name === 'console')
       wrap(node.object, '$console(', `,${lineOf(node)})`)
   })
-  // `$earlyN` says whether this instance of scope N was created while the file loaded. If so, all nodes share its variables.
+  // The inserted flag `$earlyN` tells whether scope N was entered while the file loaded, so that all nodes share its variables.
   const { scopes, assignments } = analyseScopes(tree)
   const flags = new Map<Scope, string>()
   for (const scope of scopes) {
@@ -49,7 +49,7 @@ function firstStatementAt(node: AnyNode): number | null {
   return block.type === 'BlockStatement' ? block.start + 1 : null
 }
 
-/** Wrappings nest. Of two with the same range, the earlier is the outer one; an empty range comes before all that start there. */
+/** Inserts text around nested ranges of code. Of two equal ranges the earlier is outside; an empty one precedes all that start there. */
 function applyWrappings(code: string, wrappings: readonly Wrapping[]): string {
   const isEmpty = ({ start, end }: Wrapping): number => Number(start === end)
   const sorted = [...wrappings].sort((a, b) => a.start - b.start || isEmpty(b) - isEmpty(a) || b.end - a.end)

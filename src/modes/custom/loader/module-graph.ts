@@ -9,10 +9,10 @@ import type { CompiledModule, CompiledProtocol, ModuleImport } from './compiled-
 import { ModeLoadError } from './load-error.ts'
 
 const SCRIPT = /\.[cm]?[jt]s$/
-/** Keeps a data file that is imported by mistake from stalling the start. */
+/** Size limit of a source file, so that a data file imported by mistake does not stall the start. */
 const MAX_FILE_BYTES = 2 * 1024 * 1024
 
-/** Throws ModeLoadError. */
+/** Compiles a protocol's file and all the user's files that it imports. Throws ModeLoadError. */
 export function compileProtocol(file: string, baseDir: string, reservedNames: readonly string[]): ModeSource {
   const given = resolve(baseDir, file)
   const shown = displayPath(given)
@@ -24,7 +24,7 @@ export function compileProtocol(file: string, baseDir: string, reservedNames: re
   if (!SCRIPT.test(given)) throw new ModeLoadError(`${shown} is no protocol: give a file that ends in .ts or .js`)
   const path = realpathSync(given)
   const modules: Record<string, CompiledModule> = {}
-  // A set's iterator also visits the files that are added on the way.
+  // The work list of files to compile: iterating a Set also visits entries added during the loop.
   const files = new Set([path])
   for (const each of files) {
     const { imports, ...module } = readModule(each)

@@ -24,14 +24,14 @@ export class ModuleRunner {
     this.#printer = printer
   }
 
-  /** Packages come first, because an ES module loads only asynchronously. */
+  /** Loads all imported packages. Call it before `run`, which is synchronous, because an ES module loads only asynchronously. */
   async loadPackages(): Promise<void> {
     for (const [path, { imports }] of Object.entries(this.#modules))
       for (const one of imports)
         if (one.path === undefined) this.#packages.set(one, restrictPackage(one.specifier, await loadPackage(path, one)))
   }
 
-  /** Returns the file's exports. */
+  /** Runs a file unless it has been started already, and returns its exports. */
   run(path: string): unknown {
     const known = this.#started.get(path)
     if (known !== undefined) return known.exports
@@ -49,14 +49,14 @@ export class ModuleRunner {
       $guard: this.#guard,
       $file: path,
       $meta: { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) },
-      // The user may have a variable of their own named console.
+      // Gives a console that knows the calling line, unless the name `console` refers to a variable of the user's own.
       $console: (named: unknown, line: number) => {
         if (named !== console) return named
         consoles[line] ??= this.#printer.consoleAt(`${basename(path)}:${line}`)
         return consoles[line]
       },
     }
-    // In the block, the file may declare a name that is also a parameter.
+    // The code is wrapped in a block, so that it may declare a name that is also one of the injected parameters.
     compileFunction(`'use strict';{${this.#modules[path]?.code}\n}`, Object.keys(scope), { filename: path })(...Object.values(scope))
     module.loaded = true
     return module.exports
@@ -66,7 +66,7 @@ export class ModuleRunner {
     return [...this.#started.values()].map((module) => module.exports)
   }
 
-  /** The packages and what they export. */
+  /** Returns the loaded packages and their exported values, which must not be frozen with the user's data. */
   packageValues(): ReadonlySet<unknown> {
     const valuesOf = (loaded: object): unknown[] =>
       Object.values(Object.getOwnPropertyDescriptors(Object(loaded))).map(({ value }) => value)
@@ -78,7 +78,7 @@ export class ModuleRunner {
     const [first] = imports
     if (first === undefined) throw new ProtocolMistake(`require needs the name in quotes: require('${specifier}')`)
     const exported = first.path === undefined ? this.#packages.get(first) : this.run(first.path)
-    // In an import cycle, the other file has not exported everything yet.
+    // Skip the check for missing exports in an import cycle, where the other file has not exported everything yet.
     if (first.path !== undefined && this.#started.get(first.path)?.loaded === false) return exported
     for (const { names, line } of imports) {
       const missing = names.find((name) => name !== 'default' && !(name in Object(exported)))

@@ -14,7 +14,7 @@ export async function loadPackage(parent: string, { specifier, line, isRequire }
   if (/^splitbrain(?:\/|$)/.test(specifier)) throw new ModeLoadError(`${at}: import from '${API_SPECIFIER}', not from '${specifier}'`)
   const required = async (): Promise<object> => Module.createRequire(parent)(specifier)
   const imported = async (): Promise<object> => toCommonJs(await importFrom(parent, specifier))
-  // A package may offer only one of the two ways.
+  // A package may support only `require` or only `import`, so try the other if the first fails.
   const [first, second] = isRequire ? [required, imported] : [imported, required]
   return first().catch((error: NodeJS.ErrnoException) =>
     second().catch(() => {
@@ -29,7 +29,7 @@ export async function loadPackage(parent: string, { specifier, line, isRequire }
 
 type Namespace = { readonly default?: { readonly __esModule?: boolean } }
 
-/** `import()` resolves from the file that contains it. Node's public way to name another file is still experimental, and warns. */
+/** Imports a package as if from the file `parent`, through a stub module. Node's public API for this is experimental, and warns. */
 function importFrom(parent: string, specifier: string): Promise<Namespace> {
   const module = new Module(parent) as Module & { _compile(code: string, file: string, format: string): void }
   module._compile('module.exports = (name) => import(name)', `${parent}.cjs`, 'commonjs')
@@ -38,7 +38,7 @@ function importFrom(parent: string, specifier: string): Promise<Namespace> {
 
 function toCommonJs(namespace: Namespace): object {
   if (namespace.default?.__esModule === true) return namespace.default
-  // Node does not detect every named export of a CommonJS package.
+  // Merge in the default export's members, because Node does not detect every named export of a CommonJS package.
   return Object.defineProperty({ ...(typeof namespace.default !== 'string' && namespace.default), ...namespace }, '__esModule', {
     value: true,
   })

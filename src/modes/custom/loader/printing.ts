@@ -9,7 +9,7 @@ const MAX_LINES_PER_SECOND = 100
 const LEVELS = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'table', 'group']
 const IGNORED = ['groupEnd', 'time', 'timeEnd', 'timeLog', 'count', 'countReset', 'clear']
 
-/** Counts a process's lines in the current second of its own clock, which is virtual in the simulator. */
+/** Counts the lines that a process printed in the current second of its own (possibly simulated) clock, for rate limiting. */
 interface Allowance {
   second: number
   lines: number
@@ -20,19 +20,19 @@ export class Printer {
   #step: { readonly report: (text: string) => void; readonly allowance: Allowance } | null = null
   readonly #outsideSteps: Allowance = { second: 0, lines: 0 }
 
-  /** `write` gets each line at once, also one from the top level or from a handler that then throws. */
+  /** `write` gets each printed line immediately, even one printed while a file loads or by a handler that then throws. */
   constructor(write?: (line: string) => void) {
     this.#write = write
   }
 
-  /** `place` is `mine.ts:12`. */
+  /** Returns a `console` that prefixes each line with `place`, a source position such as `mine.ts:12`. */
   consoleAt(place: string): object {
     const print = (...values: unknown[]): void => this.#print(place, values)
     const assert = (holds: unknown, ...values: unknown[]): void => void (holds || print('Assertion failed', ...values))
     return Object.fromEntries([...LEVELS.map((name) => [name, print]), ...IGNORED.map((name) => [name, () => {}]), ['assert', assert]])
   }
 
-  /** Returns the mode with machines that report what they print. */
+  /** Returns a copy of the mode whose processes report their console output. */
   attachTo(mode: Mode): Mode {
     const { createNode, createClient, createHelper, describeEvent } = mode
     return {
@@ -44,7 +44,7 @@ export class Printer {
     }
   }
 
-  /** Replaces `step` on the machine itself, whose other members the simulator reads. */
+  /** Captures what a machine prints during `step`. Patches it in place, because the simulator reads its other members. */
   #watch(machine: Machine): Machine {
     const step = machine.step.bind(machine)
     const allowance: Allowance = { second: 0, lines: 0 }

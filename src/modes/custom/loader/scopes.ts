@@ -6,7 +6,7 @@ export interface Scope {
   readonly node: AnyNode
   readonly parent: Scope | null
   readonly names: Set<string>
-  /** The names that an inner function uses. */
+  /** The variables of this scope that an inner function uses. */
   readonly captured: Set<string>
 }
 
@@ -17,7 +17,7 @@ export interface OuterAssignment {
 }
 
 export interface ScopeAnalysis {
-  /** The first is the file's own. */
+  /** All scopes in the file, starting with the top-level one. */
   readonly scopes: readonly Scope[]
   /** The assignments by a function to a variable outside it. */
   readonly assignments: readonly OuterAssignment[]

@@ -1,9 +1,9 @@
-/** Prepares a loaded protocol for running: its functions get a budget, and the values that all nodes share become read-only. */
+/** Prepares a loaded protocol for running: limits the loops of its functions, and freezes the values that all nodes share. */
 import type { Definition, Role } from '../../../protocol/public/types.ts'
 import { ProtocolMistake } from '../mistake.ts'
 import { type Guard, KEEP_STATE_INSIDE, MAX_ITERATIONS } from './guard.ts'
 
-/** Replaces the definition's functions in place, because rules identify a role by its object. Returns each replacement's original. */
+/** Gives each function of the definition a loop limit, in place because rules compare roles by identity. Maps each to its original. */
 export function guardFunctions(definition: Definition, guard: Guard): WeakMap<object, object> {
   const originals = new WeakMap<object, object>()
   const seen = new Set<unknown>()
@@ -22,7 +22,7 @@ export function guardFunctions(definition: Definition, guard: Guard): WeakMap<ob
       // Unlike a wrapper, a proxy keeps the function's name and arity, and shows whether it is async.
       const guarded = new Proxy(value, { apply: (target, self, args) => guard.call(target, self, args, maxIterations) })
       originals.set(guarded, value)
-      // The user may have frozen the object. Its functions then get the budget of the last call.
+      // This does nothing if the user froze the object. Its functions then run on the iteration budget of the previous call.
       Reflect.set(owner, key, guarded)
     }
   }
@@ -30,9 +30,9 @@ export function guardFunctions(definition: Definition, guard: Guard): WeakMap<ob
   return originals
 }
 
-/** Freezes the user's data that `roots` lead to. `foreign` values and instances of a package's classes may cache, so they stay as they are. */
+/** Deep-freezes the user's data reachable from `roots`. Skips package values (`foreign`) and their instances, which may hold caches. */
 export function freezeShared(roots: readonly unknown[], foreign: ReadonlySet<unknown>, isUserFunction: (value: object) => boolean): void {
-  // A set's iterator also visits the values that are added on the way.
+  // The work list of values to freeze: iterating a Set also visits entries added during the loop.
   const values = new Set(roots.filter(isObject))
   const add = (value: unknown): void => void (isObject(value) && values.add(value))
   for (const value of values) {

@@ -11,7 +11,7 @@ export class SourceLines {
     this.#modules = modules
   }
 
-  /** Searches the compiled code for the function's text. Returns undefined for a function that the user did not write. */
+  /** Returns a function's file and line by searching the compiled code for its text; undefined if the user did not write it. */
   ofFunction(target: unknown): string | undefined {
     if (typeof target !== 'function') return undefined
     const text = Function.prototype.toString.call(target)
@@ -23,8 +23,8 @@ export class SourceLines {
   }
 
   /**
-   * Returns the line of the key whose own path shares the longest ending with `wanted`, since a role's handlers stand in an object of their
-   * own. Without such a key, it returns the line of the enclosing one.
+   * Returns the file and line of the object key at path `wanted`, or else of its enclosing key. The longest matching path suffix wins,
+   * because a role's handlers are written in a separate object.
    */
   ofKey(wanted: readonly string[]): string | undefined {
     let best: { readonly score: number; readonly place: string } | undefined
@@ -39,7 +39,7 @@ export class SourceLines {
     return best?.place ?? (wanted.length > 1 ? this.ofKey(wanted.slice(0, -1)) : undefined)
   }
 
-  /** Returns the innermost frame in a user's file. */
+  /** Returns the file and line of the error's innermost stack frame that lies in a user's file. */
   ofError(error: unknown): string | undefined {
     for (const frame of error instanceof Error ? String(error.stack).split('\n') : []) {
       const file = Object.keys(this.#modules).find((path) => frame.includes(`${path}:`))

@@ -1,4 +1,4 @@
-/** Walks the syntax trees of acorn. */
+/** Walks the syntax trees that the JavaScript parser acorn produces. */
 import type { AnyNode } from 'acorn'
 
 export function childrenOf(node: AnyNode): AnyNode[] {
@@ -7,7 +7,7 @@ export function childrenOf(node: AnyNode): AnyNode[] {
     .filter((value) => typeof value?.type === 'string')
 }
 
-/** `ancestors` begins with the root, and is valid only during the call. */
+/** Calls `visit` on every syntax node. Its `ancestors` argument begins with the root, and is valid only during that call. */
 export function walk(node: AnyNode, visit: (node: AnyNode, ancestors: readonly AnyNode[]) => void, ancestors: AnyNode[] = []): void {
   visit(node, ancestors)
   ancestors.push(node)

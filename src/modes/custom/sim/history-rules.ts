@@ -7,7 +7,7 @@ import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import { KV_OPERATIONS, type Program } from '../program.ts'
 import { evaluateRule } from '../world.ts'
 
-/** Throws Violation with the time of the first result that breaks a rule. Returns the result of a check that could not decide. */
+/** Checks the history; throws Violation, timed at the first result that breaks a rule. Returns an undecided check's result, if any. */
 export function checkHistory(
   program: Program,
   history: readonly HistoryEvent[],
@@ -27,7 +27,7 @@ export function checkHistory(
   for (const [name, rule] of Object.entries(definition.history ?? {})) {
     const why = evaluateRule(name, rule, entries)
     if (why === null) continue
-    // A rule may be about the whole run, and fail on every prefix. Only the same complaint shows that a prefix holds the cause.
+    // Find when the rule first failed. A rule about the whole run may fail on any prefix, so only the same message counts.
     const ends = entries.flatMap(({ end }) => (Number.isFinite(end) ? [end] : [])).sort((a, b) => a - b)
     const failsAt = (length: number): boolean => complaintAt(name, rule, entries, ends[length - 1] ?? 0) === why
     const endMs = !failsAt(0) && failsAt(ends.length) ? ends[shortestFailingPrefix(ends.length, failsAt) - 1] : undefined
@@ -47,7 +47,7 @@ function complaintAt(name: string, rule: Rule<readonly HistoryEntry[]>, entries:
   }
 }
 
-/** Bisects, given that the whole fails. */
+/** Finds the length of the shortest failing prefix by binary search, given that the full `length` fails. */
 function shortestFailingPrefix(length: number, failsAt: (length: number) => boolean): number {
   let [passes, fails] = [0, length]
   while (fails - passes > 1) {

@@ -1,4 +1,4 @@
-/** Watches every handler of a simulated run: keeps the `World` of the user's rules, and checks `always` and `sometimes` after each. */
+/** Observes every handler call of a simulated run: updates the state that the user's rules see, and checks `always` and `sometimes`. */
 import { assert } from '../../../protocol/assert.ts'
 import type { Machine } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
@@ -17,7 +17,7 @@ import { StepRows } from './step-rows.ts'
 
 /** A correct protocol needs a small fraction of this many handler calls. The limit ends a run whose messages multiply. */
 const MAX_STEPS = 300_000
-/** A handler counts as rare while it has had at most this share of a run's steps, or has hardly run at all. */
+/** A handler is rare, and so a target for faults, while it has at most this share of a run's steps or has hardly run at all. */
 const RARE_SHARE = 0.04
 const RARE_COUNT = 4
 
@@ -30,7 +30,7 @@ interface UnsyncedStep {
   readonly position: number
   readonly record: Uint8Array | undefined
   readonly events: readonly EmittedEvent[]
-  /** Whether a message left without waiting, so that others may have seen the step. */
+  /** Whether the step sent a message without waiting for the disk sync, so that other processes may have seen its effects. */
   readonly escaped: boolean
 }
 
@@ -84,7 +84,7 @@ export class ObservedCluster {
     }
   }
 
-  /** Call when the run ends with an error. */
+  /** Adds the unfinished handler call to the trace. Call it when the run ends with an error. */
   abort(): void {
     this.#rows?.abort()
   }
@@ -114,7 +114,7 @@ export class ObservedCluster {
     return machine
   }
 
-  /** Returns whether the step wrote to the log. */
+  /** Records a step's events, and remembers the step while a crash can still undo it. Returns whether it wrote to the log. */
   #noteEvents(id: Id, { events, sends }: Effects, upTo: number | null, record: Uint8Array | undefined): boolean {
     for (const event of events) {
       this.#emitted.push(event)
@@ -131,7 +131,7 @@ export class ObservedCluster {
     return hasWritten
   }
 
-  /** Returns whether the handler is a rare one. */
+  /** Counts a handler call, and returns whether that handler has run only rarely. Throws Violation beyond MAX_STEPS. */
   #countStep(handler: string): boolean {
     const count = (this.#handlerCounts.get(handler) ?? 0) + 1
     this.#handlerCounts.set(handler, count)
@@ -159,7 +159,7 @@ export class ObservedCluster {
     this.#checkRules()
   }
 
-  /** A step whose writes the crash has lost, and of which no message told, never happened. Its events would accuse a correct protocol. */
+  /** Drops the events of steps that a crash undid before any message revealed them. They would make a correct protocol fail its rules. */
   #forgetUndoneEvents(id: Id, lastRecord: Uint8Array | undefined): void {
     const steps = this.#unsynced.get(id) ?? []
     this.#unsynced.delete(id)

@@ -1,4 +1,4 @@
-/** Draws the scenario for a user's protocol: a cluster, a network and a swarm of the faults that the protocol allows. */
+/** Generates a random scenario for a user's protocol: a cluster, a network and a subset of the faults that the protocol allows. */
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import type { Faults } from '../../../protocol/public/types.ts'
@@ -21,7 +21,7 @@ export function allowedFaults({ definition: { faults = {} } }: Program): Allowed
   return { crash, pause, partition, loss, duplicate, clock, wipe }
 }
 
-/** The shared faults, with the switches that each needs. A blocked or held link loses messages. */
+/** For each standard simulator fault, the `faults` flags that a protocol must allow. Blocking or holding a link counts as loss. */
 const NEEDS: Readonly<Partial<Record<FaultName, readonly (keyof Faults)[]>>> = {
   kill: ['crash'],
   'kill-leader': ['crash'],
@@ -44,8 +44,8 @@ const NEEDS: Readonly<Partial<Record<FaultName, readonly (keyof Faults)[]>>> = {
 }
 
 /**
- * Ranges in milliseconds. A `burst` has overlapping operations from the first moment, for races in quorum protocols. `churn` changes
- * leaders faster than they can finish their work. `outages` last long enough for timeouts of a second or two to fire.
+ * Timing profiles of a scenario, with ranges in milliseconds. `burst` overlaps operations from the start, for races in quorum protocols.
+ * `churn` changes leaders faster than they can finish their work. `outages` last long enough for timeouts of a second or two to fire.
  */
 const PACES = [
   { name: 'burst', phase: [150, 500], every: [10, 60], hold: [20, 200], timeouts: [100, 300, 1000], waitMs: 3000 },
@@ -53,7 +53,7 @@ const PACES = [
   { name: 'outages', phase: [4000, 7000], every: [400, 900], hold: [1500, 4000], timeouts: [300, 1000, 2500], waitMs: 10_000 },
 ] as const
 
-/** About as many operations fit into a fault phase. It bounds the cost of a seed and of checking its history. */
+/** Roughly how many operations the clients issue while faults are injected. It bounds the cost of simulating and checking a seed. */
 const OPERATIONS_PER_SEED = 90
 
 export function drawScenario(mode: Mode, program: Program, seed: number, fixedSize?: number): CustomScenario {
@@ -66,7 +66,7 @@ export function drawScenario(mode: Mode, program: Program, seed: number, fixedSi
   const drawUs = ([low, high]: readonly [number, number]): number => random.between(low, high) * MS
   const faultPhaseUs = drawUs(pace.phase)
   const clientCount = Object.keys(program.operations).length === 0 ? 0 : random.between(2, 5)
-  // A protocol that routes its requests may rely on where they arrive.
+  // Do not pin operations to a node if the protocol routes its own requests, since it may rely on where they arrive.
   const { client = {} } = definition
   const mayPin = !('kind' in client) && client.route === undefined
   return {

@@ -1,4 +1,4 @@
-/** The faults for a user's protocol beyond the shared ones: slow links, clients cut off, quick restarts, and faults right after a step. */
+/** Extra simulator faults for a user's protocol: slow links, clients cut off, quick restarts, and faults right after a step. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
 import { declareSituations, type Situation } from '../../../protocol/situations.ts'
@@ -8,13 +8,13 @@ import type { Scenario } from '../../../sim/runner/scenario.ts'
 import type { SimEndpoint } from '../../../sim/world/endpoint.ts'
 import type { AllowedFaults } from './scenario.ts'
 
-/** The moments at which faults are aimed. They need no knowledge of the protocol. */
+/** The kinds of step right after which a fault may be injected. Detecting them needs no knowledge of the protocol. */
 export const MOMENTS = declareSituations('step', {
   rare: 'a server ran a handler that it seldom runs, such as that of a vote',
   unsynced: 'a server changed its disk, and the change is not yet durable',
 })
 
-/** Without a limit, aimed faults would stop all progress. */
+/** Limit on faults injected right after a chosen step. Without it, they would stop all progress. */
 const MAX_AIMED_FAULTS = 10
 
 type Link = readonly [from: EndpointId, to: EndpointId]
@@ -31,7 +31,7 @@ export function drawScriptedFaults(scenario: Scenario, allowed: AllowedFaults): 
     return isAllowed && chance > 0 ? [{ on, chance, play: (script) => (aimed++ < MAX_AIMED_FAULTS ? play(script) : null) }] : []
   }
   return [
-    // Every protocol must bear delay, so the mix is never empty.
+    // Every protocol must tolerate delay, so slow links are always included and the list of faults is never empty.
     { weight: random.between(1, 4), play: faults.slowLinks },
     ...sometimes(true, faults.storm),
     ...sometimes(allowed.partition, faults.splitWithClients),
@@ -73,7 +73,7 @@ class Faults {
     return `storm with loss ${loss} and jitter ${jitterUs / MS} ms`
   }
 
-  /** Unlike the shared partition, it puts each client on one side. */
+  /** Partitions the network and, unlike the simulator's standard partition, puts each client on one side too. */
   readonly splitWithClients: Play = (script) => {
     const { random } = script
     const servers = random.shuffle(serverIds(script))
@@ -119,7 +119,7 @@ class Faults {
     return `quick restart of ${victim.id}`
   }
 
-  /** Where no message may be lost, a partition delays them until it is over. */
+  /** Blocks the links. If the protocol allows no message loss, their messages are delayed until the partition ends instead. */
   #block(script: FaultScript, links: readonly Link[], text: string): string | null {
     const { injector, random } = script
     const holdUs = this.#holdUs(random)

@@ -1,4 +1,4 @@
-/** The simulation of a user's protocol. After the faults it must serve again, unless it says otherwise, and its `atEnd` rules must come true. */
+/** Simulates a user's protocol. After the faults it must serve again (unless `recovers: false`) and satisfy its `atEnd` rules. */
 
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { assert } from '../../../protocol/assert.ts'
@@ -49,7 +49,7 @@ class CustomSimTest implements SimTest {
   readonly checker: InvariantChecker
   readonly workload: CustomWorkload
   readonly scriptedFaults: readonly ScriptedFault[]
-  /** Being unavailable under faults is no mistake. `#requireAnswersWithoutFaults` keeps a run from passing vacuously. */
+  /** No operation has to succeed under faults. `#requireAnswersWithoutFaults` keeps a run from passing vacuously. */
   readonly minOkOps = 0
   readonly wantedOkOps = WANTED_OK_OPS
   readonly #mode: Mode
@@ -59,7 +59,7 @@ class CustomSimTest implements SimTest {
   /** Whether this run has no faults, and only tests that the protocol answers at all. */
   readonly #isControl: boolean
   #run: RunAccess | null = null
-  /** Reported only after the history is checked: a wrong answer is the graver finding, and often the cause of a stall. */
+  /** A failure to recover, reported only after the history check: a wrong answer is more serious, and often the cause. */
   #stall: Violation | null = null
 
   constructor(mode: Mode, program: Program, seed: number, changes: ScenarioChanges, isControl: boolean) {
@@ -96,7 +96,7 @@ class CustomSimTest implements SimTest {
     }
     phase.settle(RECOVERY_US, 'after the last fault')
     const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations(phase)
-    // A broken rule of atEnd says more about a protocol that never answers than the missing answers do.
+    // If no operation ever succeeded, report a broken `atEnd` rule first: it says more than the missing answers do.
     const unmet = stalled !== null && !this.#hasSucceeded ? this.#awaitEndRules(phase) : null
     if (unmet !== null) throw unmet
     if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
@@ -141,7 +141,7 @@ class CustomSimTest implements SimTest {
     return null
   }
 
-  /** Returns null as soon as a request succeeds. With `acceptsRefusal`, so does a definite failure that may be the right answer. */
+  /** Retries until a request succeeds (returns null) or time is up (returns why). `acceptsRefusal` also accepts a legitimate failure. */
   #retry(phase: RecoveryPhase, next: () => ClientRequest, acceptsRefusal: boolean): string | null {
     const deadlineUs = phase.nowUs + RECOVERY_US
     for (let timeoutUs = FIRST_TIMEOUT_US; ; ) {

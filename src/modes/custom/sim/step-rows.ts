@@ -10,7 +10,7 @@ const INDENT = '    '
 
 export class StepRows {
   readonly #addRow: (text: string) => void
-  /** The text of the last step without effect on the state, by process and cause. */
+  /** The trace text of the last step that changed no state, by process and cause, so that its repeats can be left out. */
   readonly #lastIdle = new Map<string, string>()
   #open: { readonly cause: string; readonly kind: string; readonly before: object } | null = null
   #printed: string[] = []
@@ -28,7 +28,7 @@ export class StepRows {
     this.#printed.push(`${INDENT}prints ${line}`)
   }
 
-  /** `state` is null if the process's state is of no interest. A step that changes nothing is left out if it repeats, like a heartbeat. */
+  /** Adds a finished step to the trace, unless it repeats and changes nothing, like a heartbeat. A null `state` hides state changes. */
   end(state: ProcessState | null, { sends, events }: Effects): void {
     if (this.#open === null) return
     const { cause, kind, before } = this.#open

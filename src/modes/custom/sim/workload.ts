@@ -10,12 +10,12 @@ import { drawRequest } from '../world.ts'
 import type { CustomScenario } from './scenario.ts'
 
 export class CustomWorkload implements Workload {
-  /** In order of invocation. Times are in milliseconds. */
+  /** The history of operations, in order of invocation. Times are in milliseconds. */
   readonly entries: HistoryEntry[] = []
   readonly #program: Program
   readonly #scenario: CustomScenario
   readonly #nowUs: () => number
-  /** Each client's newest entry, as an index. */
+  /** The index in `entries` of each client's newest operation. */
   readonly #newest = new Map<EndpointId, number>()
   readonly #serials = new Map<EndpointId, number>()
   readonly #results = new Map<EndpointId, Result>()
@@ -32,7 +32,7 @@ export class CustomWorkload implements Workload {
     return { ...this.draw(client, random), ...(random.chance(pinned) && { via: random.pick(nodes) }) }
   }
 
-  /** A request that is pinned to no node. */
+  /** Generates a random request that may go to any node. */
   draw(client: EndpointId, random: Random): ClientRequest {
     const { keys, nodes } = this.#scenario
     const serial = (this.#serials.get(client) ?? 0) + 1
@@ -48,7 +48,7 @@ export class CustomWorkload implements Workload {
     this.entries.push({ ...asked, outcome: 'unknown', result: null, start: nowUs / 1000, end: Number.POSITIVE_INFINITY })
   }
 
-  /** Notes the result as the protocol gave it, since an `OperationResult` holds only text. */
+  /** Records an operation's result as the protocol returned it, since the lab's `OperationResult` holds only text. */
   onEnded(client: EndpointId, result: Result): void {
     this.#results.set(client, result)
   }

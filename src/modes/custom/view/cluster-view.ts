@@ -1,4 +1,4 @@
-/** Derives the node table, the `expect` subjects, the summary and the predicted health from the rows that the processes report. */
+/** Derives the node table, the `expect` subjects, the summary and the predicted health from each process's reported status row. */
 import type { NodeStatusRow, RoleClass } from '../../../protocol/display-types.ts'
 import { abbreviateIds, nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { ClusterSummary, FaultView, NodeView, PredictedHealth, SubjectSpec } from '../../../protocol/mode.ts'
@@ -10,10 +10,10 @@ import { type Cell, type Row, rowOf, toCell } from './row.ts'
 
 const MAX_SHOWN_CHARS = 24
 const ROLE_CLASSES: Readonly<Record<string, RoleClass>> = { leader: 'lead', candidate: 'seek', follower: 'plain' }
-/** The table of the `nodes` command has these columns already. */
+/** The columns that the table of the `nodes` command always has, whatever the protocol reports. */
 const TABLE_COLUMNS = ['node', 'state', 'memory']
 
-/** The columns of every role's initial row. A lab file is parsed before any process runs, so only these can be subjects. */
+/** Returns the columns of each role's initial status row. Only these work in `expect`, as labs are parsed before any process runs. */
 export function columnsOf(program: Program): readonly string[] {
   const columns = [...nodeIds(program.nodeCount), ...program.helpers].flatMap((id) => {
     const role = roleOf(program, id)
@@ -68,14 +68,14 @@ export function subjectsOf(columns: readonly string[]): SubjectSpec[] {
 export function summarize(nodes: readonly NodeView[]): ClusterSummary {
   const [leader] = leadersOf(nodes)
   const concern = { kind: 'none' } as const
-  // Roles such as `head` and `tail` do not mean that a leader is missing.
+  // Report a missing leader only if the nodes use election roles; a protocol with roles such as `head` and `tail` has none.
   const elects = nodes.some((view) => Object.hasOwn(ROLE_CLASSES, String(liveRow(view).role)))
   if (elects) return { leader: leader?.id ?? null, term: leader === undefined ? highestTerm(nodes) : termOf(leader), concern }
   const live = nodes.filter(({ state }) => state === 'live').length
   return { leader: null, term: null, concern, facts: [{ name: 'up', value: `${live} of ${nodes.length}` }] }
 }
 
-/** Every row gets all columns, since the table aligns them by position. */
+/** Builds a node's table row. Every row gets all columns, since the table aligns them by position. */
 export function statusRow(columns: readonly string[], view: NodeView, nodes: readonly NodeView[]): NodeStatusRow {
   const row = liveRow(view)
   const names = new Set([...columns, ...nodes.flatMap((node) => Object.keys(liveRow(node)))])
@@ -86,7 +86,7 @@ export function statusRow(columns: readonly string[], view: NodeView, nodes: rea
   return { role, weight: weight ?? (view.status === null ? 'none' : 'plain'), facts, strip: null }
 }
 
-/** A protocol does not say which faults it tolerates, so every prediction is uncertain, and no outage is a finding. */
+/** Predicts the health, always as uncertain: a user's protocol does not say which faults it tolerates, so no outage counts as a bug. */
 export function predictHealth({ members, helpersDown, isUp, isLinked }: FaultView): PredictedHealth {
   const guess = (state: PredictedHealth['state'], why: string): PredictedHealth => ({ state, uncertain: true, spare: -1, why })
   if (!members.some(isUp)) return guess('unhealthy', 'no node is up')

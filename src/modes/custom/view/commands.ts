@@ -1,4 +1,4 @@
-/** What a protocol adds to the prompt: its own operations, the command `state`, the banner, and the lines of its events. */
+/** What a user's protocol adds to the prompt: its own operations, the command `state`, the welcome banner, and event texts. */
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { DataCommandSpec, ModeBanner, ViewCommandSpec } from '../../../protocol/mode.ts'
 import { KV_OPERATIONS, type Program } from '../program.ts'
@@ -51,7 +51,7 @@ export const stateCommand: ViewCommandSpec = {
   },
 }
 
-/** Suggests a write, a fault and a read, as far as the protocol has them. */
+/** Builds the welcome banner, which suggests a write, a fault and a read if the protocol supports them. */
 export function bannerOf(program: Program): ModeBanner {
   const { operations, nodeCount, name, definition } = program
   const names = [...new Set([...Object.keys(KV_EXAMPLES), ...Object.keys(operations)])].filter((f) => Object.hasOwn(operations, f))
@@ -68,7 +68,7 @@ export function bannerOf(program: Program): ModeBanner {
 
 export function describeEvent(node: EndpointId, event: MachineEvent): string | null {
   if (!isEmitted(node, event)) return null
-  // The runtime adds `stamp`, the event's logical clocks.
+  // Leave out `from` and `stamp` (the event's logical clocks), which the runtime added.
   const { type, from: _, stamp: __, ...fields } = event
   return String(toCell([node, type, ...Object.entries(fields).map(([name, value]) => `${name}=${toCell(value) ?? 'none'}`)].join(' ')))
 }

@@ -27,7 +27,7 @@ function toEntry({ request, client, outcome, result, begin, end }: ModeOperation
   }
 }
 
-/** A recorded `put`, `del` or `cas` repeats its argument, and a protocol's own operation has its result as JSON text. */
+/** Converts a recorded result for the user's rules: null for `put`, `del` and `cas`, and parsed JSON for a user-defined operation. */
 function resultOf(f: string, recorded: unknown): Data {
   if (typeof recorded !== 'string' || ['put', 'del', 'cas'].includes(f)) return null
   return KV_OPERATIONS.includes(f) ? recorded : JSON.parse(recorded)

@@ -1,4 +1,4 @@
-/** Adds to a role's machine what the live lab needs: the answers to its queries, and settings that change while it runs. */
+/** Extends a role's machine for runs with real processes: it answers the lab's queries, and accepts setting changes at run time. */
 import type { InspectQuery, Output, StepInput } from '../../../protocol/machine.ts'
 import type { Settings as TextSettings } from '../../../protocol/mode.ts'
 import type { EmittedEvent, Process } from '../../../protocol/public/types.ts'
@@ -12,7 +12,7 @@ export interface Status {
 
 /** The answer to the queries `state` and `version`. */
 export interface StateReport {
-  /** Changes with every step, and never repeats. */
+  /** Identifies the process's current state: it changes with every step, and never repeats. */
   readonly version: string
   /** A `SampledState` as JSON. Omitted for the query `version`; null if it is too large. */
   readonly json?: string | null
@@ -22,7 +22,7 @@ export interface SampledState {
   readonly disk: object
   readonly memory: object
   readonly events: readonly EmittedEvent[]
-  /** Whether `events` has all that the process ever emitted. A restart loses them. */
+  /** Whether `events` holds every event that the process ever emitted. A restart loses the earlier ones. */
   readonly hasAllEvents: boolean
 }
 
@@ -87,7 +87,7 @@ export class InspectedMachine extends RoleMachine {
   }
 }
 
-/** Tells an event of `me.emit` from one of the runtime, which has no `from`. */
+/** Whether the protocol emitted the event with `me.emit`. The runtime's own events have no `from`. */
 export function isEmitted(id: string, event: { readonly type: string; readonly from?: unknown }): event is EmittedEvent {
   return event.from === id
 }
@@ -96,7 +96,7 @@ function isTable(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Looks for the key in the objects at the top of `disk` and `memory`. An entry such as `{ value, version }` counts as its value. */
+/** Finds a key's local value in the top-level objects of `disk` and `memory`. An entry like `{ value, version }` gives its `value`. */
 function peek({ id, disk, memory }: Process, key: string): object {
   const tables: readonly Readonly<Record<string, unknown>>[] = [...Object.values(disk), ...Object.values(memory)].filter(isTable)
   if (tables.length === 0) return { why: `has no table of keys; state ${id} shows what it keeps` }

@@ -1,4 +1,4 @@
-/** Runs a protocol's `view` and `always` rules in the live lab, on states that it collects from the processes. */
+/** Runs a protocol's `view` function and `always` rules against real processes, on states that it collects from them. */
 import type { InvariantWatch } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { ClusterInspector } from '../../../protocol/mode.ts'
@@ -15,9 +15,9 @@ const MAX_VIEW_LINES = 200
 
 interface Sample {
   readonly id: Id
-  /** Null if the process did not answer. */
+  /** Identifies the process's state, and changes with every step. Null if the process did not answer. */
   readonly version: string | null
-  /** Null if the state is too large, or the process did not answer. */
+  /** The process's state; null if it is too large, or if the process did not answer. */
   readonly state: SampledState | null
 }
 
@@ -52,7 +52,7 @@ function worldOf(program: Program, cluster: ClusterInspector, processes: readonl
   })
 }
 
-/** A process that does not answer appears with its last sampled disk, and a dead one with its initial memory. */
+/** Returns a function that renders the protocol's view. A silent process shows its last sampled disk, a dead one its initial memory. */
 export function createView(program: Program): (cluster: ClusterInspector) => Promise<readonly string[]> {
   const { view } = program.definition
   if (view === undefined) return async (cluster) => rowLines(program, cluster)
@@ -80,7 +80,7 @@ export function createView(program: Program): (cluster: ClusterInspector) => Pro
   }
 }
 
-/** The default view shows the cells that the node table has to shorten or drop. */
+/** The default view: one line per process with its full status row, which the node table may have to shorten. */
 async function rowLines(program: Program, cluster: ClusterInspector): Promise<readonly string[]> {
   return Promise.all(
     processesOf(program, cluster).map(async (id) => {
@@ -138,7 +138,7 @@ export function createInvariantWatch(program: Program): InvariantWatch {
   }
 }
 
-/** A rule that throws does not hold. */
+/** Evaluates a rule, and returns why it fails or null. A rule that throws counts as failed. */
 export function judge(evaluate: () => string | null): string | null {
   try {
     return evaluate()

@@ -9,11 +9,11 @@ const MAX_COLUMNS = 16
 const MAX_CELL_CHARS = 200
 /** The default row shows an object's content up to this length, and else its size. */
 const MAX_SUMMARY_CHARS = 24
-/** Listing the keys of a table this large takes too long to repeat for every status. */
+/** From this many keys on, an object's key count is cached, since listing the keys for every status takes too long. */
 const LARGE_TABLE_KEYS = 1_000
 const largeTables = new WeakMap<object, { readonly keys: number; reuses: number }>()
 
-/** A `row` that throws shows its error as the only column, since a display must not halt the process. */
+/** Builds a process's status row. If the user's `row` function throws, the error is the only column, and the process goes on. */
 export function rowOf({ handlers }: Role, process: Process): Row {
   const { row } = handlers as { readonly row?: (process: Process) => object }
   if (row === undefined) return toRow({ ...process.memory, ...process.disk }, summarize, [process.disk, process.memory])
@@ -38,7 +38,7 @@ export function toCell(value: unknown, maxChars = MAX_CELL_CHARS): Cell {
   return text.length > maxChars ? `${text.slice(0, maxChars - 1)}…` : text
 }
 
-/** An array counts as its length, so that `expect log(n1) = 3` works. */
+/** Reduces a state value to one table cell. An array becomes its length, so that `expect log(n1) = 3` works. */
 function summarize(value: unknown): Cell {
   if (Array.isArray(value)) return value.length
   if (typeof value !== 'object' || value === null) return toCell(value)
@@ -47,7 +47,7 @@ function summarize(value: unknown): Cell {
   return text !== null && text.length <= MAX_SUMMARY_CHARS ? text : `{${keys} ${keys === 1 ? 'key' : 'keys'}}`
 }
 
-/** The count of a large table is reused for one status per thousand keys, which keeps the average cost constant. */
+/** Counts an object's keys. A large count is reused for one status report per thousand keys, to keep the average cost constant. */
 function countKeys(table: object): number {
   const known = largeTables.get(table)
   if (known !== undefined && known.reuses-- > 0) return known.keys

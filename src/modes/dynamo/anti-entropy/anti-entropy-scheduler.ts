@@ -22,7 +22,7 @@ export function createAntiEntropy(ctx: NodeContext): NodeComponent {
 class AntiEntropy implements NodeComponent {
   readonly #ctx: NodeContext
   readonly #names: PartitionNames
-  /** The peers not yet visited in the current cycle. */
+  /** The peers not yet compared with in the current pass over all peers. */
   #cycle: EndpointId[] = []
   #isSyncing = false
   #rounds = 0

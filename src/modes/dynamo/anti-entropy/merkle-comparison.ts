@@ -5,14 +5,14 @@ import { childPath, isLeafPath } from './xor-merkle-tree.ts'
 export type ChildHashes = readonly string[]
 
 export type ComparisonStep =
-  /** The caller must fetch the child hashes of these paths from both trees, in this order. */
+  /** The next step: the caller must fetch the child hashes of these tree paths from both trees, in this order. */
   | { readonly ask: readonly string[] }
   /** The comparison is finished, with these differing leaves. The list is empty if the trees are equal. */
   | { readonly differing: readonly string[] }
 
 /** A breadth-first comparison. It always terminates, because no path is requested twice or below a leaf. */
 export class MerkleComparison {
-  /** Inner paths that differ and have not been expanded yet. */
+  /** The paths of inner tree nodes whose hashes differ and whose children have not been compared yet. */
   #pendingPaths: readonly string[]
   readonly #leaves: string[] = []
   readonly #batchSize: number

@@ -1,6 +1,6 @@
 /** The interface of a Merkle tree over the keys of one partition (Dynamo §4.7). Equal roots mean equal copies. */
 
-/** A path is a string of child indexes starting at the root, and `''` is the root itself. */
+/** A Merkle tree whose nodes are addressed by path: a string of child indexes from the root, with `''` for the root itself. */
 export interface MerkleTree {
   readonly root: string
   children(path: string): readonly string[]

@@ -1,4 +1,4 @@
-/** The responder's side of a Merkle sync. It only tracks open sessions and expires idle ones, so an abort leaves no state. */
+/** Answers a peer's Merkle sync requests. Its only state is the list of open sessions, which expire, so an abort leaves nothing. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
 import { readKey } from '../../shared/message-field-schemas.ts'
@@ -11,7 +11,7 @@ import { servePeers } from '../rpc/peer-handlers.ts'
 const MAX_SESSIONS = 4
 const SESSION_EXPIRY_US = 4_000_000
 export const MAX_PATHS_PER_REQUEST = 64
-/** Soft limit on the key digests in one reply. A leaf is never split. */
+/** Soft limit on the key digests in one reply: all keys of one Merkle leaf are always sent together. */
 const MAX_KEYS_PER_REPLY = 400
 
 type SyncRefusal = 'map' | 'busy' | 'not-home' | 'malformed'
@@ -104,7 +104,7 @@ export class SyncServer {
     return { body: { type: 'sync-children', children: paths.map((path) => tree.children(path)) }, after: this.#ctx.copies.flush() }
   }
 
-  /** Returns the key digests of as many of the requested leaves as fit. */
+  /** Returns the key digests of the requested Merkle leaves, for as many leaves as fit into one reply. */
   #keys(partition: number, body: MessageBody): SyncReply | SyncRefusal {
     const paths = parsePaths(body.paths)
     if (paths === undefined) return 'malformed'
@@ -120,7 +120,7 @@ export class SyncServer {
     return { body: { type: 'sync-keys', leaves }, after: this.#ctx.copies.flush() }
   }
 
-  /** Returns the copies of as many of the keys as fit. `told` is the number of keys handled, including those that no longer exist. */
+  /** Returns as many of the requested copies as fit into one reply. `told` counts the keys handled, including those now gone. */
   #fetch(body: MessageBody): SyncReply | SyncRefusal {
     const keys = readList(body.keys, readKey, MAX_BATCH_ITEMS)
     if (keys === undefined) return 'malformed'

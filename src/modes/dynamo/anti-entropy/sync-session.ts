@@ -19,13 +19,13 @@ import { MAX_PATHS_PER_REQUEST } from './sync-server.ts'
 
 export interface SyncGoal {
   readonly peer: EndpointId
-  /** The partition's stable name. */
+  /** The partition to compare, identified by a name that stays the same across ring changes. */
   readonly partition: string
   readonly cause: 'merkle' | 'transfer'
   /** `pull` fetches the peer's differing copies, and `push` sends the local ones. */
   readonly pull: boolean
   readonly push: boolean
-  /** Whether to proceed if the peer's partition is incomplete. */
+  /** Whether to sync even if the peer has not yet received all data of the partition. */
   readonly allowsIncomplete: boolean
 }
 
@@ -40,7 +40,7 @@ interface SyncSuccess {
   readonly moved: number
   /** Number of copies skipped as malformed. */
   readonly skipped: number
-  /** The largest read quorum (R) that the peer could count towards at session start, and the nodes it had yet to fetch from. */
+  /** The largest read quorum (R) that the peer could count towards at session start, and the nodes whose data it still had to fetch. */
   readonly peerMaxR: number
   readonly peerUnmerged: readonly EndpointId[]
 }
@@ -76,7 +76,7 @@ class SyncSession {
   readonly #done: (outcome: SyncOutcome) => void
   readonly #mapDigest: string
   #root = ''
-  /** The incarnation in the peer's first reply. */
+  /** The peer's incarnation (start count) in its first reply, kept to detect a restart during the session. */
   #peerIncarnation: unknown = null
   #peerMaxR = 0
   #peerUnmerged: readonly EndpointId[] = []

@@ -129,7 +129,7 @@ export function childPath(path: string, i: number): string {
   return path + DIGITS.charAt(i)
 }
 
-/** The 64-bit result of `hashText` and `mixPair`, shared to avoid an allocation per hash. */
+/** Holds the 64-bit result of the last `hashText` or `mixPair` call. One object is reused, to avoid an allocation per hash. */
 const hashResult = { high: 0, low: 0 }
 
 function hashText(key: string, digest: string): void {

@@ -93,7 +93,9 @@ export class DynamoClient extends DisklessMachine {
     }
   }
 
-  /** Only timeouts can be set on a client. The nodes apply the current R, W and quorum type unless an operation overrides them. */
+  /**
+   * Changes a setting of this client; only timeouts apply. R, W and quorum type come from the nodes, unless an operation overrides them.
+   */
   #set(name: string, value: string): void {
     this.#options = withTimeoutSetting(this.#options, name, value)
   }
@@ -158,12 +160,12 @@ export class DynamoClient extends DisklessMachine {
 
   #call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     assert(this.#rpc !== null, 'a client starts before it asks')
-    // The load balancer picks the node, so it is also the one that tags a write with that node's incarnation.
+    // The load balancer picks the target node, so the load balancer, not this client, tags a write with that node's incarnation.
     if (to === LOAD_BALANCER_ID) this.#rpc.call(to, body, timeoutUs, done)
     else this.#fencing.call(to, body, timeoutUs, done)
   }
 
-  /** Returns the next write id. After a restart it includes the incarnation, because the counter starts again. */
+  /** Returns a new unique write id. After a restart the id includes the client's incarnation, because the counter starts again. */
   #nextOp(): string {
     this.#writeCount++
     return this.#incarnation === 1 ? `${this.#id}.${this.#writeCount}` : `${this.#id}.${this.#incarnation}.${this.#writeCount}`

@@ -3,7 +3,7 @@ import { byText, coversContext, unionContexts } from '../versions/causal-context
 import { type ClientContext, EMPTY_CONTEXT } from './context-token.ts'
 
 const MAX_KEYS = 1_000
-/** Maximum dots (version ids) in a context, which every write carries and blind writes would grow without limit. */
+/** Maximum dots (version ids) in a cached context. Every write carries the context, and blind writes would grow it forever. */
 const MAX_DOTS = 32
 /** Maximum write ids in a context. It is generous, because dropping ids hides which versions a write superseded. */
 const MAX_OPS = 1_024
@@ -15,12 +15,12 @@ export class ContextCache {
     return this.#contexts.get(key) ?? null
   }
 
-  /** Merges the context of a read into the cached one, or replaces the cached one if the read covers it. */
+  /** Caches the context that a read returned: replaces the cached context if the new one covers it, else merges the two. */
   recordRead(key: string, found: ClientContext): ClientContext {
     const before = this.#contexts.get(key) ?? EMPTY_CONTEXT
     if (coversContext(found.causality, before.causality)) return this.#remember(key, found)
     const causality = unionContexts(before.causality, found.causality)
-    // Drop the write ids together with the dots: a write must not claim to supersede versions that are not in its context.
+    // Too many dots: keep only the new context. The old write ids go too, or a write would claim to supersede versions outside it.
     if (causality.dots.length > MAX_DOTS) return this.#remember(key, found)
     return this.#remember(key, { causality, ops: [...new Set([...before.ops, ...found.ops])].sort(byText).slice(0, MAX_OPS) })
   }

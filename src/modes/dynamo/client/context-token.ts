@@ -14,7 +14,7 @@ export const EMPTY_CONTEXT: ClientContext = { causality: NO_EVENTS, ops: [] }
 
 const MAX_TOKEN_LENGTH = 65_536
 
-/** Encodes as `n1:3,n4:1+n1:5~c1.4,c2.1~CHECKSUM`, without spaces or quotes. */
+/** Encodes a context as a token without spaces or quotes, `CLOCK+DOTS~WRITE_IDS~CHECKSUM`: `n1:3,n4:1+n1:5~c1.4,c2.1~CHECKSUM`. */
 export function encodeContext(key: string, { causality, ops }: ClientContext): string {
   const clock = Object.entries(causality.clock).map(([actor, n]) => `${actor}:${n}`)
   const dots = causality.dots.map(({ actor, n }) => `${actor}:${n}`)
@@ -22,7 +22,7 @@ export function encodeContext(key: string, { causality, ops }: ClientContext): s
   return `${text}~${checksumOf(key, text)}`
 }
 
-/** Returns null for a malformed token, or the token of another key. */
+/** Decodes a context token. Returns null if the token is malformed or belongs to another key. */
 export function decodeContext(key: string, text: string): ClientContext | null {
   const end = text.lastIndexOf('~')
   if (end < 0 || text.length > MAX_TOKEN_LENGTH) return null

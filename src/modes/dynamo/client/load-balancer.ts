@@ -22,7 +22,7 @@ type Refusal = Extract<DynamoReply, { type: 'refused' }>
 
 export class DynamoLoadBalancer extends DisklessMachine {
   readonly #id: EndpointId
-  /** Nodes to forward to: the initial list at first, then the members according to `#history`. */
+  /** Nodes to forward to: the configured nodes at first, later the ring members that the nodes have reported (`#history`). */
   #nodes: readonly EndpointId[]
   #mapDigest: string | null = null
   /** The union of all membership histories that nodes have reported. */
@@ -98,17 +98,17 @@ export class DynamoLoadBalancer extends DisklessMachine {
       this.#inFlight--
       this.#forwarded++
       if (typeof reply.map === 'string' && reply.map !== this.#mapDigest) this.#refreshMembers(node, reply.map)
-      // A node that timed out earlier may still apply the write.
+      // If a write went to several nodes, its outcome is unknown despite this reply: a node that timed out may still apply it.
       const maybe = body.type === 'put' && tried.size > 1 && reply.maybe === false
       this.#reply(from, { ...reply, ...(maybe && { maybe }), re: id })
     })
   }
 
-  /** Fetches the membership history from a node whose reply carried a different map digest. */
+  /** Fetches the membership history from a node whose reply showed, by its digest, that the node has a different membership map. */
   #refreshMembers(node: EndpointId, digest: string): void {
     this.#mapDigest = digest
     this.#rpc?.call(node, { type: 'map' }, this.#timeoutUs, (reply) => {
-      // Forget the digest, so that the next reply that carries it triggers another fetch.
+      // If the fetch timed out, forget the map's digest, so that the next reply with that digest triggers another fetch.
       if (reply === null && this.#mapDigest === digest) this.#mapDigest = null
       // Merge instead of replacing: of two concurrent fetches, the reply with the older history may arrive last.
       const history = mergeHistories(this.#history, parseMembershipChanges(reply?.history) ?? [])

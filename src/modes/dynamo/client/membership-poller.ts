@@ -1,4 +1,4 @@
-/** Fetches a client's membership map (Dynamo §6.4) before the first operation, periodically, and when a reply's digest differs. */
+/** Keeps a client's membership map current (Dynamo §6.4): fetches it at first use, periodically, and when a reply shows a change. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Timers } from '../../shared/timers.ts'
 import type { MessageBody } from '../core/node-context.ts'
@@ -20,7 +20,7 @@ const INITIAL_ATTEMPTS = 2
 
 export class MembershipPoller {
   readonly #options: MembershipPollerOptions
-  /** The last digest from each node, so that a node with a stale map is not asked repeatedly. */
+  /** The membership map digest that each node last reported, so that a node with a stale map is not asked repeatedly. */
   readonly #lastDigests = new Map<EndpointId, string>()
   #isPolling = false
   #isFetching = false
@@ -51,7 +51,7 @@ export class MembershipPoller {
     next()
   }
 
-  /** Fetches the map from `node` if the digest in its reply is new. */
+  /** Handles the membership map digest in a reply from `node`: fetches that node's map if the digest is new. */
   noteDigest(node: EndpointId, digest: string): void {
     const { route } = this.#options
     if (!route.needsMap || digest === route.digest || this.#lastDigests.get(node) === digest || this.#isFetching) return

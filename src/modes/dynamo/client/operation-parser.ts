@@ -1,4 +1,4 @@
-/** Validates a client operation with its options, and turns it into a plan or a one-line rejection. */
+/** Validates a client operation and its options. Returns a typed description of what to execute, or a one-line rejection. */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { Operation } from '../../../protocol/machine.ts'
 import { fitsInBytes, isTooLarge, MAX_VALUE_BYTES } from '../../../protocol/size-limits.ts'
@@ -8,13 +8,13 @@ import type { QuorumOverrides } from '../rpc/client-messages.ts'
 import type { DynamoOptions } from '../settings.ts'
 import { type ClientContext, decodeContext } from './context-token.ts'
 
-/** The source of a write's causal context. With `fresh`, the client reads first unless its session has a context. */
+/** Where a write gets its causal context: the client's cache (`session`), the cache or else a read (`fresh`), a given token, or nowhere. */
 export type ContextSource = { readonly from: 'session' | 'nothing' | 'fresh' } | { readonly from: 'text'; readonly held: ClientContext }
 
 export type OperationPlan =
   | { readonly kind: 'get'; readonly wanted: QuorumOverrides }
   | { readonly kind: 'put'; readonly wanted: QuorumOverrides; readonly value: string | null; readonly context: ContextSource }
-  /** `append` and `resolve` are read-modify-write operations. A null `text` resolves to the union of the siblings. */
+  /** `append` and `resolve` read the key, then write it. A `resolve` with a null `text` writes the union of the siblings. */
   | { readonly kind: 'append'; readonly wanted: QuorumOverrides; readonly text: string }
   | { readonly kind: 'resolve'; readonly wanted: QuorumOverrides; readonly text: string | null }
   /** `known` is the part of the membership history that the caller has already seen. */
@@ -92,7 +92,7 @@ function planMembershipChange(
   return seed === null || isNode(seed) ? { kind, seed, known } : reject('malformed', `${seed} is no node`)
 }
 
-/** A delete defaults to reading first, because it needs a context to say which versions it removes. */
+/** Picks the source of a write's causal context. By default a delete may read first, as its context names the versions to remove. */
 function contextSourceOf(key: string, given: Readonly<Record<string, string>>, f: 'put' | 'del'): ContextSource | RejectedOperation {
   const { blind = 'off', context: text } = given
   if (blind !== 'off' && text !== undefined) return reject('malformed', 'blind means without a context: give one or the other')
@@ -116,7 +116,7 @@ function parseQuorumOverrides(given: Readonly<Record<string, string>>, { n }: Dy
   return { ...wanted, quorum }
 }
 
-/** Merges as comma-separated sets. As in Dynamo's shopping cart (§4.4), no add is lost, but a removed element may reappear. */
+/** Merges siblings as comma-separated sets. As in Dynamo's cart (§4.4), no add is lost, but a removed element may reappear. */
 export function mergeAsSets(values: readonly string[]): string {
   return values.length === 1
     ? (values[0] ?? '')

@@ -154,7 +154,7 @@ export class OperationRunner {
     this.#host.sendWithRetry(request, (outcome) => {
       this.#attempts += outcome.attempts
       const { answer, nothingStored } = outcome
-      // If an earlier attempt timed out and a retry finds the node gone, the earlier attempt caused the leave.
+      // If an earlier attempt timed out and the retry finds that the node is no longer a member, the earlier attempt made it leave.
       const hasLeft = answer?.type === 'refused' && answer.code === 'no-member' && !nothingStored
       const historyField =
         answer !== null && 'history' in answer && answer.history !== undefined ? { context: formatMembershipHistory(answer.history) } : {}
@@ -169,7 +169,7 @@ export class OperationRunner {
     return { context: encodeContext(this.#operation.key, held), note, node: reply.node }
   }
 
-  /** Ends the operation as `fail` if it certainly had no effect, else as `info` (unknown). `read-before-write` sent no write. */
+  /** Ends the operation as `fail` if it certainly had no effect, as when no write was sent yet, or else as `info` (outcome unknown). */
   #fail(outcome: RequestOutcome, phase: 'read' | 'read-before-write' | 'write', lineage?: VersionLineage): void {
     const [code, why] = failureReasonOf(outcome)
     const isDefiniteFailure = outcome.nothingStored || phase === 'read-before-write' || (phase === 'read' && outcome.answer !== null)
@@ -202,7 +202,7 @@ function valuesOf(versions: readonly ReadVersion[]): readonly string[] {
   return [...new Set(versions.flatMap(({ value }) => (value === null ? [] : [value])))].sort()
 }
 
-/** Returns advice on how to resolve siblings. A key that is too long or has unusual characters is shown as `KEY`. */
+/** Returns lines that tell the user how to resolve siblings. A long or unusual key is replaced by the placeholder `KEY`. */
 function siblingAdvice(key: string, values: number): readonly string[] {
   if (values < 2) return []
   const label = /^[\w.:-]{1,20}$/.test(key) ? key : 'KEY'

@@ -42,7 +42,7 @@ export class RequestRouter {
     this.#reachable = nodes
   }
 
-  /** Adds running nodes, whether or not they are ring members. */
+  /** Adds running nodes to those that the client can contact, whether or not they are ring members. */
   addNodes(nodes: readonly EndpointId[]): void {
     const fresh = nodes.filter((id) => !this.#nodes.includes(id))
     if (fresh.length > 0) this.#nodes = [...this.#nodes, ...fresh]

@@ -34,7 +34,7 @@ export interface RetryingRequestOptions {
 const INITIAL_BACKOFF_US = 20_000
 const MAX_BACKOFF_US = 200_000
 const MAX_ATTEMPT_TIMEOUT_US = 2_000_000
-/** If all attempts were refused, no retry starts this close to the deadline: a timeout would make the outcome unknown. */
+/** If all attempts so far were refused, do not retry with less time left than this: a timeout would make the outcome unknown. */
 const LAST_ATTEMPT_US = 100_000
 
 export class RetryingRequest {

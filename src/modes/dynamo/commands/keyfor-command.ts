@@ -1,10 +1,10 @@
-/** `keyfor A B C` deterministically finds a key replicated on the given nodes, so that an experiment knows which nodes to fail. */
+/** The `keyfor A B C` command: deterministically finds a key replicated on these nodes, so an experiment knows which nodes to fail. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { mergedRingOf } from '../view/cluster-view.ts'
 
-/** Limit on the key search. With Q partitions, one in Q candidate keys falls into a given partition on average. */
+/** Maximum number of candidate keys to try. With Q partitions, it takes Q tries on average to hit a given partition. */
 const MAX_KEYS_TRIED = 50_000
 
 export async function keyFor(port: ClusterInspector, wanted: readonly EndpointId[]): Promise<ViewCommandResult> {

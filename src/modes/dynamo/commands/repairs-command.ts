@@ -1,4 +1,4 @@
-/** `repairs` shows which mechanism updated stale replicas, and when (Dynamo §4.6, §4.7, §5). Nodes remember only recent repairs. */
+/** The `repairs` command: shows which mechanism updated stale replicas, and when (Dynamo §4.6, §4.7, §5). Recent repairs only. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import { liveStatusesOf } from '../view/cluster-view.ts'
@@ -83,7 +83,7 @@ function describeCause(cause: string): string {
   return REPAIR_CAUSES.find(([name]) => name === cause)?.[2] ?? sanitizeForDisplay(cause, 12)
 }
 
-/** Rounds to seconds, because a node's clock advances only when it takes a step. */
+/** Formats the age of a repair in whole seconds. It is no more exact, because a node's clock advances only when it takes a step. */
 function formatAge(ms: number): string {
   const seconds = Math.round(ms / 1_000)
   if (seconds < 1) return 'just now'

@@ -46,7 +46,7 @@ function describePartitioning(ring: PartitionedRing, settings: Settings): string
   }
 }
 
-/** Draws the owners at equal steps around the ring, one cell per partition if there are few. */
+/** Draws the ring as a text grid of the owners at equally spaced positions, or with one cell per partition if there are few. */
 function ownerGrid(ring: PartitionedRing): string[] {
   const steps = ring.widthOf(0) === 1 / ring.partitions ? Math.min(MAX_CELLS, ring.partitions) : MAX_CELLS
   const owners = Array.from({ length: steps }, (_, i) => ring.ownerOf(ring.partitionAt(((i + 0.5) / steps) * RING_SIZE)) ?? '-')

@@ -13,7 +13,7 @@ import { mergedHistoryOf } from '../view/node-status.ts'
 import { formatCount, formatPercent, formatTable, plural, wrapText } from '../view/text-format.ts'
 
 const STRATEGIES = [1, 2, 3] as const
-/** Tolerance for matching the paper's values, which were estimated from a plot. */
+/** How far a computed efficiency may be from the Dynamo paper's value and still match. The paper's values were read off a plot. */
 const TOLERANCE = 0.03
 /** Number of keys whose replicas are compared before and after a join. */
 const SAMPLE_KEYS = 2_000

@@ -1,4 +1,4 @@
-/** A read (Dynamo §4.5) queries N nodes, waits for R, returns all causally unrelated versions, and repairs stale replicas (§5). */
+/** Coordinates a read (Dynamo §4.5): queries N nodes, waits for R, returns all concurrent versions, repairs stale replicas (§5). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount, readFlag, readList, readNullable } from '../../../util/schema.ts'
@@ -31,12 +31,12 @@ class GetCoordinator {
   /** The nodes to query. A strict quorum leaves out fallback nodes. */
   readonly #targets: readonly QuorumTarget[]
   readonly #responders: ReadResponder[] = []
-  /** The targets that count towards R. A replica with an incomplete partition counts if a former replica answered for it. */
+  /** The queried nodes that count towards R. A replica that still lacks data counts if a former replica answered in its place. */
   #counting: readonly QuorumTarget[] = []
   /** The targets counted towards R that are replicas and answered directly, not through another node. */
   readonly #directReplicas = new Set<QuorumTarget>()
   readonly #formerReplicas: FormerReplicas
-  /** Targets with possibly incomplete data. A sloppy read counts them only if too few others reply. */
+  /** Queried nodes whose data may be incomplete. A sloppy-quorum read counts them towards R only if too few others reply. */
   readonly #lastResort: QuorumTarget[] = []
   readonly #asked = new Set<EndpointId>()
   readonly #spares: EndpointId[]
@@ -62,7 +62,7 @@ class GetCoordinator {
     for (const target of this.#targets) this.#query(target, target, 0)
   }
 
-  /** Queries `target` for `slot`, one of the N original targets. `sources` are nodes that may have data that `slot` lacks. */
+  /** Reads from `target`. Its reply counts for `slot`, the same node or one that it answers for. `sources` may have data `slot` lacks. */
   #query(target: QuorumTarget, slot: QuorumTarget, substitutes: number, sources: readonly EndpointId[] = []): void {
     if (target.node === this.#ctx.id) {
       this.#onReading(target, slot, readLocally(this.#ctx, this.#request.key), sources)
@@ -113,7 +113,7 @@ class GetCoordinator {
     this.#query({ node: source, hintFor: null }, slot, MAX_FALLBACKS, candidates)
   }
 
-  /** Replaces an unresponsive target with the next fallback node, unless it was only queried on behalf of a new replica. */
+  /** Replaces an unresponsive node with the next fallback node, unless the unresponsive one was only answering for a new replica. */
   #substitute(failed: QuorumTarget, substitutes: number): void {
     const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
     if (next === null) {
@@ -175,7 +175,7 @@ class GetCoordinator {
     })
   }
 
-  /** Reports a definite failure, since a read changes nothing. */
+  /** Tells the client that the read quorum was not met. The failure is definite, since a read changes nothing. */
   #failQuorum(needed: number, counting: readonly QuorumTarget[]): void {
     this.#hasReplied = true
     const missing = this.#plan.replicas.filter((replica) => !counting.some(({ node }) => node === replica))

@@ -11,18 +11,18 @@ import type { NodeContext } from '../core/node-context.ts'
 export interface MapMismatch {
   /** The replicas of the requested key, according to the responder. */
   readonly homes: readonly EndpointId[]
-  /** The length of the responder's membership history. */
+  /** Number of joins and leaves that the responder knows of. It tells which of the two membership maps is behind. */
   readonly changes: number
 }
 
 const MAX_REPLICAS = 16
 
-/** Returns the map digest to send with a request, or null if no peer has confirmed the map since a disk loss. */
+/** Returns the membership map's digest to send with a request, or null if no peer has confirmed the map since a disk loss. */
 export function confirmedMapDigest({ membership, transfers }: NodeContext): string | null {
   return transfers.isMapConfirmed ? membership.ring.digest : null
 }
 
-/** Compares the sender's `confirmedMapDigest` with the local map. Returns null if they match. */
+/** Returns this node's replica list for the key if the sender's membership map differs from the local one, otherwise null. */
 export function mapMismatchOf({ membership, transfers }: NodeContext, key: string, senderDigest: unknown): MapMismatch | null {
   const { ring, history } = membership
   if (senderDigest === ring.digest) return null
@@ -39,12 +39,12 @@ export function parseMapMismatch(raw: unknown): MapMismatch | null | undefined {
   return nodes === undefined || count === undefined ? undefined : { homes: nodes, changes: count }
 }
 
-/** Collects the replicas of a key that, according to the responders' membership maps, are no longer replicas. */
+/** Collects the nodes that this coordinator takes for replicas of a key, but that the responders' membership maps do not list. */
 export class FormerReplicas {
   readonly #ctx: NodeContext
   readonly #replicas: readonly EndpointId[]
   readonly #former = new Set<EndpointId>()
-  /** Whether this node lost its map, and no responder has confirmed yet that it is a replica. */
+  /** Whether this node lost its membership map with its disk, and no responder has yet confirmed that it replicates the key. */
   #isSelfUnconfirmed: boolean
 
   /** `replicas` is the key's replica list under the local map. */

@@ -1,4 +1,4 @@
-/** Coordinates a write (Dynamo §4.5): stores it, sends it to N nodes, awaits W. Fallbacks replace silent replicas (§4.6). */
+/** Coordinates a write (Dynamo §4.5): stores it, sends it to N nodes, and waits for W. Fallback nodes replace silent replicas (§4.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount } from '../../../util/schema.ts'
@@ -23,7 +23,7 @@ export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: Targe
   const { key, op, value, context } = request
   const hintFor = plan.targets.find(({ node }) => node === ctx.id)?.hintFor ?? null
   if (hintFor !== null && !ctx.hints.accepts(hintFor)) {
-    // The coordinator must store the version that it creates. Otherwise a retry could mistake that version for superseded.
+    // Refuse the write: a coordinator must store each version that it creates, or a retry could take that version for superseded.
     done({ type: 'refused', code: 'not-here', why: `${ctx.id} keeps no more hints for ${hintFor}`, maybe: false })
     return
   }
@@ -38,7 +38,7 @@ export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: Targe
     })
     return
   }
-  // If the key has no versions, a tombstone that has since been purged may have superseded this write.
+  // If the key has no versions, use its purged tombstone, if remembered: that delete may have superseded this write.
   const baseline = base.versions.length > 0 ? base : (ctx.copies.purgedTombstoneOf(key) ?? base)
   const replaced = findSupersededVersion(ctx, key, op, baseline)
   const write = { context, value, op, actor, wallMs: ctx.wallMs }
@@ -73,7 +73,7 @@ function checkLimits({ options }: NodeContext, key: string, base: KeyCopy, writt
   return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MAX_COPY_BYTES / 1024}`
 }
 
-/** Returns the version from an earlier attempt of this write if it was superseded: `base` has seen it but no longer holds it. */
+/** Returns the version that an earlier attempt of this write created, if the stored copy (`base`) has since superseded it. */
 function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: KeyCopy): ValueVersion | null {
   if (base.versions.length === 0 || base.versions.some((version) => version.op === op)) return null
   const earlier = ctx.copies.findRecentWrite(key, op)
@@ -81,7 +81,7 @@ function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: 
   return earlier !== null && (ctx.options.versions === 'lww' || hasDot(base.seen, earlier.dot)) ? earlier : null
 }
 
-/** Whether the context names versions (dots) that this node never created for this key, and so belongs to another key. */
+/** Whether the client's context must belong to another key, because it names versions that this node never created for this key. */
 function isForeignContext(ctx: NodeContext, context: CausalContext, base: KeyCopy, actor: string): boolean {
   if (ctx.options.versions !== 'dotted' || ctx.bug === 'no-incarnation') return false
   return lastCounterOf(context, actor) > lastCounterOf(base.seen, actor)
@@ -95,11 +95,11 @@ class PutCoordinator {
   readonly #context: CausalContext
   readonly #done: (reply: DynamoReply) => void
   readonly #acknowledged: QuorumTarget[] = []
-  /** The acknowledgements that count towards a strict quorum: those of replicas whose membership map enough peers have confirmed. */
+  /** The nodes whose acknowledgement counts towards a strict quorum: replicas whose membership map enough peers have confirmed. */
   readonly #countable = new Set<QuorumTarget>()
   readonly #formerReplicas: FormerReplicas
   readonly #spares: EndpointId[]
-  /** Number of targets that have neither acknowledged nor been given up. */
+  /** Number of nodes whose acknowledgement of the write the coordinator is still waiting for. */
   #outstanding: number
   #hasReplied = false
 
@@ -162,7 +162,7 @@ class PutCoordinator {
     })
   }
 
-  /** Sends the write as a hint to the next healthy node. This continues after the reply to the client, to reach N copies. */
+  /** Sends the write to the next healthy node, as a hint for `failed`. This goes on after the client's reply, to reach N copies. */
   #substitute(failed: QuorumTarget, durable: boolean, substitutes: number): void {
     const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
     if (next === null) {

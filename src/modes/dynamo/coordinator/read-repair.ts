@@ -31,7 +31,7 @@ export class ReadRepair {
     for (const responder of responders) if (this.#isStale(responder)) this.#send(responder, () => {})
   }
 
-  /** Repairs before the client's reply. Calls `done` with the copy's holders, once there are `needed` or no more can be had. */
+  /** Repairs stale replicas before the client gets its reply. `done` gets the up-to-date nodes, once `needed` are or all were tried. */
   repairBlocking(
     responders: readonly ReadResponder[],
     targets: readonly QuorumTarget[],
@@ -74,7 +74,7 @@ export class ReadRepair {
     return digest !== this.#digest && !(digest === null && this.#isEmptyOrPurgeable)
   }
 
-  /** Whether the copy is empty or has only tombstones past the grace period. A replica without such a copy is not stale. */
+  /** Whether the merged copy is empty or has only expired tombstones. If so, a replica that lacks the key needs no repair. */
   get #isEmptyOrPurgeable(): boolean {
     const { wallMs, options } = this.#ctx
     return this.#copy.versions.every((version) => version.value === null && wallMs - version.wallMs > options.graceUs / 1_000)

@@ -21,7 +21,7 @@ export interface ReplicateRequest {
   readonly map: string | null
 }
 
-/** A replica's reply to a write. `counts` is the largest strict write quorum (W) that it may count towards. */
+/** A replica's reply to a write. `counts` is the largest W for which this acknowledgement counts in a strict write quorum. */
 export type ReplicateReply =
   | { readonly type: 'replicated'; readonly other: MapMismatch | null; readonly counts: number }
   | { readonly type: 'declined' }
@@ -39,18 +39,18 @@ export interface ReplicaReadResult {
   readonly copy: KeyCopy | null
   /** Nodes that may have the data that this replica has not received yet, or null if its partition is complete. */
   readonly arriving: readonly EndpointId[] | null
-  /** The largest R that this reply may count towards. */
+  /** The largest read quorum size (R) for which this reply counts. It is below N while the replica is still receiving the partition. */
   readonly counts: number
-  /** Whether this reply may count as a last resort in a sloppy read. */
+  /** Whether a sloppy-quorum read may count this reply, despite possibly incomplete data, if too few other nodes reply. */
   readonly countsIfSloppy: boolean
 }
 
 export type ReplicaReadReply = ReplicaReadResult & { readonly type: 'copy'; readonly other: MapMismatch | null }
 
-/** Maximum number of substitute nodes listed in a reply, which is more than a coordinator ever queries. */
+/** Maximum number of other nodes to which a read reply refers the coordinator. It is more than a coordinator ever queries. */
 export const MAX_SUBSTITUTES = 16
 
-/** The stream position that must be durable before a stored copy is acknowledged. With a null position there is nothing to wait for. */
+/** Where on disk a copy was stored: the position that must be synced before the acknowledgement, or null if no wait is needed. */
 export interface StoredAt {
   readonly stream: 'log' | 'bulk'
   readonly position: number | null
@@ -92,7 +92,7 @@ function isReplica({ membership, id }: NodeContext, key: string): boolean {
   return membership.ring.replicasOf(membership.ring.partitionOf(key)).includes(id)
 }
 
-/** Stores the copy as this node's own, or as a hint for the replica `hintFor`. Returns null if it is refused. */
+/** Stores the copy as this node's own, or as a hint for the replica `hintFor`. Returns its disk position, or null if refused. */
 export function storeCopyOrHint(
   ctx: NodeContext,
   key: string,
@@ -104,7 +104,7 @@ export function storeCopyOrHint(
   const { ring } = ctx.membership
   // A node that left and lost its disk has no ring, so it could never hand the copy off. Peers with a stale map may still send to it.
   if (ring.members.length === 0) return null
-  // Maps can differ: a node that the coordinator treats as a fallback may know that it is a replica.
+  // Membership maps can differ: if this node knows that it is a replica, it stores the copy as its own even if sent as a hint.
   if (hintFor === null || hintFor === ctx.id || isReplica(ctx, key)) {
     return { stream: 'log', position: ctx.copies.merge(key, copy, cause, durable) }
   }
@@ -117,7 +117,7 @@ export function storeCopyOrHint(
 export function readLocally(ctx: NodeContext, key: string): ReplicaReadResult {
   const { membership, transfers } = ctx
   const partition = membership.ring.partitionOf(key)
-  // The coordinator may have chosen this node by a newer or an outdated ring. In that case a missing copy proves nothing.
+  // The coordinator's ring may differ from ours. If this node does not hold the partition, a missing copy proves nothing.
   const holdsPartition = isReplica(ctx, key) || (membership.wasReplicaOf(key) && !transfers.hasHandedOff(partition))
   if (!holdsPartition) return readAsNonReplica(ctx, key)
   const arriving = transfers.substitutesFor(partition)?.slice(0, MAX_SUBSTITUTES) ?? null

@@ -11,7 +11,7 @@ import { type ForwardOutcome, MAX_HOPS, RequestForwarder } from './request-forwa
 import { parseRequest, type ValidRequest } from './request-parser.ts'
 import { type QuorumTarget, selectTargets, type TargetPlan } from './target-selection.ts'
 
-/** Load shedding: further concurrent requests are refused, so that clients fail fast and the node can recover. */
+/** Maximum number of concurrent requests. Further ones are refused, so that clients fail fast and the node can recover. */
 const MAX_RUNNING = 2_048
 
 type Done = (result: DynamoReply) => void
@@ -31,7 +31,7 @@ export function serveClientRequests(ctx: NodeContext): void {
   const dispatcher = new RequestDispatcher(ctx)
   for (const type of ['put', 'get']) {
     ctx.serve(type, (_from, body, result) => {
-      // Fencing: a delayed duplicate must not execute a write that an earlier incarnation refused (incarnation-fencing.ts).
+      // Reject a write meant for another incarnation: it may be a late duplicate of one refused before a restart (incarnation-fencing.ts).
       if (typeof body.life === 'number' && body.life !== ctx.incarnation) {
         reached(situations.otherIncarnation)
         result({ type: 'other-life', life: ctx.incarnation })
@@ -113,7 +113,7 @@ class RequestDispatcher {
     })
   }
 
-  /** No target accepted the request, so this node coordinates it as a fallback node, if the quorum type allows that. */
+  /** Coordinates the request here as a fallback node, if the quorum type allows that. Used when no other node accepted the request. */
   #coordinateAsFallback(routed: RoutedRequest): void {
     const ctx = this.#ctx
     const { request, tried, done } = routed
@@ -153,7 +153,7 @@ class RequestDispatcher {
     return { type: 'unmet', ...quorumTallyOf(this.#ctx, counting), needed, missing: plan.absent, maybe }
   }
 
-  /** Whether only replicas count: with a strict quorum, or for a write without hinted handoff. */
+  /** Whether fallback nodes are excluded from this request's quorum: with a strict quorum, or for a write without hinted handoff. */
   #excludesFallbacks({ type, terms }: ValidRequest): boolean {
     return terms.strict || (type === 'put' && !this.#ctx.options.hintedHandoff)
   }
@@ -161,13 +161,13 @@ class RequestDispatcher {
 
 const NO_NODES: ReadonlySet<EndpointId> = new Set()
 
-/** Counter names, precomputed to avoid building a string per request. */
+/** The name of the metrics counter for each request type and reply type, precomputed to avoid building a string per request. */
 const COUNTERS: Readonly<Record<ValidRequest['type'], Readonly<Record<DynamoReply['type'], string>>>> = {
   put: { done: 'put-done', unmet: 'put-unmet', refused: 'put-refused', map: 'put-map', changed: 'put-changed' },
   get: { done: 'get-done', unmet: 'get-unmet', refused: 'get-refused', map: 'get-map', changed: 'get-changed' },
 }
 
-/** Replaces the last target with this node, because a coordinator must store the version that it creates. */
+/** Returns the target nodes with the last one replaced by this node, because a coordinator must store the version it creates. */
 function withSelf(plan: TargetPlan, { id, options }: NodeContext): TargetPlan {
   if (plan.targets.some(({ node }) => node === id)) return plan
   const [kept, displaced] = [plan.targets.slice(0, options.n - 1), plan.targets[options.n - 1]]

@@ -52,7 +52,7 @@ export class RequestForwarder {
     callWithRetry(this.#ctx, to, { type: 'outcome', token, outcome }, () => {})
   }
 
-  /** `path` lists the nodes that the request has visited, ending with this one. */
+  /** Forwards the request to `to`, and calls `done` with the outcome. `path` lists the nodes visited so far, ending with this one. */
   send(to: EndpointId, request: MessageBody, path: readonly EndpointId[], done: (outcome: ForwardOutcome) => void): void {
     const ctx = this.#ctx
     const token = `${ctx.id}.${ctx.incarnation}.${++this.#forwarded}`

@@ -19,7 +19,7 @@ export interface TargetPlan {
   readonly spares: readonly EndpointId[]
 }
 
-/** Cache of plans by ring and partition, for the common case in which all nodes are up. */
+/** Cache of the selected target nodes by ring and partition, for the common case in which all nodes are up. */
 const HEALTHY_PLANS = new WeakMap<Ring, Map<number, TargetPlan>>()
 
 /** Picks the nodes for a request, skipping those in `avoid` (just timed out) even if the failure detector says they are up. */

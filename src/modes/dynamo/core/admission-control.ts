@@ -9,10 +9,10 @@ const WINDOW_S = 60
 const PERCENTILE = 0.99
 /** Minimum number of samples in the window for a meaningful percentile. */
 const MIN_SAMPLES = 20
-/** Background items per second while throttled: the highest and the lowest rate. */
+/** Bounds of the throttled rate of background work, in units of work per second: the highest rate, then the lowest. */
 const FULL_RATE = 4_000
 const MIN_RATE = 200
-/** Background work is not throttled while latency is below this fraction of the target. */
+/** Background work is not throttled while the p99 latency of client requests is below this fraction of the latency target. */
 const UNTHROTTLED_FRACTION = 0.5
 /** The latency histogram has logarithmic buckets from 1 µs to one minute. */
 const BUCKETS_PER_DOUBLING = 8

@@ -8,19 +8,19 @@ import type { AdmissionControl, DynamoRecord, HintStorage, NodeContext, RingMemb
 export interface NodeComponent {
   /** Replays a record from the disk. A component ignores the kinds that it does not own. */
   recover?(record: DynamoRecord): void
-  /** For compaction: returns the item's current record, null if it was deleted, or undefined if another component owns it. */
+  /** For log compaction: returns the up-to-date record of a key, hint or the like; null if deleted, undefined if another component's. */
   currentRecordOf?(subject: RecordSubject): DynamoRecord | null | undefined
   /** Called after recovery, when all components exist, to start timers. `lostDisk` is true if an earlier incarnation's data is gone. */
   begin?(lostDisk: boolean): void
 }
 
 export interface ComponentFactories {
-  /** `founders` are the initial members. They exclude this node if it was started to join later. */
+  /** Creates the membership component. `founders` are the initial members, without this node if it was started to join later. */
   membership(ctx: NodeContext, founders: readonly EndpointId[]): RingMembership & NodeComponent
   hints(ctx: NodeContext): HintStorage & NodeComponent
   transfers(ctx: NodeContext): TransferState & NodeComponent
   admission(ctx: NodeContext): AdmissionControl & NodeComponent
-  /** Components that no other component calls, such as anti-entropy and tombstone collection. */
+  /** Factories of the components that no other component calls, such as anti-entropy and tombstone collection. */
   readonly background: readonly ((ctx: NodeContext) => NodeComponent)[]
   tree(): MerkleTree
 }

@@ -12,12 +12,12 @@ import type { KeyCopy, ValueVersion, Versioning } from '../versions/version-type
 /** A message without its envelope. It is untrusted: each field is validated where it is read. */
 export type MessageBody = Message & Readonly<Record<string, unknown>>
 
-/** Replies to a request, at most once. With `after`, the reply is held until that position of `stream` (default: the log) is durable. */
+/** Replies to a request, at most once. With `after`, the reply waits until the disk `stream` (default: log) is synced that far. */
 export type Respond = (body: MessageBody, after?: number | null, stream?: Stream) => void
 
 export interface NodeContext {
   readonly id: EndpointId
-  /** The current settings. Do not cache them, because `set` replaces the object. */
+  /** The node's current settings. Do not cache them, because the `set` command replaces the whole object. */
   readonly options: DynamoOptions
   readonly versioning: Versioning
   readonly bug: DynamoBug
@@ -39,12 +39,12 @@ export interface NodeContext {
   send(to: EndpointId, body: MessageBody): void
   /** Schedules `run` after at least `delayUs`, and returns a function that cancels it. */
   after(delayUs: number, run: () => void): () => void
-  /** Appends a record and returns its position. Hint records go to the bulk stream, all others to the log. */
+  /** Appends a record to the disk and returns its position. Hints go to a separate stream (`bulk`), all other records to the log. */
   store(record: DynamoRecord): number
   /** Calls `run` when this position of `stream` (default: the log) is durable, synchronously if it already is. */
   whenDurable(position: number, run: () => void, stream?: Stream): void
   emit(type: string, fields?: Readonly<Record<string, unknown>>): void
-  /** Increments a named counter, as read by `metric(read-repairs)`. */
+  /** Increments a named counter, which users can read with an expression such as `metric(read-repairs)`. */
   count(name: string, by?: number): void
   drop(reason: string): void
 }
@@ -52,13 +52,13 @@ export interface NodeContext {
 /** A record on a node's disk. Recovery replays the log first, then the hints. */
 export type DynamoRecord =
   | { readonly kind: 'copy'; readonly key: string; readonly copy: KeyCopy }
-  /** Removes a key. `reaped` is its tombstone if the removal was a purge. */
+  /** Records the removal of a key. If a deleted key was garbage-collected, `reaped` is its tombstone, otherwise null. */
   | { readonly kind: 'drop'; readonly key: string; readonly reaped: KeyCopy | null }
-  /** A purged tombstone rewritten by compaction. Unlike `drop`, it does not remove a newer copy of the key. */
+  /** Keeps the memory of a purged tombstone across log compaction. Unlike `drop`, it does not remove a newer copy of the key. */
   | { readonly kind: 'reaped'; readonly key: string; readonly copy: KeyCopy }
   /** A snapshot of the `RecentWrites` table, saved before compaction drops the records from which the table is rebuilt. */
   | { readonly kind: 'made'; readonly writes: unknown }
-  /** The full membership history; the newest record wins. `arriving` encodes the incomplete partitions. */
+  /** The full membership history; the newest such record wins. `arriving` encodes the partitions not yet fully received. */
   | { readonly kind: 'map'; readonly history: unknown; readonly arriving: unknown }
   | { readonly kind: 'hint'; readonly home: EndpointId; readonly key: string; readonly copy: KeyCopy; readonly sinceMs: number }
   | { readonly kind: 'hint-gone'; readonly home: EndpointId; readonly key: string }
@@ -71,7 +71,7 @@ export interface RingMembership {
   readonly isMember: boolean
   /** Whether the node was removed by force and has not rejoined. Data from such a node must be rejected. */
   isRemoved(node: EndpointId): boolean
-  /** Whether another node has had the same membership map at some time during this incarnation. */
+  /** Whether some other node has had the same membership map as this one at any time since this node last started. */
   readonly isShared: boolean
   /** The progress of this node's leave, or null if it is a member or never was one. */
   readonly departure: LeaveProgress | null
@@ -80,11 +80,11 @@ export interface RingMembership {
   onChange(run: RingChangeListener): void
   /** Whether this node replicated the key under one of the recent rings that it remembers. */
   wasReplicaOf(key: string): boolean
-  /** Rebuilds the rings before each of the last few changes, including rings that this node never used. */
+  /** Returns the ring as it was before each of the last few membership changes, including rings that this node never used. */
   previousRings(): readonly PartitionedRing[]
   /** Starts a gossip exchange with a peer that appears to have a different membership map. */
   reconcileWith(peer: EndpointId): void
-  /** Writes the history and the incomplete partitions as one log record, and returns its position. */
+  /** Writes the membership history and the partitions not yet fully received as one log record, and returns its position. */
   persist(): number
   /** The log position of the newest membership record. Peers must not rely on the map until that position is durable. */
   readonly position: number
@@ -96,14 +96,14 @@ export type UpdateCause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merk
 /** The node's own copies: the keys that it replicates, and those that it still has to hand off. */
 export interface ReplicaStore {
   get(key: string): KeyCopy | null
-  /** Merges a copy in. Returns the log position to sync before acknowledging, or null if the data is durable or buffered. */
+  /** Merges a copy into the stored one. Returns the log position to sync before acknowledging; null if already durable or buffered. */
   merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
-  /** Returns the vector clock id for the key's next version. Never reuses an id whose counter this node may have forgotten. */
+  /** Returns the actor id (vector clock entry) for the key's next version; never one whose counter this node may have forgotten. */
   actorFor(key: string, base: KeyCopy): string
   recordVersion(key: string, version: ValueVersion): void
   /** Returns the version that a recent write created, without its value, even if it has been superseded. */
   findRecentWrite(key: string, op: string): ValueVersion | null
-  /** A retried write can have two versions. Returns the copy without those whose twin is known to be superseded. */
+  /** Returns the copy without superseded duplicates: a retried write can have two versions, and superseding one supersedes both. */
   withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy
   /** Flushes the write buffer, and returns the position of the newest record. */
   flush(): number
@@ -120,17 +120,17 @@ export interface ReplicaStore {
   readonly size: number
 }
 
-/** The copies that this node holds for unavailable replicas, apart from its own. */
+/** Stores hints: the copies that this node holds for unavailable replicas, separately from the node's own copies. */
 export interface HintStorage {
   /** Whether a new hint for this replica would be stored. A coordinator must check this before it creates a version. */
   accepts(replica: EndpointId): boolean
-  /** Stores a hint at `position` in the bulk stream. `kept` is false if hinted handoff is off or the hint window expired. */
+  /** Stores a hint and returns its disk position. `kept` is false if hinted handoff is off or the replica's hint window has expired. */
   add(replica: EndpointId, key: string, copy: KeyCopy): { readonly kept: boolean; readonly position: number }
   /** Returns the merge of all hints for the key, so that reads can see them. */
   mergedCopyOf(key: string): KeyCopy | null
   count(replica?: EndpointId): number
   readonly replicas: readonly EndpointId[]
-  /** Deletes all hints, and returns the bulk stream position of the last deletion. */
+  /** Deletes all hints, and returns the position in the hints' disk stream (`bulk`) at which the last deletion is recorded. */
   clear(): number
 }
 
@@ -150,22 +150,24 @@ export interface TransferState {
   substitutesFor(partition: number): readonly EndpointId[] | null
   /** Returns the nodes from which this node has yet to fetch an incomplete partition. */
   unmergedSources(partition: number): readonly EndpointId[]
-  /** Returns the largest R that this node may count towards: N if the partition is complete, 0 if it counts towards no read. */
+  /** Returns the largest read quorum size (R) for which this node's reply counts: N if it has the whole partition, 0 for none. */
   maxReadQuorum(partition: number): number
-  /** Returns the largest strict W that this node counts towards: N if it has the partition, or its sources share its ring. */
+  /**
+   * Returns the largest strict W for which this node's ack counts: N if it has the partition or the nodes it fetches from share its ring.
+   */
   maxWriteQuorum(partition: number): number
-  /** Whether this node may count as a last resort in a sloppy read. */
+  /** Whether a sloppy-quorum read of the partition may count this node's reply if too few other nodes reply. */
   countsInSloppyRead(partition: number): boolean
   /** Whether this node dropped the partition under the current ring, after all replicas confirmed it. */
   hasHandedOff(partition: number): boolean
-  /** Whether the membership map can be trusted. After a disk loss it is the initial map, until a peer with an intact disk confirms it. */
+  /** Whether the membership map can be trusted. After a disk loss it is false until a peer with an intact disk confirms the map. */
   readonly isMapConfirmed: boolean
   /** Number of partitions for which this node does not yet count towards a quorum, under the current settings. */
   readonly uncounted: number
   /** Number of partitions still to be received (`incoming`), and of copies that their new replicas have not confirmed (`outgoing`). */
   readonly incoming: number
   readonly outgoing: number
-  /** The replicas that have not confirmed the outgoing copies. */
+  /** The replicas that have yet to confirm the copies that this node is handing off to them. */
   readonly waitsFor: readonly EndpointId[]
   /** The transfer state as plain data, persisted in the membership record. */
   readonly record: unknown
@@ -174,9 +176,9 @@ export interface TransferState {
 /** Throttles background work according to the latency of client requests in the last minute. */
 export interface AdmissionControl {
   recordLatency(us: number): void
-  /** Returns how many of the requested background items may run now. With 0, the caller retries later. */
+  /** Returns how many of the `requested` units of background work may run now. With 0, the caller retries later. */
   admit(requested: number): number
 }
 
-/** Called on a ring change. `skipped`: this node may have been a replica in an intermediate ring that it never saw. */
+/** Called on a ring change. `skipped` is true if this node may have been a replica in an intermediate ring that it never saw. */
 export type RingChangeListener = (before: PartitionedRing, now: PartitionedRing, skipped: boolean) => void

@@ -29,7 +29,7 @@ type Components = Pick<NodeContext, 'membership' | 'copies' | 'hints' | 'detecto
 
 type RequestHandler = (from: EndpointId, body: MessageBody, reply: Respond) => void
 
-/** Counter names are fixed in the code, so exceeding this limit indicates a leak. */
+/** Maximum number of distinct metrics counters. Their names are fixed in the code, so exceeding this limit indicates a leak. */
 const MAX_COUNTERS = 512
 
 export class NodeKernel implements NodeContext {
@@ -54,7 +54,7 @@ export class NodeKernel implements NodeContext {
   #components: Components | null = null
   #output: Output = emptyOutput()
 
-  /** Throws RangeError for invalid settings or an unknown bug name. */
+  /** Creates the kernel of one node. Throws RangeError if the settings are invalid or `bug` names no known-bad variant. */
   constructor({ id, settings, bug, random }: NodeMachineOptions, versioningOf: (options: DynamoOptions, bug: DynamoBug) => Versioning) {
     this.id = id
     this.options = parseDynamoOptions(settings)
@@ -86,7 +86,7 @@ export class NodeKernel implements NodeContext {
     return this.#attached.admission
   }
 
-  /** Wires up the components. They must not access each other before this call, for example in their constructors. */
+  /** Makes the components available through the context. Before this call, as in their constructors, they must not use each other. */
   attach(components: Components): void {
     this.#components = components
   }
@@ -189,7 +189,7 @@ export class NodeKernel implements NodeContext {
     return position
   }
 
-  /** Appends a record for compaction, without listing it among the recent records that the `log` command shows. */
+  /** Appends a record that log compaction is copying forward. Unlike a new record, it is not shown by the `log` command. */
   rewrite(record: DynamoRecord): number {
     const stream = streamOf(record)
     const bytes = encodeDynamoRecord(record)
@@ -199,7 +199,7 @@ export class NodeKernel implements NodeContext {
     return position
   }
 
-  /** Drops the stream's records up to `upTo`. All live data among them must have been durably rewritten. */
+  /** Drops the stream's records up to position `upTo`. Any still needed must already have been appended again and synced. */
   compact(stream: Stream, upTo: number): void {
     this.#output.compact.push({ stream, upTo })
   }

@@ -10,7 +10,7 @@ import { situations } from '../situations.ts'
 import { type Hint, HintStore } from './hint-store.ts'
 
 const TIMEOUT_US = 1_000_000
-/** A batch holds 100 ms worth of `hint-rate`, up to this many hints. */
+/** Maximum number of hints in a batch. Below this limit, a batch holds what the setting `hint-rate` allows in 100 ms. */
 const MAX_BATCH_SIZE = 50
 const MAX_SLEEP_US = 1_000_000
 /** Jitter as a fraction of the pause between batches and of the scan interval. */
@@ -42,7 +42,7 @@ class HintDelivery {
     this.#scanWhenDue(this.#ctx.nowUs, 1 - JITTER * this.#ctx.random.next())
   }
 
-  /** Scans the hints after `fraction` of the `hint-scan` interval. Sleeps in steps, so a lowered interval applies soon. */
+  /** Schedules the next search for deliverable hints after `fraction` of the `hint-scan` interval; notices if that is lowered. */
   #scanWhenDue(sinceUs: number, fraction: number): void {
     const restUs = sinceUs + fraction * this.#ctx.options.hintScanUs - this.#ctx.nowUs
     this.#ctx.after(Math.min(restUs, MAX_SLEEP_US), () => {
@@ -76,7 +76,7 @@ class HintDelivery {
     const batchSize = Math.max(1, Math.min(MAX_BATCH_SIZE, Math.floor(this.#ctx.options.hintRate / 10)))
     const waiting = this.#deliverable(this.#store.oldest(replica, batchSize, skipped), skipped)
     if (waiting.length === 0) {
-      // Skipped hints wait for the next scan. Continue with the remaining ones.
+      // Hints that could not be delivered wait for the next scan. Stay with this replica only if it has other hints left.
       const rest = this.#store.oldest(replica, 1, skipped).length > 0 ? replicas : others
       this.#ctx.after(0, () => this.#deliver(rest, skipped))
       return
@@ -93,7 +93,7 @@ class HintDelivery {
     })
   }
 
-  /** Waits as long as `items` take at `hint-rate`, with jitter so that hint holders do not synchronise. */
+  /** Calls `run` after the time that sending `items` hints takes at `hint-rate`, with jitter so that senders do not synchronise. */
   #throttle(items: number, run: () => void): void {
     const { options, random } = this.#ctx
     this.#ctx.after((1e6 * items * (1 + JITTER * (2 * random.next() - 1))) / Math.max(1, options.hintRate), run)
@@ -107,7 +107,7 @@ class HintDelivery {
     })
   }
 
-  /** Returns the nodes to send the hint to, as a copy or as a hint. Returns null if a recipient is down and the hint has to wait. */
+  /** Returns the hint's recipients, each with whether to store it as its own copy or as a hint. Null if one is down, so it must wait. */
   #destinationsOf(hint: Hint): readonly HintDestination[] | null {
     const { membership, detector } = this.#ctx
     const destinations: HintDestination[] = []
@@ -176,7 +176,7 @@ class HintDelivery {
     if (messages.size === 0) this.#ctx.after(0, () => done(failed))
   }
 
-  /** Calls `done` with the indexes of the refused hints, or with undefined on timeout. */
+  /** Sends a batch of hints to one node. Calls `done` with the indexes of the refused hints, or with undefined on timeout. */
   #send(to: EndpointId, as: HintDestination['as'], hints: readonly Hint[], done: (refused: ReadonlySet<number> | undefined) => void): void {
     const ctx = this.#ctx
     if (to === ctx.id) {

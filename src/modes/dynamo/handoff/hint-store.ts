@@ -1,6 +1,6 @@
 /**
- * Hint storage for hinted handoff (Dynamo §4.6). Hints are kept apart from the node's own copies, in the bulk stream. They survive
- * restarts, are visible to reads, and are deleted only after their recipients acknowledge them.
+ * Stores hints for hinted handoff (Dynamo §4.6), in a disk stream (`bulk`) separate from the node's own copies. Hints survive restarts, are
+ * visible to reads, and are deleted only after their recipients acknowledge them.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -19,7 +19,7 @@ export interface Hint {
   readonly copy: KeyCopy
   /** When the hint was first stored, on the wall clock of the node that stored it. */
   readonly sinceMs: number
-  /** The position of the hint's record in the bulk stream, or 0 if it was recovered at startup. */
+  /** The position of the hint's record in the hints' disk stream (`bulk`), or 0 if the hint was recovered at startup. */
   readonly position: number
 }
 
@@ -75,7 +75,7 @@ export class HintStore implements HintStorage, NodeComponent {
     return this.adopt(replica, key, copy, this.#ctx.wallMs)
   }
 
-  /** Stores a hint regardless of the hint window, because another node has already acknowledged the write. */
+  /** Takes over a hint from another node. The hint age limit (`hint-window`) is ignored, as the write was already acknowledged. */
   adopt(replica: EndpointId, key: string, copy: KeyCopy, sinceMs: number): { readonly kept: boolean; readonly position: number } {
     const { versioning } = this.#ctx
     const existing = this.#byReplica.get(replica)?.get(key)
@@ -153,7 +153,7 @@ export class HintStore implements HintStorage, NodeComponent {
     return this.#ctx.options.hintedHandoff && !this.#hasWindowExpired(replica)
   }
 
-  /** Whether the replica's oldest pending hint is older than the hint window. A brief return or a restart does not reset this. */
+  /** Whether the replica's oldest pending hint is older than `hint-window`. The replica's brief return or a restart resets nothing. */
   #hasWindowExpired(replica: EndpointId): boolean {
     const [oldest] = this.#byReplica.get(replica)?.values() ?? []
     return oldest !== undefined && this.#ctx.wallMs - oldest.sinceMs > this.#ctx.options.hintWindowUs / 1000

@@ -6,7 +6,7 @@ export function refuseChange(reply: Respond, why: string, maybe = false): void {
   reply({ type: 'refused', code: 'no-change', why, maybe })
 }
 
-/** Refuses the leave of a non-member. An earlier attempt may have caused that leave, so the reply waits until the map is durable. */
+/** Refuses a leave request for a non-member. An earlier attempt may have caused the leave, so waits until the membership is on disk. */
 export function refuseNonMember(reply: Respond, node: string, { history, position }: Pick<RingMembership, 'history' | 'position'>): void {
   reply({ type: 'refused', code: 'no-member', why: `${node} is not in the ring`, maybe: false, history }, position)
 }

@@ -8,10 +8,10 @@ import { PeerStatusReporter } from './peer-up-down-events.ts'
 const INDIRECT_PROBES = 3
 /** Minimum number of pings sent to an unresponsive peer before it is marked down. */
 const PINGS_PER_TIMEOUT = 3
-/** Caps the check interval, so that lowering the timeout at run time takes effect soon. */
+/** Longest interval between checks of a silent peer, so that lowering `detector-timeout` at run time takes effect soon. */
 const MAX_CHECK_INTERVAL_US = 500_000
 
-/** State changes of a flapping peer are reported this often per minute, and after that only at powers of ten. */
+/** Number of a flapping peer's up/down changes shown to users per minute. Beyond it, only the 10th, 100th and so on are shown. */
 const MAX_REPORTS_PER_MINUTE = 4
 const MINUTE_US = 60_000_000
 
@@ -19,12 +19,12 @@ const MINUTE_US = 60_000_000
 const DOWN_PINGS_PER_TIMEOUT = 4
 
 interface PeerState {
-  /** When the oldest request since the peer's last reply was sent, or null if there is none. */
+  /** The send time of the oldest request made since the peer's last reply, or null if there is no such request. */
   waitingSinceUs: number | null
   /** Whether a check is scheduled. There is one timer per peer, however many requests are pending. */
   hasTimer: boolean
   down: boolean
-  /** Number of replies so far. An indirect probe is ignored if a reply arrives while it runs. */
+  /** Number of replies from the peer so far. If it grows during an indirect (SWIM) probe, the probe's result is ignored. */
   replyCount: number
   flaps: number
   flapsSinceUs: number
@@ -71,7 +71,7 @@ export class LocalFailureDetector implements PeerFailureDetector {
     this.#markUp(peer, state, 'it answered')
   }
 
-  /** Restarts all waiting periods after this node was itself paused, so that no peer is blamed for the pause. */
+  /** Restarts every peer's timeout after this node was itself paused, so that no peer is marked down because of the pause. */
   onLocalStall(): void {
     for (const state of this.#peers.values()) if (state.waitingSinceUs !== null) state.waitingSinceUs = this.#ctx.nowUs
   }
@@ -139,7 +139,7 @@ export class LocalFailureDetector implements PeerFailureDetector {
     this.#report('peer-up', peer, state, why)
   }
 
-  /** Emits an event for every state change. The report for users omits non-members, and is rate-limited for flapping peers. */
+  /** Emits an event when a peer goes up or down. The separate notice for users omits non-members, and is rate-limited per peer. */
   #report(type: 'peer-down' | 'peer-up', peer: EndpointId, state: PeerState, why: string): void {
     const { nowUs, membership } = this.#ctx
     if (state.flaps === 0 || nowUs - state.flapsSinceUs > MINUTE_US) {
@@ -157,7 +157,7 @@ export class LocalFailureDetector implements PeerFailureDetector {
   /** Pings a down peer once per timeout period, or less often if many are down, until it replies or leaves the ring. */
   #scheduleRecoveryPing(peer: EndpointId, state: PeerState): void {
     const ctx = this.#ctx
-    // Scale the interval, or a brief outage in a cluster of a hundred nodes would cause a ping storm.
+    // Ping less often when many peers are down, or a brief outage in a cluster of a hundred nodes would cause a ping storm.
     const pace = Math.max(1, this.down.length / DOWN_PINGS_PER_TIMEOUT)
     ctx.after(ctx.options.detectorUs * pace, () => {
       if (!state.down) return
@@ -178,7 +178,7 @@ export class LocalFailureDetector implements PeerFailureDetector {
     })
   }
 
-  /** SWIM's indirect probe: if another node can reach the peer, only this node's link to it is faulty. */
+  /** Asks other nodes to ping the peer (SWIM's indirect probe). If one succeeds, only this node's link to the peer is faulty. */
   #probeIndirectly(peer: EndpointId, done: (asked: number, isAlive: boolean) => void): void {
     const ctx = this.#ctx
     const others = ctx.random.shuffle(ctx.membership.peers.filter((other) => other !== peer && this.isUp(other))).slice(0, INDIRECT_PROBES)

@@ -1,4 +1,4 @@
-/** Gossip of membership histories with random peers (Dynamo §4.8.1), and at times a seed to avoid split rings (§4.8.2). */
+/** Gossips the membership history with random peers (Dynamo §4.8.1), and sometimes with a seed node to prevent split rings (§4.8.2). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import { servePeers } from '../rpc/peer-handlers.ts'
@@ -88,7 +88,7 @@ export class Gossip {
     })
   }
 
-  /** Returns null if no peer is known, or if this node has never joined. */
+  /** Picks a random peer or seed node to gossip with. Returns null if no peer is known, or if this node has never joined. */
   #pickPeer(): EndpointId | null {
     const { id, random } = this.#ctx
     if (this.#map.history.length === 0) return null
@@ -99,7 +99,7 @@ export class Gossip {
     const isUsable = (seed: EndpointId): boolean => seed !== id && (peers.includes(seed) || !history.some(({ node }) => node === seed))
     const all = this.#ctx.options.seeds ?? this.#founders
     const usableSeeds = all.filter(isUsable)
-    // A seed that left and lost its disk may know only itself, and no member contacts it. It then tries the initial members.
+    // A seed node that left and lost its disk may know no peer, and no member contacts it. Such a node tries the initial members.
     const isIsolatedSeed = others.length === 0 && usableSeeds.length === 0 && all.includes(id)
     const seeds = isIsolatedSeed ? this.#founders.filter(isUsable) : usableSeeds
     if (seeds.length > 0 && (others.length === 0 || random.chance(1 / SEED_ROUNDS))) return random.pick(seeds)

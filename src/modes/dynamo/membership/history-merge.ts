@@ -4,12 +4,12 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { sortChanges } from '../ring/membership-history.ts'
 import type { RingChange } from '../ring/ring.ts'
 
-/** A history must fit into one message. Once it is full, no node can join or leave. */
+/** Maximum number of joins and leaves in a history, which must fit into one message. After that, no node can join or leave. */
 export const MAX_MEMBERSHIP_CHANGES = 1_000
-/** A larger Lamport time is rejected as malformed. */
+/** The largest valid Lamport time of a membership change. A larger one is rejected as malformed. */
 const MAX_LAMPORT_TIME = 2 ** 40
 
-/** Returns a node's initial history: the joins of its group of initial members, or nothing if it was started to join later. */
+/** Returns the history that a node starts with: one join per initial member of its ring, or nothing if it is to join later. */
 export function initialHistoryOf(
   id: EndpointId,
   members: readonly EndpointId[],

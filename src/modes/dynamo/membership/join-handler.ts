@@ -1,4 +1,7 @@
-/** Handles a join (Dynamo §4.8.1): fetches a seed's history, then records and announces the join, or else changes nothing. */
+/**
+ * Joins this node to the ring (Dynamo §4.8.1): fetches a seed node's membership history, then records and announces the join. If the join
+ * is not possible, nothing changes.
+ */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext, Respond } from '../core/node-context.ts'
@@ -29,7 +32,7 @@ export class JoinHandler {
     this.#gossip = gossip
   }
 
-  /** `known` is the part of the membership history that the client has seen. */
+  /** Handles a client's request that this node join the ring. `known` is the membership history that the client has seen. */
   join(from: EndpointId, requestedSeed: unknown, known: readonly RingChange[], reply: Respond): void {
     const { id } = this.#ctx
     if (this.#waiting.length > 0) {
@@ -59,7 +62,7 @@ export class JoinHandler {
       if (seedHistory === null) return this.#refuse(`seed ${seed} does not answer`)
       const history = seedHistory.length === 0 ? seedHistory : mergeHistories(seedHistory, known)
       this.#map.merge(history)
-      // A removed node must rejoin empty, so wait until the deletion of its hints is durable.
+      // A node that was removed by force must rejoin with no data, so wait until the deletion of its hints is durable.
       this.#ctx.whenDurable(this.#map.hintsClearedPosition, () => this.#joinWith(seed, history), 'bulk')
     })
   }
@@ -105,7 +108,7 @@ export class JoinHandler {
       if (next !== null) return this.#announce(next, attemptsLeft - 1)
       map.isJoining = false
       if (agreed) this.#replyToAll((reply) => reply({ type: 'changed', node: this.#ctx.id, history: map.history }))
-      // The join is recorded, and gossip will still spread it.
+      // Report the outcome as unknown: no member acknowledged the join, but it is recorded here and gossip will still spread it.
       else this.#refuse('it is recorded, but no member has heard of it yet', true)
     })
   }

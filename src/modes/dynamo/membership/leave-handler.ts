@@ -1,4 +1,4 @@
-/** Handles this node's leave: hands off data until no member needs it, even without a waiting client or after a restart. */
+/** Makes this node leave the ring: hands off its data until no member needs any, even if no client waits or the node restarts. */
 import { compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress } from '../../../protocol/mode.ts'
@@ -16,7 +16,7 @@ const POLL_US = 50_000
 const MAX_WAITING = 64
 const GOODBYE_INTERVAL_US = 100_000
 const GOODBYE_TIMEOUT_US = 500_000
-/** After this time the node leaves even if members still want data from it, since they can fetch it elsewhere. */
+/** Maximum wait for members that still want data from a leaving node. It then leaves anyway, as they can fetch the data elsewhere. */
 const MAX_GOODBYE_US = 15_000_000
 
 export class LeaveHandler {
@@ -47,7 +47,7 @@ export class LeaveHandler {
     return { done, waitsFor: done ? [] : [...new Set([...this.#ctx.transfers.waitsFor, ...this.#unacknowledged])].sort(compareIds) }
   }
 
-  /** Starts the leave. Refuses if the node has rejoined since `joinTime`, the Lamport time of the join to end (null: any). */
+  /** Starts this node's leave. If `joinTime` (a join's Lamport time) is given, refuses when the node has joined again since then. */
   leave(from: EndpointId, joinTime: number | null, reply: Respond): void {
     const { id } = this.#ctx
     const { members } = this.#map.ring
@@ -98,7 +98,7 @@ export class LeaveHandler {
     this.#pollUntilDrained()
   }
 
-  /** If all members left concurrently, the last one rejoins, so that the data has somewhere to go. */
+  /** Rejoins the ring if all members left concurrently and this node was the last, so that the data has somewhere to go. */
   #rejoinIfLast(): void {
     const { id } = this.#ctx
     if (lastToLeave(this.#map.history) !== id) return
@@ -106,7 +106,7 @@ export class LeaveHandler {
     if (this.#map.recordChange('join', id) !== null) this.#gossip.gossipNow()
   }
 
-  /** Replies at once to a node that relays a client's leave request. That node polls for completion. */
+  /** Replies at once with the leave's progress. Used for a node that relays a client's leave request and polls until it is done. */
   #replyWithProgress(reply: Respond): void {
     reply({ type: 'leaving', left: this.#state === 'gone', history: this.#map.history }, this.#map.position)
   }

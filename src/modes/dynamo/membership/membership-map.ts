@@ -24,7 +24,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
   readonly #startCallbacks: (() => void)[] = []
   #history: readonly RingChange[]
   #ring: PartitionedRing | null = null
-  /** The last few rings that this incarnation has used. */
+  /** The last few rings that this node has used since it started. */
   #recentRings: readonly PartitionedRing[] = []
   #digest: string | null = null
   #peers: readonly EndpointId[] | null = null
@@ -53,7 +53,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
   }
 
   begin(): void {
-    // A crash may have interrupted the deletion of data that follows a forced removal.
+    // A node removed by force must delete its data. Do it again at startup, since a crash may have interrupted the deletion.
     if (this.isRemoved(this.#ctx.id)) this.#discardAllData()
     for (const start of this.#startCallbacks) start()
   }
@@ -107,7 +107,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
     return this.#removed.has(node)
   }
 
-  /** The bulk stream position that must be durable before a removed node may rejoin. */
+  /** The disk position at which this node's hints were deleted after its forced removal. It must be synced before a rejoin. */
   get hintsClearedPosition(): number {
     return this.#hintsClearedPosition
   }
@@ -125,7 +125,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
     return this.#position
   }
 
-  /** Merges a peer's history. Returns false, changing nothing, if this node has no part in that ring or the result is too long. */
+  /** Merges a peer's membership history. Returns false, changing nothing, if this node is no part of that ring or the union is too long. */
   merge(changes: readonly RingChange[]): boolean {
     // A node without a history accepts only a history that lists it as a member, which happens after a disk loss.
     if (this.#history.length === 0 && !ringMembersOf(changes).includes(this.#ctx.id)) return false

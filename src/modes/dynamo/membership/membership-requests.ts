@@ -37,7 +37,7 @@ export function serveMembershipRequests(ctx: NodeContext, map: MembershipMap, go
   })
 }
 
-/** Merges the changes that the caller knows and returns them, because a node without a map needs them for its join. */
+/** Merges the membership changes sent with a request into the local map. Also returns them: a node without a map needs them to join. */
 function mergeKnownChanges(map: MembershipMap, { known }: MessageBody) {
   const changes = parseMembershipChanges(known) ?? []
   if (changes.length > 0) map.merge(changes)

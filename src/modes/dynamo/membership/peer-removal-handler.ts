@@ -10,19 +10,19 @@ import { lastJoinTimeOf, parseMembershipChanges } from './history-merge.ts'
 import type { MembershipMap } from './membership-map.ts'
 
 const POLL_US = 250_000
-/** The request fails after this long without a reply. The node may still receive it and leave. */
+/** A leave request fails if the leaving node is silent for this long. That node may still receive the request and leave. */
 const MAX_SILENCE_US = 10_000_000
 /** Maximum number of requests that wait for one leave. Further ones are dropped. */
 const MAX_WAITING = 64
-/** The known-bad variant `silence-removes` removes a node after this timeout. */
+/** With the deliberate bug `silence-removes`, a node that does not answer a leave request for this long is removed by force. */
 const BUGGY_SILENCE_US = 900_000
 
 interface LeavePoll {
   /** The time of the leaving node's last reply, or of the first request to it. */
   readonly lastReplyUs: number
-  /** The Lamport time of the node's last join when the request began. If it rejoins meanwhile, it must not leave again. */
+  /** The Lamport time of the node's last join when the request began, so that the request cannot undo a later rejoin. */
   readonly joined: number
-  /** Whether the node was still a member or still handing off data during this request. */
+  /** Whether the leave counts as this request's doing: the node was still a member, or still handing off data, during the request. */
   readonly causedChange: boolean
 }
 
@@ -30,7 +30,7 @@ export class RemoteLeaveHandler {
   readonly #ctx: NodeContext
   readonly #map: MembershipMap
   readonly #gossip: Gossip
-  /** The waiting requests by leaving node. Each node is polled by a single loop. */
+  /** For each leaving node, the reply callbacks of the requests that wait for its leave. One polling loop serves them all. */
   readonly #waiting = new Map<EndpointId, Respond[]>()
 
   constructor(ctx: NodeContext, map: MembershipMap, gossip: Gossip) {
@@ -65,7 +65,7 @@ export class RemoteLeaveHandler {
     reply({ type: 'changed', node, history: this.#map.history }, this.#map.position)
   }
 
-  /** Sends a refusal and returns false if the node cannot leave. */
+  /** Returns true if the node may leave the ring. Otherwise sends a refusal and returns false. */
   #checkCanLeave(node: EndpointId, reply: Respond, hasLeft = false): boolean {
     const { members } = this.#map.ring
     if (!members.includes(node) && !hasLeft) refuseNonMember(reply, node, this.#map)

@@ -3,7 +3,7 @@ import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
-/** A network partition is detected peer by peer, so changes are collected for this long. */
+/** How long up/down changes are collected into one event, because a network partition is detected one peer at a time. */
 const BATCH_WINDOW_US = 500_000
 
 interface PeerChange {
@@ -13,7 +13,7 @@ interface PeerChange {
 
 export class PeerStatusReporter {
   readonly #ctx: NodeContext
-  /** The unreported change of each peer, oldest first. */
+  /** Each peer's up/down change that has not been reported yet, oldest first. */
   readonly #changes = new Map<EndpointId, PeerChange>()
 
   constructor(ctx: NodeContext) {
@@ -21,7 +21,7 @@ export class PeerStatusReporter {
   }
 
   add(peer: EndpointId, change: PeerChange): void {
-    // Two opposite changes within one window cancel out.
+    // If a peer goes down and up again (or the reverse) within one batch, report neither change.
     if (this.#changes.delete(peer)) return
     this.#changes.set(peer, change)
     if (this.#changes.size === 1) this.#ctx.after(BATCH_WINDOW_US, () => this.#flush())

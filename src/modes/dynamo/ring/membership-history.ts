@@ -1,4 +1,4 @@
-/** A membership history is a set of changes (Dynamo §4.8.1). They apply in a canonical order, so arrival order does not matter. */
+/** Functions on a membership history, a set of joins and leaves (Dynamo §4.8.1). They apply in a fixed order, however they arrived. */
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { fingerprint } from '../../shared/ring-hash.ts'
@@ -52,7 +52,7 @@ export function lastToLeave(history: readonly RingChange[]): EndpointId | null {
   return sortChanges(history).findLast(({ kind, node, by }) => kind === 'leave' && by === node)?.node ?? null
 }
 
-/** Whether no node can have had a history between these two: exactly one change was added, and it is later than all others. */
+/** Whether `now` is `before` plus exactly one change, later than all others. If so, no node can have had a history in between. */
 export function isDirectSuccessor(before: readonly RingChange[], now: readonly RingChange[]): boolean {
   const latest = (history: readonly RingChange[]): number => history.reduce((max, { at }) => Math.max(max, at), 0)
   return now.length === before.length + 1 && latest(now) > latest(before)

@@ -74,7 +74,7 @@ class OwnershipTable {
       this.#partitionsOf(this.#pickMember(random, (a, b) => a < b)).push(partition)
   }
 
-  /** Picks a random member among those with the most, or the fewest, partitions. */
+  /** Picks a random member among those that own the most partitions, or the fewest, depending on the comparison `better`. */
   #pickMember(random: Random, better: (a: number, b: number) => boolean): EndpointId {
     let best: EndpointId[] = []
     let count = -1

@@ -1,4 +1,4 @@
-/** Resolves stable partition names to partition numbers in the current ring. */
+/** Maps a partition's name, which stays the same across ring changes, to the partition's number in the current ring. */
 import type { NodeContext } from '../core/node-context.ts'
 import type { PartitionedRing } from './ring-builder.ts'
 

@@ -2,19 +2,19 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 
 export interface RingWalk {
-  /** The node of each token, in ring order. */
+  /** The node that owns each token (position on the ring), in ring order. */
   readonly slots: readonly EndpointId[]
   readonly members: readonly EndpointId[]
   readonly n: number
   /** The rack of each node. A node without an entry counts as a rack of its own. */
   readonly racks: ReadonlyMap<EndpointId, string>
-  /** Whether to skip nodes that are already listed. Only a known-bad variant sets this to false. */
+  /** Whether to skip nodes that are already in the preference list. Only a deliberately buggy variant sets this to false. */
   readonly distinct: boolean
 }
 
-/** Returns the distinct members clockwise from slot `first`, with those that have no token last. The walk may stop after `max` nodes. */
+/** Lists the distinct members clockwise from token number `first`, then those without a token. May stop after `max` nodes. */
 export function preferenceListFrom(walk: RingWalk, first: number, max = walk.members.length): readonly EndpointId[] {
-  // Rack awareness can move a node forward from anywhere in the list, so it needs the full walk.
+  // Spreading replicas across racks can promote a node from anywhere in the list, so with racks the whole ring must be walked.
   const visited =
     walk.racks.size === 0 ? clockwise(walk, first, max) : spreadAcrossRacks(clockwise(walk, first, walk.members.length), walk.racks)
   if (walk.distinct) return visited

@@ -17,7 +17,7 @@ export interface RingBuildOptions {
 
 export interface PartitionedRing extends Ring {
   widthOf(partition: number): number
-  /** Returns the partition that contains a position between 0 and RING_SIZE. */
+  /** Returns the partition that contains the given ring position, which is between 0 and RING_SIZE. */
   partitionAt(position: number): number
   /** Returns the last position of the partition, inclusive. */
   endOf(partition: number): number
@@ -38,7 +38,7 @@ export function buildRing(history: readonly RingChange[], options: RingOptions, 
   const partitioning = partitioningOf(history, members, options)
   const { n, racks } = options
   const walk = { slots: partitioning.slots, members, n, racks, distinct }
-  // Replica lists are needed for every partition and full preference lists for few, so they are cached separately.
+  // Creates a cache of node lists per partition. The N replicas (needed for all) and full preference lists (for few) get one each.
   const cachedLists = (max: number) => {
     const lists = new Map<number, readonly EndpointId[]>()
     return (partition: number): readonly EndpointId[] => {
@@ -146,7 +146,7 @@ function successorIndex(positions: readonly number[], position: number): number 
 
 const CACHE_GENERATION_SIZE = 8_192
 
-/** Caches key lookups in two generations, because hashing a key takes a few microseconds and each request needs it several times. */
+/** Caches key lookups, as hashing a key takes microseconds and a request needs it several times. Old entries are evicted in bulk. */
 function memoize(find: (key: string) => number): (key: string) => number {
   let newer = new Map<string, number>()
   let older = new Map<string, number>()

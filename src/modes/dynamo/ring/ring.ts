@@ -1,7 +1,7 @@
 /** The types of the consistent-hashing ring and of membership changes. Equal histories give equal rings on every node and client. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 
-/** A join or a leave, which only an explicit command causes (Dynamo §4.8.1). */
+/** A membership change: one node's join or leave. Only an explicit command causes one (Dynamo §4.8.1). */
 export interface RingChange {
   readonly kind: 'join' | 'leave'
   readonly node: EndpointId
@@ -14,7 +14,7 @@ export interface RingChange {
 export interface Ring {
   /** The members, sorted by node number. */
   readonly members: readonly EndpointId[]
-  /** Number of partitions: fixed in strategies 2 and 3, nodes × tokens in strategy 1. */
+  /** Number of partitions: nodes × tokens per node with partitioning strategy 1, a fixed number with strategies 2 and 3. */
   readonly partitions: number
   partitionOf(key: string): number
   /** All members in ring order from this partition, spread across racks. The first N are replicas, the rest fallback nodes. */

@@ -4,7 +4,7 @@ import { balanceOf } from './load-efficiency.ts'
 import type { RingChange } from './ring.ts'
 import { buildRing, type RingOptions } from './ring-builder.ts'
 
-/** The figure's setup: 30 nodes and N = 3. Strategy 2 uses 1,000 partitions. */
+/** The setup of the Dynamo paper's Figure 8: 30 nodes and N = 3, with 1,000 partitions for strategy 2. */
 export const FIGURE_NODES = 30
 const N = 3
 const STRATEGY_2_PARTITIONS = 1_000
@@ -23,7 +23,7 @@ export const FIGURE_8: readonly (readonly [tokens: number, efficiency: readonly 
   [30_720, [0.96, 0.84, 0.99]],
 ]
 
-/** Returns the efficiencies of several rings for one data point. Rings with fewer tokens vary more, so more are sampled. */
+/** Returns the load-balancing efficiency of several sample rings. Rings with fewer tokens vary more, so more of them are built. */
 export function sampleEfficiencies(strategy: 1 | 2 | 3, tokens: number): readonly number[] {
   const trials = Math.max(strategy === 2 ? 4 : 1, Math.min(20, Math.ceil(1_200 / tokens)))
   const options: RingOptions = {

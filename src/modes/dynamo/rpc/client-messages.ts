@@ -1,4 +1,4 @@
-/** Messages between clients and nodes. A reply's `re` is the request's `id`. Any node coordinates or forwards a request. */
+/** Types of the messages between clients and nodes. Any node accepts a request; a reply carries the request's `id` in `re`. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { RingChange } from '../ring/ring.ts'
 import type { CausalContext } from '../versions/version-types.ts'
@@ -24,9 +24,9 @@ export type DynamoRequest =
       readonly op: string
       /** The client's causal context, the same in every retry. Null for a blind write. */
       readonly context: CausalContext | null
-      /** The digest of the membership map used for routing, or null if the client has none. */
+      /** The digest of the membership map by which the client routed this request, or null if the client has no map. */
       readonly map: string | null
-      /** The node incarnation that may execute the request (any, if absent). Other incarnations only reply `other-life`. */
+      /** The only node incarnation (start count) that may execute the request; any other replies `other-life`. If absent, any may. */
       readonly life?: number
     })
   | (QuorumOverrides & { readonly type: 'get'; readonly key: string; readonly map: string | null })
@@ -54,7 +54,7 @@ export interface QuorumTally {
   readonly standIns: readonly (readonly [fallback: EndpointId, replica: EndpointId])[]
 }
 
-/** A node's reply to a client. `map` is the digest of the node's membership map; a client with a different one fetches it at once. */
+/** A node's reply to a client. `map` is a digest of the node's membership map, which a client fetches at once if its own differs. */
 export type DynamoReply = { readonly map?: string } & (
   | (QuorumTally & {
       readonly type: 'done'
@@ -71,7 +71,7 @@ export type DynamoReply = { readonly map?: string } & (
       /** Whether the write may have been stored somewhere and can surface later. */
       readonly maybe: boolean
     })
-  /** A refusal. `maybe` is true if the attempt was forwarded to a node that did not reply, and false if it was certainly not stored. */
+  /** A refusal. `maybe` is true if the request may still take effect, as it was forwarded to a node that did not reply; else false. */
   | {
       readonly type: 'refused'
       readonly code: RefusalCode

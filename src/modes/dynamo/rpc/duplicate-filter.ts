@@ -1,13 +1,13 @@
 /** Filters duplicate datagrams, so that a request that was definitely refused cannot execute on its second arrival. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 
-/** Number of request ids in each of the filter's two generations, which covers a few seconds of traffic. */
+/** Number of request ids in each of the filter's two sets (the newer and the older), enough for a few seconds of traffic. */
 const MAX_REMEMBERED = 8_192
-/** Longer ids do not come from this project's clients, and are not deduplicated. */
+/** Longest request id that is checked for duplicates. Longer ids do not come from this project's clients. */
 const MAX_ID_LENGTH = 96
 
 export class DuplicateFilter {
-  /** Request ids by sender, nested to avoid building a combined key per request. The older generation is dropped when the newer is full. */
+  /** Recent request ids by sender (nested, to avoid building a combined key). When full, this map replaces the older one. */
   #newer = new Map<EndpointId, Set<string>>()
   #older = new Map<EndpointId, Set<string>>()
   #count = 0

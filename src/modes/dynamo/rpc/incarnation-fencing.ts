@@ -19,7 +19,7 @@ export class IncarnationFencing {
     this.#send = send
   }
 
-  /** Sends a request. A put names the target's incarnation, which takes an extra round trip to learn the first time. */
+  /** Sends a request to a node. A put is tagged with the node's incarnation, which costs one extra round trip to learn at first. */
   call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     if (body.type === 'put') this.#attempt(to, body, timeoutUs, done, MAX_TRIES)
     else this.#send(to, body, timeoutUs, done)

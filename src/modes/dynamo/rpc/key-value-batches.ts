@@ -47,7 +47,7 @@ export function takeBatch(items: readonly CopyItem[]): readonly CopyItem[] {
 
 export interface ParsedCopyItems {
   readonly items: readonly CopyItem[]
-  /** Indexes of the malformed items, which must not block the valid ones. */
+  /** Indexes of the batch's malformed (key, copy) pairs. They are reported separately, so that they do not block the valid ones. */
   readonly bad: readonly number[]
 }
 
@@ -64,7 +64,7 @@ export function parseCopyItems(raw: unknown): ParsedCopyItems | undefined {
   return { items, bad }
 }
 
-/** Parses the indexes of the items that a peer rejected. Returns undefined if the list is malformed. */
+/** Parses the indexes of the (key, copy) pairs in a batch that a peer rejected. Returns undefined if the list is malformed. */
 export function parseRefusedIndexes(raw: unknown): ReadonlySet<number> | undefined {
   const indexes = readList(raw, readCount, MAX_BATCH_ITEMS)
   return indexes === undefined ? undefined : new Set(indexes)

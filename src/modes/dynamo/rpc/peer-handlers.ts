@@ -1,4 +1,4 @@
-/** Registration of handlers for node-to-node requests. Such a request from a client is dropped and counted. */
+/** Registers handlers for requests that only nodes may send. If a client sends one, it is dropped and counted. */
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'

@@ -46,7 +46,7 @@ export class DynamoRpcCaller {
     send(to, { ...body, id })
   }
 
-  /** Handles a message and returns true if it is a reply, whether or not its call is still pending. */
+  /** If the message is a reply, completes its call (if still pending) and returns true. Returns false for any other message. */
   receive(from: EndpointId, body: MessageBody): boolean {
     if (typeof body.re !== 'string') return false
     const call = this.#pending.get(body.re)

@@ -1,19 +1,19 @@
-/** A graph of which writes superseded which. It is built from what clients report, independently of the clocks under test. */
+/** Records which writes superseded which. The graph is built from clients' reports, independently of the vector clocks under test. */
 
 export interface GraphWrite {
   readonly op: string
   readonly key: string
-  /** The value written: null for a delete, undefined if only the client knows it. */
+  /** The value written: null for a delete, undefined if the client computed the value and did not report it. */
   readonly value: string | null | undefined
   /** The write's outcome. With `info`, it may have taken effect or may still do so. */
   readonly outcome: 'ok' | 'info' | 'fail'
-  /** The ids of the writes in this write's context. */
+  /** The ids of the writes that this write directly supersedes: those in its causal context. */
   readonly over: readonly string[]
 }
 
 export class CausalityGraph {
   readonly #writes = new Map<string, GraphWrite>()
-  /** The transitive ancestors of each write, cached once all of them are known. */
+  /** For each write, all writes that it superseded directly or transitively. Cached once all of them are known. */
   readonly #ancestorCache = new Map<string, ReadonlySet<string>>()
   readonly #byKey = new Map<string, GraphWrite[]>()
   /** The acknowledged writes of each key that no other acknowledged write is known to supersede. */
@@ -54,12 +54,12 @@ export class CausalityGraph {
     return this.#writes.get(newer)?.over.includes(older) ?? false
   }
 
-  /** Whether one of `ops` is `older` or superseded it. */
+  /** Whether the write `older` is among the writes `ops`, or was superseded by one of them. */
   covers(ops: Iterable<string>, older: string): boolean {
     return this.#walk(ops, older) === 'covered'
   }
 
-  /** Like `covers`, but returns `unknown` if the answer depends on a write that is still pending. */
+  /** Whether the writes `ops` include or supersede the write `older`; `unknown` if that depends on a write still in progress. */
   coverage(ops: Iterable<string>, older: string): 'covered' | 'uncovered' | 'unknown' {
     return this.#walk(ops, older)
   }

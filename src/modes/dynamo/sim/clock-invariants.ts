@@ -1,4 +1,4 @@
-/** Clock invariants: no dot (version id) is used for two writes, and a copy's causal history shrinks only with a disk loss. */
+/** Checks the version clocks: no dot (version id) is used for two writes, and a copy's causal history shrinks only on disk loss. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { DynamoOptions } from '../settings.ts'

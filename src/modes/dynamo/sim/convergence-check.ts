@@ -1,4 +1,7 @@
-/** Checks that a simulated cluster converged: one membership map, no pending work, equal copies on exactly the replicas. */
+/**
+ * Checks that a simulated cluster has converged: all nodes agree on membership, no work is pending, and each key has equal copies on its
+ * replicas and nowhere else.
+ */
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence-criteria.ts'

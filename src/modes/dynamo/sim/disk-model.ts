@@ -20,9 +20,9 @@ export class NodeDiskModel {
   readonly written = new RecoveredState()
   /** The state after the synced records. At least this much survives a power loss. */
   readonly synced = new RecoveredState()
-  /** The history in the newest membership record, or null if there is none. */
+  /** The membership history in the newest membership record on this disk, or null if there is no such record. */
   history: readonly RingChange[] | null = null
-  /** The checker's logical time (`era`) at the last disk loss, or 0 if there was none. */
+  /** When this disk was last wiped, on the checker's logical clock (`era`), or 0 if it never was. */
   wipedEra = 0
   readonly #counts: Readonly<Record<Stream, WalRecordCount>>
   readonly #pending: Record<Stream, PositionedRecord[]> = { log: [], bulk: [] }

@@ -22,12 +22,12 @@ export class ClusterDisks {
     return this.#graph.covers(this.#excused, op)
   }
 
-  /** Whether faults destroyed every non-hint copy of the write or of its successor. A fallback node may still hold a hint. */
+  /** Whether faults destroyed all replicas' copies of this write, or of one that superseded it. A fallback node may still have a hint. */
   wasLostByReplicas(op: string): boolean {
     return this.#graph.covers(this.#lostByReplicas, op)
   }
 
-  /** Whether the write or a successor would survive a power loss on this disk; `unknown` if a pending write may supersede it. */
+  /** Whether this disk would keep the write, or one superseding it, in a power loss; `unknown` if that depends on a pending write. */
   coverageOn({ synced, written }: NodeDiskModel, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
     const inSynced = this.#graph.coverage(synced.copiesOf(key).flatMap(writeIdsOf), op)
     const inWritten = this.#graph.coverage(written.copiesOf(key).flatMap(writeIdsOf), op)

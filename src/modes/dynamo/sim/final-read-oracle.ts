@@ -13,7 +13,7 @@ export interface VersioningGuarantees {
   readonly noFalseSiblings: boolean
 }
 
-/** Throws Violation if a read returned a refused write, a write of another key, or a wrong value. `values` is null if they are unknown. */
+/** Throws Violation if a read returned a refused write, another key's write or a wrong value. Null `values` skips the value check. */
 export function checkNoPhantom(graph: CausalityGraph, key: string, seen: readonly string[], values: readonly string[] | null): void {
   for (const op of seen) {
     const write = graph.get(op)
@@ -25,7 +25,7 @@ export function checkNoPhantom(graph: CausalityGraph, key: string, seen: readonl
   }
 }
 
-/** Throws Violation for the first write that is lost, returned although superseded, or resurrected after a delete. */
+/** Checks a key's final read. Throws Violation if a write is lost, is returned although superseded, or is back after a delete. */
 export function checkFinalRead(
   graph: CausalityGraph,
   key: string,

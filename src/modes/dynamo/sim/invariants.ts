@@ -1,6 +1,6 @@
 /**
- * Dynamo's safety invariants, checked on every record that a node writes and every result that a client gets. Node state is reconstructed
- * from the records, and causality comes from the oracle's graph, never from the clocks under test.
+ * Dynamo's safety invariants, checked on every record that a node writes and every result that a client gets. Node state is rebuilt from
+ * the records, and causality comes from the clients' reports (causality-graph.ts), never from the clocks under test.
  */
 import type { EndpointId, Input, InspectQuery, OperationResult, Stream } from '../../../protocol/machine.ts'
 import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
@@ -22,7 +22,7 @@ export interface CheckedScenario {
   readonly nodes: readonly EndpointId[]
   readonly spares: readonly EndpointId[]
   readonly keys: readonly string[]
-  /** Whether a scripted fault makes members leave, even though there are no spare nodes. */
+  /** Whether a scripted fault makes members leave. Needed for runs whose membership is otherwise fixed, as no extra nodes can join. */
   readonly changesMembers?: boolean
 }
 
@@ -38,7 +38,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
   readonly #suspicions = new SuspicionTracker()
   /** Whether nodes can have different membership maps in this run, through joins, leaves or separate initial rings. */
   readonly #mapsMayDiffer: boolean
-  /** Every tombstone that a node has stored in its own copy, as `node op`. */
+  /** Every tombstone that a node has stored in its own copy of a key, as the string `NODE_ID WRITE_ID`. */
   readonly #tombstones = new Set<string>()
   readonly #counts = { joins: 0, leaves: 0, hints: 0, drops: 0, cleanings: 0 }
   #inspect: (node: EndpointId, query: InspectQuery) => unknown = () => null
@@ -165,7 +165,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
     this.#checkHintsRecovered(node, status)
   }
 
-  /** A node must recover all its hints after a restart, or their replicas would never get them. */
+  /** Checks that a restarted node knows of all the hints on its disk. Otherwise the intended replicas would never get them. */
   #checkHintsRecovered({ node, written }: NodeDiskModel, { hints }: DynamoStatus): void {
     const onDisk = [...written.hints.values()].reduce((sum, ofKey) => sum + ofKey.size, 0)
     const found = Object.values(hints).reduce((sum, count) => sum + count, 0)
@@ -215,9 +215,9 @@ export class DynamoInvariantChecker implements InvariantChecker {
     }
   }
 
-  /** A replica that never got the tombstone would resurrect the value once the others have purged it. */
+  /** Checks that every replica had a tombstone before it was purged. A replica that never got it would resurrect the value. */
   #checkReplicasHadTombstone(node: EndpointId, key: string, tombstone: KeyCopy): void {
-    // Skip the check if the ring may have changed since the replicas voted.
+    // Skip the check if the ring may have changed since the replicas agreed to the purge.
     if (this.#mapsMayDiffer) return
     const ring = this.#rings.get(parseMembershipHistory(requireDynamoStatus(this.#inspect(node, { what: 'status' })).history))
     for (const replica of ring.replicasOf(ring.partitionOf(key)))
@@ -232,18 +232,18 @@ export class DynamoInvariantChecker implements InvariantChecker {
   #checkHintIsJustified(node: EndpointId, { home, key }: { readonly home: EndpointId; readonly key: string }): void {
     const name = 'hints only for absent homes'
     if (home === node) throw new Violation(name, `${node} keeps a hint of ${key} for itself`)
-    // Skip if nodes may disagree on the replicas or pass hints on when leaving, or if SWIM may keep a timed-out peer marked up.
+    // Accept the hint if its replica was suspected down. Also if we cannot tell: with membership changes, or SWIM keeping it marked up.
     if (this.#options.detector === 'swim' || this.#mapsMayDiffer || this.#suspicions.isSuspected(home)) return
     throw new Violation(name, `${node} keeps a hint of ${key} for ${home}, whom nobody takes to be down`)
   }
 
-  /** Checks that no sibling was in another's causal context. Only for dotted version vectors; retried writes are exempt. */
+  /** Checks that siblings are concurrent: none was in another's context. Only for dotted version vectors; retried writes are exempt. */
   #checkSiblingsConcurrent(node: EndpointId, key: string, copy: KeyCopy): void {
-    // Skip buffered durability: a duplicate version in a lost write buffer is invisible to this checker.
+    // Skip unless every write is synced: this checker cannot see a retried write's second version in a lost write buffer.
     if (this.#options.versions !== 'dotted' || this.#options.durability !== 'all' || copy.versions.length < 2) return
     const ops = writeIdsOf(copy)
     for (const older of ops) {
-      // Check direct edges only, because a context may forget events that were superseded long ago.
+      // Look only for a write that superseded it directly, because a context may forget events that were superseded long ago.
       const newer = ops.find((op) => this.#graph.isDirectlySupersededBy(older, op))
       if (newer === undefined || this.hasDuplicates(older)) continue
       throw new Violation('siblings are concurrent', `${node} keeps ${older} of ${key} beside ${newer}, whose context held it`)

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SECOND } from '../../../protocol/time.ts'
 
-/** A running node steps at least twice per this interval, so a longer gap is a pause. */
+/** Longest gap between two steps that counts as running time. A running node steps at least twice as often, so more is a pause. */
 const MAX_STEP_GAP_US = SECOND
 
 export class RunningTimeTracker {

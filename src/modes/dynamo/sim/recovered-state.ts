@@ -67,7 +67,7 @@ export class RecoveredState {
     return [...(copy === undefined ? [] : [copy]), ...(hints === undefined ? [] : hints.values())]
   }
 
-  /** Describes the first item that only `other` has. Both states come from the same records, so identity comparison suffices. */
+  /** Describes the first stored entry that `other` has and this state lacks, or returns null. Both share record objects, so `===` works. */
   findMissing(other: RecoveredState, stream: Stream): string | null {
     if (stream === 'bulk') {
       for (const [key, ofKey] of other.hints) {

@@ -1,4 +1,4 @@
-/** Draws a scenario from a seed: varied settings, and half a minute of faults long enough for the failure detectors to notice. */
+/** Generates a random scenario from a seed: varied settings, and half a minute of faults that last long enough to be detected. */
 import { nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
@@ -10,7 +10,7 @@ import { DYNAMO_PROFILES, type DynamoProfile } from './workload.ts'
 export interface DynamoScenario extends Scenario {
   readonly keys: readonly string[]
   readonly profile: DynamoProfile
-  /** The probability that an operation is pinned to one node. */
+  /** The probability that a client sends an operation to one fixed node instead of routing it normally. */
   readonly pinned: number
   /** The probability that an operation overrides R, W or the quorum type. */
   readonly wanted: number
@@ -20,7 +20,7 @@ export interface DynamoScenario extends Scenario {
   readonly long: number
 }
 
-/** The settings that the fault injector (nemesis) may change during a run. Every value must be safe. */
+/** The settings that the fault injector (nemesis) may change during a run, with their values. No value may break an invariant. */
 const LIVE_SETTING_CHOICES: Readonly<Record<string, readonly string[]>> = {
   'read-repair': ['async', 'blocking', 'off'],
   'hinted-handoff': ['on', 'off'],
@@ -43,7 +43,7 @@ export function drawDynamoScenario(mode: Mode, seed: number): DynamoScenario {
   // Use a separate random stream, so that this choice does not affect the other draws of a seed.
   const strictRandom = seededRandom(`${seed}/strict`)
   const losesDisks = size > 1 && strictRandom.chance(STRICT_SHARE)
-  // Most thresholds are small enough for a run to compact many times.
+  // Pick the threshold for log compaction (`clean-at`). Most choices are small enough for a run to compact many times.
   const compaction = { 'clean-at': seededRandom(`${seed}/cleaning`).pick(['1kb', '8kb', '40kb', '4mb']) }
   const settings: Record<string, string> = { ...baseSettings, ...(losesDisks && drawStrict(size, strictRandom)), ...compaction }
   const profile = random.pick(DYNAMO_PROFILES)
@@ -72,7 +72,7 @@ export function drawDynamoScenario(mode: Mode, seed: number): DynamoScenario {
     // Without anti-entropy, the only repair is a read of all N replicas, so at least N members must remain.
     stopLeaverChance: 0,
     minMembers: hasAntiEntropy ? Math.max(Number(settings.r), Number(settings.w)) : Number(settings.n),
-    // No wipes if a sole initial member may leave: after a disk loss it would consider itself the whole ring, and no node could correct it.
+    // No disk wipes if the only initial member may leave: once wiped, it would take itself for the whole ring, and none could correct it.
     wipes: losesDisks ? 4 : hasAntiEntropy && !(hasMembershipChanges && size === 1) ? random.pick([0, 1, 2, 4]) : 0,
     ...drawFaultTiming(random),
     keepMajority: random.chance(0.7),
@@ -94,7 +94,7 @@ export function drawDynamoScenario(mode: Mode, seed: number): DynamoScenario {
 /** The fraction of seeds that test strict reads under disk loss. */
 const STRICT_SHARE = 0.1
 
-/** Draws R + W = N + 1 and slow repair, so reads stay fresh only if a wiped replica refills before it counts in a quorum. */
+/** Picks strict-quorum settings with R + W = N + 1 and slow repair, to test that a wiped replica refetches its data before it counts. */
 function drawStrict(size: number, random: Random): Record<string, string> {
   const n = Math.min(size, random.pick([2, 3, 3, 3, 4, 5]))
   const r = random.between(1, n - 1)
@@ -114,7 +114,7 @@ function labelOf({ n, r, w, quorum, strategy, versions, durability }: Readonly<R
   return [`N${n} R${r} W${w}`, ...nonDefaults.filter((word) => typeof word === 'string')].join(' ')
 }
 
-/** Faults must last long enough for failure detection, hinted handoff and anti-entropy to take effect. */
+/** Picks how often faults start and how long they last: long enough for failure detection, hinted handoff and anti-entropy to act. */
 function drawFaultTiming(random: Random): { faultEveryUs: number; faultHoldUs: number } {
   const [every, hold] = random.pick([
     [300, 600],
@@ -126,7 +126,7 @@ function drawFaultTiming(random: Random): { faultEveryUs: number; faultHoldUs: n
   return { faultEveryUs: every * MS, faultHoldUs: hold * MS }
 }
 
-/** Draws mostly default settings, each with a small chance of another value. */
+/** Picks random settings for a run: mostly the defaults, each with a small chance of another value. */
 function drawSettings(nodes: readonly EndpointId[], random: Random): Record<string, string> {
   const n = Math.min(nodes.length, random.pick([1, 2, 3, 3, 3, 3, 3, 4, 5]))
   const quorum = Math.floor(n / 2) + 1

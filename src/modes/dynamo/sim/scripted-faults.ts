@@ -1,4 +1,4 @@
-/** Scripted faults for Dynamo. They trigger procedures that random faults on a few hot keys rarely reach. */
+/** Scripted faults for simulated Dynamo runs. They exercise code paths that random faults on a few busy keys rarely reach. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'

@@ -20,16 +20,16 @@ import { StrictReadChecker } from './strict-read-checker.ts'
 import { DynamoWorkload } from './workload.ts'
 
 const FLOOR_OPS = 100
-/** Time allowed for nodes to see each other as up again, in failure detector timeouts: about three times the average. */
+/** Time allowed for nodes to see each other as up again, in failure detector timeouts. It is about three times what they usually need. */
 const DETECTOR_TIMEOUTS = 12
-/** Read repair is asynchronous, and a fault-free network delivers it well within this time. */
+/** Time to wait after a read for its asynchronous read repair. A fault-free network needs much less. */
 const READ_REPAIR_WAIT_US = SECOND
 
 interface PendingRequest {
   readonly request: ClientRequest
   /** The invariant checker's logical time (`era`) when the request was invoked. */
   readonly era: number
-  /** Number of acknowledged writes that a strict read must see. */
+  /** Number of writes to the key acknowledged before this request began. A strict-quorum read must see all of them. */
   readonly before: number
 }
 
@@ -109,7 +109,7 @@ export class DynamoSimTest implements SimTest, Workload {
     recovery.settle(budgetUs, 'after the last fault')
     this.#checkFinalReads(recovery)
     recovery.settle(budgetUs, 'after the last read')
-    // With other versioning schemes, even a write that has read all siblings may exceed the sibling limit.
+    // Test a final write only with dotted version vectors: in other schemes even one that read all siblings may exceed the sibling limit.
     if (this.#options.versions === 'dotted')
       for (const key of this.#graph.keys()) recovery.mustSucceed({ f: 'put', key, value: `${key} at last` })
     recovery.settle(budgetUs, 'after the last write')
@@ -123,7 +123,7 @@ export class DynamoSimTest implements SimTest, Workload {
     return judgement?.verdict.verdict === 'invalid' ? judgement : null
   }
 
-  /** Time allowed for convergence, including failure detection. It depends on the settings, but not on anti-entropy being on. */
+  /** Time allowed for convergence, including failure detection. It is computed from the settings as if anti-entropy were on. */
   get #budgetUs(): number {
     const nodes = this.scenario.nodes.length + this.scenario.spares.length
     return convergenceBoundUs({ ...this.#options, antiEntropy: true }, nodes) + DETECTOR_TIMEOUTS * this.#options.detectorUs
@@ -144,7 +144,7 @@ export class DynamoSimTest implements SimTest, Workload {
 
   #checkFinalReads(recovery: RecoveryPhase): void {
     const { versions, durability } = this.#options
-    // A lost write buffer can hide a retried write's second version from the checker, so false siblings cannot be ruled out.
+    // What the final reads must satisfy. False siblings are allowed with buffered writes: a lost buffer can hide a retry's second version.
     const guarantees = {
       losesNothing: versions === 'dotted' || versions === 'merged',
       noFalseSiblings: versions === 'dotted' && durability === 'all',
@@ -157,12 +157,12 @@ export class DynamoSimTest implements SimTest, Workload {
   }
 }
 
-/** Fresh strict reads need lossless versioning, synced writes and a single initial ring. */
+/** Whether these settings guarantee fresh strict-quorum reads: that takes lossless versioning, synced writes and one initial ring. */
 function guaranteesFreshReads({ versions, durability, founders }: DynamoOptions): boolean {
   return (versions === 'dotted' || versions === 'merged') && durability === 'all' && founders === null
 }
 
-/** Returns the value that a write stored: null for a delete, undefined if only the client knows it. */
+/** Returns the value that a write stored: null for a delete, undefined if the client computed the value and did not report it. */
 function writtenValue({ f, value }: ClientRequest, result: OperationResult): string | null | undefined {
   if (f === 'del') return null
   if (f === 'put') return typeof value === 'string' ? value : undefined

@@ -1,4 +1,4 @@
-/** The `Simulation` of Dynamo mode. */
+/** Describes Dynamo mode to the simulator: its random test and its hand-scripted scenarios. */
 import { leaveWhileIsolated, staleHandoffConfirmation, wipedReplicaForgetsJoin } from './directed/membership-scenarios.ts'
 
 export { drawDynamoSimTest as drawTest } from './sim-test.ts'

@@ -1,4 +1,4 @@
-/** Checks that with strict quorums and R + W > N, a read returns every write acknowledged before it began, or a successor. */
+/** Checks that with strict quorums and R + W > N, a read returns every write acknowledged before it, or one that superseded it. */
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { ClientRequest } from '../../../sim/sim-test.ts'
 import type { DynamoOptions } from '../settings.ts'

@@ -1,10 +1,10 @@
-/** Tracks each node's suspected peers and unanswered requests, to check that hints are stored only for suspected replicas. */
+/** Tracks which peers each node suspects of being down, and its unanswered requests, to check that hints are only for such peers. */
 import type { EndpointId, MachineEvent, StepInput } from '../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
 
-/** A hinted write may be delayed this long on its way to the fallback node. */
+/** The longest time that a write sent as a hint may take to reach the fallback node. */
 const MAX_HINT_DELAY_US = 20 * SECOND
-/** No node gives up on a request sooner than this. */
+/** The shortest request timeout that any node uses: no node gives up on a request sooner. */
 const MIN_TIMEOUT_US = 40 * MS
 
 interface PendingRequest {
@@ -13,7 +13,7 @@ interface PendingRequest {
   readonly key: string | null
 }
 
-/** One node's suspicions. Times are on that node's clock. */
+/** The peers that one node suspects of being down, and its unanswered requests. Times are on that node's clock. */
 class NodeSuspicions {
   nowUs = 0
   readonly down = new Set<EndpointId>()
@@ -22,7 +22,7 @@ class NodeSuspicions {
   /** Unanswered requests by peer and id, oldest first. */
   readonly pending = new Map<EndpointId, Map<string, PendingRequest>>()
 
-  /** A late reply counts as a suspicion, because the node may already have switched to a fallback node. */
+  /** Records a peer's reply. If it is late, the peer counts as suspected: the node may already have switched to a fallback node. */
   recordReply(peer: EndpointId, re: string): void {
     const request = this.pending.get(peer)?.get(re)
     if (request === undefined) return

@@ -15,9 +15,9 @@ const MIXES = {
 export type DynamoProfile = keyof typeof MIXES
 export const DYNAMO_PROFILES = Object.keys(MIXES) as readonly DynamoProfile[]
 
-/** The size range of a long value, which takes up to three datagrams. */
+/** The size range of the workload's large values, which take up to three datagrams to send. */
 const LONG_VALUE = [9_000, 20_000] as const
-/** The operations that include a read. */
+/** The operations that include a read, and so accept a read quorum (R). */
 const TAKES_R: readonly OperationKind[] = ['get', 'del', 'append', 'resolve']
 const MAX_CONTEXTS = 8
 
@@ -59,7 +59,7 @@ export class DynamoWorkload {
     }
   }
 
-  /** Remembers a result's context, so that any client can later use it as a stale one. */
+  /** Remembers the causal context in a result, so that any client can later write with it as a deliberately stale context. */
   recordContext(key: string, { context }: OperationResult): void {
     if (context === undefined) return
     const contexts = this.#contexts.get(key) ?? []

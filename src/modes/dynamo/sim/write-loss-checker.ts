@@ -11,12 +11,12 @@ import { ClusterDisks } from './durable-write-tracker.ts'
 import { RunningTimeTracker } from './node-uptime.ts'
 import type { RingCache } from './ring-cache.ts'
 
-/** How long a node may trust a confirmation from a replica that then lost its disk: the protocol's 10 s, plus one sync session. */
+/** How long after a replica's disk loss a node may still act on its handoff confirmation: the protocol's 10 s plus one sync session. */
 const TRANSFER_ACK_VALID_US = 20 * SECOND
-/** How long a hint's holder may trust a replica that then lost its disk: the protocol's 1 s, plus time to process the ack. */
+/** How long after a replica's disk loss a node may still delete a hint that it acknowledged: the protocol's 1 s plus processing time. */
 const HINT_ACK_VALID_US = 2 * SECOND
 
-/** A copy that dropped a write, which a still pending write may have superseded. Checked once the pending writes complete. */
+/** A write that vanished from a node's copy, but that a write still in progress may have superseded. Rechecked when that one ends. */
 interface SuspectedLoss {
   readonly node: EndpointId
   readonly old: string
@@ -86,7 +86,7 @@ export class WriteLossChecker {
     this.#runningTime.stepped(node, nowUs)
   }
 
-  /** Records a crash, which loses the write buffer. If the durability setting allows it, writes on no disk may then be lost. */
+  /** Records a crash, which loses the write buffer. Unless `durability=all`, marks the writes that are on no disk as allowed losses. */
   crashed(): void {
     this.#lossEra = ++this.#era
     if (this.#options.durability === 'all') return
@@ -164,7 +164,7 @@ export class WriteLossChecker {
     this.#checkHeldElsewhere(node, key, before, `confirmed its hint for ${replica}`)
   }
 
-  /** Dropping only tombstones is a purge. Any other copy may be dropped only if all replicas have it. */
+  /** Checks that a node was allowed to drop its copy of a key: either it held only tombstones (a purge), or all replicas have it. */
   #checkDrop(node: NodeDiskModel, key: string, before: KeyCopy): void {
     if (before.versions.every(({ value }) => value === null)) {
       for (const { op } of before.versions) this.#purged.add(op)
@@ -203,7 +203,7 @@ export class WriteLossChecker {
 
   #checkDurable({ op, key }: GraphWrite, { needed, era }: WriteRequirement): void {
     if (this.#options.durability !== 'all') {
-      // A write buffer lost since the invocation may have held the only copy.
+      // If a crash or disk loss happened since the write began, it may have destroyed the only copy, so allow that loss.
       if (this.#lossEra > era) this.#disks.excuseIfOnNoDisk([[key, op]])
       return
     }

@@ -1,4 +1,4 @@
-/** Tracks a stream's live records for compaction: the newest record of each subject that still exists. All others are garbage. */
+/** Tracks which disk records compaction must keep: the newest one for each key, hint or other entity that still exists. */
 import { unreachable } from '../../../protocol/assert.ts'
 import type { DynamoRecord } from '../core/node-context.ts'
 
@@ -10,7 +10,7 @@ export type RecordSubject =
 
 export interface LiveRecord {
   readonly subject: RecordSubject
-  /** The position of the subject's newest record. */
+  /** The stream position of the newest record about this entity (such as a key or a hint). */
   readonly position: number
   readonly bytes: number
 }
@@ -25,7 +25,7 @@ export class LiveRecordIndex {
     return this.#liveBytes
   }
 
-  /** Total size of all records that this incarnation has recovered or written. */
+  /** Total size in bytes of all records that the node has recovered or written since it started. */
   get totalBytes(): number {
     return this.#totalBytes
   }

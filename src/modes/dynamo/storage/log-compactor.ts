@@ -7,14 +7,14 @@ import type { NodeKernel } from '../core/node-kernel.ts'
 import { situations } from '../situations.ts'
 import type { LiveRecord, RecordSubject } from './live-records.ts'
 
-/** Compact when obsolete records take this many times the live bytes, which adds at most a third to what clients write. */
+/** Compact once obsolete records take this many times the space of live ones. Compaction then adds at most a third to disk writes. */
 const GARBAGE_RATIO = 3
-/** Size of a rewrite batch, and the pause after it. Together they allow 12 MB/s, more than clients write. */
+/** Bytes of live records copied per compaction batch, and the pause after each. Together they allow 12 MB/s, more than clients write. */
 const BATCH_BYTES = 64_000
 const PAUSE_US = 5_000
 
 interface Compaction {
-  /** The last position of the prefix that will be dropped. */
+  /** The position of the last record that this compaction will drop. */
   readonly upTo: number
   /** Total size of all records up to `upTo`. */
   readonly bytes: number
@@ -50,7 +50,7 @@ export class LogCompactor {
     const compaction: Compaction = { upTo: last, bytes: needed[stream].totalBytes, liveRecords: needed[stream].oldestFirst() }
     this.#running[stream] = compaction
     reached(situations.compactionStarted)
-    // Obsolete copy records are also the source of the recent-writes table, so persist the table before they are dropped.
+    // The table of recent writes is rebuilt at startup from records that are about to be dropped, so save the table itself first.
     if (stream === 'log') this.#rewrite({ kind: 'made' })
     this.#rewriteBatch(stream, compaction)
   }

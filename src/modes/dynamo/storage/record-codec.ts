@@ -49,7 +49,7 @@ export interface RecordSummary {
 
 const MAX_LINES = 200
 
-/** The most recent records of both streams in write order. Recovered records come first: the log's, then the bulk stream's. */
+/** The most recent disk records, in write order, for the `log` command. Recovered ones come first: the main log's, then the hints'. */
 export class RecentRecords {
   #lines: RecordSummary[] = []
 

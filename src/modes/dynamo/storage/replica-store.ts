@@ -1,4 +1,4 @@
-/** A node's copies live in memory, with one Merkle tree per partition. Every change is appended to the write-ahead log. */
+/** Stores a node's copies of keys in memory, with one Merkle tree per partition, and appends every change to the write-ahead log. */
 import { assert } from '../../../protocol/assert.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
@@ -18,7 +18,7 @@ import { WriteBuffer } from './write-buffer.ts'
 interface PartitionIndex {
   readonly keys: Set<string>
   readonly tree: MerkleTree
-  /** Keys changed since the tree was last read. Digests are computed lazily, because they are costly and keys are often rewritten. */
+  /** Keys changed since the Merkle tree was last read. They are hashed only then, as hashing is costly and keys are often rewritten. */
   readonly dirty: Set<string>
 }
 
@@ -33,7 +33,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
   readonly #actorIds: ActorIdAllocator
   readonly #recentWrites = new RecentWrites()
   readonly #purged: PurgedTombstones
-  /** The sibling count of each key that has at least two. */
+  /** The number of siblings of each key, for the keys that have at least two. */
   readonly #siblingCounts = new Map<string, number>()
   #lastPosition = 0
   readonly repairLog: RepairLog
@@ -92,7 +92,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
     const own = this.#copies.get(key)
     const tombstone = this.#purged.findSuperseding(key, copy)
     if (own !== undefined && tombstone !== null) return this.#syncPositionOf(key, bypassBuffer)
-    // A deleted value arrived late. Restore the purged tombstone, to spread to other holders of the value before a new purge.
+    // If a deleted value arrives late, restore its purged tombstone, so that the delete reaches the value's other holders too.
     const base = own ?? tombstone
     const merged = this.withoutSupersededDuplicates(key, base === null ? copy : this.#ctx.versioning.merge(base, copy))
     if (own !== undefined && isSameCopy(merged, own)) return this.#syncPositionOf(key, bypassBuffer)
@@ -251,7 +251,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
   }
 }
 
-/** Compares two copies of a key, one derived from the other. Versions are compared by their ids, not by their values. */
+/** Whether two copies of a key, one derived from the other, are equal. Versions are compared by their ids, not by their values. */
 function isSameCopy(a: KeyCopy, b: KeyCopy): boolean {
   const [left, right] = [Object.entries(a.seen.clock), b.seen.clock]
   return (
@@ -264,7 +264,7 @@ function isSameCopy(a: KeyCopy, b: KeyCopy): boolean {
   )
 }
 
-/** Partition boundaries are fixed in strategies 2 and 3, but change with the members in strategy 1. */
+/** Whether two rings have the same partition boundaries. These are fixed in strategies 2 and 3, but follow the members in strategy 1. */
 function hasSamePartitions(a: Ring, b: Ring): boolean {
   if (a.partitions !== b.partitions) return false
   return Array.from({ length: a.partitions }, (_, i) => i).every((i) => a.nameOf(i) === b.nameOf(i))

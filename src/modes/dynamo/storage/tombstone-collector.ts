@@ -20,12 +20,12 @@ const SCANS_PER_GRACE = 8
 const MIN_SCAN_INTERVAL_US = 100_000
 const MAX_SCAN_INTERVAL_US = 1_000_000
 const TIMEOUT_US = 2_000_000
-/** Each later replica in the preference list waits this fraction of the grace period longer, so the first normally does the work. */
+/** Each replica waits this fraction of the grace period longer than the one before it, so normally only the first starts a purge. */
 const STAGGER_FRACTION = 0.5
 /** Maximum number of tombstones tracked at once. The rest are picked up later. */
 const MAX_WATCHED = 50_000
 
-/** A member's vote on a purge. `same`: has or had this tombstone. `none`: has nothing for the key. `wait`: has other data. */
+/** A member's vote on purging a tombstone: `same` (has or had it), `none` (has nothing for the key) or `wait` (has other data). */
 const VOTES = ['same', 'none', 'wait'] as const
 type Vote = (typeof VOTES)[number]
 
@@ -37,7 +37,7 @@ export function createTombstoneCollector(ctx: NodeContext): NodeComponent {
 
 class TombstoneCollector implements NodeComponent {
   readonly #ctx: NodeContext
-  /** The tracked tombstones. Their age is measured on the monotonic clock, so that a wall clock jump cannot age them. */
+  /** The tombstones waiting to be purged, by key. Age is measured on the monotonic clock, so a wall clock jump cannot age them. */
   readonly #watched = new Map<string, { readonly digest: string; readonly sinceUs: number; notBeforeUs: number }>()
   #cursor: string[] = []
   #isCollecting = false

@@ -1,4 +1,4 @@
-/** The write buffer (Dynamo §6.1) is flushed at 1,000 keys or after `flush-every`. A crash loses its already acknowledged writes. */
+/** Buffers writes in memory (Dynamo §6.1) until there are 1,000 keys or `flush-every` passes. A crash loses them, though acknowledged. */
 import { assert } from '../../../protocol/assert.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
@@ -36,7 +36,7 @@ export class WriteBuffer {
   }
 
   flush(): void {
-    // Fast path, since every durable write flushes. The timer may still be set after all buffered keys were deleted.
+    // Return early if there is nothing to do, as every durable write calls this. An empty buffer may still have a timer to cancel.
     if (this.#buffered.size === 0 && this.#cancelTimer === null) return
     this.#cancelTimer?.()
     this.#cancelTimer = null

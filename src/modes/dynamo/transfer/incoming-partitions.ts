@@ -21,24 +21,24 @@ import { MapWitnesses } from './membership-agreement.ts'
 import { BulkRootCheck } from './merkle-root-batch.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
 
-/** After this wait, fetching from R nodes suffices: no write from before the disk loss can still be in flight to them. */
+/** How long to wait for all source nodes before data from R of them suffices. By then no write from before a disk loss is in flight. */
 const WAIT_FOR_ALL_US = 3_000_000
 /**
- * An unresponsive source that has left the ring may never return, which would block reads forever. It is given up after this time, or after
- * `WAIT_FOR_ALL_US` if enough other sources are merged.
+ * How long to wait for a silent source node that has left the ring, which could otherwise block reads forever. If enough other sources have
+ * been fetched, only `WAIT_FOR_ALL_US` applies.
  */
 const GIVE_UP_US = 10_000_000
-/** Minimum delay before retrying a source that was itself incomplete. */
+/** Minimum delay before fetching again from a node that did not have the whole partition itself. */
 const RETRY_US = 1_000_000
-/** Progress is persisted lazily in batches, since losing it only costs another sync session. */
+/** Delay before transfer progress is written to disk, to batch the writes. Losing the progress only costs another sync session. */
 const PERSIST_DELAY_US = 100_000
 
 interface FetchState {
-  /** Round-robin index into the partition's sources. */
+  /** Which of the nodes that may have the partition's data to fetch from next, in round-robin order. */
   sourceIndex: number
   readonly sinceUs: number
   retryAtUs: number
-  /** Sources that were merged a second time, after all sources had turned out to be incomplete. */
+  /** The nodes fetched from a second time, after none of the source nodes turned out to have the whole partition. */
   readonly rechecked: Set<EndpointId>
 }
 
@@ -53,7 +53,7 @@ export class IncomingPartitions {
   readonly #fetches = new Map<string, FetchState>()
   #isWaiting = false
   #isPersistScheduled = false
-  /** Whether this node lost its disk, in which case its membership map may have regressed. */
+  /** Whether this node lost its disk, in which case it may have fallen back to an outdated membership map. */
   lostDisk = false
 
   /** `wake` schedules another call of `fetch`. */
@@ -82,7 +82,9 @@ export class IncomingPartitions {
     return this.#incomplete.get(this.#ctx.membership.ring.nameOf(partition)) ?? null
   }
 
-  /** Returns the largest R that this node may count towards, or 0. That many sources must also share its membership map. */
+  /**
+   * Returns the largest R for which this node's reply counts, or 0. It must have fetched from R nodes, and R must share its membership map.
+   */
   maxReadQuorum(partition: number): number {
     const { options } = this.#ctx
     const entry = this.get(partition)
@@ -92,9 +94,9 @@ export class IncomingPartitions {
   }
 
   /**
-   * Returns the largest strict W that this node may count towards, which requires that W other nodes share its map. For a new replica, any
-   * R replicas of the old ring then include one that knows of the change. After a disk loss, the node may have forgotten a change that R
-   * replicas knew, and any W others include one that still knows it.
+   * Returns the largest W for which this node's acknowledgement counts in a strict quorum: W other nodes must share its membership map. For
+   * a new replica, this ensures that any R replicas of the old ring include one that knows of the ring change. After a disk loss, the node
+   * may have forgotten a change that R replicas knew, and any W other nodes include one that still knows it.
    */
   maxWriteQuorum(partition: number): number {
     const { options, bug } = this.#ctx
@@ -113,7 +115,7 @@ export class IncomingPartitions {
     return this.#ownIncomplete().filter((partition) => !this.#countsInQuorum(partition)).length
   }
 
-  /** Partitions that do not count towards quorums yet or expect data soon. Down nodes are ignored once R others were fetched. */
+  /** The partitions for which this node counts in no quorum yet, or still expects data from a node that is not a down member. */
   get waiting(): readonly number[] {
     const { membership, detector } = this.#ctx
     const isDownMember = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
@@ -167,7 +169,7 @@ export class IncomingPartitions {
     this.#reportCompletion()
   }
 
-  /** Returns the sources to merge next. When no unmerged one is reachable, retries those that were incomplete before. */
+  /** Returns the nodes to fetch the partition from next. If no new one is reachable, returns those whose data was incomplete before. */
   #nextSources(name: string, { retryAtUs, rechecked }: FetchState): readonly EndpointId[] {
     const entry = this.#incomplete.get(name)
     if (entry === undefined) return []
@@ -211,7 +213,7 @@ export class IncomingPartitions {
     const waitUs = maxReadQuorumOf(entry) >= options.r ? WAIT_FOR_ALL_US : GIVE_UP_US
     if (nowUs - sinceUs < waitUs) return
     for (const node of unmergedSources(entry)) {
-      // A node that lost its disk after leaving still replies, but never with the ring's membership map.
+      // Replying is not enough: a node that lost its disk after leaving still replies, but never has the ring's membership map.
       const isUsable = this.#isReachable(node) && this.#rootCheck.hasChecked(node, name)
       if (isUsable || membership.ring.members.includes(node)) continue
       reached(situations.sourceGivenUp)
@@ -219,7 +221,7 @@ export class IncomingPartitions {
     }
   }
 
-  /** Records that all the peer's data is merged. `peerUnmerged`: nodes that the peer has yet to fetch from, so we must too. */
+  /** Records that the peer's data for a partition has been fetched. The nodes it still had to fetch from become our sources too. */
   #markMerged(name: string, peer: EndpointId, peerMaxR: number, peerUnmerged: readonly EndpointId[] = []): void {
     const previous = this.#incomplete.get(name)
     if (previous === undefined) return
@@ -232,9 +234,9 @@ export class IncomingPartitions {
   }
 
   /**
-   * Handles a partition for which no source was complete. A source may have been refilled since, or all may have forgotten a newer ring in
-   * which another replica has the data. So this node asks every member source again, adds newly learned replicas, and leaves time for
-   * gossip, before it accepts its data as complete.
+   * Rechecks a partition that no source node had completely. A source may have recovered its data since, or all may have forgotten a newer
+   * ring in which another replica has it. So this node asks every source in the ring again, adds newly learned replicas, and leaves time
+   * for gossip, before it accepts its own data as complete.
    */
   #recheckSources(name: string, partition: number, { rechecked }: FetchState): void {
     const { membership, id } = this.#ctx

@@ -14,13 +14,13 @@ import type { PartitionedRing } from '../ring/ring-builder.ts'
 export interface IncompletePartition {
   /** Nodes that may have the missing data, former replicas first. */
   readonly sources: readonly EndpointId[]
-  /** For each node already fetched from: the largest read quorum it counted towards then, or 0 if incomplete or given up on. */
+  /** For each node already fetched from: the largest R for which its reads counted then; 0 if it lacked data or was given up on. */
   readonly merged: ReadonlyMap<EndpointId, number>
-  /** Nodes that may answer reads for this one: the other replicas, or those of the ring just before. Older ones may be stale. */
+  /** Nodes that may answer reads in this node's place: the other replicas, or those of the previous ring. Earlier ones may be stale. */
   readonly substitutes: readonly EndpointId[]
 }
 
-/** Incomplete partitions by partition name. */
+/** The partitions that this node has not fully received, by partition name. */
 export type IncompletePartitions = ReadonlyMap<string, IncompletePartition>
 
 const MAX_PARTITIONS = 16_384
@@ -31,14 +31,14 @@ export function unmergedSources({ sources, merged }: IncompletePartition): reado
   return sources.filter((node) => !merged.has(node))
 }
 
-/** Returns the largest read quorum R this node may count towards, or 0. It must have fetched from R nodes that count for R. */
+/** Returns the largest R for which this node's reply counts, or 0. It must have fetched from R nodes whose own replies count for R. */
 export function maxReadQuorumOf({ merged, substitutes }: IncompletePartition): number {
   const counted = substitutes.flatMap((node) => merged.get(node) ?? []).sort((a, b) => b - a)
   const short = counted.findIndex((maxR, i) => maxR < i + 1)
   return short < 0 ? counted.length : short
 }
 
-/** Whether one complete source has been merged. That suffices for a sloppy read, which also counts fallback nodes without any data. */
+/** Whether the partition was fetched from a node that had all of it. Enough for a sloppy read, which even counts empty fallback nodes. */
 export function hasMergedCompleteSource({ merged }: IncompletePartition): boolean {
   return [...merged.values()].some((maxR) => maxR > 0)
 }
@@ -61,9 +61,11 @@ export function incompleteAfterRingChange(
   if (before.members.length === 0) return found
   for (let partition = 0; partition < after.partitions; partition++) {
     const isReplica = after.replicasOf(partition).includes(id)
-    /** Per source node: the read quorum it counted towards when fetched (minimum over old partitions), or null if not fetched. */
+    /**
+     * For each node that may have data: the largest R it counted for when fetched (the least over the old partitions); null if not fetched.
+     */
     const sources = new Map<EndpointId, number | null>()
-    /** Nodes that may answer for every overlapping old partition, or null if no data is missing. */
+    /** The nodes that may answer reads in this node's place for all overlapping partitions of the old ring; null if no data is missing. */
     let substitutes = null as readonly EndpointId[] | null
     const add = (node: EndpointId, maxR: number | null): void => {
       const previous = sources.get(node)
@@ -106,7 +108,7 @@ export function unownedPartitions(id: EndpointId, ring: PartitionedRing): Incomp
   return found
 }
 
-/** Marks every partition incomplete, even formerly replicated ones. The sources are the replicas of the current and earlier rings. */
+/** Marks every partition as missing after a disk loss, even formerly held ones, to be fetched from current and earlier replicas. */
 export function incompleteAfterDiskLoss(
   id: EndpointId,
   ring: PartitionedRing,
@@ -169,7 +171,9 @@ export function encodeIncompletePartitions(incomplete: IncompletePartitions): un
   return [...incomplete].map(([name, { sources, merged, substitutes }]) => [name, [...sources], [...merged], [...substitutes]])
 }
 
-/** Returns undefined if the log record is malformed. Older record formats have only the sources, or lack the substitutes. */
+/**
+ * Parses the incomplete partitions in a log record; undefined if malformed. Accepts older formats with only `sources` or no `substitutes`.
+ */
 export function parseIncompletePartitions(raw: unknown): IncompletePartitions | undefined {
   const read = readList(raw, parseIncompletePartition, MAX_PARTITIONS)
   return read === undefined ? undefined : new Map(read)

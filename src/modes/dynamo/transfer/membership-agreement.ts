@@ -7,7 +7,7 @@ import type { NodeContext } from '../core/node-context.ts'
 
 const TIMEOUT_US = 600_000
 
-/** An interval during which a peer certainly had the map. */
+/** A time interval during which a peer certainly had the same membership map as this node. */
 interface Witness {
   readonly sinceUs: number
   readonly untilUs: number
@@ -19,19 +19,19 @@ export class MapWitnesses {
   readonly #inFlight = new Set<EndpointId>()
   readonly #wake: () => void
 
-  /** `wake` is called after each new confirmation, so that the owner can poll again. */
+  /** `wake` is called whenever a peer confirms that it has the same membership map, so that the caller can poll again. */
   constructor(ctx: NodeContext, wake: () => void) {
     this.#ctx = ctx
     this.#wake = wake
   }
 
-  /** Forgets all confirmations, after a ring change. */
+  /** Forgets which peers have confirmed the membership map. Called after a ring change. */
   clear(): void {
     this.#witnesses.clear()
     this.#inFlight.clear()
   }
 
-  /** Returns the peak number of nodes that had the map at once. One out of several counts as 0: a disk loss would erase it. */
+  /** Returns how many of the nodes had our membership map at the same moment. Just one of several counts as 0, as it may lose its disk. */
   countSimultaneous(nodes: readonly EndpointId[]): number {
     const intervals = nodes.flatMap((node) => this.#witnesses.get(node) ?? [])
     const overlaps = intervals.map(({ sinceUs: at }) => intervals.filter(({ sinceUs, untilUs }) => sinceUs <= at && at <= untilUs).length)
@@ -39,7 +39,7 @@ export class MapWitnesses {
     return max === 1 && nodes.length > 1 ? 0 : max
   }
 
-  /** Asks for the membership map of each node not yet known to have had it at the same time as the latest confirmed node. */
+  /** Asks nodes whether they have our membership map. Skips those known to have had it when the newest confirmation arrived. */
   poll(nodes: readonly EndpointId[]): void {
     const latestUs = Math.max(0, ...[...this.#witnesses.values()].map(({ sinceUs }) => sinceUs))
     for (const node of nodes) if (!this.#inFlight.has(node) && (this.#witnesses.get(node)?.untilUs ?? -1) < latestUs) this.#pollNode(node)

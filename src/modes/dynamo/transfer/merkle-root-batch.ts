@@ -45,7 +45,7 @@ export class BulkRootCheck {
     return (this.#unreachableUntil.get(peer) ?? 0) > this.#ctx.nowUs
   }
 
-  /** Compares the roots of as many of the partitions as fit into one message. `done` runs when the caller should continue with the rest. */
+  /** Compares Merkle roots with the peer, for as many partitions as fit into one message. Calls `done` when the rest can be checked. */
   check(peer: EndpointId, names: readonly string[], done: () => void): void {
     if (this.#inFlight.has(peer)) return
     const { membership, copies } = this.#ctx

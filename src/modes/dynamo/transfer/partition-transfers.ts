@@ -1,4 +1,7 @@
-/** After a ring change, a former replica pushes its copies to all current ones and drops them once all confirm (Dynamo §4.9, §6.2). */
+/**
+ * Moves partitions after a ring change (Dynamo §4.9, §6.2). New replicas fetch them; a former replica pushes its copies to all current
+ * replicas, and drops them once all confirm.
+ */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { SyncGoal } from '../anti-entropy/sync-session.ts'
@@ -26,13 +29,13 @@ import {
 import { TransferSessions } from './transfer-sessions.ts'
 
 const POLL_US = 500_000
-/** Confirmed partitions are recorded and dropped in batches, after this delay. */
+/** Delay before this node drops the partitions whose handoff all replicas have confirmed, so that the drops are batched. */
 const DROP_DELAY_US = 100_000
-/** An older confirmation must be renewed before the drop, because the replica may have lost its disk since. */
+/** How long a replica's confirmation of a handoff is valid. An older one must be renewed, as the replica may have lost its disk. */
 const CONFIRMATION_TTL_US = 10_000_000
 
 interface Confirmation {
-  /** The local Merkle root at the time that the replica confirmed all the data. */
+  /** This node's Merkle root of the partition when the replica confirmed having all of it. A changed root voids the confirmation. */
   readonly root: string
   readonly atUs: number
 }
@@ -47,7 +50,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
   readonly #incoming: IncomingPartitions
   /** The partitions handed off under the current ring. They count as incomplete here after the next ring change. */
   readonly #handedOff = new Map<string, IncompletePartition>()
-  /** Confirmations by partition and replica, cleared on every ring change. */
+  /** The replicas' confirmations that they have a handed-off partition, by partition and replica. Cleared on every ring change. */
   readonly #confirmed = new Map<string, Confirmation>()
   readonly #sessions: TransferSessions
   #hasMap = false
@@ -75,15 +78,14 @@ class PartitionTransfers implements TransferState, NodeComponent {
   begin(lostDisk: boolean): void {
     const { membership, id } = this.#ctx
     this.#incoming.lostDisk = lostDisk
-    // After a disk loss, count towards no read quorum until refilled. A membership record written since holds the progress.
+    // After a disk loss, refetch all partitions before counting in read quorums, unless a later membership record holds the progress.
     if (lostDisk && !this.#hasMap && membership.ring.members.length > 0) {
       reached(situations.refillStarted)
       this.#incoming.reset(incompleteAfterDiskLoss(id, membership.ring))
       membership.persist()
     }
     membership.onChange((before, now, skipped) => {
-      // The map was lost with the disk. The replicas of the outdated initial ring may have dropped the data long ago, so refill from the
-      // new ring.
+      // A disk loss resets this node to the initial ring, whose replicas may have dropped the data long ago. So refetch by the new ring.
       const needsFullRefill = lostDisk && hasRecoveredNothing(id, before, this.#incoming.all)
       const incomplete = new Map([...(skipped ? unownedPartitions(id, before) : []), ...this.#incomplete()])
       this.#incoming.reset(
@@ -97,7 +99,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     this.#schedulePoll()
   }
 
-  /** Returns earlier rings to search for data. Only with a strict W = 1 can a write be known solely to a former replica. */
+  /** Returns the earlier rings whose replicas to ask after a disk loss. Needed only with strict W = 1, where one may have the sole copy. */
   #ringsToSearch(): readonly PartitionedRing[] {
     const { options, membership } = this.#ctx
     return options.quorum === 'strict' && options.w === 1 ? membership.previousRings() : []
@@ -132,7 +134,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
   get isMapConfirmed(): boolean {
     const { all, lostDisk } = this.#incoming
     const { membership, options } = this.#ctx
-    // With N = 1 no other replica can refill this node, so gossip has to confirm the map.
+    // With N = 1 there is no other replica to sync with, so gossip has to confirm the membership map.
     if (lostDisk && options.n === 1) return membership.isShared || membership.peers.length === 0
     if (!lostDisk || all.size === 0 || [...all.values()].some(hasMergedCompleteSource)) return true
     return !hasRecoveredNothing(this.#ctx.id, membership.ring, all)
@@ -210,7 +212,7 @@ class PartitionTransfers implements TransferState, NodeComponent {
     }
   }
 
-  /** Returns the replicas that have not confirmed the current data and ring or, if all have, those whose confirmation has expired. */
+  /** Returns the replicas that have yet to confirm having the partition's current data or, if none, those whose confirmation expired. */
   #unconfirmed(partition: number): readonly EndpointId[] {
     const { membership, copies, nowUs, bug } = this.#ctx
     const [name, { root }] = [membership.ring.nameOf(partition), copies.tree(partition)]
@@ -220,7 +222,9 @@ class PartitionTransfers implements TransferState, NodeComponent {
     return replicas.filter((replica) => nowUs - (this.#confirmed.get(`${name} ${replica}`)?.atUs ?? 0) > CONFIRMATION_TTL_US)
   }
 
-  /** Drops fully confirmed partitions. The handoff is persisted first, so that later readers do not take them for empty. */
+  /**
+   * Schedules the drop of partitions that all replicas have confirmed. The handoff is logged first, so reads do not take them for empty.
+   */
   #scheduleDrop(): void {
     if (this.#isDropScheduled) return
     this.#isDropScheduled = true

@@ -1,4 +1,4 @@
-/** Runs the sync sessions of partition transfers, with one session per name, a concurrency limit, and a backoff after a failure. */
+/** Runs the Merkle sync sessions of partition transfers: one at a time per transfer, a limited total, and a backoff after a failure. */
 import { type SyncGoal, type SyncOutcome, startSyncSession } from '../anti-entropy/sync-session.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-names.ts'

@@ -11,15 +11,15 @@ import { hasDot, isSameDot } from './causal-context.ts'
 import { mayBeTruncated } from './clock-truncation.ts'
 import type { Dot, KeyCopy } from './version-types.ts'
 
-/** Number of keys whose last dot is remembered. On overflow the table is cleared and a new actor id begins. */
+/** Maximum number of keys whose last dot (version id) is remembered. On overflow all are forgotten and a new actor id is used. */
 const MAX_KEYS = 50_000
 
-/** Whether the actor whose last version was `dot` can safely number the next one on this copy. Always so for last-write-wins. */
+/** Whether the actor id that created version `dot` can safely create this copy's next version too. Always true for last-write-wins. */
 export function canContinueActor(copy: KeyCopy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
   if (versions === 'lww' || hasDot(copy.seen, dot)) return true
   // A classic vector clock only needs an unused counter, since it covers all earlier events of its actor anyway.
   if (versions === 'classic') return mayBeTruncated(copy.seen, dot, clockCap)
-  // A clock at its size cap may lack this dot. The next counter would cover the dot, discarding a write never superseded.
+  // A truncated clock may lack this dot. Go on only if its version is still stored, or the next counter would wrongly supersede it.
   return copy.versions.some((version) => isSameDot(version.dot, dot))
 }
 
@@ -35,7 +35,7 @@ export class ActorIdAllocator {
     this.#canContinue = canContinue
   }
 
-  /** Returns the actor id for a new dot on `base`: `n4`, then `n4.2` in the second incarnation, and `n4.2.1` after a switch. */
+  /** Returns the actor id for the key's next version: `n4` at first, `n4.2` after a restart, and `n4.2.1` if that id became unsafe. */
   actorFor(key: string, base: KeyCopy, incarnation: number): string {
     const last = this.#lastDots.get(key)
     if (last !== undefined && this.#canContinue(base, last)) return last.actor
@@ -48,7 +48,7 @@ export class ActorIdAllocator {
     return incarnation === 1 ? this.#id : `${this.#id}.${incarnation}`
   }
 
-  /** Remembers the key's last dot. A retried write may report an older dot, which is ignored. */
+  /** Remembers the dot (version id) that this node last created for the key. An older dot, from a retried write, is ignored. */
   recordDot(key: string, dot: Dot): void {
     const last = this.#lastDots.get(key)
     if (last?.actor === dot.actor && last.n > dot.n) return

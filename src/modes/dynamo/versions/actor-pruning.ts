@@ -6,7 +6,7 @@
 import { byActor, toVectorClock } from './causal-context.ts'
 import type { CausalContext, ValueVersion } from './version-types.ts'
 
-/** Maximum actors in a clock. The parser's limit (version-parsers.ts) is a bit higher, as a client's context may add one. */
+/** Maximum number of actors kept in a clock. version-parsers.ts accepts a few more, because a client's context may add one. */
 export const MAX_ACTORS = 1_000
 
 export function pruneOldActors(seen: CausalContext, versions: readonly ValueVersion[]): CausalContext {

@@ -32,7 +32,7 @@ export function addDot(set: CausalContext, dot: Dot): CausalContext {
   if (hasDot(set, dot)) return set
   const before = counterOf(set.clock, dot.actor)
   if (dot.n === before + 1 && set.dots.length === 0) {
-    // Fast paths: the next event of a known actor, and the very first event.
+    // Fast paths that skip normalisation: the dot is the next event of an actor in the clock, or the very first event.
     if (before > 0) return { clock: { ...set.clock, [dot.actor]: dot.n }, dots: [] }
     if (Object.keys(set.clock).length === 0) return { clock: { [dot.actor]: dot.n }, dots: [] }
   }
@@ -47,7 +47,7 @@ export function unionContexts(a: CausalContext, b: CausalContext): CausalContext
   return normalizeContext(clock, [...a.dots, ...b.dots])
 }
 
-/** Adds all events of the dot's actor up to its counter, including skipped numbers. */
+/** Returns the context with all events of the dot's actor added, from 1 up to the dot's counter, including any gaps. */
 export function advanceTo({ clock, dots }: CausalContext, { actor, n }: Dot): CausalContext {
   const raised = new Map(Object.entries(clock))
   raised.set(actor, Math.max(n, raised.get(actor) ?? 0))

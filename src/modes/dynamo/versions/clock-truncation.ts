@@ -28,26 +28,26 @@ export function truncateContext({ clock, dots }: CausalContext, cap: number): Ca
   )
 }
 
-/** For the known-bad variant `prune-own-dot`: drops the writing actor's own entry first. */
+/** Truncates a clock wrongly, for the deliberate bug `prune-own-dot`: the writing actor's own entry is dropped first. */
 export function truncateOwnEntry(clock: VectorClock, actor: string, cap: number): VectorClock {
   const others = Object.entries(clock).filter(([other]) => other !== actor)
   return others.length < cap ? clock : truncateClock(toVectorClock(others), cap)
 }
 
 /**
- * Returns a counter that the actor has never used. A truncated actor's counter was at most the smallest remaining one, which only grows, so
- * it is safe to continue above that. The new entry is then never the next to be dropped.
+ * Returns a counter that the actor has never used, even if its entry was truncated from the clock. A truncated counter was at most the
+ * smallest remaining one, which only grows, so anything above that is safe. The new entry is then never the next to be dropped.
  */
 export function nextCounter(seen: CausalContext, actor: string, cap: number): number {
   return Math.max(lastCounterOf(seen, actor), truncationFloorOf(seen.clock, cap)) + 1
 }
 
-/** Whether a dot missing from the clock may have been truncated. Not if its counter is above the clock's smallest one. */
+/** Whether truncation may explain why a dot is missing: the clock is full, and the dot's counter is at most the clock's smallest. */
 export function mayBeTruncated({ clock }: CausalContext, { n }: Dot, cap: number): boolean {
   return truncationFloorOf(clock, cap) >= n
 }
 
-/** Returns the smallest counter of a full clock, or 0 if the clock is not full. */
+/** Returns the largest counter that truncation may have removed: the smallest one in a full clock, or 0 if the clock is not full. */
 export function truncationFloorOf(clock: VectorClock, cap: number): number {
   const numbers = Object.values(clock)
   return numbers.length < cap ? 0 : Math.min(...numbers)

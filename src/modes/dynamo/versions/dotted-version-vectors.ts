@@ -1,6 +1,6 @@
 /**
- * Dotted version vectors, stored as one causal container: the events seen and the versions not yet superseded. A context names exactly the
- * events that its client saw, so a write supersedes only those, even when many clients share a coordinator.
+ * Versioning with dotted version vectors. Each key stores the set of events seen and the versions not yet superseded. A context names
+ * exactly the events that its client saw, so a write supersedes only those, even when many clients share a coordinator.
  */
 import { pruneOldActors } from './actor-pruning.ts'
 import { addDot, hasDot, lastCounterOf, NO_EVENTS, unionContexts } from './causal-context.ts'

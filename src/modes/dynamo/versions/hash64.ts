@@ -1,4 +1,4 @@
-/** An incremental 64-bit hash. It avoids building a string first, because every changed copy is digested. */
+/** An incremental 64-bit hash. It takes values one by one instead of a joined string, for speed: every changed copy is hashed. */
 
 const float = new Float64Array(1)
 const words = new Uint32Array(float.buffer)

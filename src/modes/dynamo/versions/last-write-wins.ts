@@ -21,7 +21,7 @@ function latest(versions: readonly ValueVersion[]): readonly ValueVersion[] {
   return [others.reduce((last, version) => (compareVersions(version, last) > 0 ? version : last), first)]
 }
 
-/** A total order, so that every replica picks the same winner. */
+/** Orders two versions to decide which one wins. The order is total, so that every replica picks the same winner. */
 function compareVersions(a: ValueVersion, b: ValueVersion): number {
   return a.wallMs - b.wallMs || byText(a.op, b.op) || byActor(a.dot.actor, b.dot.actor)
 }

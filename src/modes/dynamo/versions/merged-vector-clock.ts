@@ -49,7 +49,7 @@ function writeTo(
   }
 }
 
-/** Skipping counters is safe here, because an actor has seen all of its own events. */
+/** Advances the key's clock to the new version's dot, then truncates it. Skipping counters is safe: an actor saw all its own events. */
 function advanceClock(history: CausalContext, { dot }: ValueVersion, { clockCap, pruneOwnDot }: VersioningOptions): CausalContext {
   const seen = advanceTo(history, dot)
   return pruneOwnDot ? { clock: truncateOwnEntry(seen.clock, dot.actor, clockCap), dots: seen.dots } : truncateContext(seen, clockCap)

@@ -8,17 +8,17 @@ import { hasDot, isSameDot } from './causal-context.ts'
 import { parseVersion } from './version-parsers.ts'
 import type { KeyCopy, ValueVersion } from './version-types.ts'
 
-/** Size of one generation. Two generations are kept, so at least this many recent writes are known. */
+/** Capacity of each of the two tables of recent writes (newer and older), so at least this many writes are always remembered. */
 const MAX_WRITES = 10_000
 
-/** A correct client does not get one write coordinated by more nodes than this. */
+/** Maximum number of versions remembered for one write. A correct client never retries a write through more coordinators than this. */
 const MAX_DOTS_PER_WRITE = 8
 
 interface WriteEntry {
   readonly key: string
-  /** The write's first version. Values are not kept in this table. */
+  /** The first version that the write created, without its value. */
   readonly first: ValueVersion
-  /** The write's duplicate versions, with other dots. */
+  /** Further versions of the same write, created by retries and so with different dots (version ids). */
   others: readonly ValueVersion[]
 }
 
@@ -37,7 +37,7 @@ export class RecentWrites {
     }
   }
 
-  /** The table as plain data, oldest first, so that it survives the compaction of the copy records. */
+  /** The recent writes as plain data, oldest first. Saved to disk before log compaction drops the records that they came from. */
   get record(): unknown {
     return [...this.#old.values(), ...this.#young.values()]
       .slice(-MAX_WRITES)
@@ -52,7 +52,7 @@ export class RecentWrites {
     return this.#find(key, op)?.first ?? null
   }
 
-  /** Removes each version of which a duplicate, created by another coordinator, is known to be superseded. */
+  /** Returns the copy without each version whose duplicate (the same write, through another coordinator) is known to be superseded. */
   withoutSuperseded(key: string, copy: KeyCopy): KeyCopy {
     const { seen, versions } = copy
     const surviving = versions.filter((version) => !this.#isSuperseded(key, version, copy))

@@ -5,9 +5,9 @@ import type { CausalContext, Dot, KeyCopy, ValueVersion, Versioning } from './ve
 
 export interface VersioningOptions {
   readonly clockCap: number
-  /** Known-bad variant: one of two versions with equal clocks supersedes the other. */
+  /** Enables a deliberate bug: of two versions with equal clocks, one supersedes the other. */
   readonly equalDominates: boolean
-  /** Known-bad variant: truncation drops the version's own dot from its clock. */
+  /** Enables a deliberate bug: truncation drops the version's own dot from its clock. */
   readonly pruneOwnDot: boolean
 }
 
@@ -15,7 +15,7 @@ export type VersioningFactory = (options: VersioningOptions) => Versioning
 
 export const EMPTY_COPY: KeyCopy = { seen: NO_EVENTS, versions: [] }
 
-/** A client's context is trimmed to this many dots, but keeps those of the versions read. It is sent with every write. */
+/** Maximum dots (version ids) in a client's context, which is sent with every write. Dots of the versions just read are always kept. */
 const MAX_CONTEXT_DOTS = 8
 
 /** Sorts versions by timestamp, newest last. Clock skew is harmless here, because every replica sees the same timestamps. */
@@ -31,7 +31,7 @@ export function isSameVersion(a: ValueVersion, b: ValueVersion): boolean {
   return a.op === b.op && isSameDot(a.dot, b.dot)
 }
 
-/** Drops the oldest dots. Forgetting an event at worst creates a false sibling, whereas claiming an unseen one loses a write. */
+/** Shrinks a context by dropping its oldest dots. That at worst creates a false sibling, while claiming an unseen event loses a write. */
 export function trimContext(set: CausalContext, readDots: readonly Dot[]): CausalContext {
   if (set.dots.length <= MAX_CONTEXT_DOTS) return set
   const kept = set.dots.filter((dot) => readDots.some((other) => isSameDot(other, dot)))
@@ -40,7 +40,7 @@ export function trimContext(set: CausalContext, readDots: readonly Dot[]): Causa
   return { clock: set.clock, dots: kept.sort(byDot) }
 }
 
-/** Sorts dots by recency within each actor, since counters of different actors are not comparable: n1:2 may follow n2:25. */
+/** Sorts dots newest first, by rank among the same actor's dots. Counters of different actors say nothing: n1:2 may follow n2:25. */
 function newestFirst(dots: readonly Dot[]): readonly Dot[] {
   const counted = new Map<string, number>()
   const ranked = [...dots]
@@ -58,7 +58,7 @@ export function findVersionOfWrite(copy: KeyCopy, op: string): ValueVersion | un
   return copy.versions.find((version) => version.op === op)
 }
 
-/** Keeps each version that the other copy also has, or has not seen. Two different writes with the same dot both survive. */
+/** Returns the versions that survive a merge: those that the other copy also has or has never seen. Two writes sharing a dot both do. */
 export function survivingVersions(a: KeyCopy, b: KeyCopy): ValueVersion[] {
   const kept = a.versions.filter((version) => survives(version, b))
   for (const version of b.versions) if (survives(version, a) && !kept.some((other) => isSameVersion(other, version))) kept.push(version)

@@ -1,15 +1,15 @@
 /** The data model that all versioning schemes share. Copies are immutable plain data, used as they are in messages and log records. */
 
-/** The event counter of each actor, starting at 1: `{ n1: 2, 'n4.3': 1 }`. */
+/** A vector clock: for each actor (a node incarnation that writes), its event count from 1, as in `{ n1: 2, 'n4.3': 1 }`. */
 export type VectorClock = Readonly<Record<string, number>>
 
-/** A single event: the n-th write by an actor on one key. */
+/** The id of one version of a key: the n-th write to that key by one actor (a node incarnation). */
 export interface Dot {
   readonly actor: string
   readonly n: number
 }
 
-/** A set of events: all those covered by `clock`, plus the non-contiguous `dots`. */
+/** A set of write events: each actor's events from 1 up to its counter in `clock`, plus the single later events in `dots`. */
 export interface CausalContext {
   readonly clock: VectorClock
   readonly dots: readonly Dot[]
@@ -23,7 +23,7 @@ export interface ValueVersion {
   readonly value: string | null
   /** The client's id for the write, such as `c1.4`. A retried write can have two versions with the same id and different dots. */
   readonly op: string
-  /** The coordinator's wall clock time. It picks the winner in `lww`, and gives a tombstone its age. */
+  /** The coordinator's wall clock time at the write, in ms. It picks the winner in last-write-wins, and gives a tombstone its age. */
   readonly wallMs: number
 }
 
@@ -40,7 +40,7 @@ export interface VersionedWrite {
   readonly context: CausalContext | null
   readonly value: string | null
   readonly op: string
-  /** The actor id for the new dot. A node must not reuse an id whose counter it has forgotten. */
+  /** The actor id (vector clock entry) under which the new version is numbered. A node must not reuse one whose counter it forgot. */
   readonly actor: string
   readonly wallMs: number
 }
@@ -52,7 +52,7 @@ export interface VersionedWrite {
  */
 export interface Versioning {
   readonly empty: KeyCopy
-  /** Returns the new copy and the client's new context, which covers its old context and the new dot, but no unseen sibling. */
+  /** Applies a write. Returns the new copy and the client's new context: its old context plus the new version, but no unseen sibling. */
   write(copy: KeyCopy, write: VersionedWrite): { readonly copy: KeyCopy; readonly context: CausalContext }
   merge(a: KeyCopy, b: KeyCopy): KeyCopy
   /** Returns the context for a client that has read all versions of this copy. */

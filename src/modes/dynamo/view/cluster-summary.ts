@@ -1,4 +1,4 @@
-/** The lab's summary of a Dynamo cluster: the subjects of `expect`, and the health concerns that the nodes themselves report. */
+/** Summarises a Dynamo cluster for the lab: the values that the `expect` command can test, and the problems that nodes report. */
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type {
@@ -127,7 +127,7 @@ export function summarizeDynamoCluster(nodes: readonly NodeView[], settings?: Se
   }
 }
 
-/** Returns the nodes that came back empty and do not count towards all quorums yet. */
+/** Returns the nodes that are still fetching missing data, as after a disk loss, and so do not count towards all quorums yet. */
 function refillingNodesOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
   return statuses.filter(({ uncounted = 0 }) => uncounted > 0).map(({ id }) => id)
 }
@@ -135,7 +135,7 @@ function refillingNodesOf(statuses: readonly DynamoStatus[]): readonly EndpointI
 /** Finds the smallest number of reachable replicas of any partition, by each node's own ring and failure detector. */
 function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly DynamoStatus[], settings: Settings): StatusFact {
   const stopped = nodes.filter(({ state }) => state !== 'live').map(({ id }) => id)
-  // Deduplicate first, since most nodes have the same ring and the same down list.
+  // Check each distinct view only once, since most nodes have the same ring and consider the same peers down.
   const distinctViews = new Map(statuses.map((status) => [`${status.mapDigest} ${[...status.down].sort().join()}`, status]))
   let [minReached, all] = [Number.POSITIVE_INFINITY, 0]
   for (const { history, down } of distinctViews.values()) {
@@ -153,7 +153,7 @@ function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly Endpoin
   return [...down].sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
 }
 
-/** Returns the one node that is party to every suspicion, if it is cut off from several reporting nodes; otherwise null. */
+/** Returns the node that is cut off from several others, if every report of a down peer is by or about that node; otherwise null. */
 function findIsolatedNode(statuses: readonly DynamoStatus[]): EndpointId | null {
   const reporting = new Set(statuses.map(({ id }) => id))
   const pairs = statuses.flatMap(({ id, down }) => down.filter((peer) => reporting.has(peer)).map((peer) => [id, peer]))
@@ -162,7 +162,7 @@ function findIsolatedNode(statuses: readonly DynamoStatus[]): EndpointId | null 
   return first.find((id) => others(id) > 1 && pairs.every((pair) => pair.includes(id))) ?? null
 }
 
-/** Nodes that still report a status and suspect each other are described as partitioned, not as down. */
+/** Describes the nodes that their peers consider down. Running nodes that consider each other down are described as partitioned. */
 function describeDownNodes(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[]): string {
   const reporting = new Map(statuses.map((status) => [status.id, status]))
   const isolated = findIsolatedNode(statuses)
@@ -172,7 +172,7 @@ function describeDownNodes(statuses: readonly DynamoStatus[], unavailable: reado
   return [...(down.length > 0 ? [abbreviateIds(down)] : []), ...(partitioned.length > 0 ? ['each other'] : [])].join(' and ')
 }
 
-/** Returns the most serious concern, in at most ten words. */
+/** Returns the most serious health problem that the nodes report, described in at most ten words. */
 function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[], counting: string): HealthConcern {
   if (statuses.length === 0) return { kind: 'unclear', why: 'no node says what it sees' }
   const uncounted = refillingNodesOf(statuses)

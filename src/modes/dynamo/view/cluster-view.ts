@@ -36,7 +36,7 @@ export function ringSeenBy({ history }: DynamoStatus, settings: Settings): Parti
 const MAX_CACHED_RINGS = 32
 const ringCache = new BoundedMap<string, PartitionedRing>(MAX_CACHED_RINGS)
 
-/** Builds a ring, with a small cache: screens ask four times a second, and membership rarely changes. */
+/** Returns the ring for a membership history. It is cached, as screens ask four times a second and membership rarely changes. */
 export function cachedRingOf(history: string, settings: Settings): PartitionedRing {
   const options = parseDynamoOptions(settings)
   const { strategy, partitions, tokens, n, racks } = options

@@ -1,4 +1,6 @@
-/** Defines convergence for the lab and the simulator: the time bound, key placement, and equal copies and Merkle trees. */
+/**
+ * Defines when a cluster has converged, for the lab and the simulator: keys on the right nodes, equal copies and trees, in bounded time.
+ */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import type { DynamoOptions } from '../settings.ts'
@@ -6,7 +8,7 @@ import type { DynamoStatus, MerkleRootsPage } from './node-status.ts'
 import { plural } from './text-format.ts'
 
 const MARGIN = 3
-/** When waiting for repairs to stop, a longer repair interval counts as `SHORT_ROUND_US`, so that checks end sooner. */
+/** Longest repair interval that a convergence check waits out. A longer one counts as `SHORT_ROUND_US`, so that checks end sooner. */
 const MAX_ROUND_US = 5_000_000
 const SHORT_ROUND_US = 2_000_000
 
@@ -17,14 +19,14 @@ type RepairIntervals = Pick<DynamoOptions, 'gossipUs' | 'hintScanUs' | 'antiEntr
 
 /** Time allowed for convergence: three gossip rounds, one hint scan and two anti-entropy rounds, times a safety factor. */
 export function convergenceBoundUs({ gossipUs, hintScanUs, antiEntropy, antiEntropyUs }: RepairIntervals, nodes: number): number {
-  // Each round involves one random peer, so beyond five nodes a given pair meets less often.
+  // Allow more time above five nodes: each round picks one random peer, so any given pair of nodes meets less often.
   const sizeFactor = Math.max(1, nodes / 5)
   return MARGIN * sizeFactor * (3 * gossipUs + hintScanUs + (antiEntropy ? 2 * antiEntropyUs : 0))
 }
 
 /**
- * Returns how long no repair may have occurred, in µs: two rounds of anti-entropy, or of hint scans if anti-entropy is off. A round longer
- * than 5 s counts as 2 s, which still reveals repairs by other mechanisms.
+ * Returns how long a cluster must go without repairs to count as converged, in µs: two rounds of anti-entropy, or of hint scans if that is
+ * off. A round longer than 5 s counts as 2 s, which still reveals repairs by other mechanisms.
  */
 export function quietPeriodUs({ hintScanUs, antiEntropy, antiEntropyUs }: RepairIntervals): number {
   const roundUs = antiEntropy ? antiEntropyUs : hintScanUs

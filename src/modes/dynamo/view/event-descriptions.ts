@@ -30,7 +30,7 @@ const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }
 
-/** Returns null for an event that is not shown to users. */
+/** Describes a node's event in one line, or returns null if the event is not shown to users. */
 export function describeDynamoEvent(node: EndpointId, event: MachineEvent): string | null {
   if (event.told === false) return null
   return Object.hasOwn(FORMATTERS, event.type) ? (FORMATTERS[event.type]?.(node, event) ?? null) : null

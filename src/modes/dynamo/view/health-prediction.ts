@@ -15,12 +15,12 @@ import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
 import { affectedQuorumLabel, asDynamoStatus } from './node-status.ts'
 import { type RingView, ringViewsOf } from './per-node-ring-views.ts'
 
-/** A live member, with its view of the ring and the members that it reaches (including itself). */
+/** A live ring member as a possible coordinator: its view of the ring, and the members that it can reach (including itself). */
 interface Coordinator {
   readonly id: EndpointId
   readonly map: RingView
   readonly reach: ReadonlySet<EndpointId>
-  /** The reachable members that do not yet count towards all quorums. */
+  /** The reachable members that are still fetching missing data, and so do not yet count towards all quorums. */
   readonly refilling: readonly EndpointId[]
 }
 
@@ -46,7 +46,7 @@ export function predictDynamoHealth(view: FaultView): PredictedHealth {
     const reach = new Set(map.ring.members.filter((member) => linked.has(member)))
     return [{ id, map, reach, refilling: refilling.filter((replica) => reach.has(replica)) }]
   })
-  // A refill makes the prediction uncertain, because only the refilling node knows which partitions are affected.
+  // The prediction is uncertain while a node is fetching missing data, because only that node knows which partitions are affected.
   const uncertain = view.isImpaired || refilling.length > 0 || !isTransitive(links)
   const [balancer] = view.helpersDown
   if (balancer !== undefined) return { state: 'unhealthy', uncertain, spare: 0, why: `the load balancer ${balancer} is down` }
@@ -81,7 +81,7 @@ function linksOf(view: FaultView): ReadonlyMap<EndpointId, ReadonlySet<EndpointI
   return new Map(up.map((a) => [a, new Set(up.filter((b) => a === b || view.isLinked(a, b)))]))
 }
 
-/** Whether connectivity splits the nodes into cliques. If not, the outcome depends on the coordinator and on timing. */
+/** Whether the nodes form fully connected groups with no links between them. If not, outcomes depend on coordinator and timing. */
 function isTransitive(links: ReadonlyMap<EndpointId, ReadonlySet<EndpointId>>): boolean {
   const neighbourSets = new Map([...links].map(([id, linked]) => [id, [...linked].join()]))
   return [...links].every(([id, linked]) => [...linked].every((other) => neighbourSets.get(other) === neighbourSets.get(id)))
@@ -89,17 +89,17 @@ function isTransitive(links: ReadonlyMap<EndpointId, ReadonlySet<EndpointId>>): 
 
 interface WorstCase {
   readonly worst: PartitionHealth
-  /** The affected partitions as text (`7 of 64 partitions`). `by` lists the affected coordinators. */
+  /** How many partitions have the worst health, as text (`7 of 64 partitions`). `by` lists the coordinators that see this health. */
   readonly partitions: string
   readonly by: readonly EndpointId[]
-  /** Whether other coordinators exist and all of them serve every partition. */
+  /** Whether there are coordinators outside `by`, and all of those can serve every partition. */
   readonly othersServe: boolean
   readonly spare: number
 }
 
 function worstCaseOf(coordinators: readonly Coordinator[], options: DynamoOptions): WorstCase {
   const found = new Map<PartitionHealth, { readonly names: Set<string>; readonly by: Set<EndpointId> }>()
-  // Losing all coordinators is always unhealthy, which bounds the fault tolerance.
+  // The number of further node failures tolerated. At least one coordinator must survive, so start from that bound.
   let spare = coordinators.length - 1
   for (const coordinator of coordinators) {
     for (const { replicas, names } of coordinator.map.groups) {
@@ -134,7 +134,7 @@ function partitionHealthOf(
   const { n, r, w, quorum } = options
   const reached = replicas.filter((replica) => reach.has(replica)).length
   const isReplica = replicas.includes(id)
-  // The coordinator is alive by assumption, so its own copy and vote cannot be lost.
+  // Returns how many more failures a quorum of `needed` survives, or -1 if it is unmet. The coordinator is assumed not to fail.
   const spareOf = (needed: number, onlyReplicas: boolean): number => {
     const counting = onlyReplicas ? reached : reach.size
     if (Math.min(n, counting) < needed) return -1
@@ -143,7 +143,7 @@ function partitionHealthOf(
   const quorumMargin = Math.min(spareOf(r, quorum === 'strict'), spareOf(w, writesNeedReplicas(options)))
   if (quorumMargin < 0) return { health: 'unreachable', tolerance: 0 }
   if (reached === 0) return { health: 'no-data', tolerance: 0 }
-  // If all replicas are reachable, a refill finishes quickly. A sloppy read counts the refilling replica after it has merged one other.
+  // Leave out replicas still fetching data. That matters only if a replica is unreachable; a sloppy read needs just one complete one.
   const counting = reached - refilling.filter((replica) => replicas.includes(replica)).length
   if (reached < replicas.length && counting < (quorum === 'strict' ? Math.max(r, w) : 1)) return { health: 'uncounted', tolerance: 0 }
   const tolerance = Math.min(quorumMargin, isReplica ? Number.POSITIVE_INFINITY : reached - 1)
@@ -155,14 +155,14 @@ function writesNeedReplicas({ quorum, hintedHandoff }: DynamoOptions): boolean {
   return quorum === 'strict' || !hintedHandoff
 }
 
-/** Explains that the empty replicas cannot be refilled while their sources are unreachable. */
+/** Returns the message that replicas with missing data count in no quorum while the nodes that have the data are unreachable. */
 function whyUncounted(coordinators: readonly Coordinator[], counting: string): string {
   const empty = new Set(coordinators.flatMap(({ refilling }) => refilling))
   const unreachable = new Set(coordinators.flatMap(({ map, reach }) => map.ring.members.filter((id) => !reach.has(id))))
   return `${counting} do not count ${abbreviateIds([...empty])} without ${abbreviateIds([...unreachable])}`
 }
 
-/** Names the worst coordinators, which the prediction is for. Says "only" if others serve, as the probe then sees `degraded`. */
+/** Formats `via n1 n2` for the worst-off coordinators. Adds `only` if the others still serve, as the health probe then sees `degraded`. */
 function formatVia(by: readonly EndpointId[], only: boolean): string {
   return `${only ? 'only ' : ''}via ${by.length <= 2 ? by.join(' ') : `${by.length} nodes`}`
 }

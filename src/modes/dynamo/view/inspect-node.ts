@@ -1,4 +1,4 @@
-/** A node's `inspect` handlers are read-only and return plain data of at most 64 KB. Their types are in node-status.ts. */
+/** Answers the lab's `inspect` queries about a node. Each reply is plain data of at most 64 KB (node-status.ts), and changes nothing. */
 import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
@@ -16,7 +16,7 @@ import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './node-status.ts
 
 const MAX_REPLY_BYTES = 60_000
 const MAX_LINES = 200
-/** Number of partitions whose replica lists are checked for duplicates in each status. */
+/** Number of partitions that each status report checks for a node listed twice among the replicas. */
 const MAX_CHECKED_PARTITIONS = 64
 /** An inspection of one key (`peek`) lists at most this many versions, and only counts the rest. */
 const MAX_VERSIONS = 50
@@ -26,7 +26,7 @@ export interface VersionLine {
   readonly value: string | null
   readonly op: string
   readonly dot: string
-  /** The version's vector clock with `versions=classic`, otherwise the copy's: `[(n1,2),(n2,1)]`. */
+  /** The vector clock as text, such as `[(n1,2),(n2,1)]`: the version's own with `versions=classic`, otherwise the whole copy's. */
   readonly clock: string
   readonly from: 'own' | 'hint'
 }
@@ -34,7 +34,7 @@ export interface VersionLine {
 export type KeyPeek = KeyPeekSummary & { readonly versions: readonly VersionLine[] }
 
 export interface DynamoLogPage {
-  /** The last written and the last durable position of each stream. */
+  /** The last written and the last synced position in each of the node's two disk streams: the main log and the hints. */
   readonly log: { readonly last: number; readonly durable: number }
   readonly bulk: { readonly last: number; readonly durable: number }
   readonly entries: readonly RecordSummary[]
@@ -81,7 +81,7 @@ function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoSt
   }
 }
 
-/** The ring caches its replica lists, so only the first call for a ring is costly. */
+/** Counts the partitions whose replica list names a node twice. The ring caches these lists, so only the first call is costly. */
 function countDuplicateReplicaLists({ partitions, replicasOf: replicas }: Ring): number {
   const listed = Array.from({ length: Math.min(partitions, MAX_CHECKED_PARTITIONS) }, (_, partition) => replicas(partition))
   return listed.filter((nodes) => new Set(nodes).size < nodes.length).length
@@ -114,7 +114,7 @@ function peekKey({ copies, hints, versioning }: NodeKernel, key: string): KeyPee
   }
 }
 
-/** Returns the values sorted and joined, or null if there are none apart from tombstones. */
+/** Returns a copy's values sorted and joined into one string, or null if it has none apart from tombstones. */
 function formatValues(copy: KeyCopy | null): string | null {
   const values = distinctWrites(copy?.versions ?? []).flatMap(({ value }) => (value === null ? [] : [value]))
   return values.length === 0 ? null : [...values].sort().join(' | ')

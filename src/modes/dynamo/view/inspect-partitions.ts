@@ -2,7 +2,7 @@
 import type { NodeContext, ReplicaStore, RingMembership, TransferState } from '../core/node-context.ts'
 import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage } from './node-status.ts'
 
-/** A page ends at this size, which leaves room for one more entry with a key of 256 bytes. */
+/** Size in bytes at which a reply page ends. It leaves room within the 64 KB limit for one more entry with a 256-byte key. */
 const MAX_PAGE_BYTES = 48_000
 
 interface InspectedNode extends Pick<NodeContext, 'id' | 'versioning'> {
@@ -67,7 +67,7 @@ function rootsPage({ id, membership, copies, transfers }: InspectedNode, from: n
   return { mapDigest: ring.digest, roots: found, next: null }
 }
 
-/** Returns the Merkle tree children of as many of the paths as fit in a page, in order, and of at least one. */
+/** Returns the children of the Merkle tree nodes at `paths`, in order: for as many as fit into one reply, but at least one. */
 function childrenPage({ copies }: InspectedNode, partition: number, paths: string): MerkleChildrenPage {
   const tree = copies.tree(partition)
   const answers: { hashes: readonly string[]; keys: readonly (readonly [string, string])[] }[] = []

@@ -55,7 +55,7 @@ interface ClusterSnapshot {
   readonly roots: RootsByNode
 }
 
-/** Checks the cheap statuses first, and only then fetches every key's digest. */
+/** Runs one convergence check. It looks at the nodes' statuses first, which is cheap, and only then fetches every key's digest. */
 async function runCheck(
   port: ClusterInspector,
   check: (cluster: ClusterSnapshot) => CheckResult | Promise<CheckResult>,
@@ -104,7 +104,7 @@ async function checkConverged({ port, ring, members, copies, roots }: ClusterSna
   return { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
 }
 
-/** Describes the newest repair in the period that must be free of repairs, or returns null. Only actual changes count. */
+/** Describes the newest repair that changed data too recently for the cluster to count as converged, or returns null. */
 async function findRecentRepair(port: ClusterInspector, members: readonly EndpointId[]): Promise<string | null> {
   const quietMs = quietPeriodMs(port.settings)
   const answers = await Promise.all(members.map(async (id) => ({ id, healed: await fetchRepairs(port, id, null) })))

@@ -1,4 +1,4 @@
-/** Invariants checked continuously on node statuses. Maps and copies agree only eventually, so their agreement is not checked here. */
+/** Invariants checked continuously on node statuses. Agreement on membership and data is only eventual, so it is not checked here. */
 import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -17,7 +17,7 @@ export class DynamoLiveInvariants implements InvariantWatch {
   readonly #replicasAreDistinct = new LiveInvariant('replicas are different nodes', 'no node has said whom it lists as replicas')
   readonly #noHintsForSelf = new LiveInvariant('a node keeps hints only for others', 'no node has said what it keeps')
   readonly #countersAreMonotonic = new LiveInvariant('counters never go back', 'no node has said how far it is')
-  /** The history seen for each map digest, and the digest seen for each history. */
+  /** The membership history seen with each ring digest, and the reverse, to check that the two always correspond. */
   readonly #histories = new BoundedMap<string, string>(MAX_MAPS)
   readonly #maps = new BoundedMap<string, string>(MAX_MAPS)
   readonly #last = new Map<EndpointId, DynamoStatus>()
@@ -43,7 +43,7 @@ export class DynamoLiveInvariants implements InvariantWatch {
     )
   }
 
-  /** The ring is a function of the membership history, so equal histories must give equal digests (Dynamo §4.8.1). */
+  /** Checks that nodes with equal membership histories report equal ring digests, as the history determines the ring (Dynamo §4.8.1). */
   #checkDeterministicRing({ history, mapDigest, id }: DynamoStatus): void {
     if (this.#histories.getOrInsert(mapDigest, history) !== history)
       this.#ringIsDeterministic.markViolated(`${id} goes by map ${shortDigest(mapDigest)}, which others have from another history`)
@@ -55,7 +55,7 @@ export class DynamoLiveInvariants implements InvariantWatch {
     this.#ringIsDeterministic.markHeld(this.#maps.size === 1 ? 'one map so far' : `${this.#maps.size} maps so far`)
   }
 
-  /** A preference list must name distinct nodes, or one failure would lose several copies (Dynamo §4.3). */
+  /** Checks that no preference list names a node twice, or one failure would lose several copies (Dynamo §4.3). */
   #checkDistinctReplicas({ id, doubled, members }: DynamoStatus): void {
     if (doubled > 0)
       this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the replicas of ${plural(doubled, 'partition')}`)

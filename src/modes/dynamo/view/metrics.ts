@@ -1,4 +1,4 @@
-/** The Dynamo counters that a node exposes to `metrics` and `metric(merkle-hashes)`, counted since its start. */
+/** A Dynamo node's counters since its start, for the `metrics` command and for expressions such as `metric(merkle-hashes)`. */
 import { asDynamoStatus } from './node-status.ts'
 
 /** These counters are always reported, so that one that has not been incremented reads as 0 instead of being unknown. */

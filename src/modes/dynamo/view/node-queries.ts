@@ -58,7 +58,7 @@ export async function fetchAllKeys(port: ClusterInspector): Promise<readonly str
   return [...new Set(copies.flatMap((entries) => (entries ?? []).map(([, key]) => key)))]
 }
 
-/** Returns the results for as many of the paths as fit into one reply, or null if the node does not reply. */
+/** Fetches the children of the given Merkle tree nodes, for as many as fit into one reply. Returns null if the node does not reply. */
 export async function fetchMerkleChildren(
   port: ClusterInspector,
   node: EndpointId,

@@ -29,11 +29,11 @@ export interface DynamoStatus {
   readonly down: readonly EndpointId[]
   /** Number of partitions that the node replicates but has not fully received. */
   readonly incoming: number
-  /** Number of partitions for which the node does not yet count towards a quorum. Recordings of earlier versions lack this field. */
+  /** Number of partitions for which the node does not yet count towards a quorum. Absent in runs recorded by older program versions. */
   readonly uncounted?: number
-  /** Number of copies that the node keeps until their new replicas confirm them. */
+  /** Number of copies that the node no longer replicates, but keeps until the new replicas confirm having them. */
   readonly outgoing: number
-  /** Number of copies updated in this incarnation, by cause. */
+  /** Number of copies updated since the node started, by the mechanism that delivered the update (such as read repair or a hint). */
   readonly repairs: Readonly<Partial<Record<UpdateCause, number>>>
   /** Number of writes in the write buffer that are not on the disk yet. */
   readonly unsynced: number
@@ -49,18 +49,20 @@ export interface KeyPeekSummary {
   readonly key: string
   /** The values sorted and joined (`eggs | milk`) and truncated at 60,000 bytes, or null if there are none apart from tombstones. */
   readonly value: string | null
-  /** Number of versions including tombstones, or 0 without a copy. Two dots of the same write count once. */
+  /** Number of versions including tombstones, or 0 without a copy. Two versions created by retries of one write count once. */
   readonly siblings: number
-  /** The copy's `Versioning.digest`, or null without a copy. */
+  /** A hash of the node's copy, equal for equal copies, or null if the node has no copy. */
   readonly digest: string | null
   /** The values in the node's hints for the key, formatted like `value`, or null without a hint. */
   readonly hinted: string | null
 }
 
-/** A page of key digests, the reply to the query `about: 'digests'`. Optional `partition` and `after` (a key) select it. */
+/**
+ * One page of a node's key digests, the reply to `about: 'digests'`. It starts at the optional arguments `partition` and `after` (a key).
+ */
 export interface DigestsPage {
   readonly mapDigest: string
-  /** Sorted by partition, then by key. */
+  /** The digest of each key on this page, sorted by partition, then by key. */
   readonly entries: readonly (readonly [partition: number, key: string, digest: string])[]
   /** The arguments for the next page, or null on the last page. */
   readonly next: { readonly partition: number; readonly after: string } | null
@@ -69,12 +71,12 @@ export interface DigestsPage {
 /** A page of Merkle roots, the reply to the query `about: 'roots'`. It starts at the argument `partition` (default 0). */
 export interface MerkleRootsPage {
   readonly mapDigest: string
-  /** The partitions that the node replicates or stores keys in. `arriving` marks an incomplete one. */
+  /** The Merkle root of each partition that the node replicates or stores keys in. `arriving` marks one not yet fully received. */
   readonly roots: readonly { readonly partition: number; readonly root: string; readonly keys: number; readonly arriving: boolean }[]
   readonly next: number | null
 }
 
-/** The reply to `about: 'children'`, with the arguments `partition` and `paths` (comma-separated). */
+/** The children of some Merkle tree nodes: the reply to `about: 'children'` with `partition` and comma-separated `paths`. */
 export interface MerkleChildrenPage {
   /** One entry per path, as many as fit: the child hashes of an inner node, or the keys of a leaf. */
   readonly answers: readonly { readonly hashes: readonly string[]; readonly keys: readonly (readonly [key: string, digest: string])[] }[]
@@ -89,7 +91,7 @@ export function asDynamoStatus(value: unknown): DynamoStatus | null {
   return typeof value === 'object' && value !== null && 'mapDigest' in value && 'hints' in value ? (value as DynamoStatus) : null
 }
 
-/** Returns the word that messages use for what a refilling replica does not count towards: reads only, or all quorums. */
+/** Returns the word for messages like "reads do not count n3", about a replica still fetching data: `reads`, or `quorums` if writes too. */
 export function affectedQuorumLabel(settings: Settings): 'reads' | 'quorums' {
   return parseDynamoOptions(settings).quorum === 'strict' ? 'quorums' : 'reads'
 }

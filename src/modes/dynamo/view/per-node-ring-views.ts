@@ -13,7 +13,7 @@ export interface RingView {
   readonly groups: readonly { readonly replicas: readonly EndpointId[]; readonly names: readonly string[] }[]
 }
 
-/** Returns each node's ring view. A node without a status gets the merged history of the others, or else the initial membership. */
+/** Returns the ring as each node sees it. A node without a status gets the others' merged membership, or else the initial one. */
 export function ringViewsOf({ members, nodes, settings }: FaultView): ReadonlyMap<EndpointId, RingView> {
   const reports = nodes.flatMap(({ id, status }) => {
     const parsed = asDynamoStatus(status)
@@ -29,7 +29,7 @@ function initialHistoryText(id: EndpointId, members: readonly EndpointId[], sett
   return (group ?? members).join(' ')
 }
 
-/** A view lives as long as its ring is cached. */
+/** Caches the view built from each ring. The map is weak, so an entry goes away when its ring leaves the ring cache. */
 const viewOfRing = new WeakMap<PartitionedRing, RingView>()
 
 export function cachedRingViewOf(history: string, settings: Settings): RingView {

@@ -1,4 +1,4 @@
-/** A Dynamo node's row in the status table, and the picture of the ring's owners. */
+/** Builds a Dynamo node's row in the status table, and the data for drawing which node owns which part of the ring. */
 import type { NodeStatusRow, RingLayout, RoleClass } from '../../../protocol/display-types.ts'
 import { compareIds, isHelper } from '../../../protocol/endpoint-ids.ts'
 import type { NodeView, Settings, StatusFact } from '../../../protocol/mode.ts'

@@ -1,4 +1,4 @@
-/** Balancing policies: round robin, random, least request, two choices, EWMA latency. Each uses only one balancer's view. */
+/** Load-balancing policies: round robin, random, least request, two choices, moving-average latency. Each uses one balancer's view. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'
@@ -8,11 +8,11 @@ export interface ServerCandidate {
   readonly id: EndpointId
   /** The server's index in the list of all servers. */
   readonly place: number
-  /** Number of open jobs at the server, as far as the balancer knows. */
+  /** Number of jobs sent to the server and not yet answered, as far as the balancer knows. */
   readonly open: number
   /** Moving average of the server's latency, queueing included; null before its first completed job. */
   readonly latencyUs: number | null
-  /** Time since this balancer last had a job open at the server; 0 while it has one. */
+  /** Time since this balancer last had an unanswered job at the server; 0 while it has one. */
   readonly idleUs: number
 }
 
@@ -25,13 +25,13 @@ function decay(idleUs: number): number {
   return Math.exp(-idleUs / DECAY_US)
 }
 
-/** Adds a sample to the moving average. The longer the server was idle before this job, the less its old average weighs. */
+/** Adds a latency sample to a server's moving average. The longer the server was idle before, the less the old average weighs. */
 export function updateEwma(averageUs: number | null, sampleUs: number, idleUs: number): number {
   const oldWeight = (1 - MIN_SAMPLE_WEIGHT) * decay(idleUs)
   return averageUs === null ? sampleUs : averageUs * oldWeight + sampleUs * (1 - oldWeight)
 }
 
-/** Returns one cycle of server indexes. Weights 3 and 1 give 0 0 0 1 in blocks, or 0 0 1 0 with nginx's smooth algorithm. */
+/** Returns one cycle of weighted round robin as server indexes. Weights 3 and 1 give 0 0 0 1 (`blocks`) or 0 0 1 0 (nginx's `smooth`). */
 export function weightedSchedule(weights: readonly number[], order: 'blocks' | 'smooth'): readonly number[] {
   if (order === 'blocks') return weights.flatMap((weight, place) => Array.from({ length: weight }, () => place))
   const sum = weights.reduce((all, weight) => all + weight, 0)
@@ -94,7 +94,7 @@ export class ServerPicker {
     }
   }
 
-  /** Ties are broken at random; otherwise several balancers would all pick the same server. */
+  /** Picks the server with the lowest cost. Ties are broken at random, or several balancers would all pick the same server. */
   #pickLowestCost(candidates: readonly ServerCandidate[], cost: (candidate: ServerCandidate) => number): ServerCandidate {
     const minCost = Math.min(...candidates.map(cost))
     const best = candidates.filter((candidate) => cost(candidate) === minCost)

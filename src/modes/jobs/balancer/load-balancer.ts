@@ -15,7 +15,7 @@ import { ServerPicker, updateEwma } from './balancing-policies.ts'
 
 /** Maximum number of unanswered jobs at one balancer; further jobs are refused as overloaded. */
 const MAX_JOBS = 2_000
-/** With `failures=count`, how long a failed job still counts as open at its server. */
+/** With the setting `failures=count`, how long a failed job keeps counting towards its server's load. */
 const FAILURE_PENALTY_US = SECOND
 
 interface BalancedJob extends JobRequest {
@@ -30,9 +30,9 @@ interface Upstream {
   readonly id: EndpointId
   readonly place: number
   open: number
-  /** Number of recent failures that still count as open jobs. */
+  /** Number of recently failed jobs that still count towards this server's load. */
   failures: number
-  /** The load that the server last reported (`counts=told`). */
+  /** The load that the server last reported. It is used with the setting `counts=told`, where the balancer polls the servers. */
   told: number
   latencyUs: number | null
   /** When the server's last job ended, successfully or not. */
@@ -63,7 +63,7 @@ export class LoadBalancer extends DisklessMachine {
   #inbox: JobInbox | null = null
   /** Jobs to dispatch. Only with `policy=pull` do they stay here, until a server has a free slot. */
   #queue: BalancedJob[] = []
-  /** When the balancer will have finished the dispatch work for the jobs accepted so far. */
+  /** When the balancer will be free again, given that it spends the simulated `dispatch` time on each accepted job in turn. */
   #busyUntilUs = 0
   #awaitingDispatch = 0
   #jobs = 0
@@ -115,7 +115,7 @@ export class LoadBalancer extends DisklessMachine {
   protected override control(control: Control): void {
     if (control.type !== 'set') return
     this.#options.set(control.name, control.value)
-    // Poll at once, or stale loads would be used until the old interval ends.
+    // When a polling setting changes, poll the servers' loads at once, or stale loads would be used until the old interval ends.
     if (control.name === 'counts' || control.name === 'told-every') this.#pollLoads()
     this.#dispatch()
   }
@@ -258,7 +258,7 @@ export class LoadBalancer extends DisklessMachine {
     this.#inbox?.reply(task.ticket, reply)
   }
 
-  /** With `counts=told`, polls every server's load. The balancer uses these values until the next poll. */
+  /** With the setting `counts=told`, asks every server for its load. The balancer uses these values until the next poll. */
   #pollLoads(): void {
     const { counts, toldEveryUs } = this.#options.now
     if (counts === 'told')

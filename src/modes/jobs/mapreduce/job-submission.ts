@@ -12,7 +12,7 @@ import { situations } from './situations.ts'
 /** Maximum size of input given inline with the option `lines=`, which is stored in the task table along with the results. */
 const MAX_INLINE_INPUT_BYTES = 16_000
 const DEFAULT_REDUCERS = 2
-/** Coordinators that have all lost their disks bootstrap a new Raft group well within this time. */
+/** How long the client waits for coordinators that have all lost their disks to form a new Raft group. */
 const REBOOTSTRAP_GRACE_US = 3 * SECOND
 
 export interface JobSubmissionOptions {
@@ -62,7 +62,7 @@ export class JobSubmission {
   #lastReplyUs: number
   #cancelTimer: () => void = () => undefined
   #isOver = false
-  /** The first execution id seen. A different one later means that the job was restarted. */
+  /** The id of the first run of the job that a coordinator reported. A different id later means that the job was restarted. */
   #execution: string | null = null
   #wasRestarted = false
   readonly #diskLostSinceUs = new Map<EndpointId, number>()
@@ -94,7 +94,7 @@ export class JobSubmission {
     this.#lastReplyUs = this.#options.timers.nowUs
   }
 
-  /** Tries the next coordinator. Fails the job if a majority has lost its disks, because such a Raft group can never elect a leader. */
+  /** After a refusal, tries the next coordinator. Fails the job if most coordinators lost their disks and so cannot elect a leader. */
   #onRefusal(by: EndpointId, hasLostDisk: boolean): void {
     const { coordinators, timers, end } = this.#options
     this.#tryNextCoordinator()

@@ -16,11 +16,11 @@ function sum(_key: string, values: Iterable<unknown>): number {
   return total
 }
 
-/** A letter includes the combining marks after it: accents, and the vowel signs of Indic scripts and Thai. */
+/** Matches one letter with the combining marks after it: accents, and the vowel signs of Indic scripts and Thai. */
 const LETTER = /\S\p{M}*/gu
-/** Persian and Indic scripts also write zero-width joiners and non-joiners inside words. */
+/** Matches one word, including the zero-width joiners and non-joiners that Persian and Indic scripts write inside words. */
 const WORD = /[\p{L}\p{N}](?:[\p{L}\p{N}\p{M}\u200c\u200d]*[\p{L}\p{N}\p{M}])?/gu
-/** Longer lines are matched lazily, because a list of all their matches might not fit in memory. */
+/** Lines up to this length are matched all at once, longer ones lazily, since all their matches might not fit in memory. */
 const MAX_EAGER_CHARACTERS = 65_536
 
 /** Emits `[match, 1]` for each match. The line is normalised to NFC, so that both encodings of `é` give the same key. */
@@ -75,7 +75,7 @@ export class MapOutputBuffer {
     this.#partitioner = partitioner
   }
 
-  /** The value is encoded at once, so map may change or reuse the object afterwards. Throws BadOutput if JSON cannot hold it. */
+  /** Adds a pair. The value is copied as JSON at once, so map may reuse the object. Throws BadOutput if JSON cannot hold it. */
   add(key: string, value: unknown): void {
     const json = encodeValue(value)
     this.pairCount++
@@ -114,10 +114,10 @@ export class MapOutputBuffer {
   }
 }
 
-/** Soft limit on the length of a group line, because a merge holds one line of each file in memory. */
+/** Soft limit on the length of one line of a key's values, because a merge holds one line of each file in memory. */
 const GROUP_LINE_CHARACTERS = 32_768
 
-/** Encodes a group as lines, each the JSON of a `KeyGroup`. A key with many values takes several lines. */
+/** Encodes a key and its values as JSON lines (`KeyGroup`). A key with many values takes several lines. */
 export function* groupLines([key, values]: EncodedGroup): Generator<string> {
   const keyJson = JSON.stringify(key)
   for (let from = 0, to = 0; from < values.length; from = to) {

@@ -34,14 +34,14 @@ export interface TaskAssignment {
   readonly sources: readonly (MapOutputLocation | null)[]
 }
 
-/** The job's configuration as sent to workers. Here `request` holds the execution id, so that two executions never share a file. */
+/** The job's configuration as sent to workers. Its `request` field holds the id of this run, so that two runs never share a file. */
 export type JobConfig = Omit<JobSpec, 'lines'>
 
 export type MessageToCoordinator =
   /** Submits a job; the client resends it until the job ends. All requests to a coordinator or controller have type `change`. */
   | { readonly type: 'change'; readonly request: string; readonly attempt: number; readonly f: string; readonly spec: JobSpec }
   | { readonly type: 'drop-job'; readonly request: string }
-  /** A worker's heartbeat reply. `life` is its incarnation, and `missing` lists map attempts whose output it could not fetch. */
+  /** A worker's reply to a heartbeat. `life` is the worker's incarnation; `missing` lists map attempts it could not fetch from. */
   | {
       readonly type: 'report'
       readonly life: number
@@ -72,7 +72,7 @@ export type MessageToWorker =
   | (AssignmentsMessage & { readonly retired: string | null })
   /** Requests partition `piece` of a map attempt's output from another worker, starting at byte `at`. */
   | { readonly type: 'fetch'; readonly execution: string; readonly attempt: number; readonly piece: number; readonly at: number }
-  /** The reply to `fetch`. `size` is that of the whole partition, or null if the worker does not have it. */
+  /** The reply to `fetch`: one chunk. `size` is the whole partition's size, or null if the worker does not have the partition. */
   | {
       readonly type: 'piece'
       readonly execution: string
@@ -88,7 +88,7 @@ export type JobState = 'waiting' | 'done' | 'failed'
 export interface JobStatusReply {
   readonly type: 'job-told'
   readonly request: string
-  /** The execution id; null while the job is waiting behind another job. */
+  /** The id of this run of the job; null while the job is waiting behind another job. */
   readonly execution: string | null
   readonly state: JobState
   readonly why: string

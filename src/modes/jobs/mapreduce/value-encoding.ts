@@ -1,6 +1,6 @@
 /** Encodes a job's keys and values as text, rejecting what `JSON.stringify` would silently corrupt, such as NaN or a Set. */
 
-/** A function of the job returned something unusable. The message continues "map returned …" or "reduce returned …". */
+/** Thrown when map or reduce returns something unusable. The message is the text that follows "map returned …" or "reduce returned …". */
 export class BadOutput extends Error {}
 
 const MAX_DEPTH = 200
@@ -25,7 +25,7 @@ export function previewText(text: string): string {
   return JSON.stringify(text.length > PREVIEW_CHARACTERS ? `${text.slice(0, PREVIEW_CHARACTERS)}…` : text)
 }
 
-/** Accepts strings, numbers and booleans as keys. Other keys would collapse into `[object Object]` or `undefined`. */
+/** Converts a string, number or boolean key to text. Rejects other keys, which would all become `[object Object]` or `undefined`. */
 export function encodeKey(key: unknown): string {
   if (typeof key === 'string') return key
   if (Number.isFinite(key) || typeof key === 'bigint' || typeof key === 'boolean') return String(key)
@@ -55,12 +55,12 @@ export function formatResultLine(key: string, result: string): string {
   return `${quoteIfNeeded(key, /[\t\n\r]/)}\t${result}\n`
 }
 
-/** A text that would break its line or column is written as a JSON string. */
+/** Returns the text as it is, or as a quoted JSON string if it would break its line or column in the output file. */
 function quoteIfNeeded(text: string, separators: RegExp): string {
   return needsQuotes(text, separators) ? JSON.stringify(text) : text
 }
 
-/** A text that looks like the quoted form of another is quoted too, so that different keys never look the same. */
+/** Whether the text must be quoted. Text that already looks quoted must be too, so that different keys never look the same. */
 function needsQuotes(text: string, separators: RegExp): boolean {
   if (separators.test(text) || !text.isWellFormed()) return true
   if (!text.startsWith('"') || !text.includes('\\')) return false

@@ -1,4 +1,4 @@
-/** Presents MapReduce to the lab: `expect` subjects, the `tasks` command, the coordinator's status row and event descriptions. */
+/** How MapReduce is shown: values that `expect` can test, the `tasks` command, the coordinator's status row and event texts. */
 import type { NodeStatusRow, TaskProgress } from '../../../protocol/display-types.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterInspector, KeySubjectSpec, NodeView, StatusFact, SubjectSpec, ViewCommandSpec } from '../../../protocol/mode.ts'

@@ -1,4 +1,4 @@
-/** The RPC receiver of servers and balancers. It deduplicates retransmitted requests and resends their cached replies. */
+/** The receiving side of RPC on servers and balancers. It deduplicates retransmitted requests and resends cached replies. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'

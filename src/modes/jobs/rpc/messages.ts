@@ -21,7 +21,7 @@ export type JobRefusalCode = (typeof REFUSAL_CODES)[number]
 
 export type JobReply =
   | { readonly type: 'done'; readonly server: EndpointId; readonly waitedUs: number; readonly workedUs: number }
-  /** `maybe` is true if an earlier attempt got no reply, so that the job may have been executed. */
+  /** Reports that the job failed. `maybe` is true if an earlier attempt got no reply, so the job may have run after all. */
   | { readonly type: 'not-done'; readonly code: JobRefusalCode; readonly why: string; readonly maybe: boolean }
 
 export function parseJobRequest(raw: RpcBody): JobRequest | undefined {

@@ -41,8 +41,8 @@ export class RpcCaller {
   }
 
   /**
-   * Sends a request and returns its cancel function. `done` gets the reply, or null on timeout (unless `neverTimesOut`, for a sole
-   * receiver).
+   * Sends a request and returns a function that cancels it. `done` gets the reply, or null on timeout. `neverTimesOut` disables the
+   * timeout, for when there is no other receiver.
    */
   call(to: EndpointId, body: RpcBody, done: PendingCall['done'], neverTimesOut = false): () => void {
     const id = `${this.#options.token}.${++this.#lastCallId}`
@@ -54,7 +54,7 @@ export class RpcCaller {
     return () => this.#finish(id, call)
   }
 
-  /** Returns true if the message is an RPC reply, even one to a call that is no longer pending. */
+  /** Handles a message if it is an RPC reply. Returns true for any reply, even one to a call that is no longer pending. */
   receive(from: EndpointId, body: RpcBody): boolean {
     if (typeof body.re !== 'string') return false
     this.#lastReplyUs.set(from, this.#options.timers.nowUs)

@@ -139,7 +139,7 @@ export class BalancingInvariantChecker implements InvariantChecker {
     if (counted !== asked) throw new Violation('a question counts once', `${node} counts ${counted} jobs and was asked for ${asked}`)
   }
 
-  /** Each job at a balancer must be either waiting there or open at exactly one server. */
+  /** Checks that each job that a balancer holds is either in its queue or in progress at exactly one server. */
   #checkBalancerCounts(id: EndpointId): void {
     const balancer = asBalancerStatus(this.#inspect(id, { what: 'status' }))
     if (balancer === null) return

@@ -24,7 +24,7 @@ const FLOOR_OPS = 20
 const SETTLE_US = 60 * SECOND
 const JOB_DURATIONS = ['1ms', '5ms', '20ms', '60ms', DEFAULT_WORK] as const
 
-/** Balancer settings to vary, since the shared fault mix changes settings only on servers. */
+/** Values to try for the balancers' settings. Listed here because the shared random faults change settings only on servers. */
 const BALANCER_SETTINGS = { policy: POLICIES, counts: ['own', 'told'], weights: ['1', '1,2,3'], 'told-every': ['50ms', '400ms'] } as const
 
 const reconfigureBalancer: ScriptedFault = {
@@ -82,7 +82,7 @@ function drawScenario(mode: Mode, seed: number): Scenario {
     wipes: 0,
     ...drawFaultTiming(random),
     keepMajority: random.chance(0.6),
-    // Do not change the `queue` limit mid-run: a limit below the current queue length would be reported as a violation.
+    // Settings that may change mid-run. Not `queue`: a limit below the current queue length would be reported as a violation.
     liveSettingValues: { work: ['5ms', '20ms,40ms'], broken: ['none', 'n1', 'n1,n2'] },
     faultPhaseUs: chaosUs,
     maxFaultPhaseUs: 30 * SECOND,
@@ -129,13 +129,13 @@ export class BalancingSimTest implements SimTest, Workload {
   checkRecovery(stage: RecoveryPhase): void {
     stage.settle(SETTLE_US, 'after the last fault')
     const { nodes, settings } = this.scenario
-    // A balancer may legitimately spend all its tries on a broken server, so in that case the healthy servers are called directly.
+    // Call the healthy servers directly, because a balancer may legitimately spend all its tries on a broken server.
     for (const server of nodes.filter((id) => id !== settings.broken))
       stage.mustSucceed({ f: 'job', key: `last ${server}`, value: JOB_DURATIONS[0], ...(settings.broken !== 'none' && { via: server }) })
     stage.settle(SETTLE_US, 'after the last job')
   }
 
-  /** There is no history check: the invariant checker covers what `settled` checks on a live cluster. */
+  /** The client history needs no check: the invariants already cover what the `settled` check verifies on a live cluster. */
   checkHistory(): null {
     return null
   }

@@ -5,7 +5,7 @@ import { situations } from '../mapreduce/situations.ts'
 
 const CHANCE = 0.05
 
-/** Wipes every coordinator, so that the job restarts while workers still hold attempts with the same numbers. */
+/** Wipes every coordinator's disk, so that the job restarts and reuses attempt numbers that workers still hold. */
 function wipeCoordinators({ injector: arena, random, after }: FaultScript): string {
   const coordinators = arena.helpers.filter(({ id }) => id.startsWith('q'))
   for (const coordinator of coordinators) {
@@ -22,7 +22,7 @@ export const taskTableLosses: readonly ScriptedFault[] = [situations.mapDone, si
   play: wipeCoordinators,
 }))
 
-/** A worker restarts before it times out, and its earlier reports arrive after those of the new incarnation. */
+/** A worker restarts before the coordinator times it out, and its old reports arrive after those sent since the restart. */
 export const quickRestart: ScriptedFault = {
   on: situations.reduceStarted,
   chance: CHANCE,

@@ -10,7 +10,7 @@ export class MapReduceInvariantChecker implements InvariantChecker {
   readonly needsStatus = true
   readonly #coordinators: readonly EndpointId[]
   readonly #hasBackups: boolean
-  /** Reduce tasks whose completion was acknowledged to a worker, so that they must never run again. Keyed by execution and task number. */
+  /** Reduce tasks acknowledged as complete, which must never run again. Keyed by execution id and task number. */
   readonly #committedReduces = new Set<string>()
   /** The task and worker that each attempt was first assigned to, keyed by execution and attempt id. */
   readonly #attemptAssignments = new Map<string, string>()
@@ -97,7 +97,7 @@ export class MapReduceInvariantChecker implements InvariantChecker {
         throw new Violation('what is safe runs once', `reduce ${number} runs again, and its result was safe`)
   }
 
-  /** Assignments are checked on arrival, because one that waited for an fsync and was never sent has no effect. */
+  /** Checks task assignments as they reach a worker, not as they are queued: those lost while awaiting an fsync have no effect. */
   #checkAssignments(worker: EndpointId, { terms, tasks, over, retired }: Extract<MessageToWorker, { type: 'orders' }>): void {
     if (retired !== null) this.#retired.add(retired)
     if (terms === null) return

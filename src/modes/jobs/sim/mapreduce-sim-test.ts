@@ -111,7 +111,7 @@ class MapReduceSimTest implements SimTest, Workload {
     const request = this.#pending.get(client)
     this.#pending.delete(client)
     if (request === undefined || outcome === 'info') return
-    // Faults may keep wiped coordinators from bootstrapping a new group in time. If the group never forms, the run's last job fails.
+    // Whether a fault may wipe the coordinators, which may then be slow to form a new Raft group. If they never do, the last job fails.
     const mayBeWiped = taskTableLosses.some((fault) => this.scriptedFaults.includes(fault))
     if (outcome === 'fail' && mayBeWiped && why?.includes('lost their disks') === true) return
     const functions = findBuiltInJob(request.key)

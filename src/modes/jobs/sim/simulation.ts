@@ -1,4 +1,4 @@
-/** The `Simulation` of jobs mode. */
+/** Tells the simulator how to test jobs mode (load balancing and MapReduce). */
 import type { SimTestFactory } from '../../../sim/sim-test.ts'
 import { drawBalancingSimTest } from './balancing-sim-test.ts'
 import { mapIsLost, mapRunsTwice, pausedWorkerFinishesLate, workerCrashesAfterReduce } from './directed/mapreduce-scenarios.ts'

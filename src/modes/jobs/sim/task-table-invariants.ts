@@ -6,7 +6,7 @@ function nameOf({ kind, number }: TaskStatus): string {
   return `${kind} ${number}`
 }
 
-/** Checks the task table `now` against `before`, the same execution's table after this process's previous step (or null). */
+/** Checks the task table `now` against `before`, the table of the same job run after the previous step (null if none). */
 export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus | null, hasBackups: boolean): void {
   const busy = new Set<string>()
   for (const task of now.tasks) {
@@ -27,7 +27,7 @@ export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus
   }
 }
 
-/** Checks that no unfinished reduce task depends on the lost work of a worker's incarnations before the reported one. */
+/** Checks that, while reduce tasks remain, no attempt lost in this worker's restart counts as running or as a finished map. */
 export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
   const needsMaps = tasks.some(({ kind, isDone }) => kind === 'reduce' && !isDone)
   if (jobState === 'failed' || !needsMaps) return

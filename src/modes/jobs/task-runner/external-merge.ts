@@ -15,7 +15,7 @@ function* readGroupLines(path: string): Generator<GroupLine> {
   }
 }
 
-/** A stable merge: for equal keys, the lines of `a` come first. */
+/** Merges two streams of lines sorted by key. The merge is stable: for equal keys, the lines of `a` come first. */
 function* mergeTwo(a: Iterator<GroupLine>, b: Iterator<GroupLine>): Generator<GroupLine> {
   let [left, right] = [a.next(), b.next()]
   while (left.done !== true || right.done !== true) {
@@ -29,7 +29,7 @@ function* mergeTwo(a: Iterator<GroupLine>, b: Iterator<GroupLine>): Generator<Gr
   }
 }
 
-/** The files are merged pairwise, so a line takes part in log2(files) comparisons. */
+/** Merges files sorted by key into one sorted stream. Merging pairwise costs log2(files) comparisons per line. */
 export function mergeSortedFiles(paths: readonly string[]): IterableIterator<GroupLine> {
   const [first, second] = paths
   if (first === undefined) return [][Symbol.iterator]()

@@ -1,6 +1,6 @@
 /**
- * Executes a MapReduce worker's host tasks. Map output is read and written here in chunks; the job's functions run in a child process, so
- * that the node stays responsive. A worker's local files are deleted when it restarts.
+ * Does a MapReduce worker's I/O outside its state machine. Map output is read and written here in chunks; map and reduce run in a child
+ * process, so that the node stays responsive. A worker's local files are deleted when it restarts.
  */
 import { mkdirSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'

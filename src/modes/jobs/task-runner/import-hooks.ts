@@ -1,6 +1,6 @@
 /**
- * Module hooks (`register` of node:module) for a job's file of functions and the files that it imports. They strip TypeScript's types, which keeps
- * every line at its number, and accept the relative imports that TypeScript accepts. Packages are left to Node.
+ * Node module hooks for importing the user's map/reduce file and its imports. They strip TypeScript types without changing line numbers,
+ * and resolve relative imports as TypeScript does. Packages are left to Node.
  */
 import { statSync } from 'node:fs'
 import type { LoadHook, ResolveHook } from 'node:module'
@@ -38,7 +38,7 @@ export const load: LoadHook = (url, context, next) => {
     return { format: 'module', source: `export default JSON.parse(${JSON.stringify(readScript(path))})`, shortCircuit: true }
   if (extension !== '.js' && extension !== '.mjs') return next(url, context)
   const source = readScript(path)
-  // A .js file with `export` is a module, whatever a package.json above it says.
+  // Leave CommonJS files to Node. A .js file with `export` loads as an ES module, whatever its package.json says.
   if (extension === '.js' && isCommonJs(source)) return next(url, context)
   // Parse only to locate a syntax error, which Node reports without file and line for an ES module.
   compile(path, source, false)

@@ -11,7 +11,7 @@ export interface JobFolders {
   readonly shared: string
 }
 
-/** One partition (numbered from 0) of a map attempt's output. */
+/** Returns the path of the file that holds one partition (numbered from 0) of a map attempt's output. */
 export function mapOutputFile({ own }: JobFolders, attempt: number, partition: number): string {
   return join(own, `made-${attempt}-${partition}`)
 }
@@ -20,17 +20,17 @@ export function fetchedPartitionFile({ own }: JobFolders, reduce: number, map: n
   return join(own, `taken-${reduce}-${map}`)
 }
 
-/** Holds the values of a key that do not fit in a reduce task's memory. */
+/** Returns the path of the file for those values of a key that do not fit in a reduce task's memory. */
 export function overflowFile({ own }: JobFolders, reduce: number): string {
   return join(own, `overflow-${reduce}`)
 }
 
-/** A request name may contain characters that are unsafe in a file name, so it is hashed. */
+/** Hashes a request id for use in a file name, since the id may contain unsafe characters. */
 function requestHash(request: string): string {
   return createHash('sha256').update(request).digest('hex').slice(0, 16)
 }
 
-/** The temporary file that is renamed to the output. It is hidden, so that a job over the same folder never reads it as input. */
+/** Returns the path of the temporary file that is renamed to the output. It is hidden, so that no job reads it as input. */
 export function outputDraft(request: string, out: string, draftSuffix: string): string {
   return join(dirname(out), `${draftPrefix(request)}${draftSuffix}`)
 }
@@ -39,7 +39,7 @@ function draftPrefix(request: string): string {
   return `.splitbrain-draft-${requestHash(request)}-`
 }
 
-/** Deletes a finished job's intermediate files, including drafts left by crashed workers. */
+/** Deletes a finished job's intermediate files, including temporary output files left by crashed workers. */
 export function deleteJobFiles({ own, shared }: JobFolders, { request, out }: Pick<JobConfig, 'request' | 'out'>): void {
   rmSync(own, { recursive: true, force: true })
   removeByPrefix(shared, `${requestHash(request)}-`)
@@ -58,7 +58,7 @@ export function planFile({ shared }: JobFolders, request: string): string {
   return join(shared, `${requestHash(request)}-plan`)
 }
 
-/** The output of a reduce task (numbered from 1). */
+/** Returns the path of the output file of a reduce task (numbered from 1). */
 export function reduceOutputFile({ shared }: JobFolders, request: string, number: number): string {
   return join(shared, `${requestHash(request)}-result-${number}`)
 }

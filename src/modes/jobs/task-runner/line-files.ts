@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeFile
 import { StringDecoder } from 'node:string_decoder'
 import { LineSplitter } from '../../../util/io/line-splitter.ts'
 
-/** A reduce task reads up to 200 files side by side, each with a buffer of this size. */
+/** Size of a file's read buffer. Kept small because a reduce task reads up to 200 files side by side. */
 const READ_BYTES = 65_536
 const WRITE_CHARACTERS = 262_144
 
@@ -20,7 +20,7 @@ export function* readFileLines(path: string): Generator<string> {
   }
 }
 
-/** Writes to `draft` and renames it, so attempts never mix and a failed one leaves nothing. Returns the number of `write` calls. */
+/** Writes to the temporary file `draft` and renames it, so readers never see partial output. Returns the number of `write` calls. */
 export async function writeLinesAtomically(
   path: string,
   draft: string,

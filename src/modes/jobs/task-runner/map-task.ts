@@ -12,7 +12,7 @@ import { combineGroup, type EmitPair, mapLine, TaskFailure, toTaskFailure } from
 import type { UserFunctions } from './user-function-loader.ts'
 
 const SPILL_BYTES = 48 * 1_048_576
-/** Number of keys per task for which the combiner is verified by a second call of reduce. */
+/** For this many keys per map task, reduce is called a second time to check that it is safe to use as a combiner. */
 const VERIFIED_KEYS = 1_000
 
 /** Runs a map task, and returns the number of values that are shuffled to the reduce tasks. */

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { KeyGroup } from '../mapreduce/map-reduce-functions.ts'
 import type { GroupLine } from './external-merge.ts'
 
-/** Characters of JSON per key that stay in memory. Once parsed, small objects take about twenty times as much. */
+/** Maximum characters of JSON kept in memory for one key's values. Once parsed, small objects take about twenty times as much. */
 const MAX_RESIDENT_CHARACTERS = 2_000_000
 const MAX_CACHED_BLOCKS = 8
 

@@ -16,7 +16,7 @@ thread.on('error', (error: NodeJS.ErrnoException) => {
 })
 thread.on('exit', (code) => process.exit(code))
 
-// Use SIGKILL, because `process.exit` would wait for a thread that is blocked in a system call.
+// Ends this process with SIGKILL, because `process.exit` would wait for a thread that is blocked in a system call.
 const die = (): boolean => process.kill(process.pid, 'SIGKILL')
 process.on('disconnect', die)
 if (!process.connected) die()

@@ -48,7 +48,7 @@ export class TaskRunner {
   }
 }
 
-/** V8 ends with SIGABRT when its heap is full, and with SIGTRAP or SIGILL when an array passes the largest possible size. */
+/** Explains why the child process ended. V8 dies of SIGABRT if its heap is full, and of SIGTRAP or SIGILL if an array is too large. */
 function describeExit(code: number | null, signal: NodeJS.Signals | null): string {
   if (code === OUT_OF_MEMORY_EXIT_CODE || signal === 'SIGABRT' || signal === 'SIGTRAP' || signal === 'SIGILL')
     return `needs more than ${HEAP_LIMITS.maxOldGenerationSizeMb} MB of memory. Look for an endless loop, or a list of all lines or values`

@@ -30,7 +30,7 @@ for (const level of ['log', 'info', 'debug', 'warn', 'error'] as const)
   console[level] = (...items: unknown[]) => void writeSync(2, `${format(...items)}\n`)
 
 parentPort?.on('message', async (task: FileTask) => {
-  // With the port unreferenced, the event loop runs empty if the task awaits a promise that nothing can settle.
+  // Fail a task that awaits a promise that nothing can settle. With the port unreferenced, Node then emits `beforeExit`.
   const onStuck = (): void => abort(new Error(`${displayPath(task.terms.functions)} waits for a promise that is never resolved`))
   process.once('beforeExit', onStuck)
   parentPort?.unref()

@@ -12,7 +12,7 @@ export class TaskFailure extends Error {}
 
 const PAIRS_HINT = 'It must return a list of pairs, such as [[key, value]], or yield each pair'
 
-/** Emits the pairs of one line. The result is a promise only if something has to be awaited: most lines need no turn of the event loop. */
+/** Calls map on one line and emits its pairs. For speed, returns a promise only if something has to be awaited. */
 export function mapLine(functions: UserFunctions, line: string, emit: EmitPair): Promise<void> | undefined {
   const returned = functions.map(line)
   return isThenable(returned)

@@ -6,7 +6,7 @@ import { displayPath } from '../../../util/io/user-files.ts'
 import { BUILT_IN_JOB_NAMES, findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import { findThrowSite, formatUserError } from './error-location.ts'
 
-/** A user's functions may return anything; `user-function-calls.ts` validates the results. */
+/** The map and reduce functions of a job. They may return anything; `user-function-calls.ts` validates the results. */
 export interface UserFunctions {
   map(line: string): unknown
   reduce(key: string, values: unknown[]): unknown

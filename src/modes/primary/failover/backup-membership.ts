@@ -17,7 +17,7 @@ export function backupChangesOf({ map, electable, failureDetector }: FailoverSta
   // Under synchronous replication, a backup that the monitor can reach but the primary cannot would block every write.
   const isUnreachableFromPrimary = (id: EndpointId): boolean => isSync && report?.epoch === epoch && report.silent.includes(id)
   const removed = backups.filter((id) => !failureDetector.isAlive(id) || isUnreachableFromPrimary(id) || failureDetector.hasLostDisk(id))
-  // Ignore what the primary reports about a server's earlier incarnation, whose disk may have been lost since.
+  // Whether the primary's report is about the server's current incarnation. After a restart, the server may have lost its disk.
   const isReportCurrent = (id: EndpointId): boolean =>
     report?.epoch === epoch && report.lives.some(([server, life]) => server === id && life >= (failureDetector.pingOf(id)?.life ?? 0))
   const isNear = (id: EndpointId): boolean => isReportCurrent(id) && report?.near.includes(id) === true

@@ -43,7 +43,7 @@ export class FailoverController implements ControllerLogic {
   #leaseBoundUs = 0
   /** The primary being replaced. Null if an earlier monitor began the failover: then any server may hold a lease. */
   #outgoing: { readonly id: EndpointId; readonly incarnation: number } | null = null
-  /** The servers in sync when the primary was appointed. They may still take over until the primary is confirmed and serves. */
+  /** The servers that were in sync when the primary was appointed. Until that primary is confirmed, any of them may still take over. */
   #previousInSync: readonly EndpointId[] = []
   #wasStateLost = false
   #blockedReason: string | null = 'the servers have not been heard yet'
@@ -74,7 +74,7 @@ export class FailoverController implements ControllerLogic {
     this.#outgoing = null
     this.#blockedReason = 'the servers have not been heard yet'
     this.#failureDetector.reset()
-    // Without a record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits for all lease holders to step down.
+    // With no stored record, the longest lease is unknown. Using 0 is safe: `#rebuildInSyncSet` waits for lease holders to step down.
     this.#leaseBoundUs = newest?.leaseUs ?? 0
     this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs))
     if (newest !== null) reached(situations.monitorRestored)
@@ -148,7 +148,7 @@ export class FailoverController implements ControllerLogic {
       return
     }
     if (this.#map.epoch > 0 && ping.epoch > this.#map.epoch) {
-      // The monitor's own disk lost its newest records (a power cut under sync=never), so the stored map proves nothing.
+      // The monitor's disk lost its newest records (a power cut under sync=never), so start over without the stored role map.
       this.activate(null, true)
       return
     }
@@ -159,7 +159,7 @@ export class FailoverController implements ControllerLogic {
       this.#leases.grant(this.#nowUs, this.#leaseUs)
     }
     this.#previousInSync = confirms ? [] : this.#previousInSync.filter((id) => id !== from || !ping.lost)
-    // A wiped server takes this reply as proof that its disk loss is known, so only the current leader may send it.
+    // Only the leading monitor may confirm a primary or answer a wiped server, which takes the reply as proof that its loss is known.
     const needsLeadership = confirms || ping.lost
     this.#send(from, { type: 'map', map: this.#map, confirms, leaseUs: confirms ? this.#leaseUs : 0, sentUs, life }, needsLeadership)
   }
@@ -195,8 +195,8 @@ export class FailoverController implements ControllerLogic {
       return
     }
     reached(situations.monitorRebuilt)
-    // Skip epochs that the former monitor may have used in role maps still in flight: it can be ahead of every server by one appointment,
-    // one removal for each backup, and the removal of the primary.
+    // Skip the epochs that the former monitor may have used in role maps still in flight: at most one to appoint a primary, one to remove
+    // each backup, and one to remove the primary.
     const inFlight = this.#servers.length + 1
     // The in-sync set is unknown until the old primary has stepped down and the logs can be compared.
     this.#publishRoleMap(null, candidates, newest + inFlight + 1, [])
@@ -211,7 +211,7 @@ export class FailoverController implements ControllerLogic {
     }
   }
 
-  /** Publishes a role map with no primary. No write is acknowledged meanwhile, so all in-sync servers, even the old primary, qualify. */
+  /** Starts a failover by publishing a role map with no primary. All in-sync servers, even the old primary, are candidates. */
   #deposePrimary(primary: EndpointId): void {
     const { epoch, life } = this.#map
     const isRestart = !this.#failureDetector.hasLostDisk(primary) && (this.#failureDetector.pingOf(primary)?.life ?? 0) > life
@@ -243,7 +243,7 @@ export class FailoverController implements ControllerLogic {
       this.#blockedReason = `${late} has not said where its log ends`
       return
     }
-    // A suspected candidate may have crashed. If appointed, it could end up as the only in-sync server and block every later failover.
+    // Look for a candidate that is silent and may have crashed. If appointed, it could become the only in-sync server and block failover.
     const quiet = candidates.find((id) => !this.#failureDetector.wasHeardRecently(id))
     if (quiet !== undefined) {
       this.#blockedReason = `${quiet} has not been heard just now`
@@ -259,7 +259,7 @@ export class FailoverController implements ControllerLogic {
     }
     const wanted = candidates.find((id) => id === this.#promoteTarget)
     const chosen = wanted !== undefined && this.#isSafeToPromote(wanted, best) ? wanted : best
-    // A requested primary that lags must first catch up with `chosen`. The client's retries then get it promoted.
+    // If the server requested with `promote` lags, it must first catch up with `chosen`; a retry of the request then promotes it.
     const inSync = this.#inSync.filter((id) => id === chosen || id !== wanted)
     this.#host.emit('appoints', { primary: chosen, epoch: epoch + 1 })
     if (epoch > 1) reached(situations.primaryAppointed)
@@ -365,7 +365,7 @@ export class FailoverController implements ControllerLogic {
     const result = this.#promote(change)
     if (result.state === 'refused') reached(situations.promoteRefused)
     if (result.state === 'done') reached(situations.promoteDone)
-    // A request takes effect only if it names the current epoch, so refusals are definite until the client learns an epoch.
+    // Tell the client the epoch only when needed: a request without it cannot take effect, so until then refusals are definite.
     const term = result.state === 'ask-again' || change.term > 0 ? this.#map.epoch : 0
     this.#send(client, { type: 'change-reply', request, attempt, ...result, term, index: 0 }, true)
   }

@@ -12,11 +12,11 @@ interface LastPing {
 
 export class FailureDetector {
   readonly #lastPings = new Map<EndpointId, LastPing>()
-  /** Each server's last ping before a restart, taken from the incarnation that had the most complete log. */
+  /** For each restarted server, the last ping of the earlier incarnation that had the most complete log. */
   readonly #beforeRestart = new Map<EndpointId, Ping>()
   #nowUs = 0
   #listeningSinceUs = 0
-  /** When the monitor's last stall began. Pings read right after a stall may be that old. */
+  /** When the monitor process last began to stall. A ping read right after a stall may have arrived as early as this. */
   #stallStartUs = 0
 
   readonly #options: () => Pick<PrimaryOptions, 'silenceUs' | 'pingUs'>
@@ -58,12 +58,12 @@ export class FailureDetector {
     return this.#lastPings.get(id)?.atUs ?? 0
   }
 
-  /** Whether the server pinged within `silence`, or the monitor has not been listening for that long yet. */
+  /** Whether the server pinged within the failure timeout (`silence`), or the monitor has not been listening that long yet. */
   isAlive(id: EndpointId): boolean {
     return this.#nowUs - Math.max(this.lastPingUs(id), this.#listeningSinceUs) < this.#options().silenceUs
   }
 
-  /** Whether the server pinged within half of `silence`, which is at least one ping interval. */
+  /** Whether the server pinged within half the failure timeout (`silence`), a span of at least one ping interval. */
   wasHeardRecently(id: EndpointId): boolean {
     return this.#nowUs - this.lastPingUs(id) < this.#options().silenceUs / 2
   }

@@ -7,7 +7,7 @@ export class GrantedLeases {
   #endUs = 0
   #inheritedEndUs = 0
 
-  /** An earlier monitor, or an earlier incarnation of this one, may have granted a lease of `boundUs` a moment ago. */
+  /** Assumes that a previous monitor, or this one before its restart, granted a lease of length `boundUs` just now. */
   inherit(nowUs: number, boundUs: number): void {
     this.#endUs = nowUs + boundUs
     this.#inheritedEndUs = this.#endUs
@@ -30,7 +30,7 @@ export class GrantedLeases {
     return nowUs < this.#inheritedEndUs
   }
 
-  /** Returns the lease bound to persist. It rises before a longer lease is granted, and falls once the longer leases expire. */
+  /** Returns the maximum lease length to persist. It rises before a longer lease is granted, and falls once longer leases expire. */
   bound(nowUs: number, storedUs: number, leaseUs: number): number {
     return this.remainingUs(nowUs) <= leaseUs ? leaseUs : Math.max(storedUs, leaseUs)
   }

@@ -12,7 +12,7 @@ export interface MonitorStatus {
   /** Whether the role map (`map`) and the in-sync set (`whole`) are durable. */
   readonly isSafe: boolean
   readonly silent: readonly EndpointId[]
-  /** Suspected servers, silent for at least half the timeout. */
+  /** Servers suspected of failure, because they have been silent for at least half the failure timeout. */
   readonly quiet: readonly EndpointId[]
   /** Why no primary can be appointed yet; null if there is a primary. */
   readonly waitsFor: string | null

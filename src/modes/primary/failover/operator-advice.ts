@@ -15,7 +15,7 @@ export interface FailoverState {
   readonly isManual: boolean
 }
 
-/** Returns null if restarting and reconnecting every process is enough to recover. */
+/** Describes why failover is stuck and what an operator can do. Null if restarting and reconnecting every process is enough. */
 export function failoverDeadEndOf(state: FailoverState): DeadEnd | null {
   const { map, electable, inSync, failureDetector, monitors, isManual } = state
   const intact = candidates(state)
@@ -31,7 +31,7 @@ export function failoverDeadEndOf(state: FailoverState): DeadEnd | null {
   const lost = `${abbreviateIds(electable.filter((id) => failureDetector.hasLostDisk(id)))} lost the disk`
   const outOfSync = electable.filter((id) => !failureDetector.hasLostDisk(id) && failureDetector.pingOf(id)?.last !== 0)
   if (outOfSync.length === 0) return { code: 'lost', why: `${lost}, and no server that can be the primary has the data: only reset helps` }
-  // A wiped monitor picks the primary by comparing the logs alone.
+  // Advise wiping the monitors: a monitor with no stored state picks the primary by comparing the servers' logs alone.
   const remedy = `wipe ${monitors.join(' ')}, then recover`
   return {
     code: 'lost',
@@ -49,7 +49,7 @@ export function promotionObstacle(node: EndpointId, state: FailoverState): strin
   if (intact.includes(node)) return null
   const problem = failureDetector.hasLostDisk(node) ? `${node} lost its disk` : `${node} may lack acknowledged writes`
   if (best !== undefined) {
-    // The node will catch up as soon as any other server is the primary.
+    // Whether the cluster has or will get a primary without an operator. If so, the node will catch up from that primary.
     const getsPrimary = !isManual || map.primary === null || (intact.includes(map.primary) && failureDetector.isAlive(map.primary))
     return getsPrimary ? null : `${problem}; ${best} has the data: promote ${best}`
   }

@@ -9,12 +9,12 @@ import { type FailoverState, promotionObstacle } from './operator-advice.ts'
 export type ChangeRequest = Extract<ClientMessage, { type: 'change' }>
 
 const MAX_TRACKED_REQUESTS = 256
-/** `promote` waits this long before it refuses: the server may have been started a moment ago. */
+/** How long `promote` waits before refusing, since the target server may have been started only a moment ago. */
 const PROMOTE_GRACE_US = 1_000_000
 
 interface PromotionState extends FailoverState {
   readonly servers: readonly EndpointId[]
-  /** The stored in-sync set. `inSync` is the union of this and `previousInSync`. */
+  /** The persisted set of servers with every acknowledged write. `inSync` is the union of this and `previousInSync`. */
   readonly confirmedInSync: readonly EndpointId[]
   readonly previousInSync: readonly EndpointId[]
   readonly target: EndpointId | null
@@ -57,7 +57,7 @@ export class PromoteRequests {
   }
 }
 
-/** Whether the primary failed before it was confirmed, so that this earlier candidate still has every write. */
+/** Whether the new primary failed before it was confirmed, and `node`, in sync before that appointment, can still take over. */
 function isLastResort(node: EndpointId, { map: { primary }, previousInSync, failureDetector }: PromotionState): boolean {
   return previousInSync.includes(node) && primary !== null && (!failureDetector.isAlive(primary) || failureDetector.hasLostDisk(primary))
 }

@@ -1,4 +1,4 @@
-/** The primary replies to a client once the replicas that the replication mode requires have the entry. Refusals are sent here too. */
+/** Sends a server's replies and refusals to clients. A reply waits until the entry is replicated as the `replication` setting requires. */
 import type { RefusalCode } from '../../shared/client/messages.ts'
 import type { ClientAttempt } from '../../shared/replication/refused-clients.ts'
 import { followersIn } from '../role-map.ts'
@@ -16,7 +16,7 @@ export function refuseClient(state: ServerState, origin: ClientAttempt, code: Re
   const { client, request, attempt } = origin
   if (code === 'no-leader')
     state.refusedClients.add({ asked: { client, request, attempt }, definite, leaderHint: map.primary, atUs: nowUs })
-  // A server that has just restarted is not yet the primary, even if the role map names it.
+  // Tell the client who the primary is, unless the role map names this server, which after a restart is not the primary yet.
   const leader = code === 'no-leader' && map.primary === state.id ? null : map.primary
   const nodes = [...(map.primary === null ? [] : [map.primary]), ...followersIn(map)]
   const more = nodes.length === 0 ? {} : { nodes }
@@ -83,7 +83,7 @@ export function semiDeadlineUs({ primaryState, options }: ServerState): number {
   return waits ? (primaryState.waitingSinceUs ?? 0) + options.semiWaitUs : Number.POSITIVE_INFINITY
 }
 
-/** Without a lease, a read is safe only after every backup has confirmed that it still follows this primary. */
+/** Whether a read may be answered. Without a lease, every backup must first confirm that it still follows this primary. */
 function isReadConfirmed({ options, map, bug }: ServerState, primaryState: PrimaryState, round: number): boolean {
   if (round === 0 || bug === 'local-reads' || options.replication !== 'sync') return true
   return map.backups.every((id) => (primaryState.followers.get(id)?.round ?? 0) >= round)

@@ -125,7 +125,7 @@ export function handleRead(state: ServerState, client: EndpointId, { request, at
     state.send(client, replyOf(state, origin, result))
     return
   }
-  // The probe must not pass on replica reads alone while no server accepts writes.
+  // Only the primary may answer the health probe's read, or the probe could pass while no server accepts writes.
   const onlyPrimary = options.reads === 'primary' || isProbe
   if (primaryState !== null && onlyPrimary) {
     refuseClient(state, origin, 'no-lease', true)
@@ -135,7 +135,7 @@ export function handleRead(state: ServerState, client: EndpointId, { request, at
   else state.send(client, replyOf(state, origin, result))
 }
 
-/** Whether the client has seen a later position. Epochs compare first: a read must not wait for entries lost in a newer epoch. */
+/** Whether this server's log is behind what the client has seen. Epochs compare first, so entries lost in a failover are not awaited. */
 function isBehind({ log, bug }: ServerState, seen: SeenPosition | undefined): boolean {
   if (seen === undefined || bug === 'forget-position') return false
   if (bug === 'position-across-epochs') return seen.index > log.last

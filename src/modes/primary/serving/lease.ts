@@ -6,7 +6,7 @@ import { reached } from '../../../protocol/situations.ts'
 import type { ServerState } from '../server-state.ts'
 import { situations } from '../situations.ts'
 
-/** Allows each clock to drift by 10 %: (1 - 0.1) / (1 + 0.1), rounded down. */
+/** The fraction of its lease that the primary uses. Lets each clock drift by 10 %: (1 - 0.1) / (1 + 0.1), rounded down. */
 const USABLE_FRACTION = 0.8
 
 export function renewLease(state: ServerState, leaseUs: number, pingSentUs: number): void {
@@ -15,7 +15,10 @@ export function renewLease(state: ServerState, leaseUs: number, pingSentUs: numb
   if (state.primaryState !== null && leaseUs > 0) state.leaseUntilUs = Math.max(state.leaseUntilUs, fromUs + Math.floor(leaseUs * fraction))
 }
 
-/** Whether the primary may serve. The `lease-check` setting and `when` decide between reading the clock and the expiry timer. */
+/**
+ * Whether the primary is confirmed and holds its lease. The `lease-check` setting says at which moments (`when`) the clock is read; at
+ * others, only the expiry timer ends the lease.
+ */
 export function canServe(state: ServerState, when: 'request' | 'answer'): boolean {
   const { primaryState, options, leaseUntilUs, nowUs } = state
   if (primaryState === null || !primaryState.isConfirmed) return false

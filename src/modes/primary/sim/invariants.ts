@@ -16,7 +16,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   #discardCount = 0
   readonly #maps = new Map<number, string>()
   readonly #everDurable = new Map<EndpointId, number>()
-  /** The index that each server must recover after a crash. Unset from when a snapshot replaces the log until the next start. */
+  /** The log index that each server must recover after a crash. Removed when a snapshot replaces its log, until its next start. */
   readonly #mustRecover = new Map<EndpointId, number>()
   #acknowledgedIndex = 0
   #acknowledgedEpoch = 0
@@ -67,7 +67,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
       throw new Violation('nothing answered is given up', `${node} gave up ${now.discardedAnswered} entries that it had answered`)
   }
 
-  /** Once a monitor's decision is durable, every server in its in-sync set must have every acknowledged write. */
+  /** Checks after a monitor's step that each server in its durable in-sync set has every acknowledged write. */
   onHelperStep({ node, input }: NodeStep): void {
     if (!this.#isSync || !input.inputs.some(({ kind }) => kind === 'stored')) return
     const reported = asMonitorStatus(this.#inspect(node, { what: 'status' }))
@@ -120,7 +120,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     if (first !== text) throw new Violation('one primary an epoch', `epoch ${epoch} has two role maps: ${first}, and ${text}`)
   }
 
-  /** A serving primary must have every acknowledged write, and no lease may overlap a later primary. */
+  /** Checks that a serving primary has every acknowledged write, and that no lease is still valid once a later primary serves. */
   #checkServingPrimary(node: EndpointId, now: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
     const { epoch, last, leaseMs, map, life } = now
     this.#newestServingEpoch = Math.max(this.#newestServingEpoch, epoch)
@@ -175,7 +175,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     )
   }
 
-  /** All logs must agree at a given epoch and index, and so must the stores built from them. */
+  /** Checks that logs ending at the same epoch and index are identical, and that so are the stores built from them. */
   #checkLogMatching(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: PrimaryNodeStatus): void {
     const name = `${lastEpoch} ${last}`
     const firstDigest = this.#logDigests.get(name) ?? digest

@@ -17,7 +17,7 @@ const STRAY_CLIENTS = ['c70', 'c71', 'c72', 'c73', 'c74', 'c75']
 const STRAY_KEY = 'r9'
 const POLL_US = 20 * MS
 
-/** Cuts the primary off from peers but not clients, while the lease is shortened or disabled elsewhere and the monitor restarts. */
+/** Cuts the primary off from all but its clients. Meanwhile the others shorten or disable the lease, and the monitor restarts. */
 export const leaseShortened: PrimaryFaultScript = (script, settings) => {
   const { injector: arena, random, after } = script
   const old = servingPrimary(arena)
@@ -39,7 +39,7 @@ export const leaseShortened: PrimaryFaultScript = (script, settings) => {
   return `${old.id} is cut off with a lease of ${longUs / MS} ms, then lease=${short}, and the monitor restarts`
 }
 
-/** Partitions the primary, which appends unreplicated entries while a successor takes over. Runs `meanwhile`, and later heals. */
+/** Isolates the primary, which appends unreplicated entries while a successor takes over. Calls `meanwhile`, then heals the network. */
 function deposeUnnoticed(script: FaultScript, settings: Settings, meanwhile: (old: SimEndpoint) => void): SimEndpoint | null {
   const { injector: arena, after, ask } = script
   const old = servingPrimary(arena)
@@ -72,7 +72,7 @@ export const monitorWipedAfterFailover: PrimaryFaultScript = (script, settings) 
   return old === null ? null : `${old.id} is cut off and replaced, then the monitors lose their disks`
 }
 
-/** A deposed primary gets reads, and then reaches the other servers before it reaches a monitor. */
+/** Clients read from a deposed primary, which is then reconnected to the other servers before it can reach a monitor. */
 export const deposedPrimaryIsAsked: PrimaryFaultScript = (script, settings) => {
   const { injector: arena, random, ask, after } = script
   const old = deposeUnnoticed(script, settings, (old) => {
@@ -140,7 +140,7 @@ export const backupFallsBehind: PrimaryFaultScript = (script, settings) => {
   return `${id} falls behind, and is promoted when it is back`
 }
 
-/** Partitions the primary together with the leading monitor, which gets lease requests while the other two elect a leader. */
+/** Cuts off the primary and the leading monitor together. The primary keeps requesting leases while the other monitors elect a leader. */
 export const monitorSplitsOff: PrimaryFaultScript = ({ injector: arena, after }, settings) => {
   const [monitor, primary] = [activeMonitor(arena), servingPrimary(arena)]
   if (monitor === undefined || primary === null) return null

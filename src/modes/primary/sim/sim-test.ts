@@ -1,4 +1,4 @@
-/** The simulator test of primary mode. It covers only `replication=sync`, since the other modes lose writes by design. */
+/** The simulator test of primary mode. It covers only `replication=sync`, since async and semi-sync lose writes by design. */
 import { seededRandom } from '../../../protocol/random.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { drawKvSimTest } from '../../../sim/kv-workload/sim-test.ts'
@@ -14,12 +14,12 @@ const draw = drawKvSimTest(({ nodes, settings }) => new PrimaryInvariantChecker(
   servesAsPredicted: false,
 })
 
-/** Live settings that servers may disagree on without any loss of safety. */
+/** Values for settings that are changed mid-run, and on which servers may safely disagree. */
 const ODD_LIVE = { 'keep-tail': ['1', '3', '5000'], ping: ['20ms', '50ms'] }
-/** A failover takes seconds, so a seed with too few completed operations may run longer than in other modes. */
+/** Limit on extending the fault phase of a run with too few completed operations. High, because a failover takes seconds. */
 const MAX_CHAOS_US = 20 * SECOND
 const SCRIPT_SHARE = 0.35
-/** The share of seeds that have only scripted faults. In the others, a random crash often ends a script before its decisive moment. */
+/** The share of runs with no random faults, only scripted ones. Random crashes often end a script before its decisive moment. */
 const SCRIPTED_ONLY_SHARE = 0.3
 
 export const drawPrimarySimTest: SimTestFactory = (mode, seed, changes) => {
@@ -37,7 +37,7 @@ export const drawPrimarySimTest: SimTestFactory = (mode, seed, changes) => {
   const extraFaults = [...HELPER_FAULTS, 'promote'].map((name) => [name, random.chance(0.6) ? random.between(1, 4) : 0] as const)
   const isScriptedOnly = random.chance(SCRIPTED_ONLY_SHARE)
   const faults: Record<string, number> = isScriptedOnly ? { settings: 1 } : { ...drawFaults(random), ...Object.fromEntries(extraFaults) }
-  // The clients of scripted faults open their own sessions, which would evict the workload's if the session limit is low.
+  // Whether the session limit has room for the scripted faults' clients, whose sessions would otherwise evict the workload's.
   const hasSpareSessions = settings.sessions === '4096'
   const plays = [
     scripts.leaseShortened,
@@ -47,10 +47,10 @@ export const drawPrimarySimTest: SimTestFactory = (mode, seed, changes) => {
     ...(hasSpareSessions ? [scripts.deposedPrimaryIsAsked] : []),
   ].filter(() => random.chance(isScriptedOnly ? 2 * SCRIPT_SHARE : SCRIPT_SHARE))
   if (settings.controller === 'raft' && random.chance(2 * SCRIPT_SHARE)) plays.push(scripts.monitorSplitsOff)
-  // Never combine these two faults: wiping one of three monitors as they re-form their group could cost its majority for good.
+  // Use at most one of these two faults: a wipe while the three monitors re-form their group could cost its majority for good.
   if (hasSpareSessions && random.chance(0.5)) plays.push(scripts.monitorWipedAfterFailover)
   else if (!isScriptedOnly) faults['helper-wipe'] = random.pick([0, 1, 2])
-  // Leases tolerate a clock drift of 10 %, and the clock faults exceed that.
+  // Disable clock faults when leases are in use: they exceed the 10 % drift that leases tolerate.
   if (hasLease || plays.includes(scripts.leaseShortened)) faults.clock = 0
   const test = draw(mode, seed, {
     faults,

@@ -1,4 +1,4 @@
-/** The `Simulation` of primary mode. */
+/** Tells the simulator how to test primary mode. */
 import {
   delayedLeaseReply,
   deposedPrimaryReachesSuccessor,

@@ -51,7 +51,7 @@ function restoreSnapshot(
   state.snapshot = { about, chunks }
   state.snapshotBytes = about.bytes
   const firstAt = records.findIndex(isChunk)
-  // A crash may have come before the WAL was compacted, so schedule that again.
+  // Schedule the WAL compaction again, since the server may have crashed before it was done.
   state.pendingCompaction = { recordAt: at + 1, upTo: firstAt }
   return foreign ? at : firstAt
 }

@@ -12,7 +12,7 @@ interface StoredEntry {
   readonly position: number
 }
 
-/** A checksum is recorded every this many entries, so that servers' logs can be compared. */
+/** Number of entries between recorded checksums, which are used to compare the logs of different servers. */
 const CHECKSUM_INTERVAL = 8
 const MAX_CHECKSUMS = 64
 

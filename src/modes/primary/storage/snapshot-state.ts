@@ -1,4 +1,4 @@
-/** A server's snapshots: complete, being written, or being received. */
+/** The state of a server's snapshots: those that are complete, being written, or being received. */
 import { type Digest, EMPTY_DIGEST } from '../../shared/replication/hash-chain.ts'
 import type { SnapshotMetadata } from './wal-records.ts'
 

@@ -27,7 +27,7 @@ const SNAPSHOT_THRESHOLD_BYTES = 1_024 * 1_024
 /** Starts a snapshot if one is due, and writes its next batch of chunks. Called at the end of a step. */
 export function advanceSnapshotWrite(state: ServerState): void {
   const isDue = state.loggedBytes > Math.max(SNAPSHOT_THRESHOLD_BYTES, state.snapshotBytes) || isSnapshotNeeded(state)
-  // Write the first chunk in the same step, so that the entries after it in the WAL are exactly those that the snapshot lacks.
+  // Write the first chunk in this same step, so that the WAL entries after that chunk are exactly those that the snapshot lacks.
   if (state.snapshotWrite === null && isDue) beginWriting(state)
   const { snapshotWrite: writing } = state
   if (writing === null) return
@@ -52,8 +52,8 @@ function isSnapshotNeeded(state: ServerState): boolean {
 }
 
 /**
- * Whether the snapshot can be sent: the log must continue from it, and it must cover the prefix that both logs share. The follower may hold
- * the only other copy of an acknowledged write, and must not give it up even briefly.
+ * Whether the snapshot can be sent to this follower: the primary's log must continue from it, and it must cover all entries that both logs
+ * share. The follower may hold the only other copy of an acknowledged write, and must not lose it even briefly.
  */
 function isUsableFor({ log, bug }: ServerState, { end }: FollowerProgress, snapshot: PrimarySnapshot | null): snapshot is PrimarySnapshot {
   const shared = bug === 'old-copy' ? 0 : Math.min(end.last, log.epochs.lastIndexThroughEpoch(end.lastEpoch, log.last))
@@ -169,7 +169,10 @@ export function handleSnapshotChunk(state: ServerState, from: EndpointId, messag
   else state.drop('store-hash')
 }
 
-/** Installs a snapshot, discarding entries that the primary lacks. `primaryEpochs` and `upTo` must come from one message. */
+/**
+ * Installs a snapshot, discarding entries that the primary lacks. `primaryEpochs` and `upTo` describe the primary's log, and must come from
+ * the same message.
+ */
 function installSnapshot(
   state: ServerState,
   { about: received, chunks, series, firstAt }: IncomingSnapshot,

@@ -1,4 +1,4 @@
-/** The records that a server and the monitor store. An entry is encoded once: the same bytes are stored and shipped. */
+/** The write-ahead log records of servers and monitors. A log entry is encoded once: the same bytes are stored and replicated. */
 import { decodeList, encode } from '../../../protocol/codec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { isCount } from '../../../util/schema.ts'
@@ -31,7 +31,7 @@ export type ServerRecord =
   | { readonly kind: 'chunk'; readonly series: number; readonly bytes: Uint8Array }
   /** The primary has acknowledged writes up to this index without requiring all backups to have them. */
   | { readonly kind: 'answered'; readonly index: number }
-  /** Commits the snapshot made of this series of chunks. `foreign` means that it came from a primary, which voids all earlier entries. */
+  /** Marks the snapshot with the chunks of `series` as complete. If `foreign`, it came from a primary and voids all earlier entries. */
   | { readonly kind: 'state'; readonly series: number; readonly about: SnapshotMetadata; readonly foreign: boolean }
 
 export function encodeEntry(index: number, epoch: number, command: ClientCommand): PrimaryLogEntry {

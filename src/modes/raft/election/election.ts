@@ -67,7 +67,7 @@ export function requestVotes(raft: RaftState): void {
   }
 }
 
-/** Counts the candidate's own vote once it is durable. An fsync from an earlier candidacy has a lower WAL position and does not count. */
+/** Counts the candidate's own vote once its WAL record is durable. An fsync from an earlier candidacy is too early to count. */
 export function countOwnVote(raft: RaftState): void {
   if (raft.role !== 'candidate' || raft.candidacy === null || raft.candidacy.votes.has(raft.id)) return
   if (raft.durable >= raft.candidacy.ownVoteAt || raft.bug === 'reply-before-sync') recordVote(raft, raft.id, true)
@@ -92,7 +92,7 @@ function recordVote(raft: RaftState, from: EndpointId, granted: boolean): void {
   becomeFollower(raft, raft.term, null, 'refused by a majority')
 }
 
-/** Drops a vote request while this node has promised not to vote and knows no leader. A rejection would delay the election. */
+/** Drops a vote request and returns true if a lease promise forbids voting and no leader is known. A rejection would delay the election. */
 function dropIfPromised(raft: RaftState): boolean {
   if (!hasActivePromise(raft) || raft.leader !== null) return false
   raft.drop('vote-while-bound')

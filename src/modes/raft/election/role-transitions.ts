@@ -26,8 +26,8 @@ function setRole(raft: RaftState, role: RaftRole): void {
 }
 
 /**
- * Learners, removed nodes and wiped nodes do not campaign. A node whose removal is uncommitted still does (Raft dissertation §4.2.2): it
- * may have the longest log, and then no other node can win.
+ * Whether this node may start an election. Learners, removed nodes and wiped nodes may not. One whose removal is uncommitted may (Raft
+ * dissertation §4.2.2): it may have the longest log, and then no other node can win.
  */
 export function canCampaign({ id, membership, log, lostDisk }: RaftState): boolean {
   const { configurations, commit } = log
@@ -122,11 +122,11 @@ export function becomeLeader(raft: RaftState): void {
   reached(situations.leaderElected)
   if (raft.membership.isJoint) reached(situations.jointInherited)
   raft.emit('became-leader', { term: raft.term, lastIndex: raft.log.last })
-  // A new leader learns the commit index only by committing an entry of its own term (Raft paper §8).
+  // Append a no-op: a new leader learns the commit index only by committing an entry of its own term (Raft paper §8).
   raft.appendCommand({ kind: 'noop' })
 }
 
-/** Returns the latest time since which a quorum, including the leader, has replied. */
+/** Returns the latest time T such that a quorum, counting the leader, has been heard from at or after T. */
 function lastQuorumContactUs(raft: RaftState): number {
   const { leadership } = raft
   assert(leadership !== null, 'only a leader counts who answers')

@@ -83,7 +83,7 @@ function processLeave(raft: RaftState, change: ChangeRequest): ChangeProgress {
   }
   const blocker = changeBlocker(raft)
   if (blocker !== null) return { state: 'waiting', why: blocker }
-  // Check the quorum only after other changes have finished, since an earlier check could be out of date.
+  // A quorum of the new configuration must reply first. Check this after other changes have finished, so the result is current.
   if (!hasFreshQuorum(raft, next, change.request)) return { state: 'waiting', why: `${raft.id} asks those that would be left` }
   return beginIfAllowed(raft, change, () => appendConfiguration(raft, next))
 }

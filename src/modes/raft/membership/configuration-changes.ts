@@ -8,7 +8,7 @@ export function withLearner(before: Membership, id: EndpointId, standby: boolean
   return applyChange(before, { learners: withId(before.learners, id), standbys })
 }
 
-/** Sets whether a learner is a standby, which is promoted only on request rather than once it has caught up. */
+/** Marks or unmarks a learner as a standby: one that is promoted only on request, not automatically once it has caught up. */
 export function withStandbyFlag(before: Membership, id: EndpointId, standby: boolean): Membership {
   return applyChange(before, { standbys: standby ? withId(before.standbys, id) : withoutId(before.standbys, id) })
 }
@@ -29,7 +29,7 @@ export function withoutMember(before: Membership, id: EndpointId): Membership {
   })
 }
 
-/** Readmits a node that lost its disk as a new learner, trusted from this incarnation on. */
+/** Returns a configuration in which a node that lost its disk is a learner again, trusted from `incarnation` on. */
 export function withReadmitted(before: Membership, id: EndpointId, incarnation: number): Membership {
   return applyChange(before, {
     voters: withoutId(before.voters, id),

@@ -18,7 +18,7 @@ export class LearnerCatchUp {
     this.#startedUs = nowUs
   }
 
-  /** Returns true once a catch-up round was short enough. Acks from before the round do not count: the node may have died. */
+  /** Returns true once the learner finishes a round within `maxRoundUs`. Earlier acks do not count: it may have died since. */
   advance({ match, lastAckUs }: FollowerProgress, last: number, nowUs: number, maxRoundUs: number): boolean {
     if (match < this.#target || lastAckUs <= this.#startedUs) return false
     this.#lastRoundUs = lastAckUs - this.#startedUs

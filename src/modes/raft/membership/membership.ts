@@ -49,7 +49,7 @@ export class Membership implements Required<MembershipFields> {
     return [this.voters, this.outgoing, this.learners, this.standbys, Object.entries(this.since)]
   }
 
-  /** Text such as `n1 n2 n3 n4, learner n5, and until now n1 n2 n3`. */
+  /** The configuration as display text, such as `n1 n2 n3 n4, learner n5, and until now n1 n2 n3`. */
   get description(): string {
     const learners = this.learners.length === 0 ? [] : [`learner${this.learners.length === 1 ? '' : 's'} ${this.learners.join(' ')}`]
     const outgoing = this.isJoint ? [`and until now ${this.outgoing.join(' ')}`] : []
@@ -68,7 +68,7 @@ export class Membership implements Required<MembershipFields> {
     return this.voters.includes(id) || this.outgoing.includes(id)
   }
 
-  /** Whether a node whose disk was lost in `incarnation` has been readmitted. False while it is among the outgoing voters. */
+  /** Whether a node that lost its disk in `incarnation` has been readmitted. False while it is an old voter of a joint configuration. */
   trusts(id: EndpointId, incarnation: number): boolean {
     const isBeingRenewed = this.outgoing.includes(id) && this.learners.includes(id)
     return !isBeingRenewed && (this.since[id] ?? 0) >= incarnation

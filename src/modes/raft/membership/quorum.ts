@@ -1,4 +1,4 @@
-/** Majority arithmetic over the voters. With f = ⌊(N−1)/2⌋, a quorum is N − f: for N = 1, 2, 3, 4, 5 it is 1, 2, 2, 3, 3. */
+/** Quorum sizes. N voters tolerate f = ⌊(N−1)/2⌋ failures, and a quorum is N − f: for N = 1, 2, 3, 4, 5 it is 1, 2, 2, 3, 3. */
 
 export function quorumSize(voters: number): number {
   return voters - Math.floor((voters - 1) / 2)

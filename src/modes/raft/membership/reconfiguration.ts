@@ -58,7 +58,7 @@ export function advanceMembership(raft: RaftState): void {
   if (next !== null) appendConfiguration(raft, next)
 }
 
-/** A removed leader keeps leading, without counting itself, until its removal is committed (Raft dissertation §4.2.2). */
+/** Steps down once the leader's own removal is committed. Until then it leads without counting itself (Raft dissertation §4.2.2). */
 function stepDownAfterRemoval(raft: RaftState): void {
   reached(situations.leaderRemoved)
   transferToBestVoter(raft)
@@ -68,7 +68,7 @@ function stepDownAfterRemoval(raft: RaftState): void {
 /** Returns a configuration that readmits a wiped follower as a learner (it forgot its votes and acks), or null if none. */
 function nextReadmission(raft: RaftState): Membership | null {
   for (const peer of raft.leadership?.progress.values() ?? []) {
-    // A readmitted follower keeps reporting a lost disk until it receives the new configuration.
+    // Skip followers already readmitted, which keep reporting a lost disk until they receive the new configuration.
     if (!peer.lost || !isRecentlyActive(raft, peer.id) || raft.membership.trusts(peer.id, peer.incarnation)) continue
     const next = withReadmitted(raft.membership, peer.id, peer.incarnation)
     if (!hasActiveQuorum(raft, next)) continue

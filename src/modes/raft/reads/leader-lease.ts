@@ -1,12 +1,9 @@
 /**
- * Lease reads (Raft dissertation §6.4.1): while a quorum has promised not to elect another leader, the leader serves reads locally.
- *
- * Heartbeats request the promise. A voter times it on its own clock from the heartbeat's arrival. The leader times its lease from the
- * earlier moment of sending, and uses only part of the duration to allow for clock drift. A restart forgets the promise but not its maximum
- * length, and the voter does not vote for that long.
- *
- * The host reads the clock after it has received a step's datagrams, so a lease that is valid at `nowUs` was valid when the read arrived. A
- * process pause before the reply is sent only delays a result that was correct after the read began.
+ * Lease reads (Raft dissertation §6.4.1): the leader serves reads locally while a quorum has promised not to elect another leader.
+ * Heartbeats request this promise. A voter times it from the heartbeat's arrival; the leader times its lease from the earlier moment of
+ * sending, and shortens it to allow for clock drift. A restarted voter remembers only the longest promise duration, and does not vote for
+ * that long. The clock is read after a step's messages arrive, so a lease that is valid at `nowUs` was valid when the read arrived. A pause
+ * before replying only delays a result that was correct during the read.
  */
 import type { RaftState } from '../node-state.ts'
 import { quorumProgress } from '../replication/quorum-progress.ts'
@@ -50,7 +47,7 @@ export function grantLeasePromise(raft: RaftState, requestedUs: number): number 
   return requestedUs
 }
 
-/** A restarted voter may have just made a lease promise, so it does not vote for the longest promise duration. */
+/** After a restart, forbids voting for the longest promise duration, since the node may have made a lease promise just before. */
 export function honourOldPromises(raft: RaftState): void {
   if (raft.bug !== 'forget-promise') raft.promisedUntilUs = raft.nowUs + raft.longestPromiseUs
 }

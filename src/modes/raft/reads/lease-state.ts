@@ -6,9 +6,9 @@ interface HeartbeatRound {
 }
 
 export class LeaderLease {
-  /** Set once TimeoutNow is sent, which overrides the promises. It stays set for the term, since the message may arrive late. */
+  /** Whether a leadership transfer (TimeoutNow) has voided the lease. Stays true for the term, since that message may arrive late. */
   isRevoked = false
-  /** Heartbeat rounds that requested a promise and have not expired, oldest first. */
+  /** The unexpired heartbeat rounds that asked followers to promise not to vote, oldest first. */
   #rounds: readonly HeartbeatRound[] = []
   #lengthUs = 0
 
@@ -19,7 +19,7 @@ export class LeaderLease {
     this.#lengthUs = lengthUs
   }
 
-  /** Returns the end of the lease, given that a quorum has promised in this round or a later one. */
+  /** Returns when the lease ends, given that a quorum promised not to vote in heartbeat round `round` or a later one. */
   expiryUs(round: number): number {
     const found = this.#rounds.find(({ number }) => number === round)
     return found === undefined ? Number.NEGATIVE_INFINITY : found.sentUs + this.#lengthUs

@@ -4,7 +4,7 @@ import type { Membership } from '../membership/membership.ts'
 import type { FollowerProgress } from '../replication/follower-progress.ts'
 import type { RaftOptions } from '../settings.ts'
 
-/** Minimum wait before a read round goes to all followers. A shorter one would trigger whenever a process waits for the CPU. */
+/** Minimum wait for the fastest followers before a read round goes to all. Any shorter, and CPU scheduling delays would trigger it. */
 const MIN_FALLBACK_DELAY_US = 2_000
 
 interface LeaderView {
@@ -20,14 +20,14 @@ export class ReadRounds {
   private fastestPeers: readonly EndpointId[] = []
   private startedUs = 0
   private lastRoundUs = 0
-  /** When to fall back to all followers; Infinity if no round is pending or all were contacted. */
+  /** When to send the pending read round to all followers; Infinity if no round is pending or all were contacted. */
   broadcastAtUs = Number.POSITIVE_INFINITY
 
   begin(raft: LeaderView): readonly FollowerProgress[] {
     const all = [...(raft.leadership?.progress.values() ?? [])]
     const fastest = all.filter(({ id }) => this.fastestPeers.includes(id))
     const counted = [raft.id, ...fastest.filter(({ lost }) => !lost).map(({ id }) => id)]
-    // With lease reads, every follower is asked for its promise.
+    // Contact just a quorum only with `reads=index`. With lease reads, every follower is asked for its lease promise.
     const isQuorum = raft.options.reads === 'index' && raft.membership.hasQuorum((id) => counted.includes(id))
     this.startedUs = raft.nowUs
     this.broadcastAtUs = isQuorum ? raft.nowUs + Math.max(MIN_FALLBACK_DELAY_US, 2 * this.lastRoundUs) : Number.POSITIVE_INFINITY

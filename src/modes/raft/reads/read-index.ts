@@ -83,7 +83,7 @@ export function assignReadsToRound(raft: RaftState): void {
   if (leadership !== null && hasCommittedInTerm(raft)) leadership.reads.assignToRound(leadership.round, raft.log.commit)
 }
 
-/** Until it commits an entry of its own term, a leader's commit index may lag behind its predecessor's (Raft paper §8). */
+/** Whether the leader has committed an entry of its own term. Until then its commit index may be out of date (Raft paper §8). */
 function hasCommittedInTerm(raft: RaftState): boolean {
   return raft.log.termAt(raft.log.commit) === raft.term
 }
@@ -158,7 +158,7 @@ function serveRead(raft: RaftState, { client, request, attempt, key }: ClientRea
   })
 }
 
-/** A read has no effect, so every refusal is definite. */
+/** Refuses a pending read. The refusal is always definite, since a read has no effect. */
 export function refuseRead(raft: RaftState, pending: PendingRead, code: 'no-leader' | 'overloaded' = 'no-leader'): void {
   if (pending.kind === 'peer') {
     raft.send(pending.peer, { type: 'read-index-reply', id: pending.id, index: null })

@@ -48,7 +48,7 @@ export class LeaderReadQueue {
     this.waiting = []
   }
 
-  /** Removes and returns the reads that have no round yet, to be served under the lease. */
+  /** Removes and returns the reads not yet assigned to a heartbeat round, so that they can be served under the lease. */
   takeWaiting(): readonly PendingRead[] {
     const reads = this.waiting
     this.waiting = []

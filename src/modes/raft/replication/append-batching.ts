@@ -5,12 +5,12 @@
 import type { RaftState } from '../node-state.ts'
 import type { FollowerProgress } from './follower-progress.ts'
 
-/** Entries wait up to this long for the previous batch to commit, to share an fsync. A longer wait would leave a slow disk idle. */
+/** How long new entries may wait for the previous batch to commit, so as to share one fsync. Any longer would leave a slow disk idle. */
 const MAX_BATCH_DELAY_US = 3_000
 /** Delay before a new commit index is sent on its own, if no append has carried it. */
 const COMMIT_NOTICE_DELAY_US = 10_000
 
-/** Releases new entries for sending if they are due. Returns when the waiting entries will be due, or Infinity if none wait. */
+/** Clears new entries for sending once their batching delay is over. Returns when waiting entries are due, or Infinity if none wait. */
 export function releaseEntries({ log, leadership, options, nowUs }: RaftState): number {
   if (leadership === null || leadership.released >= log.last) return Number.POSITIVE_INFINITY
   const dueUs = leadership.releasedUs + MAX_BATCH_DELAY_US

@@ -3,7 +3,7 @@ import type { RefusalCode } from '../../shared/client/messages.ts'
 import type { ClientAttempt } from '../../shared/replication/refused-clients.ts'
 import type { RaftState } from '../node-state.ts'
 
-/** `definite` guarantees that this attempt will never take effect. */
+/** Refuses a client's request. `definite` guarantees that this attempt will never take effect. */
 export function refuseClient(raft: RaftState, { client, request, attempt }: ClientAttempt, code: RefusalCode, definite: boolean): void {
   const { term, leader, incarnation, membership, nowUs } = raft
   if (code === 'no-leader') raft.refusedClients.add({ asked: { client, request, attempt }, definite, leaderHint: leader, atUs: nowUs })

@@ -111,7 +111,7 @@ export function applyCommitted(raft: RaftState): void {
     replyToWaiter(raft, index, command, result)
     startSnapshotIfDue(raft, index)
   }
-  // Update the log clock in every step, so that it also picks up the time from recovery or an installed snapshot.
+  // Update the clock replicated through the log in every step, so that it also picks up the time from recovery or a snapshot.
   raft.clock.observe(raft.store.timeMs, raft.nowUs)
 }
 

@@ -18,16 +18,16 @@ export class FollowerProgress {
   state: 'probe' | 'replicate' = 'probe'
   match = 0
   next: number
-  /** Whether a probe is in flight. The next heartbeat reply or append reply clears this. */
+  /** Whether sending is paused because a probing append is in flight. The next heartbeat reply or append reply clears this. */
   paused = false
-  /** Set when a lagging follower answers a heartbeat: send an append, empty if the window is full, to detect lost messages. */
+  /** Whether to send an append, even an empty one, to detect lost messages. Set when a lagging follower answers a heartbeat. */
   forceAppend = false
   lastAckUs = Number.NEGATIVE_INFINITY
-  /** When the leader added this follower. Silence before then does not count against it. */
+  /** When the leader began tracking this follower. The follower's silence is measured from no earlier than this. */
   trackedSinceUs = Number.NEGATIVE_INFINITY
   /** Whether the follower lost its disk. It then receives the log but does not count towards a quorum. */
   lost = false
-  /** The follower's incarnation that is known to be readmitted. A disk loss reported by that incarnation is a delayed message. */
+  /** The follower's incarnation known to be readmitted after a disk loss. If it still reports the loss, that message is stale. */
   trustedIncarnation = 0
   /** The newest heartbeat round that the follower acknowledged. Used to confirm reads. */
   round = 0

@@ -79,7 +79,7 @@ export function sendCommitIndex(raft: RaftState, peer: FollowerProgress): void {
   raft.send(peer.id, { type: 'heartbeat', term: raft.term, commit, round: 0 })
 }
 
-/** Starts a heartbeat round; a quorum of replies proves that this node still led when it began. `targets` defaults to all followers. */
+/** Sends a round of heartbeats to `targets` (default: all followers). A quorum of replies proves that this node led when it sent them. */
 export function sendHeartbeats(raft: RaftState, targets?: Iterable<FollowerProgress>): void {
   const { leadership } = raft
   assert(leadership !== null, 'only a leader sends heartbeats')
@@ -119,7 +119,7 @@ export function handleAppendReply(raft: RaftState, from: EndpointId, reply: Mess
     return
   }
   if (reply.ok) {
-    // Once the follower has an entry of this term, its disk-loss flag (`lost`) reflects this leader's configuration, not another's.
+    // Believe a cleared disk-loss flag (`lost`) only if the follower has this leader's configuration and an entry of this term.
     const hasConfiguration = reply.index >= raft.log.configurations.index && raft.log.termAt(reply.index) === raft.term
     if (hasConfiguration && !reply.lost) peer.trustedIncarnation = reply.life
     peer.handleAck(reply.index, reply.life)
@@ -169,13 +169,13 @@ export function advanceCommit(raft: RaftState): void {
   leadership.committedUs = raft.nowUs
 }
 
-/** The known-bad variant `commit-minority`: half of the nodes, rounded down, are enough to commit. */
+/** Returns the highest index held by half the nodes, rounded down. The known-bad variant `commit-minority` commits up to it. */
 function minorityMatchIndex(raft: RaftState, own: number): number {
   const matches = [...(raft.leadership?.progress.values() ?? [])].map((peer) => (peer.lost ? 0 : peer.match))
   return highestReachedBy([own, ...matches], Math.max(1, Math.floor((matches.length + 1) / 2)))
 }
 
-/** Returns what the entry counts towards the limit on uncommitted bytes: only client commands of the current term count. */
+/** Returns the entry's size for the limit on uncommitted bytes: 0 unless it is a client command of the current term. */
 function uncommittedBytesOf(raft: RaftState, index: number): number {
   const { log, term } = raft
   if (log.termAt(index) !== term) return 0
@@ -265,14 +265,14 @@ function rejectAppend(raft: RaftState, to: EndpointId, append: MessageOf<'append
   raft.sendDurably(to, { type: 'append-reply', term, ok: false, index: append.prevIndex, hintIndex, hintTerm, life: incarnation, lost })
 }
 
-/** Replies to an append or heartbeat of an older term. This makes a stale leader step down, which also frees a stuck candidate. */
+/** Rejects an append or heartbeat of an older term, so that the stale leader steps down and a stuck candidate can rejoin. */
 export function rejectStaleTerm(raft: RaftState, to: EndpointId): void {
   const { term, incarnation, lostDisk: lost } = raft
   raft.sendDurably(to, { type: 'append-reply', term, ok: false, index: 0, hintIndex: 0, hintTerm: 0, life: incarnation, lost })
 }
 
 export function handleHeartbeat(raft: RaftState, from: EndpointId, heartbeat: MessageOf<'heartbeat'>): void {
-  // Commit only what this incarnation has matched: the leader may rely on an acknowledgement from before a disk loss.
+  // Commit only entries matched since this node's restart: the leader may be relying on an acknowledgement from before a disk loss.
   raft.log.commitTo(Math.min(heartbeat.commit, raft.bug === 'commit-unproven' ? raft.log.last : raft.matchedIndex))
   if (heartbeat.round === 0) return
   const { term, incarnation, lostDisk: lost } = raft

@@ -37,7 +37,7 @@ function write(raft: RaftState, from: EndpointId, message: Extract<ClientMessage
   for (const peer of raft.membership.others(raft.id)) raft.send(peer, message)
 }
 
-/** The reply names no leader, so that the client keeps using any node. */
+/** Answers a client without naming a leader, so that the client keeps using any node. */
 function reply(raft: RaftState, client: EndpointId, { request, attempt }: ClientMessage, result: StoreResult): void {
   raft.send(client, { type: 'reply', request, heard: attempt, ...result, term: raft.term, leader: null, life: raft.incarnation })
 }

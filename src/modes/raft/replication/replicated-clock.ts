@@ -4,7 +4,7 @@
  * effect. A failover or restart resumes from the last stamp, which can lengthen a lease but never shorten it.
  */
 export class LogClock {
-  /** Log time minus local time. Delayed stamps underestimate the offset, so the maximum is the best estimate. */
+  /** Log time minus local time. A delayed timestamp underestimates this offset, so the largest one seen is kept. */
   private offsetMs = Number.NEGATIVE_INFINITY
 
   /** Records that log time is at least `timeMs` now. */

@@ -12,8 +12,8 @@ export function reportOverwritten(raft: RaftState, from: number, byTerm: number)
 }
 
 /**
- * Reports late writes just before the leader commits up to `upTo`: those from an earlier term, or that waited longer than an election
- * timeout. Load generator clients are excluded: after a fault, hundreds of their writes are late.
+ * Emits an event for writes about to commit late (up to `upTo`): those of an earlier term, or older than an election timeout. Writes of the
+ * load generator are left out, since hundreds of them are late after a fault.
  */
 export function reportLateCommits(raft: RaftState, upTo: number): void {
   const { log, leadership, nowUs, options } = raft

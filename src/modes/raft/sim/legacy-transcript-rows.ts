@@ -2,17 +2,17 @@
 
 const COMMITTED_LATE = /^\w+ committed "/
 
-/** Earlier versions judged the reads of a key that began with r. */
+/** Matches a stale-read violation that only earlier versions reported, for keys that begin with `r`. Such rows are ignored. */
 const STALE_READ = /^broken: read safety: \w+ r\S* showed /
 
 export function rowsMatch(written: readonly string[], actual: readonly string[]): boolean {
   const expected = written.filter((row) => !STALE_READ.test(row))
-  // Transcripts of earlier versions have no `committed` rows.
+  // Ignore the `committed` rows if the expected transcript has none, since earlier versions did not write them.
   const rows = expected.some((row) => COMMITTED_LATE.test(row)) ? actual : actual.filter((row) => !COMMITTED_LATE.test(row))
   return rows.length === expected.length && expected.every((row, at) => isSameRow(upgradeWording(row), rows[at] ?? ''))
 }
 
-/** Earlier versions gave the number of deleted entries instead of naming the writes. */
+/** Whether two rows match. Also accepts the old wording, which counted the deleted entries instead of naming the writes. */
 function isSameRow(expected: string, actual: string): boolean {
   const counted = /^(\w+ deleted )\d+ entr/.exec(expected)
   return expected === actual || (counted !== null && actual.startsWith(`${counted[1]}"`))

@@ -1,4 +1,4 @@
-/** Adds Raft's own settings to the key-value scenario: snapshots and leases. */
+/** Adds Raft's snapshot and lease settings to the configuration of a simulated key-value run. */
 import type { Mode } from '../../../protocol/mode.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { drawKvScenario, type KvScenario } from '../../../sim/kv-workload/scenario.ts'
@@ -20,7 +20,7 @@ export function enableLeaseReads(scenario: KvScenario): KvScenario {
   return { ...scenario, settings: { ...scenario.settings, ...needed, reads: 'lease' }, preset: `${scenario.preset}, leases` }
 }
 
-/** The fraction of seeds that take a snapshot every few entries. The others hardly ever take one. */
+/** The fraction of simulated runs that take a snapshot every few entries. The others hardly ever take one. */
 const SNAPSHOT_SHARE = 0.6
 
 function withSnapshots(scenario: KvScenario): KvScenario {

@@ -9,7 +9,7 @@ import { parseRaftOptions } from '../settings.ts'
 import { situations } from '../situations.ts'
 import type { RaftInvariantChecker } from './invariants/invariant-checker.ts'
 
-/** Blocking a link for this long drops the datagrams in flight, except for unusually delayed ones. */
+/** How long a link must be blocked to drop all datagrams in flight on it, except unusually delayed ones. */
 const IN_FLIGHT_US = 40 * MS
 
 /** Delays TimeoutNow until the leader has abandoned the transfer, then blocks the leader's incoming links and delivers it. */
@@ -18,7 +18,7 @@ export function delayTimeoutNow(settings: Settings, checker: RaftInvariantChecke
   const play = ({ injector: arena, random, after, trigger }: FaultScript): string | null => {
     const target = trigger === null ? null : checker.transferTarget(trigger)
     if (trigger === null || target === null) return null
-    // The first TimeoutNow is already in flight and is dropped. The leader resends it with each heartbeat.
+    // Cut the link to drop the first TimeoutNow, which is already in flight. The leader resends it with each heartbeat.
     arena.network.cut(trigger, target)
     arena.network.hold(trigger, target)
     after(IN_FLIGHT_US, () => arena.network.join(trigger, target))
@@ -95,7 +95,7 @@ export function dropSnapshotChunks(): ScriptedFault {
   return { on: situations.snapshotChunkReceived, chance: 0.2, play }
 }
 
-/** Makes a follower compact further than its leader, which misses the acknowledgements and resends entries that the snapshot covers. */
+/** Makes a follower compact its log ahead of the leader, which misses its acks and so resends entries that were already compacted. */
 export function compactFollowerAhead(settings: Settings): ScriptedFault {
   const play = (script: FaultScript): string | null => {
     const { injector: arena, random, after } = script

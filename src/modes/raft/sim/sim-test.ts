@@ -1,4 +1,4 @@
-/** Runs the key-value workload under Raft's invariants, with tight limits, membership requests and scripted faults chosen per seed. */
+/** The simulator test of Raft: a key-value workload checked by Raft's invariants. The seed picks limits, membership changes and faults. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
@@ -20,18 +20,18 @@ import {
   restartSnapshotReceiver,
 } from './scripted-faults.ts'
 
-/** The fraction of seeds that use each scripted fault, and also of those that draw requests which the leader can grant. */
+/** The probability that a run uses a given scripted fault. Also the probability that it draws membership requests the leader can grant. */
 const SCRIPT_SHARE = 0.5
 const MEMBERSHIP_REQUEST_SHARE = 0.55
 const LIMIT_SHARE = 0.12
-/** Tight values for limits that a few clients would never reach at the defaults. */
+/** Very low values for Raft's size and flow-control limits, since a few clients would never reach the defaults. */
 const TIGHT_LIMITS: Settings = { 'uncommitted-limit': '60', inflight: '1', 'inflight-size': '60', 'snapshot-size': '300' }
-/** Chunks sent together share a datagram, so only a large store's snapshot can arrive partially or out of order. */
+/** Settings for runs with a large store. Only a snapshot that spans several datagrams can arrive partially or out of order. */
 const LARGE_STORE = { long: 0.6, settings: { 'snapshot-after': '10', 'keep-tail': '0', 'batch-size': '1kb' } } as const
 const LARGE_STORE_SHARE = 0.15
 /** The fault phase is extended by up to this long if the clients have received hardly any replies. */
 const EXTRA_CHAOS_US = 4 * SECOND
-/** Operations that some seeds omit: a register that is never deleted or compared keeps a wrong value for longer. */
+/** Operations that some runs omit, because a key that is never deleted or compare-and-set keeps a wrong value for longer. */
 const OPTIONAL_OPERATIONS = ['cas', 'del'] as const
 
 export const drawRaftSimTest: SimTestFactory = (mode, seed, changes) => {
@@ -47,7 +47,7 @@ export const drawRaftSimTest: SimTestFactory = (mode, seed, changes) => {
 
 function addRaftVariations(drawn: KvScenario, random: Random): KvScenario {
   const requestWeight = random.chance(MEMBERSHIP_REQUEST_SHARE) ? random.between(2, 6) : 0
-  // Favour lease reads in these seeds, since leadership transfers are most dangerous under a lease.
+  // Favour lease reads in runs with membership requests, since leadership transfers are most dangerous under a lease.
   const scenario = requestWeight > 0 && drawn.settings.reads !== 'lease' && random.chance(0.5) ? enableLeaseReads(drawn) : drawn
   const limits = Object.entries(TIGHT_LIMITS).filter(() => random.chance(LIMIT_SHARE))
   const store = random.chance(LARGE_STORE_SHARE) ? LARGE_STORE : { long: scenario.long, settings: {} }
@@ -69,11 +69,11 @@ function drawScriptedFaults(settings: Settings, checker: RaftInvariantChecker, r
     compactFollowerAhead(settings),
     dropSnapshotChunks(),
   ]
-  // The TimeoutNow fault is always on, because transfers themselves are already chosen per seed.
+  // Always include the delayed-TimeoutNow fault: it needs a leadership transfer, and only some runs have those.
   return [delayTimeoutNow(settings, checker), ...scripts.filter(() => random.chance(SCRIPT_SHARE))]
 }
 
-/** Draws a membership request that the leader can grant, unlike most transfers and promotions that random faults request. */
+/** Picks a random membership request that the leader can grant. Most of those made by the generic random faults cannot be granted. */
 function drawMembershipRequest(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'leader'>): ClientRequest | null {
   const leader = cluster.leader()
   if (leader?.state !== 'up') return null

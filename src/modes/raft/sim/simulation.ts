@@ -1,4 +1,4 @@
-/** The `Simulation` of Raft mode. */
+/** Tells the simulator how to test Raft mode. */
 import {
   delayedHeartbeatReplies,
   pausedLeaseHolder,

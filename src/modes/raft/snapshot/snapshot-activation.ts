@@ -1,4 +1,4 @@
-/** Makes a snapshot active with a marker in the `log` stream, and compacts the log once that marker is durable. */
+/** Puts a snapshot into effect by writing a marker record to the WAL, and compacts the log once that marker is durable. */
 import type { LogPoint } from '../../shared/replication/hash-chain.ts'
 import type { RaftState } from '../node-state.ts'
 import { encodeSnapshotMarker, type RaftSnapshot } from './snapshot-format.ts'

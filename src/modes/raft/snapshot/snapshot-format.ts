@@ -34,7 +34,7 @@ export interface RaftSnapshot {
 export interface SnapshotMarker {
   readonly about: SnapshotMetadata
   readonly series: number
-  /** The log's last index when the marker was written. Earlier records with a higher index are void. */
+  /** The log's last index when the marker was written. Recovery ignores entries with a higher index that precede the marker. */
   readonly last: number
   /** The last compacted entry; the log starts after it. */
   readonly before: LogPoint
@@ -42,7 +42,7 @@ export interface SnapshotMarker {
 
 export type RaftBulkRecord =
   | { readonly kind: 'chunk'; readonly series: number; readonly bytes: Uint8Array }
-  /** Starts a chunk series received from a leader, so that the transfer can resume after a restart. */
+  /** Precedes the chunks of a snapshot received from a leader, so that the transfer can resume after a restart. */
   | { readonly kind: 'incoming'; readonly series: number; readonly about: SnapshotMetadata }
 
 export function snapshotPointOf({ index, term, digest }: SnapshotMetadata): LogPoint {

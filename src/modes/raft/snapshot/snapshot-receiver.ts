@@ -88,7 +88,7 @@ export function installCompleteSnapshot(raft: RaftState): void {
   const { incoming } = snapshots
   if (incoming === null || !incoming.isComplete || raft.bulkDurable < raft.bulkPosition) return
   if (raft.role !== 'follower' || leader === null) return
-  // Wait until a leader resends a chunk. Chunks and terms are in separate WAL streams, so a power loss can lose the sender's term, and the
+  // After a restart, install only once a leader resends a chunk. A power loss can keep the chunks but lose their sender's term, and the
   // current leader may then be an older one with a different log.
   if (incoming.term === null) {
     reached(situations.snapshotAwaitsLeader)

@@ -8,7 +8,7 @@ import { OutgoingSnapshot } from './snapshot-state.ts'
 export function sendSnapshot(raft: RaftState, peer: FollowerProgress): void {
   const { newest } = raft.snapshots
   assert(newest !== null, `a snapshot holds what came before entry ${raft.log.first}`)
-  // Switch to the newest snapshot if the entries that follow the current one have been compacted too.
+  // Keep sending the current snapshot only while the log still has the entries after it; otherwise switch to the newest.
   const isUsable = peer.snapshotTransfer !== null && peer.snapshotTransfer.snapshot.about.index >= raft.log.before.index
   const transfer =
     peer.snapshotTransfer !== null && isUsable
@@ -47,7 +47,7 @@ export function handleSnapshotReply(
   transfer.acknowledge(reply.next, reply.missing, raft.nowUs)
 }
 
-/** Returns how far the log may be compacted: followers need the entries after a snapshot in transit, unless it is too slow. */
+/** Returns how far the log may be compacted. The entries after a snapshot being sent are kept, unless that transfer is too slow. */
 export function compactionLimit({ leadership, nowUs, options, snapshots }: RaftState): number {
   let limit = Number.POSITIVE_INFINITY
   for (const { snapshotTransfer: transfer, lastAckUs } of leadership?.progress.values() ?? []) {

@@ -8,7 +8,7 @@ import type { RaftSnapshot, SnapshotMetadata } from './snapshot-format.ts'
 interface PendingCompaction {
   readonly recordAt: number
   readonly before: LogPoint
-  /** The first WAL positions to keep. Entries that the marker refers to are kept even if they have been overwritten since. */
+  /** The first position to keep in each WAL stream. Entries that the snapshot marker refers to are kept even if since overwritten. */
   readonly logFrom: number
   readonly bulkFrom: number
 }
@@ -20,7 +20,7 @@ export class SnapshotState {
   incoming: IncomingSnapshot | null = null
   pendingCompaction: PendingCompaction | null = null
   series = 0
-  /** Bytes of entries applied in this incarnation, and how many of those a snapshot covers. */
+  /** Total bytes of the entries applied since this node started; `coveredBytes` counts those that a snapshot covers. */
   appliedBytes = 0
   coveredBytes = 0
 }

@@ -12,7 +12,9 @@ import type { SnapshotInProgress } from './snapshot-state.ts'
 /** Bytes written per step: about a millisecond of work. */
 const WRITE_BATCH_BYTES = 64 * 1_024
 
-/** Starts a snapshot if due. Runs per applied entry, so all nodes snapshot at the same indexes and transfers survive failover. */
+/**
+ * Starts a snapshot if due. Called for each applied entry, so that all nodes pick the same indexes and a new leader can resume a transfer.
+ */
 export function startSnapshotIfDue(raft: RaftState, index: number): void {
   const { snapshots } = raft
   snapshots.appliedBytes += raft.log.sizeAt(index)
@@ -44,7 +46,7 @@ function isDue({ snapshots, options }: RaftState, index: number): boolean {
   const { index: covered, bytes: size } = snapshots.newest?.about ?? { index: 0, bytes: 0 }
   const bytes = snapshots.appliedBytes - snapshots.coveredBytes
   if (index - covered < options.snapshotAfter && bytes < options.snapshotBytes) return false
-  // Snapshot a large store only after as many bytes of new entries, to bound write amplification.
+  // Snapshot a large store only once the new entries are as large as the store itself, to bound write amplification.
   return size <= options.snapshotBytes || bytes >= size
 }
 

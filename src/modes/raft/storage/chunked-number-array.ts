@@ -1,4 +1,4 @@
-/** A list of numbers in fixed-size chunks, to avoid a growing array's spare capacity. Dropping a prefix keeps the other indexes. */
+/** A list of numbers stored in fixed-size chunks, to save memory. Dropping a prefix does not change the remaining indexes. */
 
 const CHUNK_LENGTH = 4_096
 

@@ -13,7 +13,7 @@ import { NumberColumn } from './chunked-number-array.ts'
 import { RecordSlabs } from './record-buffer-pool.ts'
 import { type DecodedEntry, decodeRaftRecord, type RaftCommand } from './wal-records.ts'
 
-/** Stores entries in columns, and decoded commands only until they are applied, because a log may hold millions of small entries. */
+/** The log's entries. To fit millions, each field is stored in its own array, and commands stay decoded only until applied. */
 export class RaftLog {
   private readonly terms = new NumberColumn()
   private readonly positions = new NumberColumn()
@@ -137,7 +137,7 @@ export class RaftLog {
     this.compacted = point
   }
 
-  /** Discards all entries and restarts the log after this committed point. The point counts as durable once `compactTo` is called. */
+  /** Discards all entries, so that the log continues after the committed `point`, which counts as durable only after `compactTo`. */
   resetAfter(point: LogPoint, membership: Membership): void {
     for (const column of this.columns) column.resetTo(point.index)
     this.configurations.resetTo(point.index, membership)
@@ -168,7 +168,7 @@ export class RaftLog {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.last)
   }
 
-  /** Returns the largest index up to `from` with a term of at most `term`, as no later one can match. It may be a compacted index. */
+  /** Finds where two logs may match: the largest index up to `from` whose term is at most `term`. It may be a compacted index. */
   findConflictByTerm(from: number, term: number): number {
     let index = Math.min(from, this.last)
     while (index > 0 && (this.termAt(index) ?? 0) > term) index--

@@ -1,4 +1,4 @@
-/** Packs small records into large buffers (slabs) to avoid per-object overhead. Dropping a prefix keeps the other indexes. */
+/** A list of small records packed into large buffers (slabs) to save memory. Dropping a prefix does not change the other indexes. */
 import { NumberColumn } from './chunked-number-array.ts'
 
 const SLAB_BYTES = 65_536

@@ -22,7 +22,7 @@ interface ChunkSeries {
   readonly chunks: Uint8Array[]
 }
 
-/** Restores the node's state from its WAL. Returns whether it has an old-format disk-loss record, without an incarnation. */
+/** Restores the node's state from its WAL. Returns true if the WAL has an old-format disk-loss record, which names no incarnation. */
 export function recoverFromWal(raft: RaftState, log: readonly Uint8Array[], bulk: readonly Uint8Array[]): boolean {
   const markerAt = log.findLastIndex(isSnapshotMarker) + 1
   const marker = markerAt === 0 ? null : decodeMarker(log[markerAt - 1])
@@ -30,9 +30,9 @@ export function recoverFromWal(raft: RaftState, log: readonly Uint8Array[], bulk
   if (marker !== null) recoverStore(raft, marker, series.named)
   if (series.coming?.isCorrupt === false) raft.snapshots.incoming = series.coming
   const entriesFrom = marker === null ? 1 : firstRetainedPosition(log, markerAt, marker)
-  // Earlier releases compacted away the entries after the snapshot if those had been overwritten by then.
+  // True if no entries after the snapshot remain in the WAL: earlier releases compacted such entries once they were overwritten.
   const areReplaced = entriesFrom === markerAt && marker?.before.index === marker?.about.index
-  // Position of the last hard state before the snapshot marker. Older hard states may be compacted.
+  // WAL position of the last hard state (term and vote) before the snapshot marker. Older hard states may be compacted.
   let hardStateAt = markerAt
   let hasLegacyLoss = false
   for (const bytes of log) {
@@ -53,7 +53,7 @@ export function recoverFromWal(raft: RaftState, log: readonly Uint8Array[], bulk
       raft.log.commitTo(marker.about.index)
     }
   }
-  // The node may have crashed before it compacted the records that the snapshot replaces.
+  // Schedule compaction again: the node may have crashed before deleting the records that the snapshot replaces.
   if (marker !== null && series.named !== null)
     raft.snapshots.pendingCompaction = {
       recordAt: markerAt,
@@ -70,7 +70,7 @@ function decodeMarker(bytes: Uint8Array | undefined): SnapshotMarker {
   return record.note
 }
 
-/** Returns the snapshot that the marker refers to (`named`) and one that was being received from a leader (`coming`). */
+/** Reassembles snapshots from stored chunks: the one that the WAL's marker refers to (`named`), and one being received (`coming`). */
 function recoverChunks(
   raft: RaftState,
   bulk: readonly Uint8Array[],
@@ -115,7 +115,7 @@ function recoverStore(raft: RaftState, { about, before }: SnapshotMarker, named:
   raft.snapshots.newest = { about, chunks: named.chunks }
 }
 
-/** Returns the WAL position of the first entry retained at the snapshot marker. Earlier entries were compacted or overwritten. */
+/** Returns the WAL position of the oldest entry still in the log when the snapshot marker was written. Earlier ones are obsolete. */
 function firstRetainedPosition(log: readonly Uint8Array[], markerAt: number, { last, before }: SnapshotMarker): number {
   for (let at = markerAt - 1; at > 0 && last > before.index; at--) {
     const record = decodeRaftRecord(log[at - 1] ?? new Uint8Array())

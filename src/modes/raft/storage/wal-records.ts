@@ -23,7 +23,10 @@ export interface DecodedEntry {
 
 export type RaftWalRecord =
   | { readonly kind: 'entry'; readonly entry: DecodedEntry }
-  /** The hard state. `lostIn`: the incarnation that lost its disk, or 0. `promiseUs`: the longest lease promise that may hold. */
+  /**
+   * Raft's hard state (term and vote). `lostIn` is the incarnation that lost its disk, or 0. `promiseUs` is the longest lease promise that
+   * may still bind the node.
+   */
   | {
       readonly kind: 'hard'
       readonly term: number
@@ -40,7 +43,7 @@ export function encodeHardState(term: number, vote: EndpointId | null, promiseUs
   return encode(['hard', term, vote, lostIn, promiseUs])
 }
 
-/** The returned bytes are a view into a shared buffer. The log and the WAL both copy them. */
+/** Encodes a log entry. The returned bytes are a view into a shared buffer, so the log and the WAL both copy them. */
 export function encodeEntry(index: number, term: number, command: RaftCommand): DecodedEntry {
   return { index, term, command, bytes: encodeTransient([index, term, command.kind, ...commandFields(command)]) }
 }

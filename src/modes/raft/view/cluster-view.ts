@@ -1,4 +1,4 @@
-/** The lab's view of a Raft cluster: `expect` subjects, the status line summary, and event descriptions. */
+/** How the lab presents a Raft cluster: the values that `expect` can test, the status line summary, and event descriptions. */
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterSummary, HealthConcern, NodeView, SubjectSpec } from '../../../protocol/mode.ts'
@@ -42,7 +42,7 @@ function highestTerm(nodes: readonly NodeView[]): number | null {
   return terms.length === 0 ? null : Math.max(...terms)
 }
 
-/** Returns the configuration of the most up-to-date log, which would win an election (Raft paper §5.4.1); null if no node has reported. */
+/** Returns the cluster's membership according to the most up-to-date log (Raft paper §5.4.1); null if no node has reported. */
 export function clusterMembershipOf(nodes: readonly NodeView[]): Membership | null {
   const statuses = nodes.flatMap((node) => raftStatusOf(node) ?? raftStatusOf({ ...node, status: node.lastStatus }) ?? [])
   const [best] = statuses.sort((a, b) => b.lastTerm - a.lastTerm || b.last - a.last)
@@ -58,7 +58,7 @@ function clusterSubjectReader(read: (status: RaftStatus) => number | null): Subj
 
 export function displayRoleOf(status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]): string {
   if (status.role !== 'follower') return status.role
-  // A removed node may never learn of its removal, so consult the most up-to-date log among the members that it knows.
+  // A removed node may never learn of its removal, so consult the most up-to-date log among the members that this node lists.
   const own = new Membership(status)
   const isRemoved = clusterMembershipOf(nodes.filter((node) => own.has(node.id)))?.has(id) === false
   if (isRemoved) return 'outsider'
@@ -126,7 +126,7 @@ function concernOf(leader: RaftNodeView | null): HealthConcern {
     }
   // Joint consensus needs majorities of both the old and the new voters.
   if (leader.status.outgoing.length > 0) return { kind: 'unclear', why: 'the voters are changing' }
-  // Some followers have not replied to the new leader yet, and clients have just been without a leader.
+  // A leader counts as new until every follower has replied to it; clients have then only just regained a leader.
   const isNew = peers.some((peer) => peer.ackAgeMs === null)
   return isNew ? { kind: 'none', settling: `${leader.id} has just become leader` } : { kind: 'none' }
 }

@@ -4,7 +4,7 @@ import { truncate } from '../../shared/value-truncation.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 
 const MAX_VALUE_LENGTH = 120
-/** A write must fit on one screen row together with its outcome. */
+/** Maximum displayed length of a write, so that the write and its outcome fit on one screen row. */
 const MAX_WRITE_LENGTH = 32
 
 export function formatWrite(command: Extract<RaftCommand, { kind: 'write' }>): string {

@@ -11,7 +11,7 @@ import { findIsolatedLeader, hasDisruptiveNode, hasDisruptiveRemovedNode } from 
 /** Up to this many voters, the worst set of failures is found by exhaustive search; beyond it, by a heuristic. */
 const MAX_EXHAUSTIVE_VOTERS = 11
 
-/** Whether one of these nodes is linked to a quorum among them, as both a leader and a candidate must be. */
+/** Tests whether one of the given nodes can reach a quorum using only these nodes, as a leader or a candidate must. */
 type CanServe = (nodes: readonly EndpointId[]) => boolean
 type Linked = (a: EndpointId, b: EndpointId) => boolean
 
@@ -89,7 +89,7 @@ function anyFailureSetBreaks(
   return false
 }
 
-/** Greedy estimate: repeatedly removes the best-connected voter. Fast, and at worst slightly optimistic. */
+/** Estimates how many more nodes may fail, by repeatedly removing the best-connected voter. Fast, but may be slightly optimistic. */
 function estimateFaultTolerance(up: readonly EndpointId[], canServe: CanServe, linked: Linked): number {
   let left = up
   let spare = -1

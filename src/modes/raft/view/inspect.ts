@@ -27,7 +27,7 @@ export interface RaftPeerStatus {
   readonly inflightBytes: number
   /** Milliseconds since the follower's last reply in this term; null if there was none. */
   readonly ackAgeMs: number | null
-  /** Whether the follower replied within the maximum election timeout. Also true during that time after an election. */
+  /** Whether the follower replied within the maximum election timeout. A new leader assumes so for the length of one such timeout. */
   readonly acknowledged: boolean
   readonly lost: boolean
 }
@@ -46,7 +46,7 @@ export interface RaftStatus {
   readonly learners: readonly EndpointId[]
   /** Learners that are not promoted automatically. */
   readonly standbys: readonly EndpointId[]
-  /** This node's place in its own configuration; `outsider` if it is not a member. */
+  /** This node's role in the membership that it knows; `outsider` if it is not a member. */
   readonly standing: 'voter' | 'learner' | 'outsider'
   readonly last: number
   readonly lastTerm: number
@@ -60,7 +60,7 @@ export interface RaftStatus {
   /** Hash chain over the whole log; `commitDigest` covers only the committed prefix. */
   readonly digest: string
   readonly commitDigest: string
-  /** The newest entries' terms, run-length encoded, oldest first. They end at `last`, and may include the entry before `first`. */
+  /** The terms of the newest log entries, as runs, oldest first. They end at index `last`, and may include the last compacted entry. */
   readonly tail: readonly (readonly [term: number, count: number])[]
   /** The progress of each follower; empty unless this node is the leader. */
   readonly peers: readonly RaftPeerStatus[]
@@ -72,7 +72,7 @@ export interface RaftStatus {
   /** Hash chain over every update of the session table. Equal on nodes with the same `applied` index. */
   readonly sessionDigest: string
   readonly lostDisk: boolean
-  /** This node's incarnation. */
+  /** This node's incarnation: how many times it has started. */
   readonly life: number
   readonly dropped: Readonly<Record<string, number>>
 }
@@ -80,7 +80,7 @@ export interface RaftStatus {
 export interface RaftLogLine {
   readonly index: number
   readonly term: number
-  /** `noop`, `open`, `members`, or the name of the write operation. */
+  /** The entry's type: `noop`, `open` (a client session), `members` (a membership change), or the name of a write operation. */
   readonly kind: string
   readonly key: string | null
   /** The value for display: long values are truncated, and a cas is shown as `old → new`. */
@@ -191,7 +191,7 @@ function statusOf(raft: RaftState): RaftStatus {
   }
 }
 
-/** Number of log entries in a status: enough to fill a status row on a wide screen. */
+/** Maximum number of log entries whose terms a status reports: enough to fill a status row on a wide screen. */
 const MAX_TAIL_ENTRIES = 64
 
 function standingOf({ id, membership }: RaftState): RaftStatus['standing'] {
@@ -233,7 +233,7 @@ function logLines(raft: RaftState, from: number | undefined, limit: number): Raf
   const entries: RaftLogLine[] = []
   let bytes = 0
   const first = Math.max(log.first, from ?? log.last - count + 1)
-  // Without `from` the newest entries matter most, so the size limit drops the oldest.
+  // If the query gives no start index (`from`), the newest entries matter most, so the size limit drops the oldest.
   const indexes = Array.from({ length: Math.min(count, Math.max(0, log.last - first + 1)) }, (_, i) => first + i)
   if (from === undefined) indexes.reverse()
   for (const index of indexes) {

@@ -1,4 +1,4 @@
-/** The `expect` subjects for locks and queues. They read the leader's local store, without going through the log. */
+/** The lock and queue values that `expect` can test (`holder`, `token`, `jobs`), read directly from the leader's local store. */
 import type { ResultFacts } from '../../../protocol/machine.ts'
 import type { ClusterInspector, KeySubjectSpec } from '../../../protocol/mode.ts'
 import { findRaftLeader } from './cluster-view.ts'

@@ -11,8 +11,8 @@ export interface IsolatedLeader {
 }
 
 /**
- * Finds a leader that gets no replies from a quorum but stays leader because `check-quorum` is off, while its heartbeats suppress
- * elections. Returns null if there is none, or if the nodes that it cannot reach can elect another leader.
+ * Finds a leader that hears from no quorum but stays in office (`check-quorum` is off) and suppresses elections with its heartbeats.
+ * Returns null if there is none, or if the nodes out of its reach can elect another leader.
  */
 export function findIsolatedLeader(
   view: FaultView,
@@ -47,7 +47,10 @@ export function hasDisruptiveNode(
   return up.some((a) => up.some((b) => a !== b && view.isOpen(a, b) && sideOf.get(a) !== sideOf.get(b)))
 }
 
-/** Whether a node unaware of its removal can disrupt the leader, lacking `pre-vote` and `lease-refusal` (dissertation §4.2.3). */
+/**
+ * Whether a removed node that is unaware of its removal can disrupt the leader, because `pre-vote` and `lease-refusal` are off (Raft
+ * dissertation §4.2.3).
+ */
 export function hasDisruptiveRemovedNode(view: FaultView, members: readonly EndpointId[], { preVote, leaseRefusal }: RaftOptions): boolean {
   if (preVote || leaseRefusal) return false
   return view.nodes.some(({ id }) => !members.includes(id) && view.isUp(id))

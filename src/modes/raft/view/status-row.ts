@@ -33,8 +33,8 @@ export function raftStatusRow(node: NodeView, nodes: readonly NodeView[]): NodeS
 }
 
 /**
- * Clamps a follower's indexes to the leader's. Statuses are sampled at different times, so under load a follower may report entries that
- * the leader's status lacks. Their logs match up to there, since the follower's last entry is of the leader's term.
+ * Caps a follower's displayed log indexes at the leader's. Statuses are sampled at different times, so under load a follower may seem
+ * ahead. Capping is safe: the follower's last entry is of the leader's term, so the logs match.
  */
 function clampToLeader(status: RaftStatus | null, nodes: readonly NodeView[]): RaftStatus | null {
   if (status === null) return null
@@ -51,7 +51,7 @@ function clampToLeader(status: RaftStatus | null, nodes: readonly NodeView[]): R
   return { ...status, last, tail, commit, applied: Math.min(status.applied, commit) }
 }
 
-/** Counts the leader's entries that this node lacks. Also uses the node's own status, as a new leader may not know its log. */
+/** Counts the leader's entries that this node lacks. A new leader may not know that yet, so the node's own status is used too. */
 function lagOf({ id, state }: NodeView, reported: RaftStatus | null, nodes: readonly NodeView[]): Omit<StatusFact, 'name'> {
   const leader = findRaftLeader(nodes)
   if (leader === null) return { value: UNKNOWN }

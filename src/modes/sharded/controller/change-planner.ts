@@ -103,7 +103,7 @@ function planSplit({ map }: ShardControllerState, id: string, to: string | null)
   return { f: 'part-split', id, next: nextShardId(map.parts, 0), to }
 }
 
-/** The lower shard absorbs the higher one, in whichever order they are named. */
+/** Plans the merge of two shards. The lower shard absorbs the higher one, in whichever order they are named. */
 function planMerge({ map }: ShardControllerState, a: string, b: string): ShardReshape | null {
   const [first, last] = map.parts.filter(({ id }) => id === a || id === b)
   return first === undefined || last === undefined ? null : { f: 'part-merge', id: first.id, next: last.id, to: last.to }

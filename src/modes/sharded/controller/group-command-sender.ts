@@ -15,7 +15,7 @@ export interface GroupCommandStep {
   readonly f: string
   readonly command: ShardCommand
   onDone(value: string | null): void
-  /** Called if the group has seen a newer map version, or has not applied the previous step. */
+  /** Called instead of `onDone` if the group refuses: it has seen a newer map version, or has not applied the previous step. */
   anew(): void
 }
 
@@ -57,7 +57,7 @@ export class GroupCommandSender {
     return Math.min(...[...this.#clients.values()].map((client) => client.deadlineUs))
   }
 
-  /** Drops callbacks and queued commands, since another controller may have been active. A command in flight may still apply. */
+  /** Forgets all queued commands and their callbacks, as another controller may have taken over meanwhile. A sent one may still apply. */
   reset(): void {
     this.#steps.clear()
     if (this.#operations > 0) this.#clients = this.#newClients()

@@ -20,10 +20,10 @@ import type { ClusterLayout } from './change-planner.ts'
 import type { GroupCommandSender } from './group-command-sender.ts'
 import { decodeShard, EMPTY_CONTROLLER_STATE, type ShardControllerState } from './persistent-state.ts'
 
-/** A recovering controller jumps to the next multiple of this map version, as clients may know versions that no group has seen. */
+/** After a disk loss the map version jumps to the next multiple of this number, to exceed any version that a client may have seen. */
 const VERSION_LEAP = 1_000_000
 
-/** Shard states in order of precedence for ownership. */
+/** Shard states by precedence: if two groups hold the same shard, the one whose state is listed first is the owner. */
 const SHARD_STATES: readonly ShardState[] = ['open', 'frozen', 'coming']
 
 interface ReportedShard extends AssignedShard {
@@ -34,7 +34,7 @@ interface ShardMapRecoveryOptions {
   readonly commandSender: GroupCommandSender
   readonly layout: ClusterLayout
   readonly initialGroups: readonly string[]
-  /** A random token for this incarnation of the controller. */
+  /** A random token that identifies this incarnation of the controller to the groups. */
   readonly by: string
   done(state: ShardControllerState): void
 }
@@ -135,7 +135,7 @@ function byPosition(a: AssignedShard, b: AssignedShard): number {
   return a.from < b.from ? -1 : 1
 }
 
-/** Whether a client's map version was issued before the controller's latest disk loss. */
+/** Whether the map version that a client sent (`told`) dates from before the controller's latest disk loss. */
 export function predatesRecovery(told: number, version: number): boolean {
   return told > 0 && Math.floor(told / VERSION_LEAP) < Math.floor(version / VERSION_LEAP)
 }

@@ -15,7 +15,7 @@ export interface ShardReshape {
 
 export interface ShardControllerState {
   readonly map: ShardMap
-  /** Shards that their groups may not have opened yet. Opening is idempotent. */
+  /** Ids of new shards that their groups may not have opened (begun to serve) yet. Opening a shard twice is harmless. */
   readonly fresh: readonly string[]
   readonly moves: readonly ShardMove[]
   readonly reshape: ShardReshape | null
@@ -44,7 +44,7 @@ export function serializeControllerState({ map, ...rest }: ShardControllerState)
   return JSON.stringify({ ...rest, map: { ...map, parts: map.parts.map(encodeShard) } })
 }
 
-/** Earlier versions stored each shard as an object, and one `isOpen` flag for all shards. */
+/** The state as read from disk, possibly in the old format: each shard as an object, and one `isOpen` flag for all shards. */
 interface StoredControllerState extends Partial<Omit<ShardControllerState, 'map'>> {
   readonly map: Omit<ShardMap, 'parts'> & { readonly parts: readonly (EncodedShard | AssignedShard)[] }
   readonly isOpen?: boolean

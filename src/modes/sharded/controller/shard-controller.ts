@@ -33,7 +33,7 @@ export interface ShardControllerStatus {
   readonly role: 'controller' | 'standby'
   readonly version: number
   readonly map: ShardMap
-  /** The current migration as text; `waiting` is the number queued behind it. */
+  /** The current migration as text, such as `p7 to g2`; null if there is none. The next field counts those queued behind it. */
   readonly moving: string | null
   readonly waiting: number
   /** All pending migrations, the current one first. */
@@ -45,7 +45,7 @@ export interface ShardControllerStatus {
 
 const TICK_US = 200 * MS
 const MAX_REMEMBERED_REQUESTS = 32
-/** Maximum number of new directory keys in one command to a group. */
+/** Maximum number of new keys that one command assigns to a group under directory placement (one shard per key). */
 const MAX_NEW_KEYS_PER_COMMAND = 40
 
 export class ShardController implements ControllerLogic {
@@ -92,7 +92,7 @@ export class ShardController implements ControllerLogic {
     if (this.#state.moves.length > 0) reached(situations.moveResumed)
     if (this.#state.reshape !== null) reached(situations.reshapeResumed)
     this.#commandSender.reset()
-    // A standby controller may take over a map that has a new group before being told of that group's servers.
+    // Connect to every group in the map: a standby that takes over may not have been told of a newly added group's servers.
     this.#connectGroups(this.#state.map.groups)
     this.#pendingLookups.clear()
     this.#migrator.reset()
@@ -178,7 +178,7 @@ export class ShardController implements ControllerLogic {
     return true
   }
 
-  /** Adding directory entries does not increase the map version, because no key changes its owner. */
+  /** Assigns the new keys that clients wait for to groups. The map version stays the same, because no key changes its owner. */
   #addDirectoryEntries(): void {
     for (const [client, key] of this.#pendingLookups) if (this.#sendDirectoryEntry(client, key)) this.#pendingLookups.delete(client)
     const existingIds = new Set(this.#state.map.parts.map(({ id }) => id))
@@ -208,7 +208,7 @@ export class ShardController implements ControllerLogic {
     this.#persist({ ...EMPTY_CONTROLLER_STATE, map, fresh: map.parts.map(({ id }) => id) })
   }
 
-  /** Opens the shards that no group has owned yet. Completion need not be persisted, because opening is idempotent. */
+  /** Tells the groups to start serving newly created shards. Completion is not persisted, because repeating the command is harmless. */
   #openNewShards(): void {
     const { map, fresh } = this.#state
     const shards = map.parts.filter(({ id }) => fresh.includes(id))
@@ -242,7 +242,10 @@ export class ShardController implements ControllerLogic {
     this.#send(client, { type: 'changed', request: change.request, version, ...result }, true)
   }
 
-  /** Replies to a change whose outcome a disk loss made unknown. Echoes the client's map version, so retries stay recognisable. */
+  /**
+   * Returns a `waiting` reply if the controller's disk loss left the change's outcome unknown, else null. The reply echoes the client's map
+   * version, so that retries are recognised too.
+   */
   #replyAfterDiskLoss(change: MapChangeRequest): MapChangeResult | null {
     const { version } = change
     if (this.#recovery !== null) {

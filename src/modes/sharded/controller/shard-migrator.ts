@@ -59,7 +59,7 @@ export class ShardMigrator {
     this.#options.commandSender.submit({ ...step, anew: () => this.reset() })
   }
 
-  /** Copies a shard chunk by chunk. If the source group has dropped the shard, the copy was already completed. */
+  /** Copies a shard to another group chunk by chunk. If the source has already dropped the shard, the copy must have finished earlier. */
   #copy(shard: AssignedShard, to: string, command: ShardCommand, at: number): void {
     const after = (value: string | null): void => {
       if (value === null) {

@@ -20,7 +20,7 @@ export type ShardState = 'open' | 'frozen' | 'coming'
 export interface HeldShard extends Shard {
   readonly version: number
   readonly standing: ShardState
-  /** The serialized data received so far of an incoming shard. */
+  /** For an incoming shard, the part of its serialized data that has arrived so far. */
   readonly pieces: string
 }
 
@@ -35,16 +35,16 @@ export interface ShardCommand extends Shard {
   readonly text?: string
   /** The length of the whole serialized shard, in the command that installs a chunk (`part-give`). */
   readonly length?: number
-  /** The first position of a split's new shard, whose id is `next`. In a merge, `next` is the shard that is absorbed. */
+  /** In a split, the position at which the new shard starts. The field `next` names that new shard or, in a merge, the absorbed one. */
   readonly place?: string
   readonly next?: string
-  /** Further shards to open, for `part-open`. */
+  /** Further shards that the same `part-open` command tells the group to start serving. */
   readonly more?: readonly Shard[]
-  /** The incarnation token of a recovering controller, in the command that fences out earlier ones (`part-claim`). */
+  /** In `part-claim`, the command that fences out earlier controllers: the random token that identifies the recovering controller. */
   readonly by?: string
 }
 
-/** An encoded chunk takes at most three bytes per character, and must fit in a value of 64 kB. */
+/** Characters per migration chunk. Encoded at up to three bytes per character, a chunk must fit in a value of 64 kB. */
 export const MIGRATION_CHUNK_CHARACTERS = 10_000
 const OK: StoreResponse = { status: 'ok', value: null }
 
@@ -57,7 +57,7 @@ export class ShardStateMachine implements ShardOwner {
   #servedShards: readonly OwnedShard[] | null = null
   /** The map version at which each shard was last dropped, so that an older command cannot bring it back. */
   readonly #droppedVersions = new Map<string, number>()
-  /** The latest claim by a recovering controller. Commands with a lower version are refused. */
+  /** Map version and token of the last recovering controller that claimed this group. Commands with a lower version are refused. */
   #claim = { version: 0, by: '' }
   /** Cache of a frozen shard's serialized form, which cannot change. */
   #serializedShard: { readonly name: string; readonly text: string } | null = null
@@ -132,7 +132,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  /** Freezes a shard and returns its key count, also on a retry, because keys cannot be counted once they are dropped. */
+  /** Stops serving a shard so that it can migrate. Returns its key count, also on a retry: the keys cannot be counted once dropped. */
   #freeze({ id, version }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
     if (existing === undefined) return { status: 'gone', value: null }
     if (existing.standing === 'open') this.#shards.set(id, { ...existing, version, standing: 'frozen' })
@@ -183,7 +183,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  /** Splits a shard. A duplicate command is recognised by its version, not by the new shard, which may have migrated since. */
+  /** Splits a shard. A duplicate command is detected by its map version, since the shard that it created may have migrated away. */
   #split({ id, version, place = '', next = '' }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
     if (existing === undefined) return { status: 'gone', value: null }
     if (existing.version === version) return OK
@@ -207,7 +207,7 @@ export class ShardStateMachine implements ShardOwner {
     return OK
   }
 
-  // -- recovery of a lost shard map (map-recovery.ts)
+  // -- Commands for rebuilding a lost shard map (see map-recovery.ts)
 
   /** Fences out earlier controllers and lists the group's shards. Open shards continue to be served. */
   #applyClaim({ version, by = '' }: ShardCommand): ClaimReply {
@@ -233,7 +233,7 @@ export class ShardStateMachine implements ShardOwner {
     return [...this.#shards.values()]
   }
 
-  /** Returns facts about one shard or, for `*`, the numbers of open and migrating shards. */
+  /** Returns the details of the named shard or, if the name is `*`, how many shards are open and how many are migrating. */
   read(name: string): StoreResponse {
     if (name === '*') {
       const open = [...this.#shards.values()].filter(({ standing }) => standing === 'open')

@@ -6,9 +6,9 @@ import type { Placement } from './placement.ts'
 import { type AssignedShard, type ShardMap, shardAt } from './shard-map.ts'
 
 export const MAX_DIRECTORY_KEYS = 1_000
-/** A replicated controller stores its state as one log value of at most 64 kB. The remainder is left for pending migrations. */
+/** Size limit of the directory. The controller's whole state must fit in one 64 kB log value, with room for pending migrations. */
 const MAX_DIRECTORY_BYTES = 45_000
-/** Upper bounds on the encoded size of an entry without its key, and of one escaped character of a key. */
+/** Upper bound on the encoded size of a directory entry without its key. The next constant bounds one escaped character of a key. */
 const ROW_BYTES = 24
 const CHARACTER_BYTES = 6
 
@@ -22,7 +22,7 @@ export function whyDirectoryFull({ parts: shards }: ShardMap, key: string): stri
     : `the directory is full: the names of its ${shards.length} keys take ${MAX_DIRECTORY_BYTES / 1_000} kB`
 }
 
-/** Adds an entry for each new key. `directory` picks the group with the fewest keys, and `round-robin` each group in turn. */
+/** Assigns each new key to a group: the one with the fewest keys under `directory` placement, or each in turn under `round-robin`. */
 export function addDirectoryKeys(map: ShardMap, keys: Iterable<string>, placement: Placement): ShardMap {
   let grown = map
   for (const key of keys) {

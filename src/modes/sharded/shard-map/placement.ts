@@ -13,7 +13,7 @@ export interface Shard {
 
 /** Number of hash slots. Redis Cluster has 16,384. */
 const SLOTS = 64
-/** Twelve buckets divide evenly among two, three or four groups. */
+/** Number of hash buckets; twelve divide evenly among two, three or four groups. */
 const HASH_BUCKETS = 12
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
 
@@ -22,7 +22,7 @@ export function isDirectoryPlacement(placement: Placement): boolean {
   return placement === 'directory' || placement === 'round-robin'
 }
 
-/** Returns a key's position. Positions are compared as strings. */
+/** Returns the key's position: the string that is compared with the shards' bounds to find the key's shard. */
 export function keyPosition(key: string, placement: Placement): string {
   const shard = shardNumberInKey(key)
   const named = shard === null ? undefined : initialShards(placement)[shard]
@@ -49,7 +49,7 @@ export function parseSplitPoint(text: string, placement: Placement): string | nu
   return /^\d{1,2}$/.test(text) && !isDirectoryPlacement(placement) ? formatPosition(Number(text)) : null
 }
 
-/** A numeric key is its own hash, so that textbook examples hold: 101 % 2 is 1. */
+/** Returns the key's hash bucket. A numeric key is its own hash, so that textbook examples such as 101 % 2 = 1 hold. */
 function bucketOf(key: string): number {
   const isNumber = /^\d{1,15}$/.test(key)
   return (isNumber ? Number(key) : ringPositionOf(key)) % HASH_BUCKETS
@@ -85,7 +85,7 @@ export function findShard<P extends Omit<Shard, 'id'>>(shards: readonly P[], pos
   return shard !== undefined && shardContains(shard, position) ? shard : null
 }
 
-/** Returns the target group of each shard. A shard's `group` is its current owner, or null if it has none. */
+/** Returns the group that should own each shard. In the input, a shard's `group` is its current owner, or null if it has none. */
 export function assignShards(
   placement: Placement,
   shards: readonly { readonly from: string; readonly group: string | null }[],

@@ -32,7 +32,7 @@ export function shardAt(map: ShardMap, position: string): AssignedShard | null {
   return findShard(map.parts, position)
 }
 
-/** Each run of `replicas` consecutive nodes forms a group: with 3, `n1 n2 n3` are g1. */
+/** Divides the nodes into replica groups of `replicas` consecutive nodes: with 3, `n1 n2 n3` form g1. */
 export function groupsOf(nodes: readonly EndpointId[], replicas: number): ReadonlyMap<string, readonly EndpointId[]> {
   const groups = new Map<string, EndpointId[]>()
   for (const node of nodes) {
@@ -46,7 +46,7 @@ export function groupOf(node: EndpointId, replicas: number): string {
   return `g${Math.floor((Number(node.slice(1)) - 1) / replicas) + 1}`
 }
 
-/** A group's servers follow from its name, so a group that is added later needs no discovery. */
+/** Returns a group's server ids, computed from its name alone, so that a group added later needs no discovery. */
 export function serversOf(group: string, replicas: number): readonly EndpointId[] {
   const before = (Number(group.slice(1)) - 1) * replicas
   return Array.from({ length: replicas }, (_, i) => `n${before + i + 1}`)

@@ -1,4 +1,4 @@
-/** Runs a scripted fault that is written as a generator, which yields the microseconds that it wants to wait. */
+/** Runs a fault script in the simulator. A script is a generator that yields how many microseconds to wait before its next step. */
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'

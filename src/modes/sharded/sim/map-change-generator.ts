@@ -9,12 +9,12 @@ import type { ShardHolding } from './invariants/shard-ownership.ts'
 
 type MapChangeKind = 'move' | 'split' | 'merge' | 'rebalance' | 'blind'
 
-/** The chance that a change targets the same position as the previous one, so that shards migrate back or move after a merge. */
+/** The chance that a change targets the same key position as the previous one, so that shards also move back, or move after a merge. */
 const SAME_POSITION_CHANCE = 0.55
 
 export class MapChangeGenerator {
   readonly #layout: ClusterLayout
-  /** Each kind of change, repeated by its weight in this seed. */
+  /** The kinds of change to pick from at random. Each is listed as many times as its weight in this run. */
   readonly #kinds: readonly MapChangeKind[]
   #lastPosition: string | null = null
 
@@ -31,7 +31,7 @@ export class MapChangeGenerator {
     ]
   }
 
-  /** `positions` are those of the written keys. Returns null if no change is possible. */
+  /** Picks a random shard map change, or returns null if none is possible. `positions` locate the keys written so far. */
   draw(map: ShardMap, positions: readonly string[], random: Random): ClientRequest | null {
     if (map.parts.length === 0) return null
     if (this.#lastPosition === null || !random.chance(SAME_POSITION_CHANCE))

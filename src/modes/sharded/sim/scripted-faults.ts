@@ -13,7 +13,7 @@ import type { ShardedInvariantChecker } from './invariants/invariant-checker.ts'
 import type { MapChangeGenerator } from './map-change-generator.ts'
 import { longValue } from './workload.ts'
 
-/** Clients reserved for scripts, so that they are idle when a script needs them. */
+/** A client reserved for fault scripts, like those below, so that it is idle when a script needs it. */
 const WRITER: EndpointId = 'c70'
 const READER: EndpointId = 'c71'
 
@@ -21,7 +21,7 @@ export class ShardedFaults {
   readonly #checker: ShardedInvariantChecker
   readonly #changeGenerator: MapChangeGenerator
   readonly #network: NetworkProfile
-  /** While a script runs it needs the admin client, so no random map changes are drawn. */
+  /** Whether a fault script is running. Random map changes pause meanwhile, since the script needs the admin client. */
   #isScriptRunning = false
   #keyCount = 0
 
@@ -35,7 +35,7 @@ export class ShardedFaults {
     return this.#isScriptRunning ? null : this.#changeGenerator.draw(this.#map, this.#checker.ledger.keyPositions, random)
   }
 
-  /** Swarm testing: each seed enables a random subset of the scripts. */
+  /** Picks a random subset of the fault scripts for this run (swarm testing). */
   draw(random: Random, isReplicatedController: boolean): readonly ScriptedFault[] {
     const weight = (): number => random.pick([0, 2, 5])
     const { moveBegun, partFrozen, pieceStored, partArrived, partDropped, reshapeBegun, partSplit, partsMerged } = situations
@@ -51,7 +51,7 @@ export class ShardedFaults {
       { weight: random.pick([0, 0, 6]), play: this.#script('a large part moves', (runner) => this.#moveLargePart(runner)) },
       { weight: isReplicatedController ? random.pick([1, 3]) : 0, play: depose },
       ...[moveBegun, reshapeBegun].map((on) => ({ on, chance: random.pick([0, 0.3, 0.6]), play: delay })),
-      // Crash after the last two steps of a migration, which a successor or a recovery must recognise as done.
+      // Crash the controller after either of a migration's last two steps; its successor or recovery must see that the step is done.
       ...[partArrived, partDropped].map((on) => ({ on, chance: random.pick([0, 0.2, 0.6]), play: interrupt })),
       { on: situations.rowAdded, chance: isReplicatedController ? 0.2 : 0, play: depose },
       { on: situations.recoveryBegun, chance: random.pick([0, 0.3]), play: interrupt },
@@ -114,7 +114,7 @@ export class ShardedFaults {
   }
 
   /**
-   * A group applies an append, and its reply is lost. The shard migrates, perhaps after a split or merge, and the client retries at the new
+   * Loses the reply to an applied append, then migrates the shard (perhaps after a split or merge), so that the client retries at the new
    * group. With `hangs`, a second migration freezes the shard before the client learns of the first, and stalls until the client times out.
    */
   *#loseReply(runner: FaultScriptRunner, hangs: boolean): FaultScriptSteps<void> {
@@ -150,7 +150,7 @@ export class ShardedFaults {
     runner.begin(READER, { f: 'get', key, value: null })
   }
 
-  /** Starts migrating a shard of several chunks. The script ends then, so that other faults can target the chunks. */
+  /** Starts migrating a shard of several chunks and returns at once, so that other faults can hit the transfer. */
   *#moveLargePart(runner: FaultScriptRunner): FaultScriptSteps<void> {
     if (this.#checker.ledger.held.some(({ part }) => part.standing !== 'open')) return
     const written = yield* this.#newKey(runner, 'r', longValue('large', runner.random))
@@ -158,7 +158,7 @@ export class ShardedFaults {
     if (move !== null) runner.begin(ADMIN_CLIENT, move)
   }
 
-  /** Crashes the active controller. A sole controller may also be wiped; with three, wiping (at most one) is left to random faults. */
+  /** Crashes the active controller. A sole controller may also lose its disk; with three, only random faults wipe one (at most). */
   *#killController(runner: FaultScriptRunner): FaultScriptSteps<void> {
     const { arena, random } = runner
     const controller = arena.helpers.find(({ id }) => id === this.#checker.activeController?.id)
@@ -169,7 +169,10 @@ export class ShardedFaults {
     arena.restart(controller)
   }
 
-  /** Isolates and pauses the active controller. Once a successor is elected, runs `meanwhile`, then resumes it with its queued input. */
+  /**
+   * Isolates and pauses the active controller until a successor is elected, runs `meanwhile`, then resumes the old one with its queued
+   * input.
+   */
   *#depose(runner: FaultScriptRunner, meanwhile: (peers: readonly EndpointId[]) => FaultScriptSteps<void>): FaultScriptSteps<void> {
     const { arena } = runner
     const old = arena.helpers.find(({ id }) => id === this.#checker.activeController?.id)
@@ -191,7 +194,7 @@ export class ShardedFaults {
     runner.cut([READER, ADMIN_CLIENT], peers)
     runner.begin(READER, { f: 'get', key: written.key, value: null }, SECOND)
     runner.begin(ADMIN_CLIENT, { f: 'move', key: written.part.id, value: written.part.group }, SECOND)
-    // A client tries the three controllers in turn, one every 100 ms.
+    // Wait long enough for the client to try all three controllers, one every 100 ms.
     yield 320 * MS
   }
 
@@ -203,7 +206,8 @@ export class ShardedFaults {
     const servers = arena.nodes.map(({ id }) => id)
     for (const id of servers) arena.network.hold(decider.id, id)
     yield random.between(20, 200) * MS
-    // Released datagrams arrive at once, so to delay them, add a late duplicate of each and drop the original in a brief partition.
+    // Held datagrams would arrive as soon as they are released. To delay them, add a late duplicate of each, and drop the originals in a
+    // brief partition.
     arena.network.setProfile({ ...FAULT_FREE_NETWORK, duplicate: 1, lateCopies: 1, lateUs: MAX_DELAY_US })
     arena.releaseHeld()
     arena.network.setProfile(this.#network)

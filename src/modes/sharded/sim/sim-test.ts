@@ -55,7 +55,7 @@ function drawScenarioChanges(mode: Mode, random: Random): ScenarioChanges & Requ
     faults: { ...drawFaults(random), ...helperFaults, order: random.between(1, 4), 'helper-wipe': random.pick([0, 0, 1, 2]) },
     preset: `${preset}, ${settings.placement}`,
     liveSettingValues: {},
-    // Use a long think time: a seed's cost grows with its operations, and this mode needs map changes more than operations.
+    // Clients pause long between operations: operations make a run slow, and map changes matter more in this mode.
     thinkUs: random.pick([25, 50, 100]) * MS,
     faultEveryUs: random.pick([100, 200, 300, 500]) * MS,
     faultHoldUs: random.pick([150, 300, 600, 1200]) * MS,
@@ -71,7 +71,7 @@ function drawSettings(groups: number, random: Random): Settings {
     // Only `range` placement can split a shard at any key, so it gets extra weight.
     placement: random.pick([...PLACEMENTS, 'range', 'range']),
     controller: random.pick(['one', 'raft']),
-    // With a short log tail, a server that was down needs a snapshot.
+    // Mostly snapshot early, so that the log stays short and a server that was down needs a snapshot to catch up.
     'snapshot-after': random.pick(['10', '30', '30', '20000']),
     'keep-tail': random.pick(['0', '0', '5']),
     reads: random.pick(['index', 'index', 'lease']),

@@ -1,4 +1,4 @@
-/** The `Simulation` of sharded mode. */
+/** Entry point for simulating sharded mode: bundles its randomized test and its hand-written scenarios. */
 import { controllerCrashesDuringMigration, delayedDropCommand, replyLostDuringMigration } from './directed/migration-scenarios.ts'
 import { groupIsSilent, nullIsWritten, rowMoves } from './directed/table-scenarios.ts'
 

@@ -1,6 +1,7 @@
 /**
- * Extends the shared key-value workload, whose few keys are overwritten so often that they hide what a migration loses or resurrects. It
- * adds new keys throughout a run, keys that stay deleted, and values longer than one migration chunk.
+ * The simulator's client workload for sharded mode. The shared workload overwrites its few keys so often that it hides data lost or
+ * resurrected by a migration, so this one adds new keys throughout a run, keys that stay deleted, and values longer than one migration
+ * chunk.
  */
 import { storeOf } from '../../../models/operations.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
@@ -31,11 +32,11 @@ export class ShardedWorkload implements Workload {
   readonly #newKeyEveryUs: number
   readonly #inFlight = new Map<EndpointId, { readonly ask: ClientRequest; readonly number: number }>()
   readonly #newKeys: string[] = []
-  /** A new key whose write was just acknowledged. */
+  /** A newly created key whose write was just acknowledged, and which another client will read next. */
   #unread: { readonly key: string; readonly writer: EndpointId } | null = null
   #nowUs = 0
   #nextKeyUs = 0
-  /** A map change with an unknown outcome may still start, and undo a later one before that one's reply arrives. */
+  /** Whether any map change had an unknown outcome. It may still run and undo a later change, so results are no longer verified. */
   #hasIndeterminateChange = false
 
   constructor(inner: Workload, ledger: ShardLedger, placement: Placement, random: Random) {
@@ -64,7 +65,7 @@ export class ShardedWorkload implements Workload {
     return { f: index < this.#newKeys.length && random.chance(0.3) ? 'del' : 'get', key: this.#keyAt(index), value: null }
   }
 
-  /** Returns a key name. The prefix `r` marks a register for the checker; the second letter spreads keys over range shards. */
+  /** Returns the name of the `index`-th new key. The prefix `r` tells the checker it is a register; the next letter varies the shard. */
   #keyAt(index: number): string {
     return `r${'mcxhq'.charAt(index % 5)}${index}`
   }

@@ -14,7 +14,9 @@ export function tableOfKey(key: string, settings: Settings): string | null {
   return table?.fragments.some((fragment) => key.startsWith(fragmentScanKey(table, fragment))) === true ? table.name : null
 }
 
-/** Returns why a key operation is refused, or null if it is allowed. Rows can be read as keys, but only table statements write them. */
+/**
+ * Returns why a key-value operation on this key is refused, or null. Keys that hold rows can be read, but only table statements write them.
+ */
 export function whyReserved({ f, key }: Pick<Operation, 'f' | 'key'>, settings: Settings): string | null {
   const table = tableOfKey(key, settings)
   if (table !== null) return f === 'get' ? null : `${key} belongs to the table ${table}; change its rows with insert and update`

@@ -1,4 +1,7 @@
-/** The table client scatters a statement over parallel key-value clients (lanes), so its latency is that of the slowest group. */
+/**
+ * The client that runs table statements. It sends a statement's requests through parallel key-value clients (lanes), so its latency is that
+ * of the slowest group.
+ */
 import {
   type Control,
   emptyOutput,
@@ -33,7 +36,7 @@ import {
   statementFailure,
 } from './statements/statement-steps.ts'
 
-/** A new sub-client (lane) receives the cached shard map as a message from this controller id. */
+/** The controller id used as the pretended sender when the cached shard map is handed to a new sub-client. */
 const MAP_SENDER = 'v0'
 
 interface QueuedStatement {
@@ -45,7 +48,7 @@ interface ActiveStatement {
   readonly operation: Operation
   readonly deadlineUs: number
   readonly work: StatementRun
-  /** The results of the current round, in request order; null while outstanding. */
+  /** The results of the current batch of fragment requests, in request order; null for each that is still unanswered. */
   answers: (StatementResult | null)[]
 }
 
@@ -90,7 +93,7 @@ export class TableClient implements Machine {
     return this.#keyClient.inspect(query)
   }
 
-  /** Returns true if the input was consumed and must not reach the key-value client. */
+  /** Handles an input meant for the table layer. Returns true if it was consumed and must not reach the key-value client. */
   #interceptInput(input: Input): boolean {
     if (input.kind === 'start') this.#incarnation = input.incarnation
     if (input.kind === 'message') this.#onMessage(input.from, input.message)

@@ -5,7 +5,7 @@ export interface ClientProfile {
   readonly mode: string
   /** Minimum and maximum time without a leader after the leader fails, in microseconds. */
   readonly failoverUs: readonly [number, number]
-  /** Operations that change the cluster rather than data. */
+  /** Names of the operations that change the cluster's membership rather than its data. */
   readonly membershipOperations: readonly string[]
   readonly phrases: LeaderPhrases
 }
@@ -14,9 +14,9 @@ export interface ClientProfile {
 export interface LeaderPhrases {
   /** The failure code when there is no leader, such as `no-leader`. */
   readonly code: string
-  /** Completes "none of the servers that this client reaches …", as in `knows a leader`. */
+  /** Text such as `knows a leader`, which completes the error message "none of the servers that this client reaches …". */
   readonly knowsOne: string
-  /** Follows the name of the only server that was asked, as in `knows no leader`. */
+  /** Text such as `knows no leader`, which follows a server's name in the error message if only that server was asked. */
   readonly knowsNone: string
   /** Returns a phrase such as `n1 leads`. */
   leads(node: EndpointId): string

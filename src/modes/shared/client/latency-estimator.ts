@@ -1,4 +1,4 @@
-/** Tracks the moving average of reply latency. Retries wait at least twice as long, so as not to keep a slow cluster overloaded. */
+/** Tracks the moving average of reply latency. A client waits at least twice the average before retrying, to spare a slow cluster. */
 
 /** Weight of the newest sample: about four slow replies raise the average, and one outlier after a partition decays quickly. */
 const SAMPLE_WEIGHT = 1 / 4
@@ -23,7 +23,7 @@ export class LatencyEstimator {
     return nowUs - (this.sentUs.get(attempt) ?? nowUs)
   }
 
-  /** Samples only the answered attempt, since lost attempts say nothing about the cluster. Samples are capped at `maxSampleUs`. */
+  /** Adds the answered attempt's latency, capped at `maxSampleUs`, to the average. Lost attempts say nothing about the cluster's speed. */
   recordReply(attempt: number, nowUs: number, maxSampleUs: number): void {
     if (!this.sentUs.has(attempt)) return
     this.averageUs += SAMPLE_WEIGHT * (Math.min(this.elapsedUs(attempt, nowUs), maxSampleUs) - this.averageUs)

@@ -1,4 +1,7 @@
-/** The client runs one operation at a time and numbers writes within a session, so each applies once (Raft dissertation §6.3). */
+/**
+ * The client of the leader-based modes. It runs one operation at a time, and numbers its writes within a session so that each applies once
+ * (Raft dissertation §6.3).
+ */
 import { parseFence } from '../../../models/fencing-token.ts'
 import { describeOperand, isOperand, storeOf } from '../../../models/operations.ts'
 import { assert } from '../../../protocol/assert.ts'
@@ -18,7 +21,7 @@ import { PendingOperation } from './pending-operation.ts'
 
 const INITIAL_BACKOFF_US = 20_000
 const CHANGE_POLL_US = 50_000
-/** If all attempts were refused, no retry is sent this close to the deadline. */
+/** If all attempts were refused, stop retrying this long before the deadline, so that the outcome stays a definite failure. */
 const RETRY_CUTOFF_US = 100_000
 
 export class LeaderClient extends DisklessMachine {
@@ -149,7 +152,7 @@ export class LeaderClient extends DisklessMachine {
       pending.retryUs = pending.deadlineUs
       return
     }
-    // The outcome so far is a definite failure. An attempt whose reply may miss the deadline would make it indeterminate.
+    // Do not retry just before the deadline: an unanswered attempt would turn a definite failure into an unknown outcome.
     if (pending.refusals > 0 && pending.isDefinitelyNotApplied && pending.deadlineUs - this.nowUs < RETRY_CUTOFF_US) {
       pending.retryUs = pending.deadlineUs
       return
@@ -198,7 +201,7 @@ export class LeaderClient extends DisklessMachine {
     return this.jitter(Math.max(waitUs, this.latency.minTimeoutUs))
   }
 
-  /** Exponential backoff after a refusal. A slow refusal suggests a busy node and lengthens the wait. */
+  /** Returns the wait before retrying after a refusal. It grows exponentially, and more if the refusal was slow (a busy node). */
   private backoffUs(pending: PendingOperation, tookUs = 0): number {
     const [minGapUs, maxGapUs] = this.profile.failoverUs
     const waitUs = Math.min(INITIAL_BACKOFF_US * 1.5 ** Math.min(pending.refusals, 8), minGapUs / 4)
@@ -242,7 +245,7 @@ export class LeaderClient extends DisklessMachine {
   private handleChangeReply(pending: PendingOperation, from: EndpointId, reply: Extract<NodeReply, { type: 'change-reply' }>): void {
     // Ignore a delayed reply to an earlier attempt: it would roll back the known term and configuration index.
     if (reply.attempt !== pending.attempt) return
-    // A controller may handle membership changes, but it must not become the target for writes.
+    // Only a node can be recorded as the leader: a controller may answer membership changes, but must not receive writes.
     if (isNode(from)) this.router.confirmLeader(from, reply.term)
     const result = pending.handleChangeReply(reply, from)
     if (result !== null) this.complete(result)
@@ -259,13 +262,13 @@ export class LeaderClient extends DisklessMachine {
       return
     }
     const otherLeader = refusal.leader !== from ? refusal.leader : null
-    // If the node named with `via` does not lead, a write fails at once. A read retries, since that node may yet become leader.
+    // If the user chose the node (option `via`) and it does not lead, a write fails at once. A read retries, as the node may yet lead.
     if (via !== undefined && f !== 'get' && refusal.code === 'no-leader' && otherLeader !== null) {
       this.complete(pending.giveUp('no-leader', this.profile.phrases.otherLeads(via, otherLeader)))
       return
     }
     if (refusal.code === 'other-life') {
-      // The attempt named the wrong incarnation. The refusal carries the current one, so retry at once.
+      // The attempt was addressed to the wrong incarnation of the node. The refusal gives the current one, so retry at once.
       if (refusal.leader === from) this.router.confirmLeader(from, refusal.term)
       if (isLatest) pending.retryUs = this.nowUs
       return
@@ -277,7 +280,7 @@ export class LeaderClient extends DisklessMachine {
     else if (hasNewHint && via === undefined && refusal.leader !== pending.target) pending.retryUs = this.nowUs
   }
 
-  /** Returns true if the refusal names a node to try immediately. */
+  /** Passes the leader named in a refusal to the router. Returns true if there is a new node to try immediately. */
   private applyLeaderHint(from: EndpointId, { leader, term }: Extract<NodeReply, { type: 'refusal' }>): boolean {
     if (leader !== from) return this.router.applyHint(from, leader, term)
     this.router.confirmLeader(from, term)
@@ -286,7 +289,8 @@ export class LeaderClient extends DisklessMachine {
 
   private complete(result: OperationResult): void {
     const { pending } = this
-    // Drop the session after an indeterminate numbered write: it may still apply, and the session's next write would hide their order.
+    // Abandon the session after a numbered write of unknown outcome: that write may still apply, and its order relative to the session's
+    // next write would be unknown.
     const mustDropSession = pending?.rpc === 'at-most-once' || result.code === 'expired'
     if (result.outcome === 'info' && mustDropSession && storeOf(pending?.operation.f ?? '') !== null) this.session = null
     this.pending = null

@@ -5,7 +5,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 
-/** Number of leader timeouts after which a same-term hint is still followed: one timeout may be just a lost datagram. */
+/** How often a leader may time out before hints that name it in the same term are ignored. One timeout may be just a lost datagram. */
 const MAX_SUSPICION = 1
 
 export class LeaderRouter {

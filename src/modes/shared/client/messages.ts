@@ -1,4 +1,7 @@
-/** Client messages are datagrams that may be lost, delayed, duplicated or reordered, so replies repeat the id of their request. */
+/**
+ * The messages between clients and the nodes of leader-based modes. They may be lost, delayed, duplicated or reordered, so each reply
+ * repeats its request's id.
+ */
 import type { EndpointId, ResultFacts } from '../../../protocol/machine.ts'
 import type { OperationValue } from '../../../protocol/size-limits.ts'
 import { boolean, isCount, list, type MessageSchema, messageParser, nullable, oneOf, optional } from '../../../util/schema.ts'
@@ -9,9 +12,9 @@ export type ClientMessage =
   | {
       readonly type: 'write'
       readonly request: string
-      /** Increases with every message of the session, across requests. Network duplicates share the number. */
+      /** The attempt's number, which increases with every message that the session sends. Duplicates made by the network share it. */
       readonly attempt: number
-      /** The only node incarnation (0 if unknown) that may run this attempt: a restarted node cannot know whether it ran before. */
+      /** The node incarnation that this attempt is meant for (0 if unknown). Any other refuses it, not knowing whether it already ran. */
       readonly life: number
       readonly session: number
       readonly serial: number
@@ -23,7 +26,7 @@ export type ClientMessage =
       /** The client's operation id, for deduplication across shard moves. */
       readonly op?: string
     }
-  /** `seen` is the newest log position that this client has written or read. A reply from an earlier position would be stale. */
+  /** A read. `seen` is the newest log position that this client has written or read; a reply from an earlier one would be stale. */
   | { readonly type: 'read'; readonly request: string; readonly attempt: number; readonly key: string; readonly seen?: SeenPosition }
   /** A membership change. It starts only if `term` and `index` match the leader's term and configuration index. */
   | {
@@ -42,7 +45,10 @@ export interface SeenPosition {
   readonly index: number
 }
 
-/** `waiting`: poll again later. `ask-again`: retry at once with the returned term and index. `slow`: the change may never finish. */
+/**
+ * State of a membership change. `waiting`: poll later. `ask-again`: retry now with the returned term and index. `slow`: it may never
+ * finish.
+ */
 export type ChangeState = 'done' | 'waiting' | 'ask-again' | 'refused' | 'slow'
 const CHANGE_STATES: readonly ChangeState[] = ['done', 'waiting', 'ask-again', 'refused', 'slow']
 
@@ -81,7 +87,7 @@ export type NodeReply =
       readonly session: number
       readonly term: number
       readonly leader: EndpointId | null
-      /** The sender's incarnation. */
+      /** The sender's incarnation: how many times it has started. */
       readonly life: number
       /** The sender's log position, in modes where a lagging replica may serve reads. */
       readonly at?: SeenPosition
@@ -105,7 +111,7 @@ export type NodeReply =
       readonly attempt: number
       readonly term: number
       readonly index: number
-      /** Set in the state `refused` if no attempt of this request in this term has started the change, and none ever will. */
+      /** Set on a `refused` reply if no attempt of this request has started the change in this term, and none ever will. */
       readonly neverBegun?: boolean
     })
 

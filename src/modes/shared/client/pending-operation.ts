@@ -1,4 +1,4 @@
-/** The client's state for one operation in flight: its attempts, which were refused, and how that maps to an outcome (ok, fail or info). */
+/** Tracks one client operation in flight: the attempts sent and refused, and the resulting outcome (ok, fail, or info for unknown). */
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import type { RpcSemantics } from '../../../protocol/rpc-semantics.ts'
 import type { ClientProfile } from './client-profile.ts'
@@ -20,9 +20,9 @@ export class PendingOperation {
   readonly #profile: ClientProfile
   readonly operation: Operation
   readonly deadlineUs: number
-  /** The RPC semantics. Operations other than writes use at-most-once, since retrying them is harmless. */
+  /** The retry semantics, such as at-most-once. Operations other than writes always use at-most-once, as retrying them is harmless. */
   readonly rpc: RpcSemantics
-  /** `open` while a session is being opened; the operation itself has not been sent yet. */
+  /** `open` while the client is still opening a session; `run` once the operation itself can be sent. */
   phase: 'open' | 'run'
   /** The request id, shared by all attempts of the current phase. */
   request: string
@@ -64,7 +64,7 @@ export class PendingOperation {
     this.retryUs = retryUs
   }
 
-  /** Returns true if the refusal is for the latest attempt. */
+  /** Records a node's refusal. Returns true if it answers the latest attempt, which was still waiting. */
   handleRefusal(refusal: Refusal): boolean {
     this.lastCode = refusal.code
     this.leaderHint = refusal.leader
@@ -122,7 +122,7 @@ export class PendingOperation {
     return this.giveUp(null, `${this.whyLeaderless(canReach)}${suffix}`)
   }
 
-  /** Explains a failure to find the leader, by what this client observed: it cannot know that there is no leader. */
+  /** Explains why no leader was found, stating only what this client observed, since a leader may exist out of its reach. */
   private whyLeaderless(canReach: (node: EndpointId) => boolean): string {
     const { via } = this.operation
     if (this.target === null) return 'this client reaches no server'
@@ -135,7 +135,7 @@ export class PendingOperation {
     return canReach(this.leaderHint) ? `${leaderText}, but does not answer` : `${leaderText}, but this client does not reach it`
   }
 
-  /** Returns `fail` if the operation certainly had no effect, and `info` (indeterminate) otherwise. */
+  /** Builds the result of an abandoned operation: `fail` if it certainly had no effect, otherwise `info` (outcome unknown). */
   giveUp(code: string | null, why: string): OperationResult {
     const { id } = this.operation
     if (!this.isDefinitelyNotApplied)
@@ -150,7 +150,7 @@ export class PendingOperation {
     return ['stepped-down', 'no-leader', 'no-lease'].includes(this.lastCode) ? code : this.lastCode
   }
 
-  /** Adds to the result how many copies of a write without a serial number may have been applied, even if the last one failed. */
+  /** For a write sent without deduplication, adds to the result how many copies may have been applied, even if the last one failed. */
   withCopies(result: OperationResult): OperationResult {
     const copies = this.sent - this.refusedAttempts.size
     if (this.rpc === 'at-most-once' || copies === 0) return result
@@ -172,7 +172,7 @@ export class PendingOperation {
       case 'too-large':
         return { ...base, outcome: 'fail', code: 'too-large', why: 'the result would be too large' }
       case 'expired':
-        // Indeterminate even after one attempt: the network may have duplicated it, and a copy may have run before the session expired.
+        // The outcome is unknown even after a single attempt: a duplicate made by the network may have run before the session expired.
         return { ...base, outcome: 'info', code: 'expired', why: 'the session is gone, and with it the memory of what was applied' }
       default:
         return { ...base, outcome: 'fail', code: reply.status, why: reply.why ?? reply.status }

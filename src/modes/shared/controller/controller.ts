@@ -8,30 +8,30 @@ export interface ControllerHost {
   persist(state: string): void
   /** Whether everything persisted so far would survive a crash. */
   readonly isDurable: boolean
-  /** Sends once all persisted state is durable. With `confirmLeadership`, only if this controller is still the active one by then. */
+  /** Sends a message once all persisted state is durable. With `confirmLeadership`, sends only if this controller is still active then. */
   sendWhenDurable(to: EndpointId, message: Message, confirmLeadership: boolean): void
   emit(type: string, fields: Readonly<Record<string, unknown>>): void
 }
 
 export interface ControllerLogic {
   setTime(nowUs: number): void
-  /** Makes this the active controller. `savedState` is null if nothing was persisted; `lostDisk` means that the state was lost. */
+  /** Makes this the active controller. `savedState` is null if nothing was persisted; `lostDisk` says that a disk loss erased it. */
   activate(savedState: string | null, lostDisk: boolean): void
   receive(from: EndpointId, raw: unknown): void
-  /** Called once per step while this controller is active. */
+  /** Lets the controller make and act on its decisions. Called once per step while it is active. */
   decide(): void
   readonly deadlineUs: number
   readonly status: unknown
   /** The status to report while another replica is active, derived from the last persisted state. */
   standbyStatus(savedState: string | null): unknown
   set(name: string, value: string): void
-  /** Called when the cluster's node list changes, for helpers that subscribe to it. */
+  /** Called when the cluster's node list changes, if this kind of controller subscribes to the list. */
   updateNodes?(nodes: readonly EndpointId[]): void
 }
 
 export type ControllerLogicFactory = (host: ControllerHost) => ControllerLogic
 
-/** Whether the controller itself was paused for over half the silence timeout, and so must not declare silent servers dead. */
+/** Whether the controller itself was paused for over half the failure timeout, and so must not declare silent servers dead. */
 export function hasStalled(previousUs: number, nowUs: number, silenceUs: number): boolean {
   return nowUs - previousUs > silenceUs / 2
 }

@@ -22,7 +22,7 @@ export class Rebootstrap {
   readonly #peerLosses = new Map<EndpointId, number>()
   /** Peers that have echoed this replica's own disk loss. */
   readonly #confirmedPeers = new Set<EndpointId>()
-  /** This replica's disk-loss notice at the time it re-bootstrapped, kept for peers that have not received it yet. */
+  /** The disk-loss notice that this replica had when it restarted from scratch, kept for peers that have not received it yet. */
   #finalNotice: DiskLossNotice | null = null
 
   constructor(id: EndpointId, helpers: readonly EndpointId[]) {
@@ -36,14 +36,14 @@ export class Rebootstrap {
   }
 
   /**
-   * Returns an intact replica's reply to a wiped peer. A replica with no entry and no vote (`isBlank`) counts as wiped. It may have
-   * re-bootstrapped and restarted before its peers learned of that, and they would otherwise wait forever.
+   * Returns the reply of a replica with a disk to a wiped peer. A replica with no entry and no vote (`isBlank`) answers as if wiped: it may
+   * have re-bootstrapped and restarted unnoticed, and its peers would otherwise wait forever.
    */
   replyTo(to: EndpointId, { lostIn }: DiskLossNotice, isBlank: boolean): DiskLossNotice | null {
     return isBlank ? { type: 'council-lost', lostIn: 0, heard: [[to, lostIn]], asks: false } : this.#finalNotice
   }
 
-  /** Returns true once all replicas are known to be wiped, so that this one may re-bootstrap. */
+  /** Handles a peer's disk-loss notice. Returns true once all replicas are known to be wiped, so that this one may start from scratch. */
   receive(from: EndpointId, { lostIn, heard }: DiskLossNotice, ownLostIn: number): boolean {
     if (ownLostIn === 0 || !this.#others.includes(from)) return false
     this.#peerLosses.set(from, Math.max(lostIn, this.#peerLosses.get(from) ?? 0))

@@ -38,14 +38,14 @@ interface RaftEnvelope extends Message {
 interface HeldMessage {
   readonly to: EndpointId
   readonly message: Message
-  /** The message is sent once the operation with this id has succeeded. */
+  /** Id of the Raft operation that must succeed before this message is sent. */
   readonly after: number
 }
 
 const KEY = 'kept'
 const TIMEOUT_US = 2_000_000
 const LOSS_NOTICE_INTERVAL_US = 200_000
-/** Bounds the exchanges between the embedded node and client within one step. Real steps need far fewer. */
+/** Maximum rounds of messages between the embedded Raft node and its client in one step. Real steps need far fewer. */
 const MAX_INNER_ROUNDS = 100
 
 export class ReplicatedController implements Machine, ControllerHost {
@@ -56,7 +56,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   readonly #logic: ControllerLogic
   /** Restarts the replicas from scratch after all lose their disks; the controller's state can be rebuilt from the servers. */
   readonly #rebootstrap: Rebootstrap
-  /** Whether the host reports a lost disk, which it does in every incarnation after the loss. */
+  /** Whether this replica has ever lost its disk; the runtime reports that again at every later start. */
   #lostDisk = false
   #nextLossNoticeUs = 0
   /** The term in which this replica is the active controller; null while it is a standby. */
@@ -137,7 +137,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     return true
   }
 
-  /** Builds the Raft node's start input. After a disk loss, a non-empty log is newer and records whether the replica was readmitted. */
+  /** Builds the embedded Raft node's start input. A log written after a disk loss takes precedence, as it records any readmission. */
   #raftStartInput(input: Extract<Input, { kind: 'start' }>): Input {
     this.#lostDisk = input.lostDisk
     return { ...input, lostDisk: input.lostDisk && input.log.length === 0 }
@@ -201,7 +201,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     return { to: this.#helpers[replicaIndex] ?? '', message: { type: 'council', for: to.startsWith('n') ? 'node' : 'client', body } }
   }
 
-  /** A replica becomes active when it is the Raft leader and has read the saved state, and stops when it loses that term. */
+  /** Activates this replica once it is the Raft leader and has read the saved state, and deactivates it when that leadership ends. */
   #trackLeadership(): void {
     const { role, term } = this.#node.inspect({ what: 'status' }) as RaftStatus
     const isLeader = role === 'leader'
@@ -314,7 +314,7 @@ function parseEnvelope(raw: unknown): RaftEnvelope | null {
 
 const CLIENT_MESSAGE_TYPES: readonly unknown[] = ['open', 'write', 'read', 'change']
 
-/** Infers from the message type whether the replica's embedded client or its node is the sender. */
+/** Returns the sender's id for a Raft message from a replica: its embedded client or its embedded node, depending on the message type. */
 function senderOf(body: unknown, replicaIndex: number): EndpointId {
   const { type } = (body ?? {}) as { readonly type?: unknown }
   return CLIENT_MESSAGE_TYPES.includes(type) ? clientAt(replicaIndex) : nodeAt(replicaIndex)

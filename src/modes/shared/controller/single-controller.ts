@@ -15,7 +15,7 @@ import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './
 
 export class SingleController implements Machine, ControllerHost {
   readonly #logic: ControllerLogic
-  /** Known-bad variant: announce a decision before it is durable. */
+  /** Whether to announce decisions before they are durable, which is a deliberate bug (known-bad variant). */
   readonly #sendsBeforeSync: boolean
   #position = 0
   #durable = 0

@@ -1,6 +1,6 @@
-/** A go-back-N window for sending snapshot chunks. After the first chunk is acknowledged, it continues where the receiver asks. */
+/** A go-back-N sliding window for sending snapshot chunks. It sends only the first chunk until the receiver says where to continue. */
 
-/** Chunks in flight to one receiver: 72 kB, within the 106 kB burst that send pacing allows per receiver. */
+/** Maximum chunks in flight to one receiver: 72 kB, within the 106 kB burst that send pacing allows per receiver. */
 const WINDOW_CHUNKS = 12
 
 export class ChunkWindow {
@@ -17,7 +17,7 @@ export class ChunkWindow {
     this.lastActivityUs = nowUs
   }
 
-  /** The exclusive end of the window. */
+  /** Index of the first chunk that may not be sent yet. */
   get end(): number {
     return this.requested === null ? 1 : Math.min(this.requested + WINDOW_CHUNKS, this.total)
   }
@@ -35,7 +35,7 @@ export class ChunkWindow {
     this.next = next
   }
 
-  /** Rewinds after a timeout. If all chunks were acknowledged, the last is resent to prompt the receiver's final reply. */
+  /** Goes back to the first unacknowledged chunk after a timeout. If there is none, resends the last to prompt the final reply. */
   rewind(): void {
     this.resentFrom = null
     this.next = Math.min(this.requested ?? 0, this.total - 1)

@@ -15,7 +15,7 @@ export type ClientCommand =
       readonly f: string
       readonly key: string
       readonly value: OperationValue
-      /** Log time at which the entry was appended. Set only for operations that involve leases. */
+      /** The leader's clock, in milliseconds, when it appended the entry. Set only for operations that involve leases. */
       readonly atMs?: number
       /** A fencing token such as `printer:33`. The write applies only if this is the lock's newest token. */
       readonly fence?: string
@@ -28,7 +28,7 @@ export function encodeCommandFields(command: ClientCommand): unknown[] {
   return [command.client, command.session, command.serial, command.f, command.key, command.value, ...optionalFieldsOf(command)]
 }
 
-/** Optional fields are omitted when unset, so that plain writes keep the original record format. */
+/** Returns a write's optional fields for encoding. Unset ones are omitted, so that plain writes keep the original record format. */
 function optionalFieldsOf({ atMs, fence, op }: Extract<ClientCommand, { kind: 'write' }>): unknown[] {
   if (op !== undefined) return [atMs ?? null, fence ?? null, op]
   return atMs === undefined && fence === undefined ? [] : [atMs ?? null, fence ?? null]

@@ -38,7 +38,7 @@ export function parseDigest(text: string): Digest {
   return [Number.parseInt(text.slice(0, 8), 16) | 0, Number.parseInt(text.slice(8), 16) | 0]
 }
 
-/** Hex digits of each byte value. `toString(16)` on a 32-bit number is slow, and each status formats five of them. */
+/** Lookup table of each byte's hex digits: `toString(16)` on 32-bit numbers is slow, and every status report formats five. */
 const HEX_BYTES: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
 export function formatLane(lane: number): string {

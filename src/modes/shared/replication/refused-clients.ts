@@ -13,12 +13,12 @@ export interface ClientAttempt {
 interface RefusedClient {
   readonly asked: ClientAttempt
   readonly definite: boolean
-  /** The leader named in the refusal, if any. It may be dead. */
+  /** The leader that the refusal referred the client to, if any. That node may be dead. */
   readonly leaderHint: EndpointId | null
   readonly atUs: number
 }
 
-/** Beyond this number, the oldest clients are dropped and rely on their own retries. */
+/** Maximum number of refused clients to remember. The oldest are forgotten, and rely on their own retries. */
 const MAX_CLIENTS = 1_024
 
 export class RefusedClients {
@@ -31,7 +31,7 @@ export class RefusedClients {
     this.#clients.set(refused.asked.client, refused)
   }
 
-  /** Removes and returns the clients to notify: those refused since `sinceUs`, in an earlier step, and not referred to `leader`. */
+  /** Removes and returns the clients to tell about `leader`: those refused since `sinceUs`, before this step, without a hint to it. */
   takeOutdated(leader: EndpointId, sinceUs: number, nowUs: number): readonly RefusedClient[] {
     const found: RefusedClient[] = []
     for (const [client, refused] of this.#clients) {

@@ -1,4 +1,7 @@
-/** The state machines and the sessions that deduplicate retries (Raft dissertation §6.3). Equal logs give equal stores. */
+/**
+ * The store that a replicated log is applied to: the data, and the client sessions that deduplicate retries (Raft dissertation §6.3). Equal
+ * logs give equal stores.
+ */
 import { CompositeStore, type ShardOwnerFactory } from '../../../models/composite-store.ts'
 import { parseFence } from '../../../models/fencing-token.ts'
 import { decodeSections, encodeSections } from '../../../models/snapshot-encoding.ts'
@@ -12,7 +15,7 @@ import type { ClientCommand } from './client-command.ts'
 import { formatLane } from './hash-chain.ts'
 
 export interface StoreResult extends StoreResponse {
-  /** The new session's id for `open`; otherwise 0. */
+  /** The new session's id if the command opened a session; otherwise 0. */
   readonly session: number
 }
 
@@ -40,26 +43,26 @@ export interface ApplyResult {
 }
 
 const FNV_OFFSET_BASIS = 0x811c9dc5
-/** Results of appends grow long, so only their length and this many trailing characters are hashed. */
+/** Only a result's length and this many trailing characters go into the session hash, since results of appends grow long. */
 const HASHED_TAIL_LENGTH = 64
 
 export const NO_RESULT: ApplyResult = { result: null, expired: null }
-/** The snapshot section for sessions. Its first row holds the session hash and the log time; each further row is a session. */
+/** Name of the snapshot section for sessions. Its first row holds the session hash and the latest timestamp; each other row, a session. */
 const SESSIONS_SECTION = 'sessions'
 
 export class ReplicatedStore {
   private readonly stores: CompositeStore
   /** Sessions, least recently used first. The order depends only on the log. */
   private readonly sessions = new RecencyMap<number, ClientSession>()
-  /** Maps "client request" to the session that the request opened. */
+  /** The id of the session that each request opened, keyed by client id and request id, joined by a space. */
   private readonly sessionByRequest = new Map<string, number>()
   /** Hash chain over every update of the session table, so it also covers the LRU order. */
   private sessionHash = FNV_OFFSET_BASIS
   private newestMs = 0
   private readonly maxSessions: number
-  /** Known-bad variants `no-sessions` and `volatile-answers`: every copy of a request in the log is applied. */
+  /** True under the deliberate bugs `no-sessions` and `volatile-answers`, which apply every copy of a request in the log. */
   private readonly reappliesRetries: boolean
-  /** Known-bad variant `expire-early`: a session expires while in use, and its retries are applied as new requests. */
+  /** True under the deliberate bug `expire-early`: a session expires while in use, and its retries are applied as new requests. */
   private readonly expiresEarly: boolean
 
   constructor(maxSessions: number, bug: string, createOwner: ShardOwnerFactory | null = null) {
@@ -78,7 +81,7 @@ export class ReplicatedStore {
     return formatLane(this.sessionHash)
   }
 
-  /** Log time of the last timestamped entry. */
+  /** The store's clock: the newest timestamp of any applied entry, in milliseconds. */
   get timeMs(): number {
     return this.newestMs
   }
@@ -96,7 +99,7 @@ export class ReplicatedStore {
     return this.stores.read('parts', name, this.newestMs).facts ?? {}
   }
 
-  /** Returns the state of a lock or queue at the given log time. */
+  /** Returns the state of a lock or queue at time `atMs`, on the clock that stamps log entries. */
   factsOf(store: 'locks' | 'queues', key: string, atMs: number): ResultFacts {
     return this.stores.read(store, key, atMs).facts ?? {}
   }
@@ -162,7 +165,7 @@ export class ReplicatedStore {
     }
   }
 
-  /** Opens a session. A retried request gets the same one, since a second session could evict the client's first. */
+  /** Opens a session. A retried request gets its existing session back, since opening a second could evict the first. */
   private open(index: number, { client, request }: Extract<ClientCommand, { kind: 'open' }>): ApplyResult {
     const existingId = this.sessionByRequest.get(`${client} ${request}`)
     if (request !== undefined && existingId !== undefined)
@@ -191,7 +194,7 @@ export class ReplicatedStore {
     const isSame = repeated || command.serial === NO_SERIAL
     const { client, opened } = session
     this.updateSession(command.session, isSame ? session : { client, opened, serial: command.serial, result })
-    // No reply is due for an older serial: the client has moved on to its next request.
+    // Send no reply to a duplicate of an older request: the client has moved on to its next one.
     return { result: repeated && command.serial < session.serial ? null : result, expired: null }
   }
 

@@ -1,9 +1,7 @@
 /**
- * Tracks which write attempts this incarnation refused or appended, so that a definite refusal stays true although the network may
- * duplicate a request. A refused attempt must not run if the node becomes leader later, and an appended attempt must not be definitely
- * refused after the node steps down.
- *
- * Attempt numbers only grow within a session, so the highest of each kind covers all lower ones.
+ * Tracks which write attempts this node has refused or appended since it started, so that a "definitely not applied" refusal stays true
+ * when the network duplicates a request. A refused attempt must not run if the node later leads, and an appended one must not be definitely
+ * refused after it steps down. Attempt numbers only grow within a session, so only the highest of each kind is kept.
  */
 import { RecencyMap } from '../../../util/recency-map.ts'
 
@@ -18,8 +16,8 @@ export class AttemptTracker {
   }
 
   /**
-   * Records a refused write and returns whether the refusal is definite: no copy of the attempt has run or ever will. Copies reach only
-   * this node, and only the incarnation named in the attempt may run it.
+   * Records a refused write. Returns true if no copy of this attempt has run or ever will. The node can know that, because copies reach
+   * only this node, and only the incarnation named in the attempt may run them.
    */
   refuseWrite(
     { session, attempt, life: incarnation }: { session: number; attempt: number; life: number },

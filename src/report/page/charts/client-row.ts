@@ -11,10 +11,10 @@ const HEIGHT = 24
 const OUTCOME_OFFSETS: Readonly<Record<ShownOutcome, readonly [top: number, height: number]>> = { info: [2, 5], ok: [8, 8], fail: [17, 5] }
 const OUTCOMES: readonly ShownOutcome[] = ['ok', 'fail', 'info']
 
-/** The operations that belong to a violation, by identity, each with its label (such as `A1`). */
+/** The operations that prove a violation, keyed by `operationIdentity`, each with its label on the page (such as `A1`). */
 export type Highlights = ReadonlyMap<string, { readonly name: string; readonly operation: ShownOperation }>
 
-/** Returns a role label for the prompt, checker and load clients. Clients named with `as=` get none. */
+/** Returns a label that says who used this client: the prompt, a checker or the load generator. Clients named with `as=` get none. */
 export function clientRole(client: string, isLab: boolean): { readonly who?: string } {
   if (client === 'c0') return { who: isLab ? 'lab' : 'you' }
   if (finalReadClients.includes(client)) return { who: 'checker' }

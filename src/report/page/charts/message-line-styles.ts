@@ -1,4 +1,4 @@
-/** Message types with the same first word share a colour across a page. Dash patterns distinguish types that have the same colour. */
+/** Assigns line styles to message types. Types with the same first word share a colour, and dash patterns tell them apart. */
 
 /** Number of colours. The last is faint and goes to the most frequent group of message types, which would otherwise hide the rest. */
 const COLOURS = 8
@@ -6,7 +6,7 @@ const DASHES = 3
 
 export type MessageStrokes = ReadonlyMap<string, string>
 
-/** Assigns CSS classes to each message type, the first unique since two types may look alike. `counts` holds messages per type. */
+/** Assigns each message type three CSS classes: a unique one (types may look alike), a colour and a dash. `counts` is messages per type. */
 export function assignStrokes(counts: ReadonlyMap<string, number>): MessageStrokes {
   const types = [...counts.keys()].sort()
   const families = new Map<string, string[]>()

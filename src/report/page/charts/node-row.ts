@@ -63,7 +63,7 @@ function intervalLabel(
   if (state !== 'live') return state
   const word = role ?? 'live'
   if (weight !== 'lead') return word
-  // The sample that names the leader may arrive slightly after the node's status sample.
+  // Look up the leader at the interval's end first, since a new leader may be recorded slightly after the node's own status.
   const leader = stateAt(leaders, toNs - 1) ?? stateAt(leaders, fromNs)
   return leader?.leader === id && leader.term !== null ? `${word}, ${termWord} ${leader.term}` : word
 }

@@ -3,7 +3,7 @@ export const PICTURE_WIDTH = 1120
 /** Width of the left column that holds the lane labels. */
 export const GUTTER = 104
 const RIGHT_PADDING = 12
-/** Padding outside the first and last points of an ordinal axis. */
+/** Pixels of padding before the first and after the last point of an axis whose times are evenly spaced. */
 const MARGIN = 40
 const LABEL_WIDTH = 64
 

@@ -1,4 +1,4 @@
-/** Shows the lab text, each block's result and each command's answer, or the typed commands of an interactive session. */
+/** Report section with the lab's text, block results and command answers, or the commands that a user entered in an interactive session. */
 import { plural } from '../../../util/plural.ts'
 import { formatReportDuration } from '../../formats/reporter-phrases.ts'
 import { type BlockResults, collectBlockResults, type ShownCase } from '../../recording/block-results.ts'
@@ -10,7 +10,7 @@ import { type FenceText, renderInline, renderMarkdown } from '../markdown-render
 import { parseReportQuestion } from '../prediction-parser.ts'
 import { badgeToneOf, statusBadge } from '../status-badge.ts'
 
-/** Display limit for a command's answer, which can have many lines, as for `nodes`. */
+/** The most characters shown of a command's answer. Some answers, such as that of `nodes`, have many lines. */
 const MAX_ANSWER_CHARS = 4_000
 /** Display limit for the lab's text. The largest bundled lab has 8 kB. */
 const MAX_LAB_CHARS = 150_000
@@ -45,7 +45,7 @@ ${result.commands.map(renderCommand)}${unreached.length === 0 ? EMPTY_HTML : ren
 function unreachedCommands({ body, line }: FenceText, { commands }: ShownCase): readonly string[] {
   const steps = body.map((text, i) => ({ text, line: line + 1 + i })).filter(({ text }) => /^>(?:[ \t]|$)/.test(text))
   const answered = new Set(commands.map((one) => one.line))
-  // A run without `result.json` has no line numbers for its commands, so match them by count.
+  // Without `result.json`, commands have no line numbers (all are 0), so the steps not yet run are those beyond the number of commands.
   if (answered.has(0)) return steps.slice(commands.length).map(({ text }) => text)
   return steps.filter((step) => !answered.has(step.line)).map(({ text }) => text)
 }

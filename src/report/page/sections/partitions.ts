@@ -1,4 +1,4 @@
-/** Report section on network partitions: one frame per side, as in the TUI. */
+/** Report section on network partitions: a box for each side, with its nodes and the answers that clients got there. */
 import type { ReplicaValueList } from '../../../events/partition-availability.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import { plural } from '../../../util/plural.ts'

@@ -11,7 +11,7 @@ import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../ht
 
 const MAX_CLIENTS = 24
 const MAX_NODES = 40
-/** With more faults than this, their vertical rules would hide the lanes. */
+/** The most faults to mark with vertical lines; more lines would hide the chart's rows. */
 const MAX_RULES = 60
 const NUMBER_WIDTH = 16
 
@@ -60,7 +60,7 @@ function resetsNote({ result }: ReportData): Html {
   return html`<p class="note">A reset brought a fresh cluster: pictures and verdicts are those of the last one. Those before: ${names.map((name, i) => html`${i === 0 ? '' : ', '}<code>splitbrain report ${name}</code>`)}.</p>`
 }
 
-/** Clients involved in a violation have priority, then user clients, then load clients. */
+/** Chooses the clients to draw: first those involved in a violation, then the user's, then the load generator's. */
 function selectClients(clients: readonly ClientTrack[], highlights: Highlights): readonly ClientTrack[] {
   const needed = new Set([...highlights.values()].map(({ operation }) => operation.client))
   const others = clients.filter(({ client }) => !needed.has(client)).slice(0, Math.max(0, MAX_CLIENTS - needed.size))

@@ -7,7 +7,7 @@ import type { ReportData, ReportedCheck, SavedResult } from '../../recording/mod
 import { EMPTY_HTML, type Html, html, slug } from '../html.ts'
 import { type BadgeTone, badgeToneOf, statusBadge } from '../status-badge.ts'
 
-/** Returns one word for the whole run, or null if it has no result because it was still running or was killed. */
+/** Returns one word for the run's outcome, or null if it has no result because it was still running or was killed. */
 export function runOutcomeLabel({ result }: ReportData): string | null {
   if (result === null) return null
   return result.kind === 'session' ? 'session' : exitCodeLabel(exitOfSuite(result))

@@ -1,4 +1,4 @@
-/** Report section that explains each violation: the checker's reason, and the witness operations as a chart and a table. */
+/** Report section that explains each violation: the checker's reason, and the operations that prove it, as a chart and a table. */
 import { plural } from '../../../util/plural.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, ShownOperation } from '../../recording/model.ts'
@@ -13,7 +13,7 @@ function letterOf(index: number): string {
   return (index < 26 ? '' : letterOf(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + (index % 26))
 }
 
-/** Labels every witness operation. An operation that is part of two violations keeps its first label. */
+/** Gives each operation that proves a violation a label, such as `A1`. One that is part of two violations keeps its first label. */
 export function collectHighlights({ judgements }: ReportData): Highlights {
   const highlights = new Map<string, { name: string; operation: ShownOperation }>()
   for (const [index, { witness }] of judgements.filter(isViolation).entries()) {

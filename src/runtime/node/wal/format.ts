@@ -58,7 +58,7 @@ export function encodeBatch(
   return sealBatch(bytes, view, records.length, offset, previousCrc, crc32)
 }
 
-/** Encodes the batch that allows the host to delete segments before `dropped`. */
+/** Encodes a drop notice: a batch without records, which allows the host to delete the log segments before offset `dropped`. */
 export function encodeDropNotice(dropped: number, offset: number, previousCrc: number, crc32: Crc32, slab = new SlabAllocator()): WalBatch {
   const bytes = slab.allocate(BATCH_HEADER + NOTICE_BYTES)
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

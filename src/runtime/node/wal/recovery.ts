@@ -1,8 +1,8 @@
 /**
- * Recovers a write-ahead log stream after a crash. Only one batch is ever in flight, so only the last can be torn, and only above the sync
- * mark, which the host writes before any dependent message is sent. Any other unreadable data is corruption, and truncating there could
- * lose acknowledged records (Alagappan et al., "Protocol-Aware Recovery", FAST '18). A missing segment is corruption too, unless a drop
- * notice covers it.
+ * Recovers a write-ahead log stream after a crash. Only one batch is ever in flight, so only the last can be torn, and only beyond the
+ * synced length, which the host records before any dependent message is sent. Any other unreadable data is corruption, and truncating there
+ * could lose acknowledged records (Alagappan et al., "Protocol-Aware Recovery", FAST '18). A missing segment is corruption too, unless the
+ * log records its deletion.
  */
 import type { Stream } from '../../../protocol/machine.ts'
 import type { Crc32 } from '../crc32-type.ts'
@@ -25,7 +25,7 @@ export class DamagedStream extends Error {
   }
 }
 
-/** Recovers a stream, or throws DamagedStream. If the sync mark file is unreadable, a bad last batch is taken for a torn write. */
+/** Recovers a log stream, or throws DamagedStream. If the recorded synced length is unreadable, a bad last batch counts as a torn write. */
 export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32): RecoveredStream {
   const { segments } = stored
   const mark = stored.mark === null ? null : decodeSyncMark(stored.mark, crc32)
@@ -64,7 +64,8 @@ function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Cr
     while (length < end) {
       const batch = readBatch(segment, length, crc32)
       if (!batch.ok) return read(batch.reason)
-      // No torn write explains a broken CRC chain between intact batches. Skip the oldest batch if its predecessor was deleted.
+      // Each batch repeats its predecessor's CRC; a mismatch is corruption, not a torn write. Skip the check if the predecessor was
+      // deleted.
       if (batch.previousCrc !== lastCrc && (length > begin || begin === 0)) {
         throw new DamagedStream(stream, length, 'the batch does not follow the one before it')
       }

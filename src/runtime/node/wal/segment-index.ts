@@ -2,7 +2,7 @@
 import { assert } from '../../../protocol/assert.ts'
 import type { SegmentStart } from '../host-interface.ts'
 
-/** Small enough to retain little obsolete data, and large enough that a busy disk starts at most one segment a second. */
+/** The size at which a new segment starts: small enough to keep little obsolete data, large enough for at most one new file a second. */
 export const SEGMENT_BYTES = 4 * 1024 * 1024
 
 export class SegmentIndex {
@@ -20,7 +20,7 @@ export class SegmentIndex {
     return this.#starts[0]?.offset ?? 0
   }
 
-  /** Returns the start of the batch's segment, opening a new one if the last is full. `records` counts the records before the batch. */
+  /** Returns the start offset of the segment to write to, starting a new one if the last is full. `records` counts all earlier records. */
   segmentForWrite(offset: number, records: number): number {
     const last = this.#starts.at(-1)?.offset ?? 0
     if (offset - last < this.#segmentBytes) return last

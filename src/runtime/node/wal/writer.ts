@@ -8,7 +8,7 @@ import { SlabAllocator } from '../slab-allocator.ts'
 import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from './format.ts'
 import { SEGMENT_BYTES, SegmentIndex } from './segment-index.ts'
 
-/** Limit on a batch, so that one write never stalls the event loop. */
+/** Limit on the size of one log write, so that it never stalls the event loop. */
 const MAX_BATCH_BYTES = 1024 * 1024
 /** Limit on unwritten records. A machine that exceeds it lacks backpressure. */
 const MAX_QUEUED_BYTES = 256 * 1024 * 1024
@@ -27,7 +27,7 @@ export class WalWriter {
   #inFlight: DiskWrite | null = null
   /** Data before this offset has been compacted and may be deleted. */
   #obsoleteBefore: number
-  /** The offset before which the latest drop notice allows deletion. The next field tells whether that notice is durable. */
+  /** The latest drop notice (a log entry that permits deleting old segments) covers the data before this offset. */
   #noticeOffset: number
   #noticeDurable = true
 
@@ -90,7 +90,10 @@ export class WalWriter {
     this.#noticeDurable = true
   }
 
-  /** Returns a new offset to delete up to, or null. The log must first durably record the deletion, or recovery would see data loss. */
+  /**
+   * Returns a new offset before which segments may be deleted, or null. The log must record a deletion first, or recovery would see data
+   * loss.
+   */
   takeDropOffset(): number | null {
     if (!this.#noticeDurable || this.#segments.startOffset >= this.#noticeOffset) return null
     this.#segments.drop(this.#noticeOffset)

@@ -5,7 +5,7 @@ import { payloadStart, readEnvelopeKind, readSendTimestamp } from './envelope.ts
 import { endOfValue } from './msgpack-bounds.ts'
 
 const MAX_TYPE_LENGTH = 24
-/** Number of keys to search for a message's `type`, which machines write first or nearly first. */
+/** How many fields of a message to search for `type`, which protocols put first or nearly first. */
 const MAX_KEYS = 16
 
 /**
@@ -50,7 +50,7 @@ function typeOfMessage(head: Uint8Array, start: number): string {
   return '?'
 }
 
-/** Reads a map header (MessagePack specification, "Map format family"). */
+/** Reads a MessagePack map header, and returns the number of keys and the offset of the first; null if there is no such header. */
 function mapAt(head: Uint8Array, at: number): { readonly keys: number; readonly from: number } | null {
   const tag = head[at] ?? 0
   if (tag >= 0x80 && tag < 0x90) return { keys: tag & 0x0f, from: at + 1 }

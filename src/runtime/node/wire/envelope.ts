@@ -18,7 +18,7 @@ import { SlabAllocator } from '../slab-allocator.ts'
 /** Maximum datagram size. macOS by default rejects over 9,216 bytes; on Linux, over 7,808 take 16 KiB of socket buffer instead of 8. */
 export const MAX_DATAGRAM_BYTES = 7800
 
-/** A `time` envelope is a request or response of the clock offset probe. */
+/** What a datagram carries: whole messages, one fragment of a large message, or a clock offset request or response (`time`). */
 export type EnvelopeKind = 'messages' | 'fragment' | 'time'
 
 export interface EnvelopeHeader {
@@ -68,7 +68,7 @@ export function payloadStart(bytes: Uint8Array): number {
   return FIXED_HEADER_BYTES + (bytes[22] ?? 0) + (bytes[23] ?? 0) + u16(bytes, 32)
 }
 
-/** Returns how many leading bytes a trace needs to show a datagram's type and logical timestamp. Accepts bytes in any format. */
+/** Returns how many leading bytes a trace needs to show a datagram's type and logical timestamp. Safe on malformed bytes. */
 export function headLength(bytes: Uint8Array): number {
   return Math.min(
     bytes.length,
@@ -141,7 +141,7 @@ export function decodeDatagram(bytes: Uint8Array, expected: ExpectedEnvelope, cr
   return { ok: true, header, payload: bytes.subarray(start) }
 }
 
-/** Reads the kind from a datagram's first bytes, without the CRC check, which needs all of them. Returns null for a foreign datagram. */
+/** Returns a datagram's kind and payload offset from its first bytes, or null if it is not in our format. The CRC is not checked. */
 export function readEnvelopeKind(head: Uint8Array): { readonly kind: EnvelopeKind; readonly payloadAt: number } | null {
   if (head.length < FIXED_HEADER_BYTES) return null
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength)
@@ -154,7 +154,7 @@ function checksum(bytes: Uint8Array, crc32: Crc32): number {
   return crc32(bytes.subarray(AFTER_CRC), u32(bytes, 0))
 }
 
-// Fields are read by hand, since creating a DataView per datagram would cost more.
+// Header fields are read byte by byte, since creating a DataView for every datagram would be slower.
 
 function u16(bytes: Uint8Array, at: number): number {
   return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8)

@@ -43,7 +43,7 @@ export interface ReassemblyLimits {
   /** Number of messages that may be incomplete at once. */
   readonly messages: number
   readonly bytes: number
-  /** Timeout from a message's first fragment. */
+  /** How long after its first fragment an incomplete message is discarded. */
   readonly ageUs: number
 }
 

@@ -40,7 +40,7 @@ const FORBIDDEN: Layout = { width: 0, unit: 'never' }
 const number = (width: number): Layout => ({ width, unit: 'number' })
 const lengths = (unit: Layout['unit'], ...widths: number[]): Layout[] => widths.map((width) => ({ width, unit }))
 
-/** Tags 0xc0 to 0xdf (MessagePack specification, "Formats"). Extensions are rejected, except fixext1, msgpackr's undefined. */
+/** The layout of a value for each MessagePack tag from 0xc0 to 0xdf. Extensions are rejected, except fixext1 (msgpackr's `undefined`). */
 const LAYOUT: readonly Layout[] = [
   NO_PAYLOAD,
   FORBIDDEN,

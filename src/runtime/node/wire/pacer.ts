@@ -4,15 +4,15 @@
  * or 512 of 100 bytes.
  */
 
-/** The share of the receiver's buffer that one burst may fill, and the rate at which the receiver is assumed to read. */
+/** The bytes of the receiver's socket buffer that one burst may fill, and the rate at which the receiver is assumed to read. */
 export interface PacerLimits {
   readonly burstBytes: number
   readonly bytesPerUs: number
 }
 
-/** Pacing from an endpoint to the relay, which drains quickly. Four simultaneous bursts fill its socket buffer for one receiver. */
+/** Rate limit from an endpoint to the network relay, which reads quickly. Four such bursts fill the relay's buffer for one receiver. */
 export const SENDER_PACE: PacerLimits = { burstBytes: 106_496, bytesPerUs: 40 }
-/** Pacing from the relay to an endpoint, which has no other sender. It tolerates a 3 ms stall of the endpoint in a long burst. */
+/** Rate limit from the network relay to an endpoint, which has no other sender. A long burst survives a 3 ms stall of the endpoint. */
 export const RECEIVER_PACE: PacerLimits = { burstBytes: 212_992, bytesPerUs: 64 }
 
 /** The kernel's minimum allocation for a datagram, and its overhead for headers and bookkeeping. */

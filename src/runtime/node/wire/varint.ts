@@ -12,7 +12,9 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
   return end
 }
 
-/** Valid values need at most five bytes. This limit keeps hostile input from yielding `Infinity`, which would hang `writeVarint`. */
+/**
+ * Limit on a byte's place value; valid numbers need only five bytes. Without it, bad input could yield `Infinity` and hang `writeVarint`.
+ */
 const MAX_SCALE = 2 ** 42
 
 export class VarintReader {

@@ -26,7 +26,7 @@ export interface NodeDiskOptions {
   onFailure(failure: DiskFailure): void
 }
 
-/** In the sync mode `batch`, the minimum interval between fsyncs of one stream. Writes that arrive meanwhile share the next. */
+/** In the sync mode `batch`, the minimum interval between fsyncs of one log stream. Writes that arrive meanwhile share the next fsync. */
 const BATCH_MS = 10
 /** Interval of the background fsync in the sync mode `never`. */
 const LAZY_SYNC_MS = 5_000
@@ -34,7 +34,7 @@ const LATENCY_SAMPLES = 256
 
 interface StreamState {
   readonly file: StreamFile
-  /** The sync mark that the next background fsync will write; null if the mark is up to date. */
+  /** The sync mark (record of the synced length) to write after the next background fsync; null if the one on disk is up to date. */
   pendingMark: Uint8Array | null
   /** Whether a background fsync is running. On a slow disk one can outlast the interval. */
   isLazySyncRunning: boolean
@@ -43,7 +43,9 @@ interface StreamState {
   syncedLength: number
 }
 
-/** A segment deletion that waits until both streams are synced to their lengths at the request, as either may hold the replacement data. */
+/**
+ * A request to delete old segments. It waits until both log streams are synced up to `lengths`, since either may hold the replacing data.
+ */
 interface PendingDrop extends SegmentDrop {
   readonly lengths: Readonly<Record<Stream, number>>
 }
@@ -76,7 +78,7 @@ export class NodeDisk {
     return { log: this.#streams.log.file.read(), bulk: this.#streams.bulk.file.read() }
   }
 
-  /** Truncates and fsyncs both log streams, and writes their sync marks. Call after recovery and before the first turn. */
+  /** Truncates and fsyncs both log streams, and records their synced lengths. Call after recovery, before the node's first step. */
   finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
     for (const stream of STREAMS) {
       this.#streams[stream].file.finishRecovery(keep[stream], marks[stream])
@@ -90,7 +92,7 @@ export class NodeDisk {
     for (const recheck of this.#delayedSyncs) recheck()
   }
 
-  /** Starts a write; the core never has two of one stream in flight. */
+  /** Starts writing a batch to the log. The node core never has two writes to the same stream in flight. */
   startWrite(write: DiskWrite): void {
     if (this.#failed) return
     this.#store(write).catch((error: unknown) => this.#fail(write.stream, error))
@@ -137,7 +139,7 @@ export class NodeDisk {
     if (!this.#failed) this.#options.onStored(stream, upTo)
   }
 
-  /** Fsyncs, writes the synced length to the mark file, and only then reports, so acknowledged data never lies above the mark. */
+  /** Fsyncs, records the synced length in the mark file, and only then reports success, so that the mark covers all acknowledged data. */
   async #sync(lane: StreamState, mark: Uint8Array): Promise<void> {
     const startMs = performance.now()
     const { length } = lane.file

@@ -1,4 +1,4 @@
-/** Names a stream's segments and sync mark. The first segment has the stream's name; later ones add their offset (`log.4194304`). */
+/** Names and truncates the files of a log stream. The first segment has the stream's name; later ones add their offset (`log.4194304`). */
 import { readdirSync, statSync, truncateSync, unlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Stream } from '../../../protocol/machine.ts'

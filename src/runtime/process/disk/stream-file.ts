@@ -8,7 +8,7 @@ import type { DiskWrite, StoredStream } from '../../node/host-interface.ts'
 import { decodeSyncMark } from '../../node/wal/format.ts'
 import { listSegmentFiles, markPath, type SegmentFile, segmentPath, truncateSegments } from './segment-files.ts'
 
-/** Node reads at most 2 GiB at once, and the unsegmented log of an earlier version can be larger. */
+/** Limit on one read call. Node.js reads at most 2 GiB at once, and a single-file log from an earlier version can be larger. */
 const MAX_READ_BYTES = 1024 ** 3
 
 interface OpenSegment {
@@ -26,7 +26,7 @@ export class StreamFile {
   #length = 0
   /** The open segments. The last one receives appends; the others still need an fsync. */
   #open: readonly OpenSegment[] = []
-  /** The length that the previous incarnation had synced. */
+  /** The stream length that was recorded as synced before this process started. */
   #markedLength = 0
 
   constructor(dataDir: string, stream: Stream) {

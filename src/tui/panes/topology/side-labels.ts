@@ -19,7 +19,7 @@ export type TopologyScene = AvailabilityScene & Pick<Scene, 'bent' | 'led'>
 /** Alternative wordings of one label, longest first. The first that fits is shown. */
 export type LabelVariants = readonly [StyledRow, ...StyledRow[]]
 
-/** A read and its result. They are shown in one row, in two, or as `reply` alone, depending on space. */
+/** The label for a read request and its reply. Depending on space, it takes one row, two rows, or shows only `reply`. */
 export interface ReadLabel {
   readonly request: StyledRow
   readonly reply: StyledRow
@@ -31,14 +31,14 @@ export interface ReadLabel {
 export interface SideLabels {
   /** Whether clients on this side get responses; null if unknown. */
   readonly answers: boolean | null
-  /** What a read on this side of the partition returns; null if nothing is known about responses. */
+  /** What a read on this side of the partition returns; null if it is unknown whether this side responds. */
   readonly answer: ReadLabel | null
-  /** Further labels, most important first. */
+  /** Further labels for this side, such as its leader and blocked links, most important first. */
   readonly more: readonly LabelVariants[]
 }
 
 const MAX_VALUE_CELLS = 16
-/** Maximum width of one node's value, which may consist of several siblings. */
+/** Maximum display width of one node's value, which may consist of several conflicting versions (siblings). */
 const MAX_SIBLINGS_CELLS = 32
 
 export const NO_ANSWER: StyledRow = [span('no answer', 'bad')]
@@ -107,7 +107,7 @@ function unreadableKeyLabels({ key, reads, copies, isElsewhere }: SideKeyView): 
   ]
 }
 
-/** Formats values with their holders, as in `eggs on n1 n4 n5`. */
+/** Formats each value with the nodes that store it, as in `eggs on n1 n4 n5`. */
 function holderSpans(holders: SideKeyView['holders']): StyledRow {
   return holders.flatMap(({ value, ids }, at) => [
     span(`${at === 0 ? '' : ', '}${truncate(value, MAX_SIBLINGS_CELLS)}`, 'bold'),

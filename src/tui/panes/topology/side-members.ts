@@ -1,11 +1,11 @@
-/** Lists the nodes on one side of a network partition, with link marks if they are not fully connected. */
+/** Renders the nodes on one side of a network partition, with symbols for their links if they are not fully connected. */
 import type { NetworkSide } from '../../../events/partition-sides.ts'
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { glyphFor, nodeGlyph } from '../../style/glyphs.ts'
 import { rowWidth, type Span, type Style, type StyledRow, span } from '../../style/styled-text.ts'
 
-/** Lists a side's nodes and helpers by name, or as glyphs only if there are too many. Returns null if not even a count fits. */
+/** Lists the servers on one side of a partition by name, or as one glyph each if there are too many. Null if not even a count fits. */
 export function sideMemberRows(
   side: NetworkSide,
   nodes: readonly NodeScene[],
@@ -55,13 +55,13 @@ function wrapLabels(labels: readonly MemberLabel[], cells: number, maxRows: numb
     }
     if (row.length === 0 || rows.length + 1 >= maxRows) return null
     rows.push(row)
-    // If the row wraps at a link mark, start the next row with that mark.
+    // If the row wraps at a link symbol between two nodes, start the next row with that symbol.
     row = before.trim() === '' ? token : [span(before.trimStart(), 'dim'), ...token]
   }
   return [...rows, row]
 }
 
-/** The compact form for a large side: node count and leader, then one glyph per node. */
+/** Renders a partition side with too many nodes to name: the node count and leader, then one glyph per node. */
 function compactRows(
   side: NetworkSide,
   nodes: readonly NodeScene[],

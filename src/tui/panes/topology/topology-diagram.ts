@@ -14,7 +14,7 @@ const BORDER_CELLS = 4
 const MIN_BOX_CELLS = 9 + BORDER_CELLS
 const MAX_LABEL_ROWS = 3
 
-/** Draws the topology diagram in at most `area.rows` rows. Two rows are enough for a few sides. */
+/** Draws the network topology in at most `area.rows` rows. Two rows are enough if the network is split into only a few sides. */
 export function topologyRows(scene: TopologyScene, area: Area, style: Style): readonly StyledRow[] {
   const { sides, between } = networkSidesOf(
     scene.nodes.map(({ id }) => id),
@@ -44,11 +44,11 @@ interface LabelledSide {
   readonly words: SideLabels
 }
 
-/** Placement of a read's result in a box: beside the request, below it, or without it. */
+/** How a box shows a sample read: request and reply in one row, in two rows, or the reply alone. */
 type FooterStyle = 'row' | 'rows' | 'reply'
 const FOOTER_STYLES: readonly FooterStyle[] = ['row', 'rows', 'reply']
 
-/** Lays out as many boxes per row as fit. Returns null if some box cannot be shown. */
+/** Draws a box for each side of the partition, as many per row as fit. Returns null if some box cannot be shown. */
 function boxedRows(
   labelled: readonly LabelledSide[],
   nodes: readonly NodeScene[],
@@ -113,7 +113,7 @@ function boxOf(
   return { cells: area.columns, head: [...members, ...inside], foot: whole, tone: toneOf(labels) }
 }
 
-/** The border colour. A side that responds, but not for the most recent key, gets the warning tone. */
+/** Returns the border colour of a side's box. A side that responds, but not for the most recently used key, gets the warning colour. */
 function toneOf({ answers, answer }: SideLabels): Tone {
   if (answers === null) return 'dim'
   if (!answers) return 'bad'
@@ -172,7 +172,7 @@ function gapOf(before: LabelledSide | undefined, after: LabelledSide | undefined
   return span(` ${style.ascii ? 'x' : '✗'} `, 'bad')
 }
 
-/** The fallback for many small sides: one row per side, and a count of those that do not fit. */
+/** Lists the partition's sides one per row, when there are too many for boxes. Sides that do not fit are only counted. */
 function listRows(labelled: readonly LabelledSide[], nodes: readonly NodeScene[], rows: number, style: Style): readonly StyledRow[] {
   const shownCount = labelled.length <= rows ? rows : rows - 1
   const lines = labelled.slice(0, shownCount).map(({ side, words: labels }): StyledRow => {

@@ -73,7 +73,7 @@ function visibleRange(nodes: readonly NodeScene[], cells: number): IndexRange {
   return { first, last: first + shown - 1, cell }
 }
 
-/** A ruler that labels every few indexes, directly above the entry's glyph. */
+/** Renders a ruler above the logs, with an index number every few entries, directly above that entry's glyph. */
 function rulerSpans({ first, last, cell }: IndexRange, style: Style): readonly Span[] {
   const text = Array.from({ length: (last - first + 1) * cell }, () => ' ')
   const step = [5, 10, 20, 50, 100].find((every) => every * cell >= String(last).length + 3) ?? 100

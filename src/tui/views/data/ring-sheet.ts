@@ -56,7 +56,7 @@ export function ringSheet(request: SheetRequest): Sheet {
 
 const OWNER_GLYPHS = '123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 
-/** Labels a partition with its owner's node number, because there are only six hues. `*` means no owner, or a number too large to label. */
+/** Labels a ring partition with its owner's node number, as six colours cannot tell all nodes apart. `*`: no owner, or number too large. */
 function ownerCell(id: EndpointId | undefined): ScreenCell {
   return id === undefined ? { sign: '*', tone: 'dim' } : { sign: OWNER_GLYPHS[Number(id.slice(1)) - 1] ?? '*', tone: nodeHue(id) }
 }
@@ -117,7 +117,7 @@ function tableRows({ scene, state, area, style }: SheetRequest): readonly Styled
 
 interface TableLayout {
   readonly facts: readonly { readonly name: string; readonly cells: number }[]
-  /** Width of the process-state column; 0 if all nodes are live. */
+  /** Width of the column that shows which nodes are not running; 0 if all nodes are live. */
   readonly stateCells: number
   readonly bar: number
   readonly total: number
@@ -147,10 +147,10 @@ const NODE_CELLS = 9
 const SHARE_CELLS = 6
 const MAX_FACTS = 8
 const MIN_FACT_CELLS = 10
-/** Maximum fraction of the screen width for one fact, because lists of nodes or repairs can be very long. */
+/** Maximum fraction of the screen width for one status column, because lists of nodes or repairs can be very long. */
 const MAX_FACT_FRACTION = 1 / 8
 
-/** Returns the status columns in the order reported. The last takes the remaining width, leaving room for the ring if possible. */
+/** Returns the name and width of each status column. The last gets the remaining width, leaving room for the ring if possible. */
 function factColumns(nodes: readonly NodeScene[], room: number, before: number): TableLayout['facts'] {
   const most = Math.max(MIN_FACT_CELLS, Math.floor(room * MAX_FACT_FRACTION))
   const columns = new Map<string, number>()
@@ -171,7 +171,7 @@ function factOf({ facts }: NodeScene, name: string) {
   return facts.find((fact) => fact.name === name)
 }
 
-/** Shows each recent key's preference list, coordinator first, and its fallback nodes: `city  n3 n1 n5  n2 stands in`. */
+/** Shows each recent key's replicas, coordinator first, then fallback nodes. For the key `city`: `city n3 n1 n5 n2 stands in`. */
 function preferenceListRows({ keys, nodes, ring }: Scene): readonly StyledRow[] {
   if (keys.length === 0) return []
   const longest = keys.reduce((most, { key }) => Math.max(most, textWidth(printable(key))), 4)

@@ -41,7 +41,7 @@ export function shardsSheet({ scene, area, style }: SheetRequest, shards: ShardL
   }
 }
 
-/** Labels a shard with its group's number, because there are only six hues. */
+/** Labels a shard with its replica group's number, because six colours cannot tell all groups apart. */
 function ownerCell(owner: number): ScreenCell {
   return owner < 0 ? { sign: '*', tone: 'dim' } : { sign: (owner + 1).toString(36).at(-1) ?? '*', tone: hue(owner) }
 }

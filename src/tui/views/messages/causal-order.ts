@@ -1,4 +1,4 @@
-/** Marks each message as before, after or concurrent with an event that a filter like `/n1:42` selects. Two events are compared. */
+/** Marks each message as before, after or concurrent with the event named in a filter like `/n1:42`. If two are named, compares them. */
 import { explainCausalOrder } from '../../../events/causality/happened-before.ts'
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import { type StampedEvent, stampedEventOfMessage, stampedEventsOf } from '../../../events/causality/stamped-events.ts'
@@ -30,7 +30,7 @@ export function parseEventSelection(typed: string): EventSelection | null {
   return names.length === 0 ? null : { names, filter: words.filter((word) => !names.includes(word)).join(' ') }
 }
 
-/** Relates messages to the selected event. `all` holds every known message, and `shown` those that match the rest of the filter. */
+/** Finds each message's causal order relative to the selected event. `all` holds every known message; `shown` those passing the filter. */
 export function orderAroundEvent(
   { names }: EventSelection,
   all: readonly MessageRecord[],

@@ -6,9 +6,9 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 
 export interface MessageGroup {
   readonly kind: string
-  /** Event name of the first message; empty if the recording has no event names. */
+  /** The event name (such as `n1:42`) of the group's first message; empty if the recording has no event names. */
   readonly name: string
-  /** `passed`, or the reason why the messages were dropped. */
+  /** `passed` if the messages were delivered, or else the reason why they were dropped. */
   readonly fate: string
   /** Send time of the first message, in microseconds since the start of the run. */
   readonly atUs: number
@@ -30,23 +30,23 @@ interface OpenGroup {
   tookUs: number
 }
 
-/** The messages of one type and fate, with their groups that can still grow. */
+/** All messages with the same type and delivery outcome (`fate`), and those of their groups that can still take more messages. */
 interface MessageClass {
   readonly kind: string
   readonly fate: string
   growing: readonly OpenGroup[]
 }
 
-/** A message type that occurs more often than this is grouped over whole time slots. */
+/** A message type that occurs more often than this counts as frequent, and is grouped per time slot of FREQUENT_SLOT_US. */
 const FREQUENT_COUNT = 30
 const FREQUENT_SLOT_US = 3_000_000
 /** Infrequent message types are grouped only within a burst of this many microseconds. */
 const BURST_US = 40_000
-/** Number of groups of one frequent type per time slot, e.g. for the heartbeats of two leaders. */
+/** Maximum number of groups of one frequent message type per time slot. Two keep the heartbeats of two leaders apart. */
 const MAX_PARALLEL_GROUPS = 2
 const MAX_OPEN_GROUPS = 8
 
-/** Returns groups ordered by their first message. Time slots have fixed boundaries, so that groups are stable from frame to frame. */
+/** Groups messages into diagram rows, ordered by first message. Fixed time slots keep the groups stable from frame to frame. */
 export function groupMessages(records: readonly MessageRecord[]): readonly MessageGroup[] {
   const classes = new Map<string, MessageClass>()
   const counts = new Map<string, number>()
@@ -66,7 +66,7 @@ export function groupMessages(records: readonly MessageRecord[]): readonly Messa
   return groups
 }
 
-/** Returns the class for a message type and fate, cached under the raw type so that each type string is parsed only once. */
+/** Finds or creates the MessageClass for a message type and delivery outcome. Each raw type string is parsed only once. */
 function classOf(classes: Map<string, MessageClass>, type: string, fate: string): MessageClass {
   const key = `${type} ${fate}`
   const cached = classes.get(key)
@@ -78,7 +78,7 @@ function classOf(classes: Map<string, MessageClass>, type: string, fate: string)
   return messageClass
 }
 
-/** Adds the message to an open group and returns null, or returns a new group for it. */
+/** Adds the message to a matching group and returns null. If no group matches, returns a new group that holds the message. */
 function addToGroup(
   messageClass: MessageClass,
   [atUs, from, to, , , tookUs, stamp = '']: MessageRecord,

@@ -76,7 +76,7 @@ function legendEntries({ lanes }: DiagramLayout, { ascii }: Style): readonly Leg
   ]
 }
 
-/** Notes that a busy cluster's messages are sampled, so that `×N` counts only the sample. */
+/** Returns a note like `a sample, 40 of 900` if only some messages are drawn, as the `×N` counts then cover only those. Else empty. */
 function samplingLabel({ messages, unseen }: Scene, drawn: number): string {
   const all = messages.reduce((sum, batch) => sum + batch.length, 0) + unseen.reduce((sum, count) => sum + count, 0)
   return all === drawn ? '' : `a sample, ${drawn} of ${all}`
@@ -88,13 +88,13 @@ interface Diagram {
   readonly ids: readonly EndpointId[]
   /** Number of messages examined before filtering. */
   readonly drawn: number
-  /** Summary for the selected event; null if none is selected. */
+  /** A sentence on how the messages are causally ordered around the selected event; null if no event is selected. */
   readonly said: string | null
 }
 
 type DiagramRow = MessageGroup & { readonly order?: OrderedMessage['order'] }
 
-/** Many frames show the same messages, and grouping them is most of the rendering cost. */
+/** Caches the diagram, because many frames show the same messages and grouping them is most of the rendering cost. */
 const diagramCache = new WeakMap<Scene['messages'], Diagram>()
 
 function diagramOf(scene: Scene, filter: string): Diagram {
@@ -127,7 +127,7 @@ function newestRecords(batches: Scene['messages']): readonly MessageRecord[] {
     taken.push(batch)
     count += batch.length
   }
-  // Batches are in order of delivery or drop, but the diagram is in order of sending.
+  // Sort by send time, because messages are recorded in the order in which they were delivered or dropped.
   return taken
     .reverse()
     .flat()
@@ -212,7 +212,7 @@ function kindText({ kind, count }: MessageGroup, style: Style): string {
 /** Seed of the hash that colours message types, chosen so that the most common types get different hues. */
 const HASH_SEED = 1810
 
-/** Returns a stable hue for a message type, shared with its reply type. */
+/** Returns a fixed colour for a message type. A request and its reply get the same colour. */
 export function messageTone(kind: string): Tone {
   const stem = kind.replace(/-reply$/, '')
   let hash = HASH_SEED
@@ -237,7 +237,7 @@ function fateSpan({ fate, tookUs }: MessageGroup, style: Style) {
   return span(tookUs < 500 ? '' : formatMicros(tookUs), 'dim')
 }
 
-/** Abbreviates to `all` for all other nodes, or to `clients` for more than two clients. Otherwise lists as many names as fit. */
+/** Formats a list of endpoints: `all` for all other nodes, `clients` for more than two clients, or else as many names as fit. */
 function formatEndpoints(ids: readonly EndpointId[], { nodes }: Scene, cells: number): string {
   if (ids.length > 2 && ids.every(isClient)) return 'clients'
   if (ids.length > 2 && ids.length >= nodes.length - 1 && ids.every(isNode)) return 'all'

@@ -17,7 +17,7 @@ const MAX_LANE_CELLS = 22
 const MAX_CLIENT_LANES = 3
 const ALL_CLIENTS = 'clients'
 
-/** Assigns lanes to nodes, then to helpers and clients. Returns null if they do not all fit. */
+/** Assigns a diagram column (lane) to each node, then to the other servers and the clients. Returns null if they do not all fit. */
 export function lanesFor(nodes: readonly EndpointId[], others: readonly EndpointId[], cells: number): Lanes | null {
   const clients = others.filter(isClient)
   const rest = others.filter((id) => !isClient(id))

@@ -1,4 +1,4 @@
-/** Directed Dynamo scenarios for interleavings that random faults rarely reach. */
+/** Hand-scripted simulator scenarios for joins and leaves, with interleavings that random faults rarely reach. */
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { DirectedCluster } from '../../../../sim/directed/directed-cluster.ts'
 import { createFaultFreeWorld, idsOf, setLinksOf } from '../../../../sim/directed/fault-free-world.ts'

@@ -11,9 +11,9 @@ export interface TaskStatus {
 
 export interface CoordinatorStatus {
   readonly role: 'coordinator' | 'standby'
-  /** The job's name, such as `count`; null before the first job. */
+  /** The name of the current MapReduce job, such as `count`; null before the first job. */
   readonly job: string | null
-  /** The client's request id. */
+  /** The id of the client request that submitted the job. */
   readonly request: string | null
   readonly execution: string | null
   readonly state: 'idle' | TaskKind | 'done' | 'failed'

@@ -34,10 +34,10 @@ export interface MapReduceCoordinatorOptions {
   set(name: string, value: string): void
 }
 
-/** A job is cancelled after this many `silence` timeouts without a client poll. Clients poll four times per timeout. */
+/** A job is cancelled if its client has not polled for this many times the `silence` setting. Clients poll four times per `silence`. */
 const CLIENT_TIMEOUT_FACTOR = 10
 const MAX_CANCELLED_REQUESTS = 1_000
-/** Number of job results cached for clients whose reply was lost before the next job began. */
+/** How many finished jobs' results are kept, so that a client whose reply was lost can ask again after the next job began. */
 const MAX_RESULTS = 64
 const PROGRESS_INTERVAL_US = 5 * SECOND
 /** A task gets a backup attempt once it has run this many times as long as the slowest completed task of its kind. */
@@ -54,10 +54,10 @@ export class MapReduceCoordinator implements ControllerLogic {
   readonly #workers: WorkerPool
   readonly #attemptStartUs = new Map<number, number>()
   readonly #maxDurationUs = new Map<TaskKind, number>()
-  /** Workers that get their orders at the end of this step, without waiting for the next heartbeat. */
+  /** Workers that are sent their task assignments at the end of this step, instead of with the next heartbeat. */
   readonly #workersToNotify = new Set<EndpointId>()
   #closedAttempts = new Map<EndpointId, number[]>()
-  /** The obsolete execution that each worker reported and must drop. */
+  /** For each worker, an obsolete execution (run of a job) that it still reports and must be told to drop. */
   readonly #staleExecutions = new Map<EndpointId, string>()
   #lastEndedExecution: string | null = null
   #results = new BoundedMap<string, JobStatusReply>(MAX_RESULTS)
@@ -175,7 +175,7 @@ export class MapReduceCoordinator implements ControllerLogic {
   #startJob(spec: JobSpec): void {
     reached(situations.jobStarted)
     if (this.#table !== null) this.#results.getOrInsert(this.#table.spec.request, this.#jobStatusReply(this.#table))
-    // The execution id is random, because a counter would be lost with the disk. Each incarnation has its own random stream.
+    // Makes part of an execution id. Ids are random, from a fresh stream after each restart, as a disk loss would reset a counter.
     const randomWord = (): string => this.#random.between(0, 0xffffffff).toString(36)
     this.#table = new TaskTable(spec, `${randomWord()}-${randomWord()}`)
     this.#isDirty = true
@@ -230,7 +230,7 @@ export class MapReduceCoordinator implements ControllerLogic {
     const table = this.#runningJob
     if (table === null || report.execution !== table.execution) {
       if (report.execution === null) return
-      // An execution (one run of a job) is persisted before workers learn of it, so if it is not running now, it never will be.
+      // The worker reports an execution (run of a job) that is not running. Executions are persisted first, so it is over for good.
       reached(situations.executionRetired)
       this.#staleExecutions.set(from, report.execution)
       this.#workersToNotify.add(from)
@@ -258,7 +258,7 @@ export class MapReduceCoordinator implements ControllerLogic {
     if (attempt.state === 'lost' && !isTaskDone(task)) reached(situations.lostAttemptWins)
     if (!table.completeAttempt(task, attempt, output)) {
       reached(situations.lateAttempt)
-      // The variant `no-rename` skips the atomic commit of task output: a late attempt appends to the same output.
+      // The known-bad variant `no-rename` does not commit task output atomically, so a late attempt appends to the same output.
       if (this.#bug === 'no-rename') task.output = `${task.output ?? ''}${output ?? ''}`
       attempt.state = 'lost'
       return
@@ -288,7 +288,7 @@ export class MapReduceCoordinator implements ControllerLogic {
     this.#workersToNotify.add(worker)
   }
 
-  /** Re-executes a map task whose output a reduce worker cannot fetch, even if the coordinator can reach both workers. */
+  /** Re-executes a map task because a reduce worker cannot fetch its output, even if the coordinator can reach both workers. */
   #onOutputMissing(table: TaskTable, by: EndpointId, id: number): void {
     const [task, attempt] = table.findAttempt(id) ?? []
     if (task?.kind !== 'map' || attempt?.state !== 'done' || this.#bug === 'keep-lost-maps') return
@@ -386,7 +386,7 @@ export class MapReduceCoordinator implements ControllerLogic {
     for (const id of this.#workersToNotify) {
       const orders = assignmentsFor(this.#runningJob, id, this.#workers.incarnationOf(id), this.#closedAttempts.get(id) ?? [])
       const stale = this.#staleExecutions.get(id)
-      // Tell a worker to drop an execution only after a leadership check: a deposed coordinator would drop its successor's.
+      // `retired` makes a worker drop an execution. Send it only after a leadership check, or a deposed coordinator could end a newer one.
       const message: MessageToWorker = { ...orders, retired: stale ?? this.#lastEndedExecution }
       this.#host.sendWhenDurable(id, message, stale !== undefined)
       this.#staleExecutions.delete(id)

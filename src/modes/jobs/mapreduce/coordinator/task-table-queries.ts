@@ -4,7 +4,7 @@ import { compareByKey, formatJobResult, type KeyValuePair } from '../map-reduce-
 import type { AssignmentsMessage, MapOutputLocation, TaskAssignment } from '../messages.ts'
 import { completedAttemptOf, isTaskDone, type MapReduceTask, type TaskAttempt, type TaskTable } from './task-table.ts'
 
-/** `table` is null if no job runs. `incarnation` is the one that the worker last reported. */
+/** Builds the message that tells a worker, in its last reported `incarnation`, which tasks to run. `table` is null if no job runs. */
 export function assignmentsFor(
   table: TaskTable | null,
   worker: EndpointId,

@@ -1,4 +1,4 @@
-/** The persistent record of a job's tasks and attempts. Map output is lost with its worker; other output is in shared storage. */
+/** The task table: the persistent record of a job's tasks and attempts. Only map output is lost when its worker fails. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 
 /** The phases in order; each waits for all earlier ones. Only file jobs have `cut` (split input) and `join` (merge output). */
@@ -6,10 +6,10 @@ export const TASK_KINDS = ['cut', 'map', 'reduce', 'join'] as const
 export type TaskKind = (typeof TASK_KINDS)[number]
 
 export interface TaskAttempt {
-  /** The attempt's number within the execution, from 1. */
+  /** The attempt's number within this run of the job, counted from 1. */
   readonly id: number
   readonly worker: EndpointId
-  /** The worker's incarnation. A restart loses the previous incarnation's map output. */
+  /** The incarnation of the worker that ran the attempt. A worker that restarts loses its earlier map output. */
   readonly life: number
   state: 'running' | 'done' | 'lost'
 }
@@ -41,7 +41,7 @@ type StoredTask = readonly [kind: TaskKind, number: number, attempts: readonly S
 
 interface StoredTaskTable {
   readonly spec: JobSpec
-  /** The execution id, which is absent in tables stored by earlier versions. */
+  /** The id of this run of the job. Absent in tables stored by earlier versions of this program. */
   readonly execution?: string
   readonly failure: string | null
   readonly tasks: readonly StoredTask[]
@@ -49,7 +49,7 @@ interface StoredTaskTable {
 
 export class TaskTable {
   readonly spec: JobSpec
-  /** The unique id of this run of the job. A restarted job numbers its attempts from 1 again, so they need this id too. */
+  /** The unique id of this run of the job. Attempt numbers start from 1 in each run, so they are unique only with this id. */
   readonly execution: string
   readonly tasks: MapReduceTask[] = []
   failure: string | null = null
@@ -87,7 +87,7 @@ export class TaskTable {
     return this.isDone || this.failure !== null
   }
 
-  /** The unfinished tasks of the earliest unfinished phase. A re-execution can take this back from reduce to map tasks. */
+  /** The unfinished tasks of the earliest unfinished phase. If map output is lost while reducing, these are map tasks again. */
   get readyTasks(): readonly MapReduceTask[] {
     const first = this.tasks.find((task) => !isTaskDone(task))
     return first === undefined ? [] : this.tasks.filter((task) => task.kind === first.kind && !isTaskDone(task))
@@ -107,7 +107,7 @@ export class TaskTable {
     return attempt
   }
 
-  /** The first attempt to finish completes the task. Returns false for any later one. */
+  /** Completes the task with this attempt's output. Returns false if another attempt finished first. */
   completeAttempt(task: MapReduceTask, attempt: TaskAttempt, output: string | null): boolean {
     if (isTaskDone(task)) return false
     attempt.state = 'done'

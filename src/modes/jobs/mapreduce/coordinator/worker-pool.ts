@@ -7,7 +7,7 @@ interface LastReport {
   readonly atUs: number
 }
 
-/** Larger than any worker's attempt count, so that a task's previous worker is picked last. */
+/** Added to the attempt count of the worker that last ran a task. Larger than any real count, so that worker is picked last. */
 const PREVIOUS_WORKER_PENALTY = 1_000
 
 export class WorkerPool {
@@ -19,13 +19,13 @@ export class WorkerPool {
     this.#all = all
   }
 
-  /** Forgets all reports, since those workers may have failed in the meantime. */
+  /** Forgets all worker reports and restarts the timeouts, since the workers may have failed since they reported. */
   reset(nowUs: number): void {
     this.#lastReports.clear()
     this.#listeningSinceUs = nowUs
   }
 
-  /** Called after the coordinator itself was paused, so that no worker is blamed for the silence. */
+  /** Restarts every worker's failure timeout after the coordinator itself was paused, so that none is blamed for the silence. */
   restartTimeouts(nowUs: number): void {
     this.#listeningSinceUs = nowUs
   }
@@ -51,7 +51,7 @@ export class WorkerPool {
     return expired
   }
 
-  /** Picks the idle worker with the fewest attempts. Map tasks get their own slot, as a reduce task may await a re-executed map. */
+  /** Picks the idle worker with the fewest attempts. One that only runs a reduce task is idle for maps, which that task may await. */
   pickIdleWorker(table: TaskTable, { kind, attempts }: MapReduceTask): EndpointId | null {
     const attemptCounts = new Map<EndpointId, number>()
     const busy = new Set<EndpointId>()

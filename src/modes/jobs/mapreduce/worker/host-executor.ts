@@ -1,4 +1,4 @@
-/** The executor for jobs over files. It delegates all I/O and user code to the host, outside the deterministic machine. */
+/** Runs tasks whose input is in files, by handing all I/O and user code to the host process, outside the deterministic state machine. */
 import type { HostTask } from '../../../../protocol/machine.ts'
 import type { JobConfig, TaskAssignment } from '../messages.ts'
 import type { TaskExecutor, TaskOutcome } from './worker.ts'

@@ -41,7 +41,7 @@ interface RunningAttempt {
   callOff: () => void
   /** Number of partitions that a reduce task has fetched completely. */
   fetched: number
-  /** Number of bytes fetched of the next partition, which comes from the map attempt `from`. */
+  /** Bytes fetched so far of the partition now being fetched, which comes from the map attempt `from`. */
   at: number
   from: number | null
   isTaking: boolean
@@ -101,7 +101,7 @@ export class MapReduceWorker {
     if (this.#jobConfig === null) this.#switchJob(terms)
     if (this.#jobConfig === null) return
     if (terms?.request !== this.#execution) {
-      // Either these assignments or this worker is out of date. The coordinator can tell which from the report.
+      // The assignments are for another run of a job. Send a report, from which the coordinator can tell who is out of date.
       reached(situations.foreignOrders)
       this.#report()
       return

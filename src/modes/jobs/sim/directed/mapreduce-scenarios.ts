@@ -1,4 +1,4 @@
-/** Directed scenarios on a fault-free network that expose the known-bad variants of MapReduce. */
+/** Hand-scripted simulations, on a fault-free network, that each expose a known-bad variant of MapReduce. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { SECOND } from '../../../../protocol/time.ts'
 import { DirectedCluster } from '../../../../sim/directed/directed-cluster.ts'

@@ -1,4 +1,4 @@
-/** The pattern syntax of `files=`, as in a shell: `*`, `?`, `[a-z]`, `[!a]` and `{a,b}`. `input-files.ts` applies it to folders, and handles `**`. */
+/** Shell-style patterns for the option `files=`: `*`, `?`, `[a-z]`, `[!a]` and `{a,b}`. `input-files.ts` handles folders and `**`. */
 
 const MAX_ALTERNATIVES = 1_000
 
@@ -20,7 +20,7 @@ export function splitAtCommas(text: string): string[] {
   return parts
 }
 
-/** `a.{txt,md}` becomes `a.txt` and `a.md`. Braces without a comma are ordinary characters. */
+/** Expands braces: `a.{txt,md}` becomes `a.txt` and `a.md`. Braces without a comma are ordinary characters. */
 export function expandBraces(pattern: string): string[] {
   const expanded: string[] = []
   const pending = [pattern]
@@ -43,7 +43,7 @@ export function nameMatcher(pattern: string): (name: string) => boolean {
   return (name) => {
     if (name.startsWith('.') && !pattern.startsWith('.')) return false
     const characters = [...name.normalize('NFC')]
-    // On a mismatch, backtrack: the latest `*` consumes one more character. Earlier stars never need to.
+    // The position of the latest `*`. On a mismatch, that star consumes one more character; earlier stars never need to.
     let [star, starEnd, at] = [-1, 0, 0]
     for (let i = 0; i < characters.length; ) {
       const token = tokens[at]

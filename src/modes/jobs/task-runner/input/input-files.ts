@@ -7,7 +7,7 @@ import { expandBraces, isGlobPattern, nameMatcher, splitAtCommas } from './glob.
 /** Limit on input files, because their list must fit in the memory of one thread. */
 const MAX_FILES = 250_000
 
-/** Returns absolute paths in the order given, sorted within a folder. A file reached twice, even by a symlink, is listed once. */
+/** Lists the input files as absolute paths in the order given, sorted within a folder. Duplicates, even via symlinks, are dropped. */
 export function listInputFiles(list: string): string[] {
   const files: string[] = []
   const seen = new Set<string>()
@@ -26,7 +26,7 @@ export function listInputFiles(list: string): string[] {
   return files
 }
 
-/** Splits the list into names. As in `pathsOf`, an existing name is taken literally, even with commas, blanks or wildcards. */
+/** Splits the value of `files=` into names. A name that exists on disk is taken literally, even with commas, blanks or wildcards. */
 function namesIn(list: string): readonly string[] {
   const names = (pathExists(list) ? [list] : splitAtCommas(list))
     .map((name) => (pathExists(name) ? name : name.trim()))

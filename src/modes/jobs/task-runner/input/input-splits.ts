@@ -15,7 +15,7 @@ const MIN_TASK_BYTES = 4_194_304
 /** The file name length limit of ext4, APFS and most other file systems. */
 const MAX_NAME_BYTES = 255
 
-/** Writes the splits to the job's plan file and returns the number of map tasks. Rejects if the files are unusable. */
+/** Divides the input into splits, one per map task, writes them to the job's plan file and returns their number. Rejects on bad input. */
 export async function splitInput(
   { request, files, out }: JobConfig,
   folders: JobFolders,

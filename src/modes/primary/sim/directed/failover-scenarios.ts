@@ -1,4 +1,4 @@
-/** Directed scenarios that expose the known-bad variants of leases, fencing and failover in primary mode. */
+/** Hand-scripted simulations that each expose a known-bad variant of leases, fencing or failover in primary mode. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { CLIENTS, createFaultFreeWorld, idsOf, runUntilOrFail } from '../../../../sim/directed/fault-free-world.ts'
@@ -43,7 +43,7 @@ function startCluster(seed: number, bug: string, settings: Readonly<Record<strin
   return world
 }
 
-/** The last lease reply is delayed and a successor is appointed. A primary that counts its lease from the reply still serves. */
+/** The reply that grants a lease is delayed until a successor is appointed. A primary that times its lease from the reply serves on. */
 export function delayedLeaseReply(bug: string, seed: number): void {
   const world = startCluster(seed, bug)
   const old = awaitServingPrimary(world, world.nodes)

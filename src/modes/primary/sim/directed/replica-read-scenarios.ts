@@ -1,4 +1,4 @@
-/** Directed scenarios for replica reads in primary mode, judged by the same session-guarantee checker that labs use. */
+/** Hand-scripted simulations of replica reads in primary mode, judged by the checker of session guarantees. */
 import type { Verdict } from '../../../../checkers/checker.ts'
 import { sessionsChecker } from '../../../../checkers/versions/session-guarantees.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'

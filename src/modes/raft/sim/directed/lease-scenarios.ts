@@ -1,4 +1,4 @@
-/** Directed scenarios for lease reads. If one lease rule is missing, an old leader serves a read after a new leader was elected. */
+/** Hand-scripted simulations of lease reads. If a lease rule is missing, an old leader serves a read after a new one was elected. */
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { createFaultFreeWorld, setLinksOf } from '../../../../sim/directed/fault-free-world.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'

@@ -1,4 +1,4 @@
-/** A directed scenario that fails if a safety rule for Raft membership changes is missing. */
+/** A hand-scripted simulation that fails if a safety rule for Raft membership changes is missing. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { createFaultFreeWorld, idsOf, runUntilOrFail } from '../../../../sim/directed/fault-free-world.ts'
@@ -42,7 +42,7 @@ export function competingMembershipChanges(bug: string, seed: number): void {
   setLinks(world, idsOf([first]), idsOf([newcomer]), 'join')
   runUntilOrFail(world, 'the first leader makes it a voter', () => statusOf(first).voters.length === 5)
 
-  // Cut off the second leader's voter right after its vote, so that it misses the new term's no-op entry.
+  // Find the second leader. The node that elected it is cut off right after voting, so that it misses the new term's no-op entry.
   const winner = (): SimEndpoint | undefined =>
     others.find((node) => others.some((voter) => statusOf(voter).vote === node.id && voter !== node))
   runUntilOrFail(world, 'one of them gets a vote', () => winner() !== undefined)

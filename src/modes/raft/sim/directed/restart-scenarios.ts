@@ -1,4 +1,4 @@
-/** Directed Raft scenarios around node restarts, which random faults almost never produce. */
+/** Hand-scripted Raft simulations of restart timings that random faults almost never produce. */
 import type { EndpointId, OperationResult } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { CLIENTS, createFaultFreeWorld, setLinksOf } from '../../../../sim/directed/fault-free-world.ts'
@@ -9,7 +9,7 @@ import type { World } from '../../../../sim/world/world.ts'
 import { raft } from '../../mode.ts'
 import { RaftInvariantChecker } from '../invariants/invariant-checker.ts'
 
-/** Creates a world with small appends and without CheckQuorum, so that an isolated leader stays leader. */
+/** Creates a simulated Raft cluster with small appends and without CheckQuorum, so that an isolated leader stays leader. */
 function raftWorld(
   seed: number,
   bug: string,
@@ -70,7 +70,7 @@ export function truncatedTailReturns(bug: string, seed: number): void {
 
 const DUPLICATE_DELAY_US = 3 * SECOND
 
-/** A follower definitely refuses a write, restarts, and becomes leader. A delayed duplicate of the write must not be applied. */
+/** A follower refuses a write as certainly not applied, restarts and becomes leader. A delayed duplicate of the write must not apply. */
 export function duplicateForOldIncarnation(bug: string, seed: number): void {
   const outcomes: string[] = []
   const world = raftWorld(seed, bug, ['n1', 'n2'], (_client, { outcome }) => outcomes.push(outcome))

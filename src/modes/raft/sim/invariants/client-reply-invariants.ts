@@ -1,4 +1,6 @@
-/** Checks a node's replies to clients: a definitely refused write is never appended, and a change reported as done is committed. */
+/**
+ * Checks replies to clients: a write refused as definitely failed is never appended, and a membership change reported done is committed.
+ */
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { Membership } from '../../membership/membership.ts'
 import type { MembershipRequest } from '../../messages.ts'
@@ -29,7 +31,7 @@ export class ClientReplyInvariants {
       const attempts = step.received.flatMap(({ peer, message }) =>
         message.type === 'write' && message.session === command.session ? [`${peer} ${message.request} ${message.attempt}`] : [],
       )
-      // If several attempts arrived in one step, the entry cannot be attributed to one of them.
+      // If several attempts of the request arrived in one step, there is no telling which one produced the log entry.
       const [attempt, other] = new Set(attempts)
       if (attempt !== undefined && other === undefined) this.#recordOutcome(step, attempt, 'appended')
     }

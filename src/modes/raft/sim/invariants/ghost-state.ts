@@ -1,4 +1,4 @@
-/** Ghost state for Raft's invariants: the cluster's global history of leaders, votes, entries and commits, whatever any node remembers. */
+/** The cluster-wide history of leaders, votes, entries and commits, kept outside the nodes ("ghost state") to check Raft's invariants. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { Membership } from '../../membership/membership.ts'
@@ -16,10 +16,10 @@ interface Leader {
 export class RaftGhostState {
   readonly #leaders = new Map<number, Leader>()
   readonly #digests = new Map<number, number>()
-  /** The session table's digest, by applied index. */
+  /** A hash of the client session table at each applied log index. */
   readonly #sessions = new Map<number, string>()
   readonly #snapshots = new Map<number, string>()
-  /** The entry digests of each term's leader. A leader's log only grows during its term. */
+  /** For each term, the hashes of its leader's log entries. A leader's log only grows during its term. */
   readonly #leaderLogs = new Map<number, number[]>()
   readonly #committed: (ModelEntry & { readonly inTerm: number })[] = []
   #configurations = 0
@@ -63,7 +63,7 @@ export class RaftGhostState {
     return this.#leaders.size
   }
 
-  /** Checks Election Safety (§5.2): one leader per term, where a restarted node counts as another. True if the leader is new. */
+  /** Checks Election Safety (§5.2): one leader per term, even across a restart. Returns true if this leader was not recorded before. */
   recordLeader(node: EndpointId, incarnation: number, term: number, voter: string = node): boolean {
     const leader = { node, incarnation }
     const recorded = this.#leaders.get(term)
@@ -82,7 +82,7 @@ export class RaftGhostState {
     return this.#leaders.get(term)?.node ?? null
   }
 
-  /** A node that serves a lease read must be the newest leader in real time (Raft dissertation §6.4.1). */
+  /** Checks that a node serving a lease read is the newest leader in real time (Raft dissertation §6.4.1). */
   checkLeaseRead(node: EndpointId, term: number): void {
     const newest = this.#newestTerm
     const leader = this.#leaders.get(newest)
@@ -123,7 +123,7 @@ export class RaftGhostState {
     this.#votes.set(key, candidate)
   }
 
-  /** Log Matching (Raft paper §5.3): logs with an entry of the same index and term are identical up to that entry. */
+  /** Records an entry and checks Log Matching (Raft paper §5.3): logs that share an index and term are identical up to there. */
   recordEntry(node: EndpointId, index: number, term: number, digest: number): void {
     const key = term * MAX_INDEX + index
     const recorded = this.#digests.get(key)
@@ -165,7 +165,7 @@ export class RaftGhostState {
   checkLeaderCompleteness(node: EndpointId, log: RaftLogModel, term: number): void {
     const matched = this.committedPrefixLength(log)
     const next = this.#committed[matched]
-    // A leader of an older term may be elected after a newer term has committed entries, and need not have those.
+    // Require only entries committed before this leader's term: a late-elected leader need not have those of newer terms.
     if (next !== undefined && next.inTerm < term) {
       throw new Violation(
         'leader completeness',

@@ -28,14 +28,14 @@ interface ObservedNode {
   readonly votes: VoteInvariants
   readonly reads: ReadInvariants
   readonly replies: ClientReplyInvariants
-  /** Last indexes of the snapshots of which this incarnation has received a chunk. */
+  /** The snapshots of which the node has received a chunk since its last start, each identified by its last log index. */
   readonly offeredSnapshots: Set<number>
   incarnation: number
-  /** The node's durable log before a disk loss, which still counts in quorum checks since its acks were valid. Null once readmitted. */
+  /** The node's durable log from before its disk was wiped. It counts in quorum checks until the node is readmitted; then null. */
   logBeforeWipe: RaftLogModel | null
   /** Number of disks that the node has had. With each new disk it counts as a new voter. */
   disks: number
-  /** The status after the last step of this incarnation; null before the first. */
+  /** The node's status after its latest step; null until its first step since it started. */
   status: RaftStatus | null
 }
 
@@ -90,7 +90,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     // Only a WAL write can change the log, and thus its common prefix with the committed log.
     const changesLog = output.store.some(({ stream }) => stream === 'log')
     const heldCommitted = changesLog ? this.#ghost.committedPrefixLength(records.stored) : 0
-    // Use the configuration from before this step: a leader appends a new one only after it has committed.
+    // Use the configuration from before this step: within a step, a leader commits first and only then appends a new configuration.
     const configuration = this.#membershipInvariants.configurationOf(records.stored)
     const appended: DecodedEntry[] = []
     for (const { stream, bytes } of output.store) {
@@ -140,7 +140,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     return this.#transfers.get(this.#observed(id).status?.term ?? 0)?.to ?? null
   }
 
-  /** Detects a late TimeoutNow. Only the checker can: the receiver does not know that the leader abandoned the transfer. */
+  /** Counts elections started by the TimeoutNow of an abandoned leadership transfer, which the receiver itself cannot recognize. */
   #trackTransfers({ events, received }: RaftStep): void {
     for (const { type, term, to } of events) {
       if (type === 'transfer-began' || type === 'transfer-given-up') {
@@ -160,7 +160,7 @@ export class RaftInvariantChecker implements InvariantChecker {
       const safe = durable.term > sent.term || (durable.term === sent.term && durable.vote === to)
       if (!safe) this.#failSentBeforeSync(from, `its vote for ${to} in term ${sent.term}`)
     } else if (sent.type === 'vote-reply' || sent.type === 'append-reply') {
-      // These replies need a durable term. Heartbeat replies do not, because they only confirm past leadership.
+      // The term in these replies must be durable before they are sent. Heartbeat replies are exempt: they only confirm past leadership.
       if (durable.term < sent.term) this.#failSentBeforeSync(from, `term ${sent.term}, which its answer names,`)
       if (sent.type === 'append-reply' && sent.ok) this.#checkAcknowledgement(from, durable, sent)
     } else if (sent.type === 'heartbeat-reply') {
@@ -176,17 +176,19 @@ export class RaftInvariantChecker implements InvariantChecker {
     }
   }
 
-  /** A candidate's vote and log must be durable first, or after a crash it could campaign in that term with a shorter log. */
+  /**
+   * Checks that a candidate's vote and log are durable before it asks for votes, lest it campaign again with a shorter log after a crash.
+   */
   #checkVoteRequest(from: EndpointId, durable: RaftLogModel, { term, lastIndex, lastTerm }: Extract<RaftMessage, { type: 'vote' }>): void {
     if (durable.term > term) return
     if (durable.term < term || durable.vote !== from) this.#failSentBeforeSync(from, `its candidacy in term ${term}`)
-    // Once the term has a leader, that leader may have overwritten the entries, and the request cannot win any more.
+    // Skip this check once the term has a leader, which may have overwritten the entries. The vote request can no longer win then.
     if (durable.termAt(lastIndex) !== lastTerm && this.#ghost.leaderOf(term) === null) {
       this.#failSentBeforeSync(from, `a log that ends at ${lastIndex} in term ${lastTerm}, for which it asks for votes,`)
     }
   }
 
-  /** Acknowledged entries must be durable and must equal the leader's (Raft paper §5.3). Comparing lengths is not enough. */
+  /** Checks that the entries a follower acknowledges are durable and equal the leader's (Raft paper §5.3), not just as many. */
   #checkAcknowledgement(from: EndpointId, durable: RaftLogModel, { term, index }: { readonly term: number; readonly index: number }): void {
     // A newer term may have overwritten the entries since. The reply to the older leader is then harmless.
     if (durable.term !== term) return
@@ -317,7 +319,7 @@ export class RaftInvariantChecker implements InvariantChecker {
 
   #checkSnapshotInstall({ id, offeredSnapshots }: ObservedNode, after: RaftStatus): void {
     this.#installed++
-    // A power loss can keep snapshot chunks but lose their sender's term, so the node might acknowledge them to an older leader.
+    // A snapshot may be installed only if a leader sent a chunk since the restart, as a power loss can keep chunks but lose their term.
     if (!offeredSnapshots.has(after.snapshot)) {
       throw new Violation('snapshot', `${id} installs a snapshot up to entry ${after.snapshot} that no leader has sent it since it started`)
     }
@@ -366,7 +368,7 @@ export class RaftInvariantChecker implements InvariantChecker {
       this.#checkCommittedOnQuorum([configuration], `when ${node.id} committed it`)
   }
 
-  /** Checks that each match index is backed by the follower's disk, unless the follower has moved to a newer term. */
+  /** Checks that each follower has durably stored what the leader believes it has (matchIndex), unless it moved to a newer term. */
   #checkLeaderProgress(node: ObservedNode, before: RaftStatus | null, after: RaftStatus): void {
     if (after.commit === after.last && after.uncommittedBytes !== 0) {
       throw new Violation('progress', `${node.id} has committed its whole log, but counts ${after.uncommittedBytes} uncommitted bytes`)
@@ -388,7 +390,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     }
   }
 
-  /** Committed entries must be durable on a quorum to survive power loss. Any configuration counts, as new ones apply on append. */
+  /** Checks that committed entries are durable on a quorum of at least one of these configurations, and so survive power loss. */
   #checkCommittedOnQuorum(memberships: readonly Membership[], when: string): void {
     const tip = this.#ghost.committed
     const holders = [...this.#nodes.values()]

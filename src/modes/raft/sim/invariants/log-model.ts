@@ -41,7 +41,7 @@ export class RaftLogModel {
     return this.entries.length
   }
 
-  /** Returns 0 for index 0, and null past the end of the log. */
+  /** Returns the hash of the log up to `index`: 0 for index 0, and null past the end of the log. */
   digestAt(index: number): number | null {
     return index === 0 ? 0 : (this.entries[index - 1]?.digest ?? null)
   }
@@ -94,7 +94,7 @@ export class RaftLogModel {
     model.entries.push(...committed(before.index))
     for (const [i, record] of records.entries()) {
       if (i < markerAt && (record.kind === 'snapshot' || (record.kind === 'entry' && i < firstAt))) continue
-      // The hard state with this entry's term may have been compacted. It is written again before the snapshot marker.
+      // Take the term from the entry: the term's own record may be compacted, and is rewritten only before the snapshot marker.
       if (i < markerAt && record.kind === 'entry' && record.entry.term > model.term) [model.term, model.vote] = [record.entry.term, null]
       model.apply(node, record)
     }

@@ -17,10 +17,10 @@ export class MembershipInvariants {
     return log.membership ?? this.#initial
   }
 
-  /** A node must use the newest configuration in its log, committed or not, and revert if that entry is truncated (dissertation §4.1). */
+  /** Checks that a node uses the newest configuration in its log, committed or not, even after a truncation (dissertation §4.1). */
   checkActiveConfiguration(node: EndpointId, log: RaftLogModel, status: RaftStatus): void {
     const [claimed, logged] = [new Membership(status), this.configurationOf(log)]
-    // An initial voter that left and rejoins with an empty disk is started with only the other initial voters.
+    // An initial voter that left and rejoins with an empty disk starts with a configuration of only the other initial voters.
     const isRejoining = log.membership === null && !claimed.has(node)
     if (claimed.description === (isRejoining ? new Membership({ voters: logged.others(node) }) : logged).description) return
     throw new Violation('membership', `${node} goes by ${claimed.description}, but its log says ${logged.description}`)
@@ -44,7 +44,7 @@ export class MembershipInvariants {
   checkChangeStart(node: EndpointId, log: RaftLogModel, commit: number, next: Membership): void {
     const { membershipIndex } = log
     const before = this.configurationOf(log)
-    // Until the leader commits in its own term, an earlier leader's change may be in effect elsewhere (the 2015 correction to §4.1).
+    // A leader must commit in its own term before changing membership, as an earlier change may still be in effect (2015 fix to §4.1).
     if (log.termAt(commit) !== log.term) {
       throw new Violation('membership', `${node} goes to ${next.description} before an entry of its term ${log.term} is committed`)
     }
@@ -68,7 +68,7 @@ export class MembershipInvariants {
   }
 }
 
-/** Whether the matching nodes form a quorum. Avoids `Membership.hasQuorum`, so that a bug there cannot fool the checker. */
+/** Whether the nodes that satisfy `predicate` form a quorum. Avoids `Membership.hasQuorum`, so a bug there cannot fool the checker. */
 export function isQuorum({ voters, outgoing }: Membership, predicate: (id: EndpointId) => boolean): boolean {
   const isMajority = (ids: readonly EndpointId[]): boolean => 2 * ids.filter(predicate).length > ids.length
   return isMajority(voters) && (outgoing.length === 0 || isMajority(outgoing))

@@ -1,4 +1,4 @@
-/** Checks each read at the node (Raft dissertation §6.4), since clients notice an unsafe read only if the key just changed. */
+/** Checks that a node serves each read safely (Raft dissertation §6.4). Clients would notice a violation only if the key just changed. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { RaftGhostState } from './ghost-state.ts'
@@ -13,7 +13,7 @@ interface ReadArrival {
   readonly ledTerm: number | null
 }
 
-/** The promises on which a leader may base its lease. Times are on the leader's clock. */
+/** The followers' promises not to vote, on which a leader may base its lease. Times are on the leader's clock. */
 interface LeaseBasis {
   readonly term: number
   /** For each heartbeat round, the earliest time at which a promise made in reply to it expires. */
@@ -25,7 +25,7 @@ interface LeaseBasis {
 
 export class ReadInvariants {
   readonly #ghost: RaftGhostState
-  /** Arrivals by sender and request id. Served reads are kept, since the network may deliver a duplicate. */
+  /** The cluster's state when each read arrived, by sender and request id. Kept after the reply, since a duplicate may follow. */
   readonly #arrivals = new Map<string, ReadArrival>()
   #lease: LeaseBasis | null = null
 
@@ -95,7 +95,7 @@ export class ReadInvariants {
     }
   }
 
-  /** A lease needs unexpired promises from a quorum, and ends permanently once TimeoutNow is sent, since that may still arrive. */
+  /** Checks that a lease rests on unexpired promises from a quorum, and that no TimeoutNow, which voids it for good, was sent. */
   #checkLease({ id, nowUs, after, memberships }: RaftStep): void {
     const lease = this.#lease
     const reads = `${id} answers reads under its lease of term ${after.term}`

@@ -1,4 +1,4 @@
-/** Invariants on terms and votes (Raft paper §5.1, §5.2, §5.4.1). They fail at the offending step, even without a second leader. */
+/** Checks the rules on terms and votes (Raft paper §5.1, §5.2, §5.4.1) at each step, even if breaking them elects no second leader. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { RaftMessage } from '../../messages.ts'
@@ -22,7 +22,7 @@ export class VoteInvariants {
   /** When the node's lease promises expire, on its own clock. Promises remain binding across a restart. */
   #promisedUntilUs = Number.NEGATIVE_INFINITY
 
-  /** A wiped node is released from its promises: it cannot remember them, and does not vote until it is readmitted. */
+  /** Releases a wiped node from its lease promises: it cannot remember them, and does not vote until it is readmitted. */
   recordWipe(): void {
     this.#promisedUntilUs = Number.NEGATIVE_INFINITY
   }

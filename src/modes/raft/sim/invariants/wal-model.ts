@@ -93,7 +93,7 @@ export class RaftWalModel {
     else for (const record of this.#log.sync(upTo)) this.durable.apply(this.#id, record)
   }
 
-  /** Checks that the records left after a compaction imply the same state as before. */
+  /** Checks that the WAL records left after a compaction rebuild the same state as all the records did before. */
   checkCompaction(stream: Stream, upTo: number): void {
     const records = stream === 'log' ? this.#log : this.#bulk
     const unsynced = records.pending.find(({ position }) => position <= upTo)

@@ -1,4 +1,4 @@
-/** Directed scenarios that expose the known-bad variants of shard migration. */
+/** Hand-written simulator scenarios that expose the deliberate bugs (known-bad variants) in shard migration. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'

@@ -1,4 +1,4 @@
-/** A sharded cluster on a fault-free network, with helpers for directed scenarios. */
+/** A simulated sharded cluster on a fault-free network, with convenience methods for hand-written scenarios. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { DirectedCluster } from '../../../../sim/directed/directed-cluster.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'

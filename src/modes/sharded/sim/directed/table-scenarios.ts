@@ -1,4 +1,4 @@
-/** Directed scenarios in which the `tables` checker must catch the known-bad variants of the table client. */
+/** Hand-written simulator scenarios in which the `tables` checker must catch the table client's deliberate bugs. */
 import { modeStoreChecker } from '../../../../checkers/mode-store-adapter.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { tables } from '../../tables/checker/table-checker.ts'

@@ -16,9 +16,9 @@ export class ControllerInvariants {
   readonly #ledger: Pick<ShardLedger, 'hasOpened'>
   /** The last term in which each controller sent a message as the leader. Empty with a single controller. */
   readonly #terms = new Map<EndpointId, number>()
-  /** The newest term that had a leader when a request first reached a controller, keyed by controller and request id. */
+  /** For each controller and request id: the newest term that had a leader when the request first arrived at that controller. */
   readonly #arrivals = new Map<string, number>()
-  /** The bounds and group announced to clients, keyed by map version and shard id. */
+  /** The key range and owning group that clients were told for each shard, keyed by map version and shard id. */
   readonly #announced = new Map<string, string>()
   readonly #checked = new WeakSet<ShardMap>()
   #newestTerm = 0
@@ -35,7 +35,7 @@ export class ControllerInvariants {
       this.#terms.set(node, body.term)
       this.#newestTerm = Math.max(this.#newestTerm, body.term)
     }
-    // A message that waits for an fsync may never be sent, so only those sent now are checked.
+    // Check only the messages sent immediately: one that waits for an fsync may never be sent.
     for (const { message } of output.send) {
       const reply = message as ShardControllerReply
       if (reply.type === 'shard-map') this.#checkShardMap(node, reply.map)
@@ -50,7 +50,7 @@ export class ControllerInvariants {
     if ((this.#terms.get(node) ?? this.#newestTerm) < this.#newestTerm) reached(situations.deposedAsked)
   }
 
-  /** Once a later term has a leader, no majority confirms an earlier one (Raft dissertation §6.4). */
+  /** Throws if a controller answers as leader although a later term had a leader before the request arrived (Raft dissertation §6.4). */
   #checkLeadership(node: EndpointId, { type, request }: Exclude<ShardControllerReply, { type: 'shard-map' }>): void {
     const term = this.#terms.get(node) ?? 0
     const newest = this.#arrivals.get(`${node} ${request}`) ?? 0

@@ -14,7 +14,7 @@ interface AppliedWrite {
   readonly site: WriteSite
 }
 
-/** Operation ids are `c1.INCARNATION.SEQUENCE`, counted from 1. A simulated client never restarts. */
+/** Extracts the sequence number (from 1) of an operation id `c1.INCARNATION.SEQUENCE`. Simulated clients have only one incarnation. */
 function sequenceOf({ op = '' }: StoreCommand): number {
   return Number(op.slice(op.lastIndexOf('.') + 1))
 }
@@ -61,7 +61,9 @@ export class WriteLedger {
     this.#failed.add(name)
   }
 
-  /** Checks that a key's owner would not reapply a client's last write, and keeps its result while the client may be waiting. */
+  /**
+   * Checks that the key's owner would deduplicate a retry of each client's last write, with the same result if the client may still wait.
+   */
   checkDeduplication(group: string, owner: ShardOwner, key: string): void {
     for (const [client, { change, answer }] of this.#last.get(key) ?? []) {
       const retryResult = owner.intercept(change)

@@ -1,4 +1,4 @@
-/** Detects a group's rare situations, for coverage, from the effects of its committed entries. */
+/** Records for test coverage which rare situations a replica group has reached, judging by the effects of its committed entries. */
 import type { StoreCommand, StoreResponse } from '../../../../models/state-machine.ts'
 import { reached } from '../../../../protocol/situations.ts'
 import type { HeldShard } from '../../group/shard-state-machine.ts'
@@ -8,7 +8,7 @@ import type { WriteSite } from './exactly-once-writes.ts'
 interface WriteObservation {
   readonly group: string
   readonly shard: HeldShard | undefined
-  /** The refusal or cached result; null if the write is applied. */
+  /** The group's refusal of the write, or its cached result for a retry; null if the write is applied now. */
   readonly answer: StoreResponse | null
   /** The group and shard where the write was first applied, if this is a retry. */
   readonly firstSite: WriteSite | null
@@ -18,7 +18,7 @@ interface CommandObservation {
   readonly group: string
   readonly command: StoreCommand
   readonly answer: StoreResponse
-  /** A shard that changed is in both `added` and `removed`. */
+  /** The shards that the command added to the group. A modified shard appears in both `added` and `removed`. */
   readonly added: readonly HeldShard[]
   readonly removed: readonly HeldShard[]
   readonly liveKeys: readonly string[]

@@ -62,7 +62,10 @@ export class ShardedInvariantChecker extends GroupRaftInvariants {
     return null
   }
 
-  /** At rest, every migration must be finished, and the map must list exactly the shards that the groups have open. */
+  /**
+   * Returns why the shard map and the groups disagree, or null. At rest no migration may be pending, and the map must list exactly the open
+   * shards.
+   */
   #whyMapDiffers(): string | null {
     const { activeController } = this
     if (activeController === null || activeController.version === 0) return 'no controller has a map'

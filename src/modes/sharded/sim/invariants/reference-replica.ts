@@ -1,6 +1,6 @@
 /**
- * A reference replica of one group. It applies each entry at the moment when the first server commits it, and never restarts. The ledger
- * checks this replica entry by entry; the servers, which apply in batches and load snapshots, must have the same store.
+ * An ideal replica of one group, which applies each entry as soon as any server commits it and never restarts. Shard ownership is checked
+ * on this replica after every entry; the servers, which apply in batches and load snapshots, must have the same store.
  */
 import { storeOf } from '../../../../models/operations.ts'
 import type { EndpointId, InspectQuery } from '../../../../protocol/machine.ts'
@@ -16,7 +16,7 @@ import type { ShardLedger } from './shard-ownership.ts'
 
 export type InspectNode = (node: EndpointId, query: InspectQuery) => unknown
 
-/** A digest reads the whole store, so a server is compared only after a snapshot and then once per this many controller commands. */
+/** Hashing a whole store is slow, so a server is compared only after loading a snapshot and once per this many controller commands. */
 const COMPARE_EVERY_COMMANDS = 16
 
 export class ReferenceReplica {
@@ -24,7 +24,7 @@ export class ReferenceReplica {
   readonly #ledger: ShardLedger
   readonly #store: ReplicatedStore
   readonly #unapplied = new Map<EndpointId, Map<number, RaftCommand>>()
-  /** The command count at each server's last comparison. A server without an entry is due. */
+  /** How many controller commands had been applied when each server was last compared. A server not listed is compared next. */
   readonly #comparedAt = new Map<EndpointId, number>()
   #applied = 0
   #commandCount = 0

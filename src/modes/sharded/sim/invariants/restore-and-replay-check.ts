@@ -1,6 +1,6 @@
 /**
- * At any time a server may restore a snapshot, or an earlier controller's command may arrive late. A seed rarely does either at the
- * critical moment, so this probe tries both on the reference replica after a group's shards change.
+ * Checks that a group's shards survive a snapshot restore and late duplicates of controller commands. Random runs rarely hit the critical
+ * moment, so both are tried on the group's reference replica after its shards change.
  */
 import { KvStore } from '../../../../models/kv-store.ts'
 import type { StoreCommand } from '../../../../models/state-machine.ts'
@@ -15,9 +15,9 @@ export interface GroupShardState {
   readonly parts: ShardStateMachine
 }
 
-/** After this many changes of a group only a sample is probed, since a rebalancing has dozens of similar migrations. */
+/** A group's first this many shard changes are all checked, later ones only in part: rebalancing has dozens of similar migrations. */
 const ALWAYS_PROBED = 16
-/** An odd stride, so that the sample includes every step of a migration. */
+/** Of the later shard changes, one in this many is checked. The number is odd, so that every step of a migration gets its turn. */
 const SAMPLE_EVERY = 7
 const RECENT_COMMANDS = 6
 
@@ -31,7 +31,7 @@ export class ReplayProbe {
     this.#createShards = createShards
   }
 
-  /** Probes the group after `command` has changed it. `check` gets a copy restored from a snapshot. */
+  /** Tests a snapshot restore and late duplicate commands after `command` changed the group. `check` receives the restored copy. */
   after(command: StoreCommand, check: (restored: ShardStateMachine) => void): void {
     const count = this.#commands.push(command)
     if (count > ALWAYS_PROBED && count % SAMPLE_EVERY !== 0) return

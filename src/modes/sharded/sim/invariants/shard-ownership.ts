@@ -19,13 +19,13 @@ export class ShardLedger {
   readonly #placement: Placement
   readonly #createShards: ShardStateMachineFactory
   readonly #groupStates = new Map<string, GroupShardState>()
-  /** Every key that has been written. The value is null after a delete. */
+  /** The position and current value of every key that has been written. The value is null after a delete. */
   readonly #keys = new Map<string, { readonly place: string; value: string | null }>()
   /** An entry such as `g1 p7` for each shard that was ever open in a group. */
   readonly #opened = new Set<string>()
   #held: readonly ShardHolding[] = []
 
-  /** Tests pass a broken implementation as `createShards`. */
+  /** `createShards` builds each group's shard state machine; tests pass a broken one. */
   constructor(placement: Placement, createShards: ShardStateMachineFactory = (keys) => new ShardStateMachine(keys, placement, 'none')) {
     this.#placement = placement
     this.#createShards = createShards
@@ -151,7 +151,7 @@ export class ShardLedger {
     }
   }
 
-  /** A key's owner must have its current value. While there is no owner, a frozen copy must have it. */
+  /** Checks that each key's owner has its current value or, during a migration without an owner, that a frozen copy has it. */
   #checkValuesPreserved(): void {
     for (const [key, { place: position, value }] of this.#keys) {
       const owner = this.#openShardAt(position)

@@ -42,7 +42,7 @@ export class RowWriteHistory {
     return writes.filter(({ operation }) => operation.end >= lastBegin).map(({ sets }) => sets.get(column) ?? null)
   }
 
-  /** Whether an acknowledged write overlapped the read or an indeterminate one began during it, so that fragments may disagree. */
+  /** Whether the row may have changed during the read: an acknowledged write overlapped it, or one of unknown outcome began during it. */
   changesDuring({ begin, end }: ReadInterval): boolean {
     return this.#writes.some(
       ({ operation }) => operation.begin < end && (operation.outcome === 'ok' ? operation.end : operation.begin) > begin,

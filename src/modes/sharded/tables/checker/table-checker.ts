@@ -52,7 +52,7 @@ function checkTableHistory(operations: readonly RecordedOperation[]): StoreVerdi
   }
 }
 
-/** Normalises row keys to NFC, as writes do. Earlier versions stored a key as it was typed. */
+/** Parses the rows recorded in a history result, by primary key. Keys are normalised to Unicode NFC, which earlier versions did not do. */
 function rowsFromFact(fact: string | number | undefined): ReadonlyMap<string, TableRow> {
   return new Map([...parseFragmentScan(String(fact ?? ''))].map(([key, row]) => [normalizePrimaryKey('NFC', key), row]))
 }
@@ -119,7 +119,7 @@ function formatCell(row: TableRow, column: string): string {
   return formatFieldValue(row.get(column) ?? null)
 }
 
-/** Finds a successful select that omitted a matching row, showed another one, or showed a stale value. */
+/** Finds a successful select that omitted a matching row, returned a row that does not match, or returned a stale value. */
 function checkSelects(
   table: FragmentedTable,
   operations: readonly RecordedOperation[],

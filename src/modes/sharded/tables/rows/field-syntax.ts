@@ -1,9 +1,12 @@
-/** The syntax of rows and queries in commands, storage and histories, such as `101 Rubi "Tel Aviv" null` or `city=Oslo show=fname`. */
+/**
+ * Parses and formats the fields of rows and queries, such as `101 Rubi "Tel Aviv" null` or `city=Oslo show=fname`. Commands, storage and
+ * histories share this syntax.
+ */
 
 export interface RowField {
   /** The name before `=`; null for a positional value. */
   readonly name: string | null
-  /** An unquoted `null` parses as null. */
+  /** The field's value; null if the text is an unquoted `null`. */
   readonly value: string | null
 }
 
@@ -25,7 +28,7 @@ export function parseRowFields(text: string): readonly RowField[] {
   return fields
 }
 
-/** Parses fields and normalises their values to NFC, in which tables store and compare text, so that both encodings of ë are equal. */
+/** Parses fields and normalises their values to Unicode NFC, the form that tables use, so that both encodings of ë compare equal. */
 export function parseNormalizedFields(text: string): readonly RowField[] {
   return parseRowFields(text).map(({ name, value }) => ({ name, value: value?.normalize('NFC') ?? null }))
 }

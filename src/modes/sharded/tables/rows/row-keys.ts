@@ -25,7 +25,7 @@ export function decodePrimaryKey(text: string): readonly string[] {
   return text.split(',').map((value) => value.replace(/%(25|2c|2f)/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16))))
 }
 
-/** Normalises each value of a key separately, so that a combining accent never joins the last digit of an escape. */
+/** Unicode-normalises each value in a primary key separately, so that a combining accent never merges with a preceding `%` escape. */
 export function normalizePrimaryKey(form: 'NFC' | 'NFD', key: string): string {
   return encodePrimaryKey(decodePrimaryKey(key).map((value) => value.normalize(form)))
 }

@@ -1,13 +1,15 @@
-/** The stored form of a row: a line of columns, then a JSON line of update metadata (absent if never updated, or in old data). */
+/**
+ * The stored form of a row: a line of columns, then a JSON line with its version and move state (absent if never updated, or in old data).
+ */
 
 export interface RowRecord {
   /** The columns as encoded by `encodeColumns`; null if the row is absent or has moved away and left a tombstone. */
   readonly columns: string | null
   /** Increases with each write, so that a record's text never repeats and a delayed compare-and-set fails (the ABA problem). */
   readonly version: number
-  /** Set while the row is moving away. `to` is the shard of its new fragment, and `id` is the version that took the lock. */
+  /** Set while the row moves to another fragment. `to` is that fragment's shard; `id` is the row's version when it was locked. */
   readonly lock?: { readonly to: string; readonly id: number } | undefined
-  /** For each source shard, the lock id of the newest row move from there that was committed here. */
+  /** Records which moves of the row into this fragment have committed: the newest move's lock id, by source shard. */
   readonly commits?: Readonly<Record<string, number>> | undefined
 }
 

@@ -42,7 +42,7 @@ export function primaryKeyOf({ key }: Pick<FragmentedTable, 'key'>, row: TableRo
   return values.includes('') ? null : encodePrimaryKey(values)
 }
 
-/** Recovers the key columns from an encoded primary key; fragments do not store them with the other columns. */
+/** Decodes a primary key into its column values, which fragments do not store with the other columns. */
 export function primaryKeyColumns({ key }: Pick<FragmentedTable, 'key'>, text: string): TableRow {
   const values = decodePrimaryKey(text)
   return new Map(key.map((name, i) => [name, values[i]?.normalize('NFC') ?? null]))
@@ -52,7 +52,7 @@ export function validateRow({ columns }: FragmentedTable, row: TableRow): string
   return columns.reduce<string | null>((why, column) => why ?? validateValue(column, row.get(column.name) ?? null), null)
 }
 
-/** Returns the fragments that store a row: one under horizontal fragmentation (none if no range matches), and all under vertical. */
+/** Returns the fragments that store a row: all of them if the table is split by columns, else the one whose range matches, if any. */
 export function fragmentsForRow({ rangeColumn, fragments }: FragmentedTable, row: TableRow): readonly TableFragment[] {
   return rangeColumn === null ? fragments : fragments.filter((fragment) => fragmentAccepts(fragment, row.get(rangeColumn) ?? null))
 }

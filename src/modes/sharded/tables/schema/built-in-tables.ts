@@ -2,9 +2,9 @@
 import type { Fragmentation, RowFragmentSpec, TableColumn, TableDefinition } from './table-schema.ts'
 
 interface BuiltInTable {
-  /** The first column is the primary key. */
+  /** The table's columns; the first is the primary key. */
   readonly columns: readonly TableColumn[]
-  /** The first fragmentation is the default. */
+  /** The ways to split the table into fragments, by name. The first is the default. */
   readonly fragmentations: Readonly<Record<string, Fragmentation>>
 }
 

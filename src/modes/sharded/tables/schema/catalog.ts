@@ -29,7 +29,7 @@ export function findTable(name: string, settings: Settings, placement: Placement
   return definition === null ? null : buildTable(definition, placement)
 }
 
-/** Rebuilds a table from a history's `cut` field: a built-in fragmentation's name or a whole definition. Null if neither. */
+/** Rebuilds a table's schema from a history's `cut` field, which holds a built-in fragmentation's name or a whole definition; else null. */
 export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTable | null {
   const declared = parseTableDefinitions(String(cut))
   const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)

@@ -18,7 +18,7 @@ import {
   validateValue,
 } from './table-schema.ts'
 
-/** Enough tables for any lesson, and few enough to list on one screen. */
+/** Maximum number of user-defined tables: enough for any lesson, and few enough to list on one screen. */
 const MAX_TABLES = 16
 const MAX_COLUMNS = 32
 const DATE_BOUND = /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/
@@ -30,7 +30,7 @@ const RESERVED_COLUMN_NAMES = ['show', 'as', 'via', 'timeout']
 const EXAMPLE = 'orders: id=number region city, rows region: Europe | Asia'
 
 interface Token {
-  /** One of `, : ; | =`; null for a word. */
+  /** The token's punctuation character, one of `, : ; | =`; null if the token is a word. */
   readonly punctuation: string | null
   readonly text: string
   readonly isQuoted: boolean
@@ -218,11 +218,11 @@ function parseRange({ punctuation, text, isQuoted }: Token, column: TableColumn)
   const at = isQuoted ? -1 : text.indexOf('..')
   const range = at === -1 ? { from: text, to: text } : { from: text.slice(0, at) || null, to: text.slice(at + 2) || null }
   for (const end of [range.from, range.to]) {
-    // A bound is only compared, so it need not be a valid date: ..2024-02-31 ends with February.
+    // A date bound is only compared, so it need not be a real date: `..2024-02-31` means up to the end of February.
     const why = column.kind === 'date' && DATE_BOUND.test(end ?? '') ? null : validateValue(column, end)
     if (why !== null) refuse(why)
   }
-  // Only an empty range does not overlap itself.
+  // Reject an empty range, which is the only kind that does not overlap itself.
   if (!rangesOverlap(range, range)) refuse(`${text} holds nothing: the lower end comes first`)
   return range
 }

@@ -26,7 +26,7 @@ export interface RowFragmentSpec {
 
 export type Fragmentation =
   | { readonly by: 'rows'; readonly column: string; readonly pieces: readonly RowFragmentSpec[] }
-  /** The column sets leave out the primary key, which every fragment has. */
+  /** Vertical fragmentation: one set of columns per fragment. The sets omit the primary key, which every fragment has. */
   | { readonly by: 'columns'; readonly sets: readonly (readonly string[])[] }
 
 export interface TableDefinition {
@@ -40,7 +40,7 @@ export interface TableDefinition {
 
 export interface TableFragment {
   readonly name: string
-  /** The id of the shard, such as `p16`. */
+  /** The id of the shard that stores this fragment, such as `p16`. */
   readonly part: string
   /** The fragment's columns, without the primary key. */
   readonly columns: readonly string[]
@@ -77,7 +77,10 @@ export function buildTable({ cut, ...base }: TableDefinition, placement: Placeme
   return { ...base, rangeColumn: cut.column, fragments: base.key.includes(cut.column) ? ranged : [...ranged, nullFragment] }
 }
 
-/** Spreads fragments evenly over the shards, so each group gets a share. Under `mod`, consecutive shards already alternate groups. */
+/**
+ * Returns the shard for fragment `i` of `count`, spread evenly so each group gets a share. Under `mod` placement, consecutive shards
+ * already alternate groups.
+ */
 function shardForFragment(i: number, count: number, placement: Placement): string {
   return `p${placement === 'mod' ? i : Math.floor(((i + 0.5) * initialShards(placement).length) / count)}`
 }
@@ -99,7 +102,10 @@ export function rangesOverlap(a: ValueRange, b: ValueRange): boolean {
   return !isLeft(a, b) && !isLeft(b, a)
 }
 
-/** Numbers sort numerically and first; other values, including ISO dates, sort as text. `007` is not `7`, as it may be a postcode. */
+/**
+ * Whether `a` sorts before `b`. Numbers come first, in numeric order; the rest, dates included, sort as text. `007` is not `7`, as it may
+ * be a postcode.
+ */
 export function isValueLess(a: string, b: string): boolean {
   const [first, second] = [isNumber(a), isNumber(b)]
   if (first !== second) return first

@@ -1,4 +1,4 @@
-/** The `insert` statement takes one write under horizontal fragmentation, and one per fragment under vertical fragmentation. */
+/** The `insert` statement: one write if the table is split by rows, or one write per fragment if it is split by columns. */
 import { parseNormalizedFields } from '../rows/field-syntax.ts'
 import { rowKey } from '../rows/row-keys.ts'
 import { parseRowRecord } from '../rows/row-record.ts'

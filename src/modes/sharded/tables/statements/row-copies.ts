@@ -30,7 +30,7 @@ export function rowReadRequest({ table }: StatementContext, fragment: TableFragm
 
 export interface RowCopiesRead {
   readonly copies: readonly RowCopy[]
-  /** The error for a write that needs every fragment; null if all replied. */
+  /** The error to report if some fragment did not reply, since a write needs them all; null if all replied. */
   readonly failure: StatementResult | null
 }
 
@@ -59,7 +59,9 @@ export function keySpellingsOf({ table }: StatementContext, key: string): readon
   return isPossible ? [key, decomposed] : [key]
 }
 
-/** The Unicode form of the key that a write must use, or an error if a fragment is silent. Only accented keys cost a read. */
+/**
+ * Returns the key in the Unicode form in which the row is stored, or an error if a fragment does not reply. Only accented keys need a read.
+ */
 export function* findStoredKey(
   context: StatementContext,
   fragments: readonly TableFragment[],

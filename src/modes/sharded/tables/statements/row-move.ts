@@ -25,7 +25,7 @@ const NO_ANSWER: StatementResult = { outcome: 'info' }
 interface RowMove {
   /** The unlocked copies that hold the row. There are several if the same key was inserted into several fragments. */
   readonly from: readonly RowCopy[]
-  /** The target's record, which must be unlocked and read before the first lock is taken. */
+  /** The row's record in the destination fragment. It must be unlocked, and must have been read before any source copy is locked. */
   readonly to: RowCopy
   readonly columns: string
   readonly asked: readonly TableFragment[]
@@ -56,13 +56,13 @@ export function* moveRow(context: StatementContext, { from, to, columns, asked }
 /** Finishes or aborts the move that locked `copy`. Returns null if the caller should reread the row, or a failed write's error. */
 export function* resolveLock(copy: RowCopy, target: RowCopy): StatementSteps<StatementResult | null> {
   if (target.commits?.[copy.fragment.part] === copy.lock?.id) return yield* unlock(copy, null)
-  // The commit may still be in flight. Fence it by writing a new version of the target before the old copy is unlocked.
+  // The move's committing write may still be in flight. Bump the target's version so that it fails, and only then unlock the old copy.
   const [fence = NO_ANSWER] = yield [casRequest(target, {})]
   if (fence.outcome === 'ok') return yield* unlock(copy, copy.columns)
   return fence.code === 'conflict' ? null : definiteFailure(fence)
 }
 
-/** Removes the lock and leaves these columns; null leaves a tombstone. Returns null once the lock is gone, whoever removed it. */
+/** Unlocks a row copy and sets its columns (null writes a tombstone). Returns null once the lock is gone, or a failed write's error. */
 function* unlock(locked: RowCopy, columns: string | null): StatementSteps<StatementResult | null> {
   // Retry on conflict, because aborting a move into this fragment changes the version but leaves the lock.
   for (let copy = locked; copy.lock?.id === locked.lock?.id; ) {

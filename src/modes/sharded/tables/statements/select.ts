@@ -1,4 +1,7 @@
-/** `select` is a scatter-gather over the relevant fragments. It takes no snapshot, so a concurrent write may be partly visible. */
+/**
+ * The `select` statement, which reads the relevant fragments in parallel. It takes no snapshot, so a concurrent write may be partly
+ * visible.
+ */
 import { alignColumns } from '../../../../util/aligned-columns.ts'
 import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
 import { comparePrimaryKeys } from '../rows/row-keys.ts'
@@ -62,7 +65,7 @@ export function* select(context: StatementContext, text: string): StatementRun {
   return { outcome: 'ok', value: [...lines, count].join('\n'), facts: factsOf(rows, show, count) }
 }
 
-/** Builds the result of a select that missed fragments. Its outcome is `info` (unknown), so it never passes as complete. */
+/** Builds the result of a select that some fragments did not answer. Its outcome is `info` (unknown), so it never counts as complete. */
 function partialResult(why: string, rows: readonly KeyedRow[], show: readonly string[], count: string): StatementResult {
   const shown = rows.map(([, row]) => formatTableRow(row, show))
   const more = shown.length > MAX_PARTIAL_ROWS ? `; and ${shown.length - MAX_PARTIAL_ROWS} more` : ''
@@ -95,7 +98,7 @@ export function parseSelectQuery(table: FragmentedTable, text: string): SelectQu
   return unknown === undefined ? { where, show } : `${table.name} has no column ${unknown || '""'}; it has ${names.join(' ')}`
 }
 
-/** Prunes fragments: horizontal ones by their ranges, and vertical ones by the columns that the query uses. */
+/** Returns the fragments that a query must read: horizontal ones whose range can match, or vertical ones with a column that it uses. */
 function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQuery): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
   if (rangeColumn !== null) return where.has(rangeColumn) ? fragmentsForRow(table, where) : fragments
@@ -112,7 +115,7 @@ function rowsInReply({ outcome, value = null }: StatementResult, key: string | n
   return new Map(columns === null ? [] : [[key, decodeColumns(columns)]])
 }
 
-/** Joins vertical fragments on the primary key, or takes the union of horizontal ones, where a key in two fragments gives two rows. */
+/** Reassembles rows: joins vertical fragments on the primary key, or concatenates horizontal ones (keeping duplicate keys). */
 export function reconstructRows(table: FragmentedTable, fragmentRows: readonly ReadonlyMap<string, TableRow>[]): readonly KeyedRow[] {
   const rows = fragmentRows.flatMap((fragment) =>
     [...fragment].map(([key, row]): KeyedRow => [key, new Map([...primaryKeyColumns(table, key), ...row])]),

@@ -1,4 +1,7 @@
-/** A statement is a generator that yields batches of parallel fragment requests. Its caller sends them and passes back the results. */
+/**
+ * Shared types and functions for table statements. A statement is a generator that yields batches of parallel fragment requests; its caller
+ * sends them and passes back the results.
+ */
 import type { Operation, OperationResult } from '../../../../protocol/machine.ts'
 import type { AssignedShard } from '../../shard-map/shard-map.ts'
 import { fragmentScanKey } from '../rows/row-keys.ts'

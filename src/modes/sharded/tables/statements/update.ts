@@ -1,4 +1,4 @@
-/** The `update` statement. In a horizontally fragmented table, changing the range column can move the row to another fragment. */
+/** The `update` statement. If a table is split by the values of a column, changing that column can move the row to another fragment. */
 import { formatFieldValue, formatRowFields, parseNormalizedFields } from '../rows/field-syntax.ts'
 import { decodePrimaryKey, encodePrimaryKey } from '../rows/row-keys.ts'
 import {
@@ -17,7 +17,7 @@ import { moveRow, resolveLock } from './row-move.ts'
 import { formatGroupsAsked, type StatementContext, type StatementResult, type StatementRun, statementFailure } from './statement-steps.ts'
 import { combineWriteResults } from './write-outcome.ts'
 
-/** An update rereads the row whenever it runs into a move, and gives up after this many reads. */
+/** Maximum number of times that an update reads its row. It rereads whenever it finds the row moving between fragments. */
 const MAX_READS = 8
 
 interface RowUpdate {
@@ -53,7 +53,9 @@ export function* update(context: StatementContext, text: string): StatementRun {
   return statementFailure('conflict', `other clients keep moving row ${key}; nothing was changed (${formatGroupsAsked(context, asked)})`)
 }
 
-/** Whether a read of a row is reliable. During a move it may show two copies or only tombstones, and must then equal the last read. */
+/**
+ * Whether a read of a row can be trusted. One with two copies or only tombstones may have raced a move, and must equal the previous read.
+ */
 function isStableRead({ copies, failure: readFailure }: RowCopiesRead, before: readonly RowCopy[]): boolean {
   if (readFailure !== null || copies.filter(hasRow).length === 1) return true
   return copies.every(({ text }, i) => text === (before[i]?.text ?? null))
@@ -84,7 +86,10 @@ function exampleKey({ key, columns }: FragmentedTable): string {
   return key.map((name) => COLUMN_TYPES[columns.find((column) => column.name === name)?.kind ?? 'text'].example).join(' ')
 }
 
-/** Returns the fragments that an update may touch: horizontal ones by the range column if it is in the key, vertical ones by column. */
+/**
+ * Returns the fragments that an update may touch. Horizontal ones are narrowed down if the key determines the fragment, vertical ones by
+ * the changed columns.
+ */
 function fragmentsToUpdate(table: FragmentedTable, { key, changes }: RowUpdate): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
   if (rangeColumn !== null && table.key.includes(rangeColumn)) return fragmentsForRow(table, primaryKeyColumns(table, key))
@@ -145,8 +150,8 @@ function* updateHorizontal(
 }
 
 /**
- * Returns why an update cannot merge a row's copies, or null if it sets every column in which they differ. Each copy may hold acknowledged
- * values. Copies come from two inserts of one key, or from an interrupted move in earlier versions.
+ * Returns why an update cannot merge a row's duplicate copies, or null if it overwrites every column in which they differ, and so loses no
+ * acknowledged value. Duplicates come from two inserts of one key, or from a move interrupted in an earlier release.
  */
 function whyAmbiguous(table: FragmentedTable, { key, changes }: RowUpdate, found: readonly RowCopy[]): string | null {
   const rows = found.map((copy) => withChanges(copy, changes))
