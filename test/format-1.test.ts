@@ -17,7 +17,7 @@ import { readRecording } from '../src/report/recording/run-folder-reader.ts'
 import { recoverStream } from '../src/runtime/node/wal/recovery.ts'
 import { NodeDisk } from '../src/runtime/process/disk/node-disk.ts'
 import { NO_DISK_FAULT } from '../src/runtime/process/ipc-messages.ts'
-import { openRecording } from '../src/tui/replay/recording.ts'
+import { openRecording } from '../src/tui/replay/seekable-recording.ts'
 import { crc32 } from './runtime/node/support.ts'
 
 const FIRST = join(import.meta.dirname, 'fixtures', 'format-1')

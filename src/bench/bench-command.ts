@@ -9,7 +9,7 @@ import { benchRaft } from './raft-throughput.ts'
 import { benchShim } from './relay/shim-overhead.ts'
 import { benchSharded } from './sharded-throughput.ts'
 import { benchStart } from './start-time.ts'
-import { benchRendering } from './terminal/rendering-latency.ts'
+import { benchRendering } from './terminal/tui-network-delay.ts'
 import { benchScreen } from './terminal/tui-overhead.ts'
 import { benchWriteThroughput } from './write-throughput.ts'
 

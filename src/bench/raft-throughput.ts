@@ -4,8 +4,8 @@ import { runOptionsOf } from '../lab/open-lab.ts'
 import { openBaselineCluster } from './baseline/baseline-cluster.ts'
 import { RAFT_PUT } from './baseline/baseline-protocol.ts'
 import { findEtcd, startEtcd } from './etcd/etcd-cluster.ts'
-import { openEtcdLoad } from './etcd/etcd-load.ts'
-import { openKvLoad } from './kv-load/kv-load.ts'
+import { openEtcdLoad } from './etcd/etcd-worker-handle.ts'
+import { openKvLoad } from './kv-load/client-worker-handle.ts'
 import { createScratchFolder } from './measurement/scratch-folder.ts'
 import {
   type BenchedSystem,

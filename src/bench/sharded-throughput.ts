@@ -1,7 +1,7 @@
 /** Compares put throughput in sharded mode with Raft mode on as many processes, interleaved on one machine. */
 import { Lab } from '../lab/lab.ts'
 import { runOptionsOf } from '../lab/open-lab.ts'
-import { openKvLoad } from './kv-load/kv-load.ts'
+import { openKvLoad } from './kv-load/client-worker-handle.ts'
 import { createScratchFolder } from './measurement/scratch-folder.ts'
 import {
   type BenchedSystem,

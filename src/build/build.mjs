@@ -87,7 +87,7 @@ const programs = {
   'import-hooks': 'src/modes/jobs/task-runner/import-hooks.ts',
   stage: 'src/course/marking/programs/stage-main.ts',
   marking: 'src/course/marking/runs/runner-main.ts',
-  bench: 'src/bench/relay/relay-worker.ts',
+  bench: 'src/bench/relay/relay-and-ping-workers.ts',
   bare: 'src/bench/baseline/baseline-main.ts',
   puts: 'src/bench/kv-load/client-worker.ts',
   etcd: 'src/bench/etcd/etcd-client-worker.ts',

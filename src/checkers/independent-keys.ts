@@ -2,7 +2,7 @@
 import type { HistoryEvent } from '../history/event-types.ts'
 import { groupBy } from '../util/group-by.ts'
 import type { Checker, Verdict } from './checker.ts'
-import { checkSubhistory } from './history-filter.ts'
+import { checkSubhistory } from './subhistory-check.ts'
 
 /** Operations of single-object workloads. Checkers handle the keys of key-value operations themselves. */
 const SINGLE_OBJECT_OPERATIONS: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])

@@ -34,7 +34,7 @@ export const lazyModules: Partial<CliModules> = {
     })
   },
   earlierCluster: async (run, baseDir, mode) => {
-    const { loadRecordedRun, modeToResume } = await import('../lab/resume/recorded-run.ts')
+    const { loadRecordedRun, modeToResume } = await import('../lab/resume/recorded-run-loader.ts')
     const recorded = await loadRecordedRun(baseDir, run)
     const { members } = recorded
     return {
@@ -59,7 +59,7 @@ export const lazyModules: Partial<CliModules> = {
   writePage: async (folder, file) => (await import('../report/page/page-writer.ts')).writePage(folder, file),
   indexPage: async (run, pages) => (await import('../report/page/index-page.ts')).indexPage(run, pages),
   markLabs: async (request, ...rest) => {
-    const exercise = (await import('../course/exercise-folder.ts')).findExercise(request.key)
+    const exercise = (await import('../course/exercise-lookup.ts')).findExercise(request.key)
     if (exercise === null) return (await import('../course/marking/mark-labs.ts')).markLabs(request, ...rest)
     return (await import('../course/marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)
   },
@@ -70,16 +70,16 @@ export const lazyModules: Partial<CliModules> = {
     ])
     return blankOf(readKey(key).source.text)
   },
-  models: async () => [...(await import('../checkers/history-files/models.ts')).historyFileModels.keys()],
+  models: async () => [...(await import('../checkers/history-files/checkers-by-model.ts')).historyFileModels.keys()],
   checkHistory: async (history, model) => {
     const [{ checkInSubprocess: checkInChild }, { findHistory }] = await Promise.all([
-      import('../checkers/history-files/subprocess.ts'),
+      import('../checkers/history-files/check-in-subprocess.ts'),
       import('../report/history-lookup.ts'),
     ])
     return checkInChild(typeof history === 'string' ? findHistory(process.cwd(), history) : history, model)
   },
   simulate: async ({ mode: name, bug, jobs, out, ...request }, print, onReport) => {
-    const { checkOutFolder, saveRun } = await import('../report/recording/run-writer.ts')
+    const { checkOutFolder, saveRun } = await import('../report/recording/simulated-run-writer.ts')
     if (out !== undefined) checkOutFolder(out)
     const [mode, { runSimCommand }] = await Promise.all([modeFromFlag(name), import('../sim/cli/sim-command.ts')])
     return runSimCommand({

@@ -1,9 +1,9 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
 import { Command } from 'commander'
-import type { ModeSyntax } from '../lab/language/language-context.ts'
+import type { ModeSyntax } from '../lab/language/parse-context.ts'
 import { invocationNote } from '../util/io/command-hint.ts'
+import { addLabFlags, openLabCommand } from './commands/interactive-lab.ts'
 import type { JoinFlags } from './commands/join.ts'
-import { addLabFlags, openLabCommand } from './commands/lab.ts'
 import { type CliContext, printLine, requireModule, untilInterrupt } from './context.ts'
 import { addExploreFlags } from './flags/explore-flags.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
@@ -119,7 +119,7 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   program
     .command('labs')
     .description('the labs that come with this package')
-    .action(async () => done(await (await import('./commands/labs.ts')).labsCommand(context)))
+    .action(async () => done(await (await import('./commands/list-labs.ts')).labsCommand(context)))
   program
     .command('new')
     .description('write a lab, a protocol or an exercise to start from')

@@ -7,7 +7,7 @@ import type { Random } from '../protocol/random.ts'
 import { decodeSyncMark, readBatch } from '../runtime/node/wal/format.ts'
 import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../runtime/process/disk/segment-files.ts'
 import { messageOf } from '../util/error-message.ts'
-import { EnvironmentFailure } from '../util/io/errors.ts'
+import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { makeFolder } from '../util/io/make-folder.ts'
 import { crc32 } from '../util/io/native-crc32.ts'
 

@@ -5,10 +5,10 @@ import type { EndpointId } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../runtime/process/ipc-messages.ts'
 import { messageOf } from '../util/error-message.ts'
-import { EnvironmentFailure } from '../util/io/errors.ts'
+import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { makeFolder } from '../util/io/make-folder.ts'
 import { type IncarnationRecord, saveIncarnationRecord } from './incarnation-record.ts'
-import type { NodeExit } from './process/node-exit.ts'
+import type { NodeExit } from './process/exit-reason.ts'
 import type { NodeProcess } from './process/node-process.ts'
 
 /** A `helper` is a process beside the nodes, such as a monitor or balancer (`Mode.helperKinds`). */

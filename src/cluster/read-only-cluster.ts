@@ -4,7 +4,7 @@ import type { NodeView } from '../protocol/mode.ts'
 import type { ClockFault, DiskFault, HostStatus, WatchedKey } from '../runtime/process/ipc-messages.ts'
 import { readFileTail } from '../util/io/file-tail.ts'
 import type { Roster } from './member-list.ts'
-import type { NodeExit } from './process/node-exit.ts'
+import type { NodeExit } from './process/exit-reason.ts'
 
 export const INSPECT_TIMEOUT_MS = 500
 const REFRESH_TIMEOUT_MS = 250

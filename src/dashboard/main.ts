@@ -9,7 +9,7 @@ import { BackgroundQuery } from '../tui/terminal/background-query.ts'
 import { commandHint } from '../util/io/command-hint.ts'
 import { printable } from '../util/text-width.ts'
 import type { LabTarget } from './connection/lab-discovery.ts'
-import { LabWatcher, type WatcherView } from './connection/lab-watcher.ts'
+import { LabWatcher, type WatcherView } from './connection/lab-reconnector.ts'
 import { DashboardScreen } from './dashboard-screen.ts'
 import { formatNodeCount, observedHealth } from './panes/title-bar.ts'
 

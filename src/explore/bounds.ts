@@ -1,5 +1,5 @@
 /** Derives a search's bounds from the command-line flags, the protocol's `explore` and `faults` options, and the defaults. */
-import { type Program, roleOf } from '../modes/custom/program.ts'
+import { type Program, roleOf } from '../modes/custom/resolved-definition.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import type { Request } from '../protocol/public/types.ts'
 import { plural } from '../util/plural.ts'

@@ -1,12 +1,12 @@
 /** Runs the searches of `splitbrain explore`, and prints their bounds and the verdict. */
-import { type Program, roleOf } from '../modes/custom/program.ts'
+import { type Program, roleOf } from '../modes/custom/resolved-definition.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { exit } from '../report/exit-codes.ts'
 import { plural } from '../util/plural.ts'
 import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from './bound-flags.ts'
 import { type Bounds, describeBounds, isReliable, planSearches } from './bounds.ts'
-import { drawDiagram } from './output/diagram.ts'
-import { formatSteps, hang, toSteps } from './output/steps.ts'
+import { drawDiagram } from './output/space-time-diagram.ts'
+import { formatSteps, hang, toSteps } from './output/trace-step-text.ts'
 import { type Limits, runSearch, type SearchResult } from './run-search.ts'
 import type { Counterexample, Cut } from './search.ts'
 

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
 import { Script } from 'node:vm'
 import { Search, type SearchOptions } from './search.ts'
-import { Features } from './space/features.ts'
+import { Features } from './space/optional-state-parts.ts'
 
 export interface Limits {
   /** When the search must stop, as a `performance.now()` time. */

@@ -1,12 +1,12 @@
 /** Searches a protocol's global states breadth-first. The table of visited states is also the queue, as it fills in order of depth. */
-import { callExplained } from '../modes/custom/mistake.ts'
-import type { Program } from '../modes/custom/program.ts'
-import { evaluateRule } from '../modes/custom/world.ts'
+import { callExplained } from '../modes/custom/protocol-errors.ts'
+import type { Program } from '../modes/custom/resolved-definition.ts'
+import { evaluateRule } from '../modes/custom/rules-and-workload.ts'
 import type { Bounds } from './bounds.ts'
-import type { Features } from './space/features.ts'
-import { MemoisedRule, Worlds } from './space/rules.ts'
+import { MemoisedRule, Worlds } from './space/cached-rule-evaluation.ts'
+import type { Features } from './space/optional-state-parts.ts'
 import { isWithinBudget, StateSpace } from './space/state-space.ts'
-import { type Transition, type Violation, violationOf } from './space/transition.ts'
+import { type Transition, type Violation, violationOf } from './space/transition-types.ts'
 import { TupleTable } from './space/tuple-table.ts'
 
 export interface SearchOptions {

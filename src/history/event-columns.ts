@@ -1,7 +1,7 @@
 import { assert } from '../protocol/assert.ts'
 import type { ResultFacts, VersionLineage } from '../protocol/machine.ts'
 import { StringInterner } from '../util/string-interner.ts'
-import { EventBlock } from './event-block.ts'
+import { EventBlock } from './columnar-event-block.ts'
 import type { HistoryEvent } from './event-types.ts'
 
 type EventType = HistoryEvent['type']

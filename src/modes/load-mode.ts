@@ -1,6 +1,6 @@
 /** Loads a mode, in any thread or process: a built-in mode by its name, or a user's protocol by its file. */
 import type { Mode, ModeSource } from '../protocol/mode.ts'
-import { displayPath } from '../util/io/user-files.ts'
+import { displayPath } from '../util/io/user-script-files.ts'
 import { ModeLoadError } from './custom/loader/load-error.ts'
 import { isModePath } from './mode-path.ts'
 import { modes } from './registry.ts'
@@ -14,7 +14,7 @@ export type ModeHandle = string | ModeSource
 export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<Mode> {
   if (typeof nameOrPath !== 'string') return (await import('./custom/loader/evaluate-mode.ts')).evaluateMode(nameOrPath)
   if (isModePath(nameOrPath)) {
-    const { compileProtocol } = await import('./custom/loader/module-graph.ts')
+    const { compileProtocol } = await import('./custom/loader/compile-with-imports.ts')
     return loadMode(compileProtocol(nameOrPath, baseDir, [...modes.keys()]))
   }
   const mode = modes.get(nameOrPath)
@@ -24,7 +24,7 @@ export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<M
 
 /** Returns the exports of a protocol's companion file, such as an exercise's rules. Rejects with ModeLoadError. */
 export async function loadExports(path: string): Promise<unknown> {
-  const { compileProtocol } = await import('./custom/loader/module-graph.ts')
+  const { compileProtocol } = await import('./custom/loader/compile-with-imports.ts')
   return (await import('./custom/loader/evaluate-mode.ts')).evaluateExports(compileProtocol(path, '.', []))
 }
 

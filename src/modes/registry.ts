@@ -1,7 +1,7 @@
 /** The registry of built-in modes. */
-import { withClockBugs } from '../protocol/logical-clock-variants.ts'
+import { withClockBugs } from '../protocol/add-clock-bugs-to-mode.ts'
 import type { Mode } from '../protocol/mode.ts'
-import type { ModeStore } from '../protocol/mode-store.ts'
+import type { ModeStore } from '../protocol/mode-specific-store.ts'
 import { dynamo } from './dynamo/mode.ts'
 import { jobs } from './jobs/mode.ts'
 import { primary } from './primary/mode.ts'

@@ -5,10 +5,10 @@
  */
 import { isClient, isNode, PROBE } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
-import { type FaultSides, formatLinkBlock, type LinkBlock, linkBlockWithout, linksBetween, withLinkBlock } from './link-blocks.ts'
+import { PlanError } from './invalid-fault-error.ts'
+import { type FaultSides, formatLinkBlock, type LinkBlock, linkBlockWithout, linksBetween, withLinkBlock } from './link-blocking-faults.ts'
 import { type ImpairmentRules, LinkImpairments, validateImpairment } from './link-impairments.ts'
 import { buildTopology, type TopologyName } from './partition-topologies.ts'
-import { PlanError } from './plan-error.ts'
 import { type LinkRules, type LinkUpdate, OPEN_LINK } from './types.ts'
 
 /** The owner name of faults that the user creates at the prompt or in a lab file. */

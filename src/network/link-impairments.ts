@@ -1,7 +1,7 @@
 /** The list of link impairments (delay, loss, rate and so on) that users have set. For each link and parameter, the latest value wins. */
 import type { EndpointId } from '../protocol/machine.ts'
-import { type FaultSides, formatSides, linksWithout, sidesWithout } from './link-blocks.ts'
-import { PlanError } from './plan-error.ts'
+import { PlanError } from './invalid-fault-error.ts'
+import { type FaultSides, formatSides, linksWithout, sidesWithout } from './link-blocking-faults.ts'
 import { type DelayDistribution, type LinkRules, OPEN_LINK } from './types.ts'
 
 export type ImpairmentRules = Omit<LinkRules, 'cut' | 'hold'>

@@ -1,6 +1,6 @@
 /** Named partition topologies, as pure functions of the node order. Each pair in `cuts` is blocked in both directions. */
 import type { EndpointId } from '../protocol/machine.ts'
-import { PlanError } from './plan-error.ts'
+import { PlanError } from './invalid-fault-error.ts'
 
 const TOPOLOGY_NAMES = ['halves', 'bridge', 'ring'] as const
 export type TopologyName = (typeof TOPOLOGY_NAMES)[number]

@@ -14,15 +14,15 @@ import type {
   LiveCheckSpec,
   SubjectSpec,
   ViewCommandSpec,
-} from './language-extensions.ts'
+} from './lab-language-extensions.ts'
 import type { EndpointId, Machine, Operation } from './machine.ts'
-import type { ModeStore } from './mode-store.ts'
+import type { ModeStore } from './mode-specific-store.ts'
 import type { Random } from './random.ts'
 import type { Situation } from './situations.ts'
 
 export type * from './cluster-view.ts'
 export type { StatusFact } from './display-types.ts'
-export type * from './language-extensions.ts'
+export type * from './lab-language-extensions.ts'
 
 /** The path and compiled code of a user-written protocol, as they were when the protocol was loaded. */
 export interface ModeSource {

@@ -8,7 +8,7 @@ import { NodeCore } from '../runtime/node/node-core.ts'
 import { SkewedClock } from '../runtime/process/skewed-clock.ts'
 import { type Addresses, UdpEndpoint } from '../runtime/process/udp-endpoint.ts'
 import { messageOf } from '../util/error-message.ts'
-import { EnvironmentFailure } from '../util/io/errors.ts'
+import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { crc32 } from '../util/io/native-crc32.ts'
 
 export interface ClientEndpointOptions {

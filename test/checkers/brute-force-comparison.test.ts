@@ -1,6 +1,6 @@
 /** Each checker against an oracle that tries every way in which a small history can have happened. */
 import { expect, test } from 'vitest'
-import { historyFileModels } from '../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import type { HistoryOperation } from '../../src/history/operation-pairing.ts'
 import { type Random, seededRandom } from '../../src/protocol/random.ts'

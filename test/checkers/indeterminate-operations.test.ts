@@ -1,7 +1,7 @@
 /** Small histories that a checker once got wrong, and their relatives: unknown outcomes, answers before the question, elements that come again. */
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../src/checkers/checker.ts'
-import { historyFileModels } from '../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { script } from './history-dsl.ts'
 import { lineageScript } from './versions/lineage-history-dsl.ts'

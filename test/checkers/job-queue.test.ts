@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { historyFileModels } from '../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
 import { queueChecker } from '../../src/checkers/queues/queue.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import type { ResultFacts } from '../../src/protocol/machine.ts'

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Verdict } from '../../src/checkers/checker.ts'
 import { formatVerdict } from '../../src/checkers/explain/verdict-format.ts'
-import { historyFileModels } from '../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
 import { script } from './history-dsl.ts'
 import { lineageScript } from './versions/lineage-history-dsl.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { keyValueOnly } from '../../src/checkers/history-filter.ts'
 import { linearizabilityChecker } from '../../src/checkers/linearizability/checker.ts'
 import { locksChecker } from '../../src/checkers/locks.ts'
+import { keyValueOnly } from '../../src/checkers/subhistory-check.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import type { ResultFacts } from '../../src/protocol/machine.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../src/checkers/checker.ts'
-import { historyFileModels } from '../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 
 type Row = readonly [process: number, type: HistoryEvent['type'], f: string, value: unknown]

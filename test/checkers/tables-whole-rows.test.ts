@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { RowWriteHistory } from '../../src/modes/sharded/tables/checker/row-write-history.ts'
-import type { RecordedOperation } from '../../src/protocol/mode-store.ts'
+import type { RecordedOperation } from '../../src/protocol/mode-specific-store.ts'
 import { Groups } from '../modes/sharded/tables/in-memory-groups.ts'
 import { TableHistory } from '../modes/sharded/tables/table-history.ts'
 

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
 import type { CliModules } from '../../src/cli/module-interfaces.ts'
 import type { MarkResult } from '../../src/course/marking/mark-labs.ts'
-import type { StudentMarked } from '../../src/course/marking/mark-request.ts'
 import type { MarkRow } from '../../src/course/marking/mark-row.ts'
+import type { StudentMarked } from '../../src/course/marking/marking-types.ts'
 import { testContext } from './fake-context.ts'
 
 const row: MarkRow = {

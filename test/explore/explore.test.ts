@@ -1,9 +1,9 @@
 import { applyOp, type Definition, type Me, protocol } from 'splitbrain/protocol'
 import { describe, expect, it } from 'vitest'
 import { findUsageProblem } from '../../src/explore/explore.ts'
-import { describeTrace } from '../../src/explore/output/saved-trace.ts'
-import { forEachChoice } from '../../src/explore/space/choices.ts'
-import { toProgram } from '../../src/modes/custom/program.ts'
+import { describeTrace } from '../../src/explore/output/trace-to-run.ts'
+import { forEachChoice } from '../../src/explore/space/random-branching.ts'
+import { toProgram } from '../../src/modes/custom/resolved-definition.ts'
 import { counter, failureDetector, twoNotes, vote } from './protocols.ts'
 import { runExplore } from './run-explore.ts'
 

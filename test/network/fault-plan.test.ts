@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { NetworkPlan } from '../../src/network/fault-plan.ts'
-import { PlanError } from '../../src/network/plan-error.ts'
+import { PlanError } from '../../src/network/invalid-fault-error.ts'
 import { OPEN_LINK } from '../../src/network/types.ts'
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']

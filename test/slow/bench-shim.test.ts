@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { benchShim } from '../../src/bench/relay/shim-overhead.ts'
-import { benchRendering } from '../../src/bench/terminal/rendering-latency.ts'
+import { benchRendering } from '../../src/bench/terminal/tui-network-delay.ts'
 
 it('the relay bench carries traffic over both relays and relates them', async () => {
   const bench = await benchShim({ rounds: 2, ms: 150 })

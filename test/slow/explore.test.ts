@@ -3,7 +3,7 @@ import { naiveSearch } from '../../src/bench/explore/naive-search.ts'
 import { paxos } from '../../src/bench/explore/paxos.ts'
 import { benchExplore } from '../../src/bench/explore/search-speed.ts'
 import { runSearch } from '../../src/explore/run-search.ts'
-import { toProgram } from '../../src/modes/custom/program.ts'
+import { toProgram } from '../../src/modes/custom/resolved-definition.ts'
 import { abd, twoNotes } from '../explore/protocols.ts'
 import { NO_LIMITS, runExplore } from '../explore/run-explore.ts'
 

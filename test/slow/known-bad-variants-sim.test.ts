@@ -1,7 +1,7 @@
 /** Every known-bad variant is caught, each by a rule that it breaks. `splitbrain sim --mutants` shows the same. */
 
 import { expect, test } from 'vitest'
-import { runKnownBadVariants } from '../../src/sim/runner/variant-runner.ts'
+import { runKnownBadVariants } from '../../src/sim/runner/known-bad-variant-runner.ts'
 import { dynamo, jobs, primary, raft, sharded } from '../sim/simulated-modes.ts'
 
 /** The invariants and checkers that may be the first to see it. */

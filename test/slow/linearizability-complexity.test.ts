@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Checker } from '../../src/checkers/checker.ts'
-import { findOverwrite } from '../../src/checkers/explain/overwrite-evidence.ts'
+import { findOverwrite } from '../../src/checkers/explain/stale-read-evidence.ts'
 import { linearizabilityChecker } from '../../src/checkers/linearizability/checker.ts'
 import { BUILT_IN_KV, type KvOperation, stepsByKey } from '../../src/checkers/linearizability/register-model.ts'
 import { searchLinearization } from '../../src/checkers/linearizability/search.ts'

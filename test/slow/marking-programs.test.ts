@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { limitsFor, type StageLimits } from '../../src/course/marking/programs/stage-job.ts'
+import { limitsFor, type StageLimits } from '../../src/course/marking/programs/stage-messages-and-limits.ts'
 import { runStage } from '../../src/course/marking/programs/stage-process.ts'
 import { papers } from '../course/marking/submission-fixtures.ts'
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { renderPageWithinLimit } from '../../src/report/page/size-limit.ts'
+import { renderPageWithinLimit } from '../../src/report/page/render-within-size-limit.ts'
 import { wholeRun } from '../report/complete-run-fixture.ts'
 
 const PLACES = [

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { renderPageWithinLimit } from '../../src/report/page/size-limit.ts'
+import { renderPageWithinLimit } from '../../src/report/page/render-within-size-limit.ts'
 import { readRecording } from '../../src/report/recording/run-folder-reader.ts'
 import { openSmall, say } from '../lab/real-lab.ts'
 import { block, labText, run } from '../lab/suites/run-labs-fixture.ts'

@@ -1,6 +1,6 @@
 /** The pages of runs as long as one gets. */
 import { expect, it } from 'vitest'
-import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../src/report/page/size-limit.ts'
+import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../src/report/page/render-within-size-limit.ts'
 import { longRun } from '../report/long-run-fixture.ts'
 
 it.each([5, 30])('%i minutes under load fit into a megabyte, with the whole violation and a word on what is not drawn', async (minutes) => {

@@ -1,8 +1,8 @@
 /** The figures of the paper and of the rings people compare it with, reproduced from the ring that the nodes use. */
 import { describe, expect, it } from 'vitest'
 import { balanceOf, loadsOf } from '../../src/modes/dynamo/ring/load-efficiency.ts'
-import type { RingChange } from '../../src/modes/dynamo/ring/ring.ts'
 import { buildRing, type PartitionedRing, type RingOptions } from '../../src/modes/dynamo/ring/ring-builder.ts'
+import type { RingChange } from '../../src/modes/dynamo/ring/ring-types.ts'
 
 function founders(count: number, first = 1): readonly RingChange[] {
   return Array.from({ length: count }, (_, i): RingChange => {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parseSeeds, runSimCommand, simExitCode } from '../../src/sim/cli/sim-command.ts'
-import { runSeeds } from '../../src/sim/runner/seed-pool.ts'
+import { runSeeds } from '../../src/sim/runner/seed-worker-pool.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { raft } from '../sim/simulated-modes.ts'
 

@@ -26,7 +26,7 @@ async function loadedWith(entries: readonly string[]): Promise<readonly string[]
 
 it('the first frame does not wait for the lab, its checks, its file format or execa', async () => {
   const loaded = await loadedWith(LOADED)
-  expect(loaded).toContain('src/tui/screen/lab-screen.ts')
+  expect(loaded).toContain('src/tui/screen/lab-screen-controller.ts')
   const late =
     /^src\/(?:cluster|markdown)\/|^src\/(?:check\/registry|lab\/lab|lab\/lab-files|lab\/language\/parse)\.ts$|^(?:execa|markdown-it|yaml)(?:\/|$)/
   expect(loaded.filter((file) => late.test(file))).toEqual([])

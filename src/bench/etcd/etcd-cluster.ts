@@ -7,7 +7,7 @@ import { execaSync } from 'execa'
 import { processStarter, type StartedProcess } from '../../cluster/process/execa-spawn.ts'
 import { OrphanWatchdog } from '../../cluster/process/orphan-watchdog.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LOOPBACK } from '../../util/io/udp-socket.ts'
 import { createScratchFolder } from '../measurement/scratch-folder.ts'
 

@@ -1,7 +1,8 @@
 /** A simple breadth-first model checker that copies each state as JSON. Benchmarks and tests compare `explore` against it. */
-import { handle, initialState, type ProcessEvent, type ProcessState } from '../../modes/custom/interpreter.ts'
-import { type Program, roleOf } from '../../modes/custom/program.ts'
-import { firstBrokenRule, toWorld } from '../../modes/custom/world.ts'
+
+import { type Program, roleOf } from '../../modes/custom/resolved-definition.ts'
+import { firstBrokenRule, toWorld } from '../../modes/custom/rules-and-workload.ts'
+import { handle, initialState, type ProcessEvent, type ProcessState } from '../../modes/custom/run-handler.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { Id, Role } from '../../protocol/public/types.ts'
 import { seededRandom } from '../../protocol/random.ts'

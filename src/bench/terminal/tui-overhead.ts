@@ -8,7 +8,7 @@ import { median } from '../measurement/interleaved-rounds.ts'
 import { cpuSeconds, memoryMb } from '../measurement/process-usage.ts'
 import { quantile } from '../measurement/quantiles.ts'
 import { createScratchFolder } from '../measurement/scratch-folder.ts'
-import { hasScript, TerminalLab } from './terminal-lab.ts'
+import { hasScript, TerminalLab } from './pseudo-terminal-cli.ts'
 
 export interface ScreenBenchOptions {
   readonly ms?: number

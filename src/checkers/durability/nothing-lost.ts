@@ -17,7 +17,7 @@ import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { hasLineage } from '../versions/version-graph.ts'
 import { checkVersions } from '../versions/versions-checker.ts'
-import { findLostIncrement } from './lost-increments.ts'
+import { findLostIncrement } from './lost-adds-and-appends.ts'
 
 /**
  * Checks durability: the final read of each key must reflect every acknowledged write, or one that may have followed it. This is weaker

@@ -11,12 +11,12 @@ import {
 import { SearchBudget } from '../linearizability/search-budget.ts'
 import { shortestInvalidPrefix } from '../linearizability/shortest-invalid-prefix.ts'
 import { checkKey, type KeyVerdict } from '../linearizability/single-key.ts'
-import { IMPOSSIBLE, ValueTable } from '../linearizability/value-table.ts'
+import { IMPOSSIBLE, ValueTable } from '../linearizability/value-interning.ts'
 import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 import { valueTextOf } from '../operation-helpers.ts'
 import { unsequencedSendsOf } from './duplicate-writes.ts'
 import { explainMutexViolation } from './mutex-violation.ts'
-import { findOverwrite, mayWrite, type OverwriteEvidence, valueAfter, valueRequiredBy } from './overwrite-evidence.ts'
+import { findOverwrite, mayWrite, type OverwriteEvidence, valueAfter, valueRequiredBy } from './stale-read-evidence.ts'
 import { formatHistoryValue } from './value-format.ts'
 import {
   describeClient,

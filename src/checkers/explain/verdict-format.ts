@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import type { Verdict } from '../checker.ts'
-import { storeOfOperation } from '../history-filter.ts'
+import { storeOfOperation } from '../subhistory-check.ts'
 import { clientNameOf, formatHistoryValue, formatReadResult } from './value-format.ts'
 
 export function formatVerdict(verdict: Verdict): string[] {

@@ -1,10 +1,10 @@
 /** Checks a history file or stream against a named model. */
 import type { Readable } from 'node:stream'
 import { BadHistory } from '../../history/bad-history-error.ts'
-import { importHistory } from '../../history/formats/format-detection.ts'
+import { importHistory } from '../../history/formats/history-importer.ts'
 import { readHistoryBytes } from '../../history/history-loader.ts'
 import type { CheckLimits, Verdict } from '../checker.ts'
-import { historyFileModels } from './models.ts'
+import { historyFileModels } from './checkers-by-model.ts'
 import { rejectUnsupportedOperations } from './supported-operations.ts'
 import { normalizeValues } from './value-normalization.ts'
 

@@ -3,7 +3,7 @@ import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isProcessLabel } from '../../history/process-label.ts'
 import { modeStoreOf } from '../../modes/registry.ts'
-import { storeOfOperation } from '../history-filter.ts'
+import { storeOfOperation } from '../subhistory-check.ts'
 
 const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
 const KEY_VALUE_OPERATIONS = [...STORE_OPERATIONS, 'read', 'write']

@@ -1,7 +1,7 @@
 /** Precomputes the tables that the linearizability search uses for one key. */
 import { partitionPoint } from '../../util/binary-search.ts'
 import type { KvOperation, RegisterValue } from './register-model.ts'
-import { ValueTable } from './value-table.ts'
+import { ValueTable } from './value-interning.ts'
 
 export interface SearchAction {
   readonly source: KvOperation

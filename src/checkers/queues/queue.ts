@@ -2,9 +2,9 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
-import { checkSubhistory, storeOfOperation } from '../history-filter.ts'
 import { perKey } from '../independent-keys.ts'
 import { dataOperations, elementOf, formatElementList, witnessOf } from '../operation-helpers.ts'
+import { checkSubhistory, storeOfOperation } from '../subhistory-check.ts'
 import { isUnusedQueue, jobQueueChecker } from './job-queue.ts'
 
 /**

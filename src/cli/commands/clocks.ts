@@ -10,7 +10,7 @@ import { SHIVIZ_REGEX, shivizLog } from '../../report/formats/shiviz.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { readJsonLines } from '../../util/io/json-lines.ts'
 import { type CliContext, printLine, requireModule } from '../context.ts'
 

@@ -2,10 +2,10 @@
 
 import type { BoundFlags } from '../../explore/bound-flags.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
-import { describeTrace } from '../../explore/output/saved-trace.ts'
+import { describeTrace } from '../../explore/output/trace-to-run.ts'
 import type { Search } from '../../explore/search.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { checkOutFolder, saveRun } from '../../report/recording/run-writer.ts'
+import { checkOutFolder, saveRun } from '../../report/recording/simulated-run-writer.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { ellipsize } from '../../util/text-width.ts'
 import { type CliContext, printLine, requireModule, usesScreenReader, withStopSignal } from '../context.ts'

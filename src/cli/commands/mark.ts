@@ -1,6 +1,6 @@
 /** `splitbrain mark`: marks student submissions against the teacher's answer key. */
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
-import type { MarkRequest, StudentMarked } from '../../course/marking/mark-request.ts'
+import type { MarkRequest, StudentMarked } from '../../course/marking/marking-types.ts'
 import { formatMarksTable, formatStudentResult } from '../../course/marking/terminal-output.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -10,7 +10,7 @@ import { type CliContext, fitToTerminal, printLines, requireModule, withStopSign
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/run-folder-flag.ts'
 import { localeCsvSeparator } from '../output/locale-csv-separator.ts'
-import { MarksFile } from '../output/marks-file.ts'
+import { MarksFile } from '../output/marks-csv-writer.ts'
 import { checkWritable } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 

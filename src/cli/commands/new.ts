@@ -1,6 +1,7 @@
 /** `splitbrain new`: creates a runnable starter lab file, a working starter protocol, or a copy of a programming exercise. */
+
+import { writeNewFile } from '../../course/scaffolding/create-without-overwrite.ts'
 import { newExercise } from '../../course/scaffolding/new-exercise.ts'
-import { writeNewFile } from '../../course/scaffolding/new-file.ts'
 import { newProtocol } from '../../course/scaffolding/new-protocol.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'

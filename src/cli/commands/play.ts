@@ -14,6 +14,6 @@ export async function playCommand(context: CliContext, file: string | undefined,
         `play needs a terminal that shows pictures; here the same lab runs with: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`,
     )
   }
-  const { playSession } = await import('./play-session.ts')
+  const { playSession } = await import('./lesson-session.ts')
   return playSession(context, terminal, file, flags)
 }

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit } from '../../report/exit-codes.ts'
-import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { type CliContext, printLine, requireModule } from '../context.ts'
 
 export async function reportCommand(context: CliContext, run: string, out: string | null): Promise<number> {

@@ -22,7 +22,7 @@ import type { RunCommandRequest } from '../module-interfaces.ts'
 import { checkWritable, writeOutput } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
-import { formatLabList } from './labs.ts'
+import { formatLabList } from './list-labs.ts'
 
 export async function runCommand(baseContext: CliContext, paths: readonly string[], flags: RunFlags): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')

@@ -16,7 +16,7 @@ export async function simCommand(context: CliContext, sim: Command): Promise<num
     coverage: stageCoverage = false,
   } = flags.stage === undefined
     ? flags
-    : await (await import('../../course/marking/programs/stage-for-sim.ts')).prepareStage(flags.mode, flags.stage, flags.key)
+    : await (await import('../../course/marking/programs/sim-stage-setup.ts')).prepareStage(flags.mode, flags.stage, flags.key)
   const seeds =
     flags.seeds ?? stageSeeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
   const { trace = false, minimise = false, mutants = false } = flags

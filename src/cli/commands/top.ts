@@ -9,11 +9,11 @@ import { exit } from '../../report/exit-codes.ts'
 import { withoutEscapes } from '../../tui/style/styled-text.ts'
 import { TerminalTheme, withTheme } from '../../tui/style/theme.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
-import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { type CliContext, printLine, untilInterrupt } from '../context.ts'
 import type { TopFlags } from '../flags/top-flags.ts'
-import { flushAfterScreen } from '../output/standard-streams.ts'
+import { flushAfterScreen } from '../output/non-blocking-streams.ts'
 
 type DashboardModule = typeof import('../../dashboard/main.ts')
 

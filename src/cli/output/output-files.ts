@@ -2,7 +2,7 @@
 import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { messageOf } from '../../util/error-message.ts'
-import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 
 export function writeOutput(file: string, text: string): void {

@@ -10,7 +10,7 @@ import { seededRandom } from '../../protocol/random.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { ClientEndpoint, type ClientEndpointOptions } from '../../workload/client-endpoint.ts'
 import { MIN_PROBE_INTERVAL_MS, type MonitoredCluster, proxyHelpers } from './health-rules.ts'
-import { ProbeMachine } from './probe-machine.ts'
+import { ProbeMachine } from './probe-client-multiplexer.ts'
 
 export interface ProbeOptions {
   readonly mode: Mode

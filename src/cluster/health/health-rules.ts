@@ -1,6 +1,6 @@
 /** Pure rules that derive the cluster's health from probe results and active faults. */
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
-import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../../protocol/mode.ts'
 

@@ -3,7 +3,7 @@
  * the lab, which arrives even after SIGKILL. A paused or busy node would miss an IPC disconnect, and only interactive shells kill process
  * groups.
  */
-import { EnvironmentFailure } from '../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import type { StartedProcess, StartProcess } from './execa-spawn.ts'
 
 /**

@@ -1,8 +1,8 @@
 /** Estimates how long a lesson and each of its command blocks take, without running them. */
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { innermostCommand } from '../../lab/language/command-classification.ts'
+import { type MarkdownPiece, readMarkdown, readSteps } from '../../lab/language/lab-file/lab-file-splitter.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
-import { type MarkdownPiece, readMarkdown, readSteps } from '../../lab/language/lab-file/markdown-pieces.ts'
 import { DEFAULT_WITHIN_MS } from '../../lab/language/parser/expectation-parser.ts'
 import { unreachable } from '../../protocol/assert.ts'
 

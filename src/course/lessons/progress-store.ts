@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
-import { systemReasonOf } from '../../util/io/errors.ts'
+import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 
 export interface LessonProgress {

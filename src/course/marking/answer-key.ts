@@ -1,6 +1,7 @@
 /** Reads the answer key: the teacher's lab file, with a reference solution in each todo block. */
+
+import { readMarkdown } from '../../lab/language/lab-file/lab-file-splitter.ts'
 import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
-import { readMarkdown } from '../../lab/language/lab-file/markdown-pieces.ts'
 import { readPrediction } from '../../lab/language/lab-file/prediction-parser.ts'
 import { type LabSource, readLabs } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'

@@ -1,5 +1,5 @@
 /** Finds the `lab todo` blocks (filled in by students) and the `lab check` blocks (which score them) in Markdown. */
-import { type Fence, readMarkdown } from '../../lab/language/lab-file/markdown-pieces.ts'
+import { type Fence, readMarkdown } from '../../lab/language/lab-file/lab-file-splitter.ts'
 
 export interface ExerciseFence {
   readonly kind: 'todo' | 'check'

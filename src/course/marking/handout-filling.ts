@@ -1,5 +1,5 @@
 /** Writes a student's commands and ticked choices into a handout, leaving all other lines unchanged. */
-import { type Fence, readMarkdown } from '../../lab/language/lab-file/markdown-pieces.ts'
+import { type Fence, readMarkdown } from '../../lab/language/lab-file/lab-file-splitter.ts'
 import { parseCheckboxChoice, withoutTick } from '../../util/markdown/checkbox-choice.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { parseExerciseFence } from './exercise-block-finder.ts'

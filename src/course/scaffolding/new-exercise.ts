@@ -5,9 +5,9 @@ import { findMarkdownFiles, pathKindOf } from '../../lab/suites/markdown-files.t
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
-import { findExercise, noExerciseMessage, SKELETON, SOLUTION } from '../exercise-folder.ts'
-import { provideDeclarations, referenceLine } from './declarations.ts'
-import { writeNewFile } from './new-file.ts'
+import { findExercise, noExerciseMessage, SKELETON, SOLUTION } from '../exercise-lookup.ts'
+import { writeNewFile } from './create-without-overwrite.ts'
+import { provideDeclarations, referenceLine } from './editor-type-declarations.ts'
 import { modeFlag } from './new-protocol.ts'
 
 /** Copies exercise `name` into `target`, and returns the lines to print. Writes nothing if any of the files already exists. */

@@ -2,8 +2,8 @@
 import { dirname, isAbsolute } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
-import { provideDeclarations, referenceLine } from './declarations.ts'
-import { writeNewFile } from './new-file.ts'
+import { writeNewFile } from './create-without-overwrite.ts'
+import { provideDeclarations, referenceLine } from './editor-type-declarations.ts'
 import { protocolTemplate, TEMPLATE_BUG } from './protocol-template.ts'
 
 /** Writes the starter protocol to `file`, and returns the lines to print. */

@@ -11,7 +11,7 @@ import {
   type SampleEvent,
 } from '../event-types.ts'
 import { pushHealthInterval } from '../health-intervals.ts'
-import { isRecentOverwrite, overwrittenBetween } from './overwritten-entries.ts'
+import { isRecentOverwrite, overwrittenBetween } from './overwritten-log-entries.ts'
 import { settlingAfter } from './probe-grace-period.ts'
 import { type CommandScene, type NodeScene, type Scene, startingNode } from './scene.ts'
 

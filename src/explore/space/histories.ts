@@ -4,11 +4,11 @@ import { BUILT_IN_KV } from '../../checkers/linearizability/register-model.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import { toOperationResult } from '../../modes/custom/operations.ts'
-import { KV_OPERATIONS, type Program } from '../../modes/custom/program.ts'
-import { firstBrokenRule } from '../../modes/custom/world.ts'
+import { KV_OPERATIONS, type Program } from '../../modes/custom/resolved-definition.ts'
+import { firstBrokenRule } from '../../modes/custom/rules-and-workload.ts'
 import type { HistoryEntry, Op, Result } from '../../protocol/public/types.ts'
 import { Interner } from './interner.ts'
-import { type Transition, type Violation, violationOf } from './transition.ts'
+import { type Transition, type Violation, violationOf } from './transition-types.ts'
 
 /** A history entry: an operation's invocation or, if `result` is set, its completion. An abandoned operation has no completion. */
 export interface Mark {

@@ -1,12 +1,12 @@
 /** Encodes each global state of a search as a tuple of integer ids, and generates the steps from one state to the next. */
-import { roleOf } from '../../modes/custom/program.ts'
+import { roleOf } from '../../modes/custom/resolved-definition.ts'
 import type { EmittedEvent } from '../../protocol/public/types.ts'
 import { isReliable } from '../bounds.ts'
 import { Histories } from './histories.ts'
 import { Interner } from './interner.ts'
 import { type Envelope, type Inbox, Network } from './network.ts'
-import { Processes, type Setup } from './processes.ts'
-import type { Local, Transition } from './transition.ts'
+import { Processes, type Setup } from './process-transitions.ts'
+import type { Local, Transition } from './transition-types.ts'
 
 interface EventSet {
   readonly id: number

@@ -1,5 +1,5 @@
 /** Opens the socket that `splitbrain top` attaches to. If that fails, the lab still starts and reports the reason. */
-import { systemReasonOf } from '../../util/io/errors.ts'
+import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { type AttachableLab, AttachServer } from './attach-server.ts'
 import { socketsFolder } from './socket-registry.ts'

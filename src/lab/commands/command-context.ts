@@ -1,6 +1,6 @@
 /** The context in which a command executes, and the resolution of its node sets against the running cluster. */
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import { helperKindOf, isStandby } from '../../protocol/helper-kinds.ts'
+import { helperKindOf, isStandby } from '../../protocol/helper-process-kinds.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { SetExpr } from '../language/command-ast.ts'

@@ -14,10 +14,10 @@ import { executeProcess } from './faults/process-commands.ts'
 import { executeRecover } from './faults/recover-command.ts'
 import { executeInspection } from './inspection-commands.ts'
 import { executeMembership } from './membership/membership-commands.ts'
-import { executeClusterCommand } from './membership/mode-cluster-command.ts'
-import { executeModeCommand } from './mode-view-command.ts'
+import { executeClusterCommand } from './membership/mode-admin-commands.ts'
+import { executeModeCommand } from './mode-inspection-commands.ts'
+import { executeTime } from './scheduling-commands.ts'
 import { executeHelp, executeLearn, executeReset, executeRunFile, executeSave } from './session-commands.ts'
-import { executeTime } from './timing-commands.ts'
 
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
   if (isDataCommand(command)) return executeData(scope, command)

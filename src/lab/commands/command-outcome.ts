@@ -1,7 +1,7 @@
 /** Constructors for the four outcomes of a command: ok, fail, unknown and refused. */
 import { NothingSynced } from '../../cluster/disk-faults.ts'
-import { PlanError } from '../../network/plan-error.ts'
-import { NodeDidNotStart } from '../../util/io/errors.ts'
+import { PlanError } from '../../network/invalid-fault-error.ts'
+import { NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import type { Answer } from '../answer-types.ts'
 
 export type CommandOutcome = Omit<Answer, 'ms'>

@@ -1,9 +1,9 @@
 /** Executes `put`, `get`, `del`, `cas`, `add`, `mul`, `append`, `resolve` and a mode's own data commands, each as one client operation. */
 import type { OperationRequest } from '../../history/event-types.ts'
-import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { formatDuration } from '../../util/units.ts'
-import { displayedReason } from '../language/answers/reason-wording.ts'
+import { displayedReason } from '../language/answers/failure-reason-rewording.ts'
 import type { DataCommand, DataOptions } from '../language/command-ast.ts'
 import { mayStillHappenSuffix, typedNameOf } from '../language/command-classification.ts'
 import type { Run } from '../run/run.ts'

@@ -7,7 +7,7 @@ import { exit, exitCodeLabel, exitOfRun, statusOfCheck, unexplainedIncidents } f
 import { failureSummary, incidentLine } from '../../report/formats/reporter-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
-import { systemReasonOf } from '../../util/io/errors.ts'
+import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import type { DashboardEndpoint } from '../attach/dashboard-socket.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'

@@ -1,7 +1,7 @@
 /** Translates role names between modes (leader or primary, follower or backup, term or epoch), for parsing, errors and help. */
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { LeaderLabels } from '../../protocol/mode.ts'
-import { type LanguageContext, type ModeSyntax, modesOf } from './language-context.ts'
+import { type LanguageContext, type ModeSyntax, modesOf } from './parse-context.ts'
 import { rejectUnavailable } from './parser/parse-errors.ts'
 
 type Role = Exclude<keyof LeaderLabels, 'event'>

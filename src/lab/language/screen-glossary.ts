@@ -1,7 +1,7 @@
 /** Glossary of the terms shown on screen: those common to all modes, plus each mode's own. */
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { matchesTerm } from './glossary-entry.ts'
-import type { ModeSyntax } from './language-context.ts'
+import type { ModeSyntax } from './parse-context.ts'
 
 const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'node', means: 'one server: a process of its own on this machine' },

@@ -14,7 +14,7 @@ import {
   parseSize,
 } from '../../util/units.ts'
 import type { SettingChange } from './command-ast.ts'
-import type { ModeSyntax, ProtocolLookup } from './language-context.ts'
+import type { ModeSyntax, ProtocolLookup } from './parse-context.ts'
 import { type ParseOutcome, reject, tryParse } from './parser/parse-errors.ts'
 import { nearestWord } from './spelling-suggestions.ts'
 

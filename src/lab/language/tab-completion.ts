@@ -2,7 +2,7 @@
 import type { ArgKind, CommandSpec, OptionSpec } from './commands/command-spec.ts'
 import { commandsOf } from './commands/command-table.ts'
 import { helpTopics } from './help-text.ts'
-import { checkNames, type LanguageContext, modesOf } from './language-context.ts'
+import { checkNames, type LanguageContext, modesOf } from './parse-context.ts'
 import { COMMON_SUBJECTS } from './parser/expectation-parser.ts'
 import { REPLICA_SET_KINDS, setWordsOf } from './parser/node-set-parser.ts'
 import { quoteIfNeeded } from './parser/tokenizer.ts'

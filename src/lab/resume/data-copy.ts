@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { ownerMark, ownerStateOf } from '../../util/io/process-identity.ts'
 

@@ -9,7 +9,7 @@ import type { RunPort } from '../run/run-interface.ts'
 import { earlierHistoryPath } from './data-copy.ts'
 import { readInitialValues } from './initial-reads.ts'
 import { checkEarlierWrites } from './lost-write-check.ts'
-import type { RecordedRun } from './recorded-run.ts'
+import type { RecordedRun } from './recorded-run-loader.ts'
 import { recordedWrites } from './recorded-writes.ts'
 import { buildInitialWrites } from './synthetic-initial-writes.ts'
 

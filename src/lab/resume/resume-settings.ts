@@ -3,7 +3,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { allSettings, checkSetting, completeSettings } from '../language/setting-parser.ts'
 import { UsageError } from '../usage-error.ts'
-import type { RecordedRun } from './recorded-run.ts'
+import type { RecordedRun } from './recorded-run-loader.ts'
 
 /** Settings that come from the recorded run's own fields, not from its settings map. */
 const HANDLED_SEPARATELY: readonly string[] = ['mode', 'nodes', 'seed']

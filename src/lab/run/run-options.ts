@@ -4,7 +4,7 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import type { LabServices } from '../injected-services.ts'
 import type { SettingChange } from '../language/command-ast.ts'
-import type { RecordedRun } from '../resume/recorded-run.ts'
+import type { RecordedRun } from '../resume/recorded-run-loader.ts'
 
 export interface RunOptions {
   readonly mode: Mode

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { SampledStatusRow, SampleEvent } from '../../events/event-types.ts'
 import type { NodeStatusRow } from '../../protocol/display-types.ts'
-import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, NodeView, Settings } from '../../protocol/mode.ts'
 import type { ClockFault, DiskFault } from '../../runtime/process/ipc-messages.ts'

@@ -13,10 +13,10 @@ import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
+import { editTextFile } from './encoding-aware-file.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import { writeSuiteResult } from './result-files.ts'
-import { runSuite } from './suite-runner.ts'
-import { editTextFile } from './text-file.ts'
+import { runSuite } from './single-lab-runner.ts'
 
 export interface RunLabsRequest extends LabSelection {
   readonly jobs: number

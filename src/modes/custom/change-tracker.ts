@@ -3,8 +3,9 @@
  * sees the tree through proxies. An assignment only marks the property, since the handler may still change the assigned object; `settle`
  * then stores a copy. So between handlers the state shares no objects with other state or messages, as after a recovery.
  */
-import { ProtocolMistake } from './mistake.ts'
+
 import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
 
 type Key = string | number
 type Container = Record<Key, unknown>

@@ -4,9 +4,9 @@ import type { Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Id, Op, Result } from '../../protocol/public/types.ts'
 import { isTooLarge } from '../../protocol/size-limits.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
-import { MAX_QUEUED } from '../shared/client/client-profile.ts'
+import { MAX_QUEUED } from '../shared/client/mode-parameters.ts'
 import { SEQS_PER_INCARNATION, toOp, toOperationResult } from './operations.ts'
-import type { Program } from './program.ts'
+import type { Program } from './resolved-definition.ts'
 
 export class ClientQueue {
   readonly #program: Program

@@ -1,7 +1,7 @@
 /** The client for a user's protocol that defines none. It is an ordinary role, so `explore` searches its behaviour too. */
 import { protocol } from '../../protocol/public/index.ts'
 import type { ClientOptions, Id, Me, Op, Result, Role } from '../../protocol/public/types.ts'
-import { ProtocolMistake } from './mistake.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
 
 /** Messages between the default client and the nodes. `attempt` grows only when the client may ask afresh; null matches any attempt. */
 export type RuntimeMessage =

@@ -1,8 +1,8 @@
 /** Checks a protocol's definition at run time, because no type checker has seen the file. */
 import { isHelper, isNode } from '../../protocol/endpoint-ids.ts'
 import type { Definition, Role } from '../../protocol/public/types.ts'
-import { type Locate, ProtocolMistake, suggest } from './mistake.ts'
 import { copyPlain, isPlainObject } from './plain-data.ts'
+import { type Locate, ProtocolMistake, suggest } from './protocol-errors.ts'
 
 /** The names in a role's handlers that have a special meaning, and do not handle a message type. */
 export const RESERVED_HANDLERS: readonly string[] = ['start', 'timers', 'request', 'row']

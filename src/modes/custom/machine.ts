@@ -14,10 +14,10 @@ import { Fifo } from '../../util/fifo-queue.ts'
 import { ChangeTracker } from './change-tracker.ts'
 import { ClientQueue } from './client-queue.ts'
 import { DurableState } from './durable-state.ts'
-import { abandonOperation, type Effects, handle, initialState, type ProcessEvent, type ProcessState } from './interpreter.ts'
-import { ProtocolMistake } from './mistake.ts'
 import { copyPlain } from './plain-data.ts'
-import { isClientId, type Program } from './program.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
+import { isClientId, type Program } from './resolved-definition.ts'
+import { abandonOperation, type Effects, handle, initialState, type ProcessEvent, type ProcessState } from './run-handler.ts'
 import { fromWire, toWire } from './wire-messages.ts'
 
 /** The most handlers that a process may run without time passing, through timers of 0 ms and messages to itself. */

@@ -10,16 +10,16 @@ import {
   type NodeMachineOptions,
 } from '../../protocol/mode.ts'
 import type { Request } from '../../protocol/public/types.ts'
-import { ProtocolMistake } from './mistake.ts'
-import { KV_OPERATIONS, type Program, roleOf } from './program.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
 import { checkNames } from './reserved-names.ts'
+import { KV_OPERATIONS, type Program, roleOf } from './resolved-definition.ts'
+import { drawRequest } from './rules-and-workload.ts'
 import { settingSpecsOf } from './settings.ts'
 import { columnsOf, predictHealth, statusRow, subjectsOf, summarize } from './view/cluster-view.ts'
 import { bannerOf, dataCommandsOf, describeEvent, stateCommand } from './view/commands.ts'
 import { checkHistory } from './view/history-rules.ts'
 import { InspectedMachine } from './view/inspected-machine.ts'
-import { createInvariantWatch, createView } from './view/live-world.ts'
-import { drawRequest } from './world.ts'
+import { createInvariantWatch, createView } from './view/live-view-and-rules.ts'
 
 interface CustomMode extends Mode {
   readonly program?: Program

@@ -1,7 +1,7 @@
 /** Converts between the lab's operations and those of `splitbrain/protocol`. */
 import type { Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Id, Op, Result } from '../../protocol/public/types.ts'
-import { KV_OPERATIONS } from './program.ts'
+import { KV_OPERATIONS } from './resolved-definition.ts'
 
 /** Each incarnation (start) of a client gets its own range of this many operation sequence numbers. */
 export const SEQS_PER_INCARNATION = 1_000_000_000

@@ -1,6 +1,6 @@
 /** Copies plain data and refuses everything else, which could not be stored, sent, hashed or shown. */
 import { utf8Length } from '../../protocol/size-limits.ts'
-import { ProtocolMistake } from './mistake.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
 
 const MAX_DEPTH = 100
 

@@ -1,6 +1,6 @@
 /** Rejects a user's operations and settings whose names clash with the lab's built-in ones. A test keeps the lists complete. */
-import { ProtocolMistake } from './mistake.ts'
-import type { Program } from './program.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
+import type { Program } from './resolved-definition.ts'
 import { kebabCase } from './settings.ts'
 
 export const RESERVED_COMMANDS: readonly string[] = `after always at await before chaos check clock cut disk events every expect heal help

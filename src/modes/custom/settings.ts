@@ -1,7 +1,7 @@
 /** Converts between a protocol's typed settings and the lab's, which are texts with kebab-case names. */
 import type { SettingSpec, Settings as TextSettings } from '../../protocol/mode.ts'
 import type { Settings, SettingValue } from '../../protocol/public/types.ts'
-import type { Program } from './program.ts'
+import type { Program } from './resolved-definition.ts'
 
 /** Converts a setting's name to its form in flags, front matter and `set`: `heartbeatMs` becomes `heartbeat-ms`. */
 export function kebabCase(name: string): string {

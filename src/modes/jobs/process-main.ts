@@ -3,4 +3,4 @@ import { runNode } from '../../runtime/process/run-node.ts'
 import { jobs } from './mode.ts'
 
 // The task runner is loaded lazily: few nodes need it, and its worker threads are slow to load.
-runNode(jobs, async (...args) => new (await import('./task-runner/host-task-handler.ts')).HostTaskHandler(...args))
+runNode(jobs, async (...args) => new (await import('./task-runner/worker-io-handler.ts')).HostTaskHandler(...args))

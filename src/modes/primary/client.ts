@@ -1,9 +1,9 @@
 /** The client of primary mode. Like a Raft client it talks to the primary, but the `reads` setting may allow replica reads. */
 import type { EndpointId, OperationResult, Output, StepInput } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'
-import type { ClientProfile } from '../shared/client/client-profile.ts'
 import { LeaderClient } from '../shared/client/leader-client.ts'
 import { type NodeReply, parseNodeReply, type SeenPosition } from '../shared/client/messages.ts'
+import type { ClientProfile } from '../shared/client/mode-parameters.ts'
 import type { PendingOperation } from '../shared/client/pending-operation.ts'
 import { LiveOptions } from '../shared/settings-reader.ts'
 import { monitorIds } from './failover/monitor-ids.ts'

@@ -4,7 +4,7 @@ import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import { BoundedMap } from '../../util/bounded-map.ts'
-import type { PrimaryNodeStatus } from './inspect.ts'
+import type { PrimaryNodeStatus } from './status-queries.ts'
 import { nodesWithFreshStatus } from './view.ts'
 
 const MAX_EPOCHS = 1_000

@@ -1,7 +1,7 @@
 /** Primary mode: primary-backup replication by log shipping, with a monitor that grants leases and performs failover. */
 import { operationsOf } from '../../models/operations.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import type { ControllerLogicFactory } from '../shared/controller/controller.ts'
+import type { ControllerLogicFactory } from '../shared/controller/controller-interfaces.ts'
 import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
 import { SingleController } from '../shared/controller/single-controller.ts'
 import { controllerSituations as councilSituations } from '../shared/controller/situations.ts'

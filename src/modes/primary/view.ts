@@ -3,10 +3,10 @@ import type { LogStrip, NodeStatusRow, RoleClass } from '../../protocol/display-
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ClusterSummary, DeadEnd, FaultView, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
-import { formatEntryCount, nodeSubjectBuilder, statusWith, UNKNOWN, withFreshStatus } from '../shared/status-helpers.ts'
+import { formatEntryCount, nodeSubjectBuilder, statusWith, UNKNOWN, withFreshStatus } from '../shared/node-status-readers.ts'
 import type { MonitorStatus } from './failover/monitor-status.ts'
-import type { PrimaryNodeStatus, PrimaryRole } from './inspect.ts'
 import { parsePrimaryOptions } from './settings.ts'
+import type { PrimaryNodeStatus, PrimaryRole } from './status-queries.ts'
 
 export type PrimaryNodeView = NodeView & { readonly status: PrimaryNodeStatus }
 

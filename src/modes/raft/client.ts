@@ -1,7 +1,7 @@
 /** The Raft client: the shared leader-based client with Raft's timeouts and wording. */
 import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
-import type { ClientProfile } from '../shared/client/client-profile.ts'
 import { LeaderClient } from '../shared/client/leader-client.ts'
+import type { ClientProfile } from '../shared/client/mode-parameters.ts'
 import { MEMBERSHIP_OPERATIONS } from './messages.ts'
 import { parseRaftOptions } from './settings.ts'
 

@@ -14,8 +14,8 @@ import { situations } from './situations.ts'
 import { asRaftStatus, clusterMembershipOf, describeRaftEvent, raftCounters, raftSubjects, summarizeRaft } from './view/cluster-view.ts'
 import { predictRaftHealth } from './view/health-prediction.ts'
 import { RaftLiveInvariants } from './view/live-invariants.ts'
-import { lockQueueSubjects } from './view/lock-queue-subjects.ts'
-import { recentlyWrittenKeys } from './view/recent-keys.ts'
+import { lockQueueSubjects } from './view/lock-and-queue-expect-subjects.ts'
+import { recentlyWrittenKeys } from './view/recently-written-keys.ts'
 import { raftStatusRow } from './view/status-row.ts'
 
 export const raft: Mode = {

@@ -30,7 +30,7 @@ import { compactIfDurable } from './snapshot/snapshot-activation.ts'
 import { installCompleteSnapshot } from './snapshot/snapshot-receiver.ts'
 import { writeSnapshot } from './snapshot/snapshot-writer.ts'
 import { recoverFromWal } from './storage/recovery.ts'
-import { inspectRaft } from './view/inspect.ts'
+import { inspectRaft } from './view/node-queries.ts'
 
 /** The range of the first election timeout, which is short so that a new cluster gets a leader quickly. */
 const FIRST_TIMEOUT_US = [20_000, 150_000] as const

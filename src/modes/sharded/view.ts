@@ -6,7 +6,7 @@ import type { ClusterSummary, FaultView, HealthConcern, NodeView, PredictedHealt
 import { describeRaftEvent as describeRaft, findRaftLeader, summarizeRaft as summarizeGroup } from '../raft/view/cluster-view.ts'
 import { predictRaftHealth as predictGroup } from '../raft/view/health-prediction.ts'
 import { raftStatusRow as raftFace } from '../raft/view/status-row.ts'
-import { statusWith } from '../shared/status-helpers.ts'
+import { statusWith } from '../shared/node-status-readers.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import type { ShardControllerStatus } from './controller/shard-controller.ts'
 import { parseShardOptions } from './settings.ts'

@@ -1,5 +1,5 @@
 /** Paces datagrams to one endpoint in order, so that bursts from many senders or a released link do not overflow its socket buffer. */
-import { Pacer, RECEIVER_PACE } from '../../runtime/node/wire/pacer.ts'
+import { Pacer, RECEIVER_PACE } from '../../runtime/node/wire/send-rate-limiter.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 
 /** Maximum datagrams queued per endpoint; large enough for many held links to be released at once. */

@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert, unreachable } from '../../protocol/assert.ts'
-import { StallProbe } from '../../runtime/process/stall-probe.ts'
+import { StallProbe } from '../../runtime/process/event-loop-stall-probe.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
 import { Relay, RelayRequestError } from './relay.ts'
 import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './worker-messages.ts'

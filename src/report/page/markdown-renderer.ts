@@ -1,5 +1,5 @@
 /** Renders a lesson's headings, paragraphs, lists, tables, quotes, code, emphasis and links as HTML, and the rest as plain text. */
-import { type MarkdownBlock, readBlocks } from '../../util/markdown/blocks.ts'
+import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser.ts'
 import { findFrontMatter, splitLines } from '../../util/markdown/front-matter.ts'
 import { EMPTY_HTML, type Html, html } from './html.ts'
 

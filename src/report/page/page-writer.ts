@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { requireRunFolder } from '../run-lookup.ts'
 import type { PageRequest } from './render-worker.ts'

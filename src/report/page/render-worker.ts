@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../protocol/assert.ts'
 import { writePageFile } from './atomic-write.ts'
-import { renderPageWithinLimit } from './size-limit.ts'
+import { renderPageWithinLimit } from './render-within-size-limit.ts'
 
 export interface PageRequest {
   readonly folder: string

@@ -10,7 +10,7 @@ import { LogicalClock } from './logical-clock.ts'
 import { SlabAllocator } from './slab-allocator.ts'
 import { createEnvelope, type EnvelopeHeader, type EnvelopeKind, MAX_DATAGRAM_BYTES, payloadOffset, sealEnvelope } from './wire/envelope.ts'
 import { FRAGMENT_HEADER, MAX_MESSAGE_BYTES, writeFragmentHeader } from './wire/fragments.ts'
-import { Pacer, SENDER_PACE } from './wire/pacer.ts'
+import { Pacer, SENDER_PACE } from './wire/send-rate-limiter.ts'
 
 const LENGTH_BYTES = 2
 /** Limit on the bytes queued for one destination. Further messages are dropped, and the protocol retries. */

@@ -13,12 +13,12 @@ import { EMPTY_STREAM, type Turn } from '../node/host-interface.ts'
 import { NodeCore } from '../node/node-core.ts'
 import { DamagedStream } from '../node/wal/recovery.ts'
 import { NodeDisk } from './disk/node-disk.ts'
+import { StallProbe } from './event-loop-stall-probe.ts'
 import { HALT_CODE, type HostStatus, type NodeConfig, type ToChild, type WatchedKey } from './ipc-messages.ts'
 import { toWatchedKey } from './key-value-preview.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
 import { SkewedClock } from './skewed-clock.ts'
-import { StallProbe } from './stall-probe.ts'
 import { type Addresses, UdpEndpoint } from './udp-endpoint.ts'
 
 /** The log size above which replay is followed by a forced garbage collection. A shorter log leaves too little garbage. */

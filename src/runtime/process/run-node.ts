@@ -1,5 +1,5 @@
 /** Entry point of a node process. Each mode has its own `process-main.ts` that calls it, so that a node loads no other mode. */
-import { withClockBugs } from '../../protocol/logical-clock-variants.ts'
+import { withClockBugs } from '../../protocol/add-clock-bugs-to-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import type { NodeConfig } from './ipc-messages.ts'
 import { NodeProgram, type OpenHostTasks } from './node-program.ts'

@@ -3,9 +3,9 @@ import type { RemoteInfo, Socket } from 'node:dgram'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import { NamedCounters } from '../node/counters.ts'
+import { DrainPolicy } from '../node/drain-socket-before-timers.ts'
 import type { Datagram, Turn } from '../node/host-interface.ts'
 import type { NodeCore } from '../node/node-core.ts'
-import { DrainPolicy } from '../node/receive-before-tick.ts'
 import type { HostClock } from './skewed-clock.ts'
 
 /** Each endpoint's virtual address: the port on 127.0.0.1 at which the network relay accepts datagrams for it. */

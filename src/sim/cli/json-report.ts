@@ -2,7 +2,7 @@
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
-import type { SeedRangeSummary } from '../runner/seed-pool.ts'
+import type { SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import type { SituationCount } from './situation-coverage.ts'
 
 export interface SimReport {

@@ -1,6 +1,6 @@
 /** `splitbrain sim --mutants`: runs each deliberately broken variant of a protocol, and prints the invariant that caught it. */
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { runKnownBadVariants, type VariantResult } from '../runner/variant-runner.ts'
+import { runKnownBadVariants, type VariantResult } from '../runner/known-bad-variant-runner.ts'
 import type { SimulatedMode } from '../simulation.ts'
 
 interface MutantsArgs {

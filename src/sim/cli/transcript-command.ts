@@ -3,7 +3,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/errors.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { TranscriptError } from '../transcript/interpreter.ts'
 import { playTranscript } from '../transcript/player.ts'
 

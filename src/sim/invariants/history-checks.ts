@@ -1,7 +1,7 @@
 /** Runs the lab's history checkers on a simulated run. Their verdicts must agree with the checks that the simulator makes as it runs. */
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
-import { storeOfOperation } from '../../checkers/history-filter.ts'
 import { checkers } from '../../checkers/registry.ts'
+import { storeOfOperation } from '../../checkers/subhistory-check.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 
 /** The checkers' limits. Only the work limit binds in practice, so that a seed gives the same verdict on a slow machine. */

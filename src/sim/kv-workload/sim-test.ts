@@ -1,5 +1,5 @@
 /** Tests a linearizable key-value store. After the faults, it must serve a new client, and all full replicas must be equal. */
-import { storeOfOperation } from '../../checkers/history-filter.ts'
+import { storeOfOperation } from '../../checkers/subhistory-check.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { storeOf } from '../../models/operations.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'

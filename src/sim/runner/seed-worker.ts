@@ -4,7 +4,7 @@ import { loadMode } from '../../modes/load-mode.ts'
 import { assert } from '../../protocol/assert.ts'
 import { withSimulation } from '../load-simulation.ts'
 import { simulate } from '../simulate.ts'
-import type { SeedJob } from './seed-pool.ts'
+import type { SeedJob } from './seed-worker-pool.ts'
 
 const port = parentPort
 assert(port !== null, 'the simulator worker runs in a worker thread')

@@ -5,9 +5,9 @@ import type { Control, EndpointId, InspectQuery, Machine, OperationResult, Strea
 import type { Random } from '../../protocol/random.ts'
 import { NodeCore } from '../../runtime/node/node-core.ts'
 import { recoverStream } from '../../runtime/node/wal/recovery.ts'
-import { socketBufferCost } from '../../runtime/node/wire/pacer.ts'
+import { socketBufferCost } from '../../runtime/node/wire/send-rate-limiter.ts'
 import { crc32 } from '../../util/io/native-crc32.ts'
-import { receiveAndCheckClock } from '../invariants/lamport-clock.ts'
+import { receiveAndCheckClock } from '../invariants/lamport-clock-check.ts'
 import type { SimClock } from './clock.ts'
 import { SimDisk } from './disk.ts'
 

@@ -1,6 +1,6 @@
 /** The simulated world: one cluster with its clients and network under virtual time, and the event loop that drives them. */
 import { assert } from '../../protocol/assert.ts'
-import { helperKindOf } from '../../protocol/helper-kinds.ts'
+import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId, Machine, Operation, OperationResult, Stream } from '../../protocol/machine.ts'
 import type { Mode, NodeView, SettingSpec } from '../../protocol/mode.ts'
 import { incarnationSeed, type Random, seededRandom } from '../../protocol/random.ts'

@@ -1,6 +1,6 @@
 /** Draws shards, ring partitions or tasks as a horizontal bar, in which each gets one or more character cells. */
 import type { Style, StyledRow } from '../style/styled-text.ts'
-import { joinCells, type ScreenCell } from './cells.ts'
+import { joinCells, type ScreenCell } from './cell-rows.ts'
 
 const MAX_ROWS = 4
 const MAX_CELLS = 4

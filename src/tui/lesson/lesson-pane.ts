@@ -1,6 +1,6 @@
 /** The lesson pane: a viewport that scrolls with the lesson's progress, and the lesson's key bindings on an empty prompt. */
 import { playLine } from '../../course/lessons/catalogue.ts'
-import { progressCounts, resumeCommand } from '../../course/lessons/lesson.ts'
+import { progressCounts, resumeCommand } from '../../course/lessons/lesson-builder.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
 import { choiceOrder } from '../../course/lessons/player/questions.ts'
 import { requestedView } from '../../course/lessons/player/requested-view.ts'

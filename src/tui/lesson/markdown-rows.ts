@@ -1,5 +1,5 @@
 /** Renders Markdown as wrapped terminal rows: paragraphs, lists, tables, quotes, code and emphasis. Other syntax is shown verbatim. */
-import { type MarkdownBlock, readBlocks } from '../../util/markdown/blocks.ts'
+import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { cutToWidth, printable, textWidth } from '../../util/text-width.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'

@@ -2,7 +2,7 @@
 import { witnessTable } from '../../checkers/explain/verdict-format.ts'
 import { playLine } from '../../course/lessons/catalogue.ts'
 import { PACE_MS } from '../../course/lessons/duration-estimates.ts'
-import { playCommand, progressCounts } from '../../course/lessons/lesson.ts'
+import { playCommand, progressCounts } from '../../course/lessons/lesson-builder.ts'
 import { hasAnswers } from '../../course/lessons/player/questions.ts'
 import { retryStartIndex } from '../../course/lessons/player/reducer.ts'
 import type { LessonOutcome, PlayPhase, PlayState } from '../../course/lessons/player/state.ts'

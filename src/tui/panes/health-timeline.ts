@@ -2,7 +2,7 @@
 import type { OpenHealthInterval, Scene, SceneFaultMark } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import { printable, textWidth } from '../../util/text-width.ts'
-import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
 import { formatRoughDuration } from '../draw/time-format.ts'
 import { glyphFor, HEALTH_WORST_FIRST, healthTones } from '../style/glyphs.ts'
 import { fitRow, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'

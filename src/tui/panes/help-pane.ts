@@ -2,11 +2,11 @@
 import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { textWidth } from '../../util/text-width.ts'
-import { definitionRows } from '../draw/cells.ts'
+import { definitionRows } from '../draw/cell-rows.ts'
 import type { Area, BodyView } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.ts'
-import { labelCommand, wrapToRows } from '../transcript/answer-rows.ts'
+import { labelCommand, wrapToRows } from '../transcript/command-result-rows.ts'
 import { viewHelpEntry } from '../views/view-labels.ts'
 
 interface HelpTopic {

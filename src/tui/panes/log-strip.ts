@@ -1,8 +1,8 @@
 /** Draws a node's log with one cell per entry. All rows align by log index, so that lag and divergence are visible at a glance. */
-import { isRecentOverwrite } from '../../events/scene/overwritten-entries.ts'
+import { isRecentOverwrite } from '../../events/scene/overwritten-log-entries.ts'
 import type { NodeScene } from '../../events/scene/scene.ts'
 import type { LogStrip, RingLayout } from '../../protocol/display-types.ts'
-import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
 import { levelGlyph } from '../draw/sparkline.ts'
 import { glyphFor, hue, hueBadge, nodeHue } from '../style/glyphs.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'

@@ -6,7 +6,7 @@ import { peakValue, type SparkValue, sparkRows } from '../draw/sparkline.ts'
 import type { Area } from '../screen/types.ts'
 import { glyphFor, invariantGlyph } from '../style/glyphs.ts'
 import { fitRow, justifyRow, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
-import type { TopologyScene } from './topology/side-labels.ts'
+import type { TopologyScene } from './topology/partition-side-labels.ts'
 import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
 
 type SidebarScene = Pick<Scene, 'tempo' | 'faults' | 'invariants'>

@@ -2,7 +2,7 @@
 import type { Completion } from '../session/lab-interface.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import { insertText, nextGrapheme, nextWordEnd, previousGrapheme, previousWordStart, removeRange } from './edit-buffer.ts'
-import { normaliseInputLine } from './input-line.ts'
+import { normaliseInputLine } from './input-conventions.ts'
 
 export type EditorEffect =
   /** A submitted line. `follows` is true if it must wait for the previously submitted lines. */

@@ -4,7 +4,7 @@ import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { tokenize } from '../../lab/language/parser/tokenizer.ts'
 import type { SessionCounts } from '../session/exit-summary.ts'
 import type { LabPort } from '../session/lab-interface.ts'
-import { isQuitCommand } from './input-line.ts'
+import { isQuitCommand } from './input-conventions.ts'
 
 export const MAX_PENDING = 1000
 

@@ -1,6 +1,6 @@
 /** Hosts a full-screen UI: reads keys, draws frames, suspends on ctrl-z, reports render errors and restores the terminal. */
 import { createElement } from 'react'
-import type { ScreenFrame } from '../screen/frame.ts'
+import type { ScreenFrame } from '../screen/frame-builder.ts'
 import { Screen } from '../screen/Screen.tsx'
 import type { Area } from '../screen/types.ts'
 import type { Key } from '../terminal/key-parser.ts'

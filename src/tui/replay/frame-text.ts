@@ -8,8 +8,8 @@ import type { Style } from '../style/styled-text.ts'
 import { views } from '../views/registry.ts'
 import { initialPlaybackState } from './playback-state.ts'
 import { recordedTranscript } from './recorded-transcript.ts'
-import type { Recording } from './recording.ts'
 import { replayFrame } from './replay-frame.ts'
+import type { Recording } from './seekable-recording.ts'
 
 /** Renders the frame at `atNs` as text, without key hints or trailing spaces. `view` is the number key of the view, such as `2`. */
 export function replayFrameText(recording: Recording, atNs: number, size: Area, style: Style, view: string): string {

@@ -1,10 +1,10 @@
 /** The replay's help view: key bindings, timeline glyphs and the list of views. */
 import type { Scene } from '../../events/scene/scene.ts'
-import { definitionRows } from '../draw/cells.ts'
+import { definitionRows } from '../draw/cell-rows.ts'
 import type { BodyView } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import type { Style } from '../style/styled-text.ts'
-import { sheetTitle, sheetView } from '../views/scrollable-sheet.ts'
+import { sheetTitle, sheetView } from '../views/scrollable-view-layout.ts'
 import { viewHelpEntry } from '../views/view-labels.ts'
 import { HELP_VIEW } from './playback-state.ts'
 

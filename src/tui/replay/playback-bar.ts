@@ -1,7 +1,7 @@
 /** The rows that replace the prompt in a replay: a timeline of the whole run with the cursor, the playback status, and key hints. */
 import type { OpenHealthInterval } from '../../events/scene/scene.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
-import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
 import { formatMicros, formatRunTime } from '../draw/time-format.ts'
 import { healthCells } from '../panes/health-timeline.ts'
 import { FILTER_HINTS, hintsRow, type KeyHint } from '../panes/prompt-rows.ts'

@@ -2,7 +2,7 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import { promptRow } from '../panes/prompt-rows.ts'
 import type { CursorPosition } from '../render/frame-diff-writer.ts'
-import type { ScreenFrame } from '../screen/frame.ts'
+import type { ScreenFrame } from '../screen/frame-builder.ts'
 import { screenLayout } from '../screen/layout.ts'
 import { viewState } from '../screen/screen-state.ts'
 import type { Area, BodyView } from '../screen/types.ts'

@@ -3,7 +3,7 @@ import { withoutStartup } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
 import { ScreenHost } from '../render/screen-host.ts'
-import { type ScreenFrame, scrollRangeOf } from '../screen/frame.ts'
+import { type ScreenFrame, scrollRangeOf } from '../screen/frame-builder.ts'
 import type { Area, BodyView } from '../screen/types.ts'
 import type { Style } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
@@ -12,8 +12,8 @@ import type { TranscriptItem } from '../transcript/transcript-items.ts'
 import { replayHelpView } from './help-view.ts'
 import { advancePlayback, initialPlaybackState, type PlaybackContext, type PlaybackState, reducePlayback } from './playback-state.ts'
 import { recordedTranscript } from './recorded-transcript.ts'
-import type { Recording } from './recording.ts'
 import { type ReplayModel, replayFrame } from './replay-frame.ts'
+import type { Recording } from './seekable-recording.ts'
 
 const FRAME_INTERVAL_MS = 100
 

@@ -4,8 +4,8 @@ import type { TerminalTheme } from '../style/theme.ts'
 import { installTerminalExitHandlers } from '../terminal/exit-handlers.ts'
 import { TtyTerminal } from '../terminal/terminal.ts'
 import { views } from '../views/registry.ts'
-import type { Recording } from './recording.ts'
 import { ReplayScreen } from './replay-screen.ts'
+import type { Recording } from './seekable-recording.ts'
 
 export interface ReplaySessionOptions {
   readonly input: ReadStream

@@ -1,5 +1,5 @@
 /** The screen's state and its pure reducer. Side effects are returned to the caller, so that a burst of keys never sees stale state. */
-import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-line.ts'
+import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-conventions.ts'
 import { type EditorEffect, type EditorState, initialEditorState, reduceKeys } from '../prompt/line-editor.ts'
 import type { Tone } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'

@@ -4,10 +4,10 @@ import { isBookkeeping } from '../../lab/language/command-classification.ts'
 import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { commandText, tokenize } from '../../lab/language/parser/tokenizer.ts'
 import type { CommandOutcome, PendingCommand } from '../prompt/pending-commands.ts'
-import { isCommandEcho } from './answer-text.ts'
 import { declaredDurationMs } from './command-duration.ts'
 import { mergeEvent } from './event-merging.ts'
 import { EventRateLimiter } from './event-rate-limiter.ts'
+import { isCommandEcho } from './result-and-event-text.ts'
 import type { CommandItem, TranscriptItem } from './transcript-items.ts'
 
 /** Maximum number of transcript entries. Older ones are dropped; `events.jsonl` keeps everything. */

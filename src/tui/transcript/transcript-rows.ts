@@ -9,9 +9,9 @@ import type { Area } from '../screen/types.ts'
 import { glyphFor, healthTones } from '../style/glyphs.ts'
 import { rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { parseRowFilter } from '../views/row-filter.ts'
-import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from './answer-rows.ts'
-import { answerText } from './answer-text.ts'
+import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from './command-result-rows.ts'
 import { mergedEventText } from './event-merging.ts'
+import { answerText } from './result-and-event-text.ts'
 import type { CommandItem, EventItem, TranscriptItem } from './transcript-items.ts'
 
 /** Maximum rows shown for one transcript entry; the rest are only counted. */

@@ -3,11 +3,11 @@ import { stampOf } from '../../events/causality/stamped-events.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import { eventNameOf } from '../../protocol/logical-timestamps.ts'
 import { printable, wrapLine } from '../../util/text-width.ts'
-import { fitColumn } from '../draw/cells.ts'
+import { fitColumn } from '../draw/cell-rows.ts'
 import { formatRunOffset } from '../draw/time-format.ts'
 import { type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
-import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-view-layout.ts'
 
 const TIME_CELLS = 8
 const KIND_CELLS = 9

@@ -1,11 +1,11 @@
 /** The invariants view: the status of each continuously checked invariant. A violation stays listed with its evidence. */
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { printable, wrapLine } from '../../util/text-width.ts'
-import { fitColumn } from '../draw/cells.ts'
+import { fitColumn } from '../draw/cell-rows.ts'
 import { invariantGlyph } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
-import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-view-layout.ts'
 
 const MIN_NAME_CELLS = 16
 const MAX_NAME_CELLS = 34

@@ -3,13 +3,13 @@ import type { ImpairedLink } from '../../events/event-types.ts'
 import { isHeld } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { fitColumn } from '../draw/cells.ts'
+import { fitColumn } from '../draw/cell-rows.ts'
 import { levelGlyph } from '../draw/sparkline.ts'
 import { type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { compareEndpointNames } from './endpoint-order.ts'
 import { summariseLinkFaults } from './link-fault-summary.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
-import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-sheet.ts'
+import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-view-layout.ts'
 
 const MAX_COLUMN_CELLS = 11
 /** A matrix column narrower than this shows only a glyph, without the datagram rate. */

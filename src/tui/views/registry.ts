@@ -1,6 +1,6 @@
 /** The list of views, in the order of the number keys that select them. */
 import type { BodyView } from '../screen/types.ts'
-import { dataView } from './data/data-view.ts'
+import { dataView } from './data/stored-state-view.ts'
 import { eventsView } from './events-view.ts'
 import { invariantsView } from './invariants-view.ts'
 import { linksView } from './links-view.ts'

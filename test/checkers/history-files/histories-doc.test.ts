@@ -1,7 +1,7 @@
 /** docs/histories.md: its example is run as it stands, and no model is missing. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { historyFileModels } from '../../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
 import { lazyModules } from '../../../src/cli/lazy-modules.ts'
 import { main } from '../../../src/cli/main.ts'
 import { testContext } from '../../cli/fake-context.ts'

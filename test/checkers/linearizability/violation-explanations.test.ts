@@ -1,6 +1,6 @@
 /** Each violation as it is told: who read or did what, what had happened before, and when. The last line of the witness is the moment at which it broke. */
 import { expect, test } from 'vitest'
-import { historyFileModels } from '../../../src/checkers/history-files/models.ts'
+import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
 import { script } from '../history-dsl.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }

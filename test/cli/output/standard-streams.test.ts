@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { flushAfterScreen } from '../../../src/cli/output/standard-streams.ts'
+import { flushAfterScreen } from '../../../src/cli/output/non-blocking-streams.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())

@@ -11,7 +11,7 @@ import {
   suggestLesson,
   weekOrThemeLines,
 } from '../../../src/course/lessons/catalogue.ts'
-import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/course/lessons/lesson.ts'
+import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/course/lessons/lesson-builder.ts'
 import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
 import { bundledLabName, labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
 import { readLabs } from '../../../src/lab/suites/lab-loader.ts'

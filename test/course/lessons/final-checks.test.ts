@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { block, labText } from '../../lab/suites/run-labs-fixture.ts'
 import { play } from './player-harness.ts'
 

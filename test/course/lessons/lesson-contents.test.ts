@@ -1,7 +1,7 @@
 /** What each lesson of the course has. */
 import { expect, test } from 'vitest'
 import { lessonList } from '../../../src/course/lessons/catalogue.ts'
-import { createLesson } from '../../../src/course/lessons/lesson.ts'
+import { createLesson } from '../../../src/course/lessons/lesson-builder.ts'
 import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
 import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
 

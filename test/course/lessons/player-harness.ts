@@ -1,6 +1,6 @@
 /** A lab as text, parsed and played on a real small cluster without waiting between commands. */
 
-import { chooseRun, createLesson } from '../../../src/course/lessons/lesson.ts'
+import { chooseRun, createLesson } from '../../../src/course/lessons/lesson-builder.ts'
 import { LessonPlayer } from '../../../src/course/lessons/player/player.ts'
 import type { Lesson, PlayState } from '../../../src/course/lessons/player/state.ts'
 import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'

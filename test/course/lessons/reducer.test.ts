@@ -1,6 +1,6 @@
 /** Every key in every phase, without a cluster. */
 import { expect, test } from 'vitest'
-import { progressCounts } from '../../../src/course/lessons/lesson.ts'
+import { progressCounts } from '../../../src/course/lessons/lesson-builder.ts'
 import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
 import { nextStopIndex, type PlayTransition, reducePlay, retryStartIndex, startPlay } from '../../../src/course/lessons/player/reducer.ts'
 import type { PlayInput, PlayState } from '../../../src/course/lessons/player/state.ts'

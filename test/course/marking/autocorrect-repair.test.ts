@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { readAnswerKey } from '../../../src/course/marking/answer-key.ts'
-import { matchPredictions, predictionCell } from '../../../src/course/marking/scoring/predictions.ts'
+import { matchPredictions, predictionCell } from '../../../src/course/marking/scoring/prediction-answer-matching.ts'
 import { undoAutocorrect } from '../../../src/course/marking/submissions/autocorrect-repair.ts'
 import { extractBlocks } from '../../../src/course/marking/submissions/block-extraction.ts'
 import { exercises } from './exercise-fixtures.ts'

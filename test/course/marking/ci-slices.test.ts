@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { readAnswerKey } from '../../../src/course/marking/answer-key.ts'
 import { submissionsInSlice } from '../../../src/course/marking/mark-labs.ts'
 import { findSubmissions } from '../../../src/course/marking/submissions/file-discovery.ts'
-import { groupIdentical, parseSubmission } from '../../../src/course/marking/submissions/parsed-submission.ts'
+import { groupIdentical, parseSubmission } from '../../../src/course/marking/submissions/submission-preparation.ts'
 import { fence, keyText, papers } from './submission-fixtures.ts'
 
 it('who handed in the same commands is marked on one machine, and everybody on one', () => {

@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { markLabs } from '../../../src/course/marking/mark-labs.ts'
-import type { StudentMarked } from '../../../src/course/marking/mark-request.ts'
-import { EnvironmentFailure } from '../../../src/util/io/errors.ts'
+import type { StudentMarked } from '../../../src/course/marking/marking-types.ts'
+import { EnvironmentFailure } from '../../../src/util/io/environment-errors.ts'
 import { freshFolder } from '../../lab/real-lab.ts'
 import { fence, keyText, papers } from './submission-fixtures.ts'
 

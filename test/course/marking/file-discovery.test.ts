@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { findSubmissions, type SubmissionFile } from '../../../src/course/marking/submissions/file-discovery.ts'
-import { seedFromFileName } from '../../../src/course/marking/submissions/parsed-submission.ts'
+import { seedFromFileName } from '../../../src/course/marking/submissions/submission-preparation.ts'
 import { papers } from './submission-fixtures.ts'
 
 const students = (found: readonly SubmissionFile[]): string[] => found.map(({ student }) => student)

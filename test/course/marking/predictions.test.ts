@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { makeHandout } from '../../../src/course/marking/handout.ts'
-import { matchPredictions, predictionCell } from '../../../src/course/marking/scoring/predictions.ts'
+import { matchPredictions, predictionCell } from '../../../src/course/marking/scoring/prediction-answer-matching.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'
 import { fence, keyOf, keyText, papers } from './submission-fixtures.ts'

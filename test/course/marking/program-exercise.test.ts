@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { mistakeInStages, readExercise } from '../../../src/course/marking/programs/exercise.ts'
+import { mistakeInStages, readExercise } from '../../../src/course/marking/programs/exercise-loader.ts'
 import { findSubmissions, programSubmissions } from '../../../src/course/marking/submissions/file-discovery.ts'
 import { papers } from './submission-fixtures.ts'
 

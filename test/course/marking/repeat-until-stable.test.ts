@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import type { MarkRow } from '../../../src/course/marking/mark-row.ts'
 import { SeedSampler } from '../../../src/course/marking/runs/repeat-until-stable.ts'
-import type { MarkingAttempt } from '../../../src/course/marking/runs/submission-seed-run.ts'
+import type { MarkingAttempt } from '../../../src/course/marking/runs/run-with-one-seed.ts'
 import { combineSeedMarks } from '../../../src/course/marking/scoring/final-marks.ts'
 
 const OF = 3

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import type { SubmissionRunRequest } from '../../../src/course/marking/runs/run-in-one-mode.ts'
 import { RunnerPool } from '../../../src/course/marking/runs/runner-pool.ts'
-import type { SubmissionRunRequest } from '../../../src/course/marking/runs/submission-mode-run.ts'
 import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { freshFolder } from '../../lab/real-lab.ts'
 import { leftAfter, type Mark, mark } from '../../slow/process-finder.ts'

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { importHistory } from '../../../src/history/formats/format-detection.ts'
+import { importHistory } from '../../../src/history/formats/history-importer.ts'
 import { type Entry, ednEntry, printed } from './format-writers.ts'
 
 const read = (bytes: string | Buffer, size = 1 << 16) => {

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
-import { executeClusterCommand } from '../../../src/lab/commands/membership/mode-cluster-command.ts'
+import { executeClusterCommand } from '../../../src/lab/commands/membership/mode-admin-commands.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { COMMANDS, commandsOf } from '../../../src/lab/language/commands/command-table.ts'
 import { helpFor, helpTopics } from '../../../src/lab/language/help-text.ts'
-import type { LanguageContext } from '../../../src/lab/language/language-context.ts'
+import type { LanguageContext } from '../../../src/lab/language/parse-context.ts'
 import { complete } from '../../../src/lab/language/tab-completion.ts'
 import { dynamo, five, inDynamo, parsed, raft, refused } from './mode-syntax-fixtures.ts'
 

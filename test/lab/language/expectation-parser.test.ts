@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Expectation } from '../../../src/lab/language/command-ast.ts'
-import type { LanguageContext } from '../../../src/lab/language/language-context.ts'
+import type { LanguageContext } from '../../../src/lab/language/parse-context.ts'
 import { compareValues } from '../../../src/lab/language/value-comparison.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
 

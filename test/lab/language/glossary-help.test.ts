@@ -7,7 +7,7 @@ import { COURSE_TERMS, findCourseTerm } from '../../../src/course/glossary/cours
 import { learnAbout } from '../../../src/course/lessons/learn-command.ts'
 import { hasCommand } from '../../../src/lab/language/commands/command-table.ts'
 import { helpFor } from '../../../src/lab/language/help-text.ts'
-import type { ModeSyntax } from '../../../src/lab/language/language-context.ts'
+import type { ModeSyntax } from '../../../src/lab/language/parse-context.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { findScreenTerms } from '../../../src/lab/language/screen-glossary.ts'
 import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { displayedReason } from '../../../src/lab/language/answers/failure-reason-rewording.ts'
 import { matchWithLegacyForms } from '../../../src/lab/language/answers/legacy-matching.ts'
-import { displayedReason } from '../../../src/lab/language/answers/reason-wording.ts'
 import { parseViewDirective } from '../../../src/lab/language/lab-file/view-directive.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 

@@ -2,7 +2,7 @@
 
 import { COURSE_TERMS } from '../../../src/course/glossary/course-terms.ts'
 import type { ParsedCommand } from '../../../src/lab/language/command-ast.ts'
-import type { LanguageContext, ModeCommandSyntax, ModeSyntax } from '../../../src/lab/language/language-context.ts'
+import type { LanguageContext, ModeCommandSyntax, ModeSyntax } from '../../../src/lab/language/parse-context.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { describeProblem } from '../../../src/lab/language/parser/parse-errors.ts'
 import { findMode } from '../../../src/modes/registry.ts'

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { todoFences } from '../../../src/course/marking/exercise-block-finder.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
-import { findSkippedBlocks } from '../../../src/lab/language/lab-file/skipped-blocks.ts'
+import { findSkippedBlocks } from '../../../src/lab/language/lab-file/malformed-block-finder.ts'
 import { raft } from './mode-syntax-fixtures.ts'
 
 /** Six lines, so what follows begins in line 7. */

@@ -4,7 +4,7 @@ import { matchAnswer } from '../../../src/lab/language/answers/answer-matching.t
 import { quote, quoteIfNeeded } from '../../../src/lab/language/parser/tokenizer.ts'
 import { normalizeLine } from '../../../src/lab/language/parser/unicode-normalizer.ts'
 import { compareValues } from '../../../src/lab/language/value-comparison.ts'
-import { normaliseInputLine } from '../../../src/tui/prompt/input-line.ts'
+import { normaliseInputLine } from '../../../src/tui/prompt/input-conventions.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
 
 /** What a parsed command says, whatever signs it was written in. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LabEvent } from '../../../src/events/event-types.ts'
-import { ElectionExplainer } from '../../../src/lab/run/host/election-explainer.ts'
+import { ElectionExplainer } from '../../../src/lab/run/host/stall-election-explainer.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'
 
 const stall = (seconds: number, ms: number): LabEvent => ({ time: seconds * 1e9, type: 'stall', ms })

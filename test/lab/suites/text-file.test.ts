@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { updateAnswers } from '../../../src/lab/language/answers/answer-matching.ts'
+import { editTextFile, readTextFile } from '../../../src/lab/suites/encoding-aware-file.ts'
 import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
-import { editTextFile, readTextFile } from '../../../src/lab/suites/text-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'read-text-'))
 const written = (name: string, bytes: Uint8Array): string => {

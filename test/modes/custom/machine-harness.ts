@@ -1,5 +1,5 @@
 import { RoleMachine } from '../../../src/modes/custom/machine.ts'
-import { roleOf, toProgram } from '../../../src/modes/custom/program.ts'
+import { roleOf, toProgram } from '../../../src/modes/custom/resolved-definition.ts'
 import { decode, encode } from '../../../src/protocol/codec.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import type { Control, Input, Operation, OperationResult } from '../../../src/protocol/machine.ts'

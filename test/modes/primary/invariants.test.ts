@@ -1,7 +1,7 @@
 /** Each step-by-step rule of the simulator trips on a server status that breaks it. */
 import { expect, test } from 'vitest'
-import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
 import { PrimaryInvariantChecker } from '../../../src/modes/primary/sim/invariants.ts'
+import type { PrimaryNodeStatus } from '../../../src/modes/primary/status-queries.ts'
 import { emptyOutput } from '../../../src/protocol/machine.ts'
 import { Cluster } from './simulated-cluster.ts'
 

@@ -1,9 +1,9 @@
 /** Two servers, fed by hand: the rules of the lease and of acknowledgements one by one, and recovery from any point of their records. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
 import { PrimaryNode } from '../../../src/modes/primary/node.ts'
 import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
+import type { PrimaryNodeStatus } from '../../../src/modes/primary/status-queries.ts'
 import { decodeRecord, encodeEntry } from '../../../src/modes/primary/storage/wal-records.ts'
 import type { EndpointId, Input, Message, Output } from '../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'

@@ -1,10 +1,10 @@
 /** Servers, their monitor and clients in virtual time, with the verbs that a test wants. A broken rule of the mode throws. */
 
 import { monitorIds } from '../../../src/modes/primary/failover/monitor-ids.ts'
-import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
 import { primary } from '../../../src/modes/primary/mode.ts'
 import { parsePrimaryOptions } from '../../../src/modes/primary/settings.ts'
 import { PrimaryInvariantChecker } from '../../../src/modes/primary/sim/invariants.ts'
+import type { PrimaryNodeStatus } from '../../../src/modes/primary/status-queries.ts'
 import { asPrimaryNodeStatus } from '../../../src/modes/primary/view.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'

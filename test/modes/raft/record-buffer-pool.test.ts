@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { NumberColumn } from '../../../src/modes/raft/storage/chunked-number-array.ts'
-import { RecordSlabs } from '../../../src/modes/raft/storage/record-buffer-pool.ts'
+import { RecordSlabs } from '../../../src/modes/raft/storage/packed-record-list.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 
 test('a shelf reads what was put on it, whatever was cut or dropped between, as an array does', () => {

@@ -2,7 +2,7 @@
 
 import { ShardController } from '../../../src/modes/sharded/controller/shard-controller.ts'
 import type { Placement } from '../../../src/modes/sharded/shard-map/placement.ts'
-import type { ControllerHost } from '../../../src/modes/shared/controller/controller.ts'
+import type { ControllerHost } from '../../../src/modes/shared/controller/controller-interfaces.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 

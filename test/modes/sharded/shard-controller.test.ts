@@ -9,7 +9,7 @@ import {
   type ShardControllerState,
   serializeControllerState,
 } from '../../../src/modes/sharded/controller/persistent-state.ts'
-import { addDirectoryKeys, mergeDirectoryEntries } from '../../../src/modes/sharded/shard-map/directory.ts'
+import { addDirectoryKeys, mergeDirectoryEntries } from '../../../src/modes/sharded/shard-map/directory-placement.ts'
 import { initialShardMap, type ShardMap } from '../../../src/modes/sharded/shard-map/shard-map.ts'
 import { situations } from '../../../src/modes/sharded/situations.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'

@@ -1,6 +1,6 @@
 /** Small tables as lectures on sharding have them, with the result that each must have. */
 import { describe, expect, test } from 'vitest'
-import { addDirectoryKeys, MAX_DIRECTORY_KEYS, whyDirectoryFull } from '../../../src/modes/sharded/shard-map/directory.ts'
+import { addDirectoryKeys, MAX_DIRECTORY_KEYS, whyDirectoryFull } from '../../../src/modes/sharded/shard-map/directory-placement.ts'
 import { assignShards, findShard, initialShards, keyPosition, type Placement } from '../../../src/modes/sharded/shard-map/placement.ts'
 import type { ShardMap } from '../../../src/modes/sharded/shard-map/shard-map.ts'
 import { ringPositionOf } from '../../../src/modes/shared/ring-hash.ts'

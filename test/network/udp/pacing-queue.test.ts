@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { PacingQueue } from '../../../src/network/udp/pacing-queue.ts'
-import { RECEIVER_PACE, socketBufferCost } from '../../../src/runtime/node/wire/pacer.ts'
+import { RECEIVER_PACE, socketBufferCost } from '../../../src/runtime/node/wire/send-rate-limiter.ts'
 
 it('what many links let out in one moment leaves as the receiver can hold it, in order', () => {
   const outflow = new PacingQueue<{ readonly length: number; readonly at: number }>()

@@ -3,11 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { readMarkdown } from '../../../src/lab/language/lab-file/markdown-pieces.ts'
+import { readMarkdown } from '../../../src/lab/language/lab-file/lab-file-splitter.ts'
 import { readPrediction } from '../../../src/lab/language/lab-file/prediction-parser.ts'
 import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
 import { renderMarkdown } from '../../../src/report/page/markdown-renderer.ts'
-import { parseReportQuestion } from '../../../src/report/page/prediction-parser.ts'
+import { parseReportQuestion } from '../../../src/report/page/quiz-question-parser.ts'
 
 interface Found {
   readonly info: string

@@ -1,6 +1,6 @@
 /** A lesson on its page: what the lab did, what the student did for it, and what the student did besides. */
 import { expect, test } from 'vitest'
-import { renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { block, suite } from '../result-fixtures.ts'
 import { type Line, runFolder, seconds, started } from '../run-folder-builder.ts'
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { LAB, wholeRun } from '../complete-run-fixture.ts'
 import { chaosRun, longRun, wideViolation } from '../long-run-fixture.ts'
 import { failedBlock, suite } from '../result-fixtures.ts'

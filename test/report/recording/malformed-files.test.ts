@@ -1,7 +1,7 @@
 /** Files that another program wrote, or a hand, are passed over line by line: none of them may keep a page from being made. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { renderPageWithinLimit } from '../../../src/report/page/size-limit.ts'
+import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { readRecording } from '../../../src/report/recording/run-folder-reader.ts'
 import { parseSavedResult } from '../../../src/report/recording/saved-result-schema.ts'
 import { block, check, suite } from '../result-fixtures.ts'

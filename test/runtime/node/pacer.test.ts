@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Message } from '../../../src/protocol/machine.ts'
-import { Pacer, SENDER_PACE, socketBufferCost } from '../../../src/runtime/node/wire/pacer.ts'
+import { Pacer, SENDER_PACE, socketBufferCost } from '../../../src/runtime/node/wire/send-rate-limiter.ts'
 import { Scripted, startedCore } from './support.ts'
 
 /** What Linux 6 counts for datagrams of these lengths: 425,984 bytes of buffer through how many of them it kept. */

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { DrainPolicy, MAX_DRAIN_TURNS } from '../../../src/runtime/node/receive-before-tick.ts'
+import { DrainPolicy, MAX_DRAIN_TURNS } from '../../../src/runtime/node/drain-socket-before-timers.ts'
 import { DataFolderInUse, lockDataFolder } from '../../../src/runtime/process/disk/data-folder-lock.ts'
 import { SkewedClock } from '../../../src/runtime/process/skewed-clock.ts'
 import { processState } from '../../../src/util/io/process-identity.ts'

@@ -9,7 +9,7 @@ import { decodeSyncMark, encodeSyncMark } from '../../../src/runtime/node/wal/fo
 import { recoverStream } from '../../../src/runtime/node/wal/recovery.ts'
 import { WalWriter } from '../../../src/runtime/node/wal/writer.ts'
 import { NodeDisk } from '../../../src/runtime/process/disk/node-disk.ts'
-import { StreamFile } from '../../../src/runtime/process/disk/stream-file.ts'
+import { StreamFile } from '../../../src/runtime/process/disk/wal-stream-files.ts'
 import { type DiskFault, NO_DISK_FAULT, type SyncMode } from '../../../src/runtime/process/ipc-messages.ts'
 import { deferred } from '../../../src/util/deferred.ts'
 import { crc32, text } from '../node/support.ts'

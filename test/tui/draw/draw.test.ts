@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { fitColumn, joinCells } from '../../../src/tui/draw/cells.ts'
+import { fitColumn, joinCells } from '../../../src/tui/draw/cell-rows.ts'
 import { horizontalBar, levelGlyph, sparkline, sparkRows } from '../../../src/tui/draw/sparkline.ts'
 import { formatMicros, formatRunOffset, formatRunTime } from '../../../src/tui/draw/time-format.ts'
 import { fitRow, rowWidth, span } from '../../../src/tui/style/styled-text.ts'

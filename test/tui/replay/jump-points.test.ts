@@ -6,7 +6,7 @@ import type { LabEvent } from '../../../src/events/event-types.ts'
 import { emptyScene } from '../../../src/events/scene/scene.ts'
 import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
 import { type Landmark, landmarksOf, nextLandmark, previousLandmark, timeBeforeFirstFailure } from '../../../src/tui/replay/jump-points.ts'
-import { openRecording } from '../../../src/tui/replay/recording.ts'
+import { openRecording } from '../../../src/tui/replay/seekable-recording.ts'
 
 function landmarks(events: readonly LabEvent[]): readonly Landmark[] {
   let scene = emptyScene('raft', [])

@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { emptyScene, type Scene, startingNode } from '../../../src/events/scene/scene.ts'
 import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
-import { openRecording } from '../../../src/tui/replay/recording.ts'
+import { openRecording } from '../../../src/tui/replay/seekable-recording.ts'
 
 const FIXTURE = join(import.meta.dirname, 'stale-read.jsonl')
 const lines = readFileSync(FIXTURE, 'utf8').trimEnd().split('\n')

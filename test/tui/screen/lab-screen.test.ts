@@ -2,8 +2,8 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
-import { LessonLab } from '../../../src/tui/lesson/silent-replay-wrapper.ts'
-import { LabScreen } from '../../../src/tui/screen/lab-screen.ts'
+import { LessonLab } from '../../../src/tui/lesson/lesson-lab-wrapper.ts'
+import { LabScreen } from '../../../src/tui/screen/lab-screen-controller.ts'
 import { LiveSceneSource } from '../../../src/tui/screen/live-scene-source.ts'
 import type { Area, Guide } from '../../../src/tui/screen/types.ts'
 import { OpeningLab } from '../../../src/tui/session/starting-lab-proxy.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type MarkdownBlock, readBlocks } from '../../../src/util/markdown/blocks.ts'
+import { type MarkdownBlock, readBlocks } from '../../../src/util/markdown/block-parser.ts'
 
 const read = (text: string): readonly MarkdownBlock[] => readBlocks(text.split('\n'))
 

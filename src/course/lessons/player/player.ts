@@ -12,7 +12,7 @@ import type { IncidentCollector } from '../../../lab/suites/incident-collector.t
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { createLesson, progressOf } from '../lesson.ts'
+import { createLesson, progressOf } from '../lesson-builder.ts'
 import type { LessonProgress } from '../progress-store.ts'
 import { isWriteCommand, StudentChangeTracker } from '../student-changes/change-tracker.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'
@@ -20,9 +20,9 @@ import { type LessonCluster, openLessonCluster } from './cluster-session.ts'
 import { runLessonChecks } from './final-checks.ts'
 import { findTodoIndex, reducePlay, startPlay } from './reducer.ts'
 import { RebuildProgress } from './replay-progress-bar.ts'
+import { LessonTaskTracker } from './requested-command-tracker.ts'
 import type { NextLesson, PlayEffect, PlayInput, PlayState, RebuildPlan } from './state.ts'
 import { exportSubmission, lessonHasTodo } from './submission-export.ts'
-import { LessonTaskTracker } from './task-tracker.ts'
 
 export interface PlayerOptions {
   readonly source: LabSource

@@ -7,7 +7,7 @@ import { withSimulation } from '../../../sim/load-simulation.ts'
 import { simulate } from '../../../sim/simulate.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { exitWithParent } from '../../../util/io/exit-with-parent.ts'
-import { REPORT_FD, type StageJob, type StageReport } from './stage-job.ts'
+import { REPORT_FD, type StageJob, type StageReport } from './stage-messages-and-limits.ts'
 
 /** Source of the thread that enforces the resource limits, even if the student's code loops forever. `current` is the running seed. */
 const WATCHDOG = `

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { processStarter } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
-import { REPORT_FD, type StageJob, type StageLimits, type StageReport } from './stage-job.ts'
+import { REPORT_FD, type StageJob, type StageLimits, type StageReport } from './stage-messages-and-limits.ts'
 
 /** How a stage ended. `not marked` means the machine may be at fault, so no points are lost. `seed` is null if none had started. */
 export type StageOutcome =

@@ -1,5 +1,5 @@
 /** Runs a submission under several seeds until its points are reliable. A run that host load may have affected is repeated alone. */
-import type { MarkingAttempt } from './submission-seed-run.ts'
+import type { MarkingAttempt } from './run-with-one-seed.ts'
 
 export const DEFAULT_SEED_COUNT = 3
 /** This many undisturbed runs with equal points settle a mark. */

@@ -1,6 +1,6 @@
 /** Entry point of a marking child process, which runs one submission at a time for `runner-pool.ts`. */
 import { messageOf } from '../../../util/error-message.ts'
-import { runSubmission, type SubmissionRunRequest, type SubmissionRunResult } from './submission-mode-run.ts'
+import { runSubmission, type SubmissionRunRequest, type SubmissionRunResult } from './run-in-one-mode.ts'
 
 export type RunnerRequest = SubmissionRunRequest | 'stop'
 export type RunnerReply = { readonly ran: SubmissionRunResult } | { readonly broke: string }

@@ -1,8 +1,8 @@
 /** A pool of child processes that run submissions. In one process, each cluster start would block the other labs for about 250 ms. */
 import { processStarter, type StartedProcess, type StartProcess } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
+import type { SubmissionRunner, SubmissionRunRequest, SubmissionRunResult } from './run-in-one-mode.ts'
 import type { RunnerReply, RunnerRequest } from './runner-main.ts'
-import type { SubmissionRunner, SubmissionRunRequest, SubmissionRunResult } from './submission-mode-run.ts'
 
 export class RunnerPool {
   readonly #idle: RunnerProcess[] = []

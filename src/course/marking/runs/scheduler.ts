@@ -1,7 +1,7 @@
 /** Marks in three passes: all submissions at high concurrency, CPU-starved ones at low concurrency, then doubtful ones alone. */
 import { forEachAdaptively } from './adaptive-concurrency.ts'
 import type { ConcurrencyLimits } from './concurrency-limits.ts'
-import type { SubmissionGroup } from './identical-submissions.ts'
+import type { SubmissionGroup } from './submission-group-marker.ts'
 
 export type SchedulableGroup = Pick<SubmissionGroup, 'runFirstPass' | 'runSecondPass' | 'runAlone' | 'needsRerun' | 'wasOnlyStarved'>
 

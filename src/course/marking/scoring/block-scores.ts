@@ -7,7 +7,7 @@ import type { AnswerKey } from '../answer-key.ts'
 import { formatSourceLocation, type MarkRow, type SourceLocation, sanitiseLine } from '../mark-row.ts'
 import type { LineOrigin } from '../submissions/answer-key-merge.ts'
 import type { ExtractedLab } from '../submissions/block-extraction.ts'
-import { matchPredictions, predictionCell } from './predictions.ts'
+import { matchPredictions, predictionCell } from './prediction-answer-matching.ts'
 
 export function zeroPointRows(key: AnswerKey, student: string, why: string): MarkRow[] {
   return [...key.maxPoints].map(([block, of]) => ({ ...ROW_DEFAULTS, student, block, points: 0, of, failed: sanitiseLine(why) }))

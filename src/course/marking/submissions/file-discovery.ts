@@ -1,10 +1,10 @@
 /** Finds the submission files under the given paths, and derives a unique student name for each. */
 import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
-import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/markdown-pieces.ts'
+import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/lab-file-splitter.ts'
+import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { displayPath } from '../../../lab/suites/lab-loader.ts'
 import { findMarkdownFiles, isMarkdown, listSubfolders, pathKindOf, stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
-import { readTextFile } from '../../../lab/suites/text-file.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.ts'

@@ -1,7 +1,7 @@
 /** Finds the keys, queues and other objects to read just before a check, so that the checker can see lost writes. */
-import { storeOfOperation } from '../../../checkers/history-filter.ts'
+import { storeOfOperation } from '../../../checkers/subhistory-check.ts'
 import type { EventColumns } from '../../../history/event-columns.ts'
-import type { ModeStore } from '../../../protocol/mode-store.ts'
+import type { ModeStore } from '../../../protocol/mode-specific-store.ts'
 
 /** Returns every key that was or may have been written, in order of first write. */
 export function writtenKeys(history: EventColumns): readonly string[] {

@@ -1,6 +1,6 @@
 /** Matches answers against the expected lines of a lab file, and rewrites those lines for `run --update`. */
 import { escapeControls } from '../../../util/control-characters.ts'
-import { type Fence, readMarkdown, readSteps } from '../lab-file/markdown-pieces.ts'
+import { type Fence, readMarkdown, readSteps } from '../lab-file/lab-file-splitter.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
 import { legacyWordingsOf } from './legacy-wordings.ts'
 

@@ -1,13 +1,13 @@
 /** Syntax and help of `let`, `expect`, `always`, `mark` and `set`. */
 import type { AssertionCommand, CommandBody } from '../command-ast.ts'
-import { modesOf } from '../language-context.ts'
+import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { parseExpectation, parseFactAlone } from '../parser/expectation-parser.ts'
 import { ExpressionLexer } from '../parser/expression-lexer.ts'
 import { exampleNodeSet, isSetWord, parseBracketSet } from '../parser/node-set-parser.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { allSettings, readSetting } from '../setting-parser.ts'
-import { type CoreCommand, type NestedParser, NO_OPTIONS } from './core-command.ts'
+import { type CoreCommand, type NestedParser, NO_OPTIONS } from './built-in-command-type.ts'
 
 export const assertionCommands: readonly CoreCommand[] = [
   {

@@ -3,12 +3,12 @@ import type { DataCommandSpec, DataOptionSpec } from '../../../protocol/mode.ts'
 import { MAX_SETTING_VALUE } from '../../../protocol/setting-parsers.ts'
 import { formatDuration, parseNumber } from '../../../util/units.ts'
 import type { DataOptions } from '../command-ast.ts'
-import type { ModeSyntax } from '../language-context.ts'
+import type { ModeSyntax } from '../parse-context.ts'
 import { type ArgumentCursor, abbreviate } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { quote, type Token } from '../parser/tokenizer.ts'
+import type { CoreCommand } from './built-in-command-type.ts'
 import type { ArgSpec, OptionSpec } from './command-spec.ts'
-import type { CoreCommand } from './core-command.ts'
 
 export const MAX_TIMEOUT_MS = 600_000
 

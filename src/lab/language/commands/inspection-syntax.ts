@@ -1,12 +1,12 @@
 /** Syntax and help of the read-only commands, such as `status`, `log`, `peek` and `check`. */
-import { checkNames, liveCheckNames, otherModeHint } from '../language-context.ts'
+import { checkNames, liveCheckNames, otherModeHint } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { parseEventReference } from '../parser/event-references.ts'
 import { reject, rejectUnavailable } from '../parser/parse-errors.ts'
 import { joinWithOr } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
+import { type CoreCommand, NO_OPTIONS } from './built-in-command-type.ts'
 import type { ArgSpec } from './command-spec.ts'
-import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
 
 const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
 

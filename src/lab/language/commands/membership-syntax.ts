@@ -1,9 +1,9 @@
 /** Syntax and help of `join`, `leave`, `remove`, `promote` and `transfer`, and of a mode's own administrative commands. */
 import { parseCount } from '../../../util/units.ts'
-import type { ModeSyntax } from '../language-context.ts'
+import type { ModeSyntax } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
-import type { CoreCommand } from './core-command.ts'
+import type { CoreCommand } from './built-in-command-type.ts'
 import { CLIENT_OPTIONS, MAX_TIMEOUT_MS, parseDataOptions } from './data-syntax.ts'
 
 /** The highest number in a node name (`n999`). A sanity limit, far above what one host can run. */

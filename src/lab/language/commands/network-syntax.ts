@@ -1,11 +1,11 @@
 /** Syntax and help of `partition`, `isolate`, `cut`, `heal`, `hold`, `release` and `link`. */
 import type { LinkImpairmentChange, PartitionShape, SetExpr, SetItem, Topology } from '../command-ast.ts'
-import type { ModeSyntax } from '../language-context.ts'
+import type { ModeSyntax } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { listNodes } from '../parser/node-set-parser.ts'
 import { reject } from '../parser/parse-errors.ts'
+import { type CoreCommand, NO_OPTIONS } from './built-in-command-type.ts'
 import type { OptionSpec } from './command-spec.ts'
-import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
 
 const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
 

@@ -1,6 +1,7 @@
 /** Syntax and help of `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe`. */
+
+import { type CoreCommand, NO_OPTIONS } from './built-in-command-type.ts'
 import type { ArgSpec } from './command-spec.ts'
-import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
 
 const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
 

@@ -1,5 +1,5 @@
 /** Syntax and help of `help`, `learn`, `play`, `save`, `run` and `quit`. */
-import { type CoreCommand, NO_OPTIONS } from './core-command.ts'
+import { type CoreCommand, NO_OPTIONS } from './built-in-command-type.ts'
 
 export const sessionCommands: readonly CoreCommand[] = [
   {

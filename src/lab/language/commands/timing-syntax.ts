@@ -3,8 +3,8 @@ import { parseCount, parseDuration } from '../../../util/units.ts'
 import type { CommandBody } from '../command-ast.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
+import { type CoreCommand, type NestedParser, NO_OPTIONS } from './built-in-command-type.ts'
 import type { ArgSpec } from './command-spec.ts'
-import { type CoreCommand, type NestedParser, NO_OPTIONS } from './core-command.ts'
 
 const TIME: ArgSpec = { name: 'T', kind: 'duration' }
 const COMMAND: ArgSpec = { name: 'CMD', kind: 'command' }

@@ -1,8 +1,8 @@
 /** Parses `predict` blocks, the multiple-choice questions in lessons. */
 import { parseCheckboxChoice, parseWrongReason } from '../../../util/markdown/checkbox-choice.ts'
 import type { ProblemReporter } from './front-matter.ts'
+import type { Fence } from './lab-file-splitter.ts'
 import type { Prediction } from './lab-file-types.ts'
-import type { Fence } from './markdown-pieces.ts'
 
 /**
  * Parses a `predict` block: a question, two or more choices (at least one correct), an optional `no:` line under each wrong choice, and a

@@ -1,5 +1,5 @@
 /** The views that a `# view: NAME` comment can select. */
-import type { ModeSyntax } from '../language-context.ts'
+import type { ModeSyntax } from '../parse-context.ts'
 
 const SHARED_VIEW_KEYS: ReadonlyMap<string, string> = new Map(
   Object.entries({ cluster: '1', messages: '2', links: '3', events: '5', invariants: '6' }),

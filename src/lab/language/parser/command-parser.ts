@@ -1,10 +1,10 @@
 /** The entry point of the parser: turns a line into a `ParsedCommand`. */
 import type { ArgValue, CommandBody, ParsedCommand } from '../command-ast.ts'
 import { VERDICT_COMMANDS } from '../command-classification.ts'
+import type { CoreCommand, NestedParser } from '../commands/built-in-command-type.ts'
 import type { ArgSpec, CommandSpec } from '../commands/command-spec.ts'
 import { commandsOf, coreCommandsOf, hasCommand, isOperation } from '../commands/command-table.ts'
-import type { CoreCommand, NestedParser } from '../commands/core-command.ts'
-import { type LanguageContext, modesOf, otherModeHint } from '../language-context.ts'
+import { type LanguageContext, modesOf, otherModeHint } from '../parse-context.ts'
 import { allSettings } from '../setting-parser.ts'
 import { nearestCommand } from '../spelling-suggestions.ts'
 import { ArgumentCursor, abbreviate } from './argument-cursor.ts'

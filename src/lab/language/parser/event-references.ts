@@ -1,7 +1,7 @@
 /** Parses references to events (`n1:42`, or a variable `$a`), and the `expect` subjects `order`, `lamport` and `sent`. */
 import { parseEventName } from '../../../protocol/logical-timestamps.ts'
 import type { Fact } from '../command-ast.ts'
-import type { LanguageContext } from '../language-context.ts'
+import type { LanguageContext } from '../parse-context.ts'
 import type { ExpressionLexer, ExprToken } from './expression-lexer.ts'
 import { variableName } from './node-set-parser.ts'
 import { reject } from './parse-errors.ts'

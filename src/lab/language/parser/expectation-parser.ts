@@ -13,8 +13,8 @@ import {
   type SetExpr,
   type Statement,
 } from '../command-ast.ts'
-import type { NestedParser } from '../commands/core-command.ts'
-import { checkNames, type LanguageContext, liveCheckNames, type ModeSyntax, otherModeHint } from '../language-context.ts'
+import type { NestedParser } from '../commands/built-in-command-type.ts'
+import { checkNames, type LanguageContext, liveCheckNames, type ModeSyntax, otherModeHint } from '../parse-context.ts'
 import { rejectForeignRoleName } from '../role-names.ts'
 import { joinWithOr } from '../setting-parser.ts'
 import { nearestCommand, nearestWord } from '../spelling-suggestions.ts'

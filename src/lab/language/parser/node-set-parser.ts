@@ -2,7 +2,7 @@
 import type { LeaderLabels } from '../../../protocol/mode.ts'
 import { parseCount } from '../../../util/units.ts'
 import type { SetExpr, SetItem } from '../command-ast.ts'
-import { type LanguageContext, type ModeSyntax, otherModeHelperHint, otherModeHint } from '../language-context.ts'
+import { type LanguageContext, type ModeSyntax, otherModeHelperHint, otherModeHint } from '../parse-context.ts'
 import { rejectForeignRoleName, roleNamesInOtherMode, setRoleOf } from '../role-names.ts'
 import { MAX_NODES } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../util/error-message.ts'
 import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
-import { EnvironmentFailure } from '../../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
 
 export interface IncarnationCounters {
   readonly clients: number

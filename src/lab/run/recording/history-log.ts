@@ -3,7 +3,7 @@ import { appendFileSync, closeSync, openSync } from 'node:fs'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import { HistoryRecorder, type RecorderOptions } from '../../../history/recorder.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { EnvironmentFailure } from '../../../util/io/errors.ts'
+import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
 
 const WRITE_EVERY_MS = 200
 

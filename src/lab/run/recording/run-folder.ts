@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { basename, dirname, join, relative } from 'node:path'
 import { latestRun } from '../../../report/run-lookup.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
-import { EnvironmentFailure, systemReasonOf } from '../../../util/io/errors.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeFolder } from '../../../util/io/make-folder.ts'
 import { ownerMark, ownerStateOf } from '../../../util/io/process-identity.ts'
 

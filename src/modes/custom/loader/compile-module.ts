@@ -1,7 +1,7 @@
 /** Compiles one of a user's files, TypeScript or JavaScript, to CommonJS. Every line keeps its number. */
 import { type AnyNode, parse } from 'acorn'
 import { type Transform, transform } from 'sucrase'
-import { displayPath } from '../../../util/io/user-files.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import type { CompiledModule, ModuleImport } from './compiled-protocol.ts'
 import { instrument } from './instrument.ts'
 import { ModeLoadError } from './load-error.ts'

@@ -2,14 +2,14 @@
 import { basename, dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { compileFunction } from 'node:vm'
-import { displayPath } from '../../../util/io/user-files.ts'
-import { ProtocolMistake, suggest } from '../mistake.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
+import { ProtocolMistake, suggest } from '../protocol-errors.ts'
 import type { CompiledProtocol, ModuleImport } from './compiled-protocol.ts'
-import { globalsWith, restrictPackage } from './globals.ts'
-import type { Guard } from './guard.ts'
+import type { Printer } from './console-capture.ts'
+import { globalsWith, restrictPackage } from './deterministic-globals.ts'
 import { ModeLoadError } from './load-error.ts'
+import type { Guard } from './loop-and-sharing-guard.ts'
 import { loadPackage } from './packages.ts'
-import type { Printer } from './printing.ts'
 
 export class ModuleRunner {
   readonly #modules: CompiledProtocol['modules']

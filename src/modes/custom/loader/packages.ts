@@ -3,7 +3,7 @@ import { Module } from 'node:module'
 import { dirname } from 'node:path'
 import * as api from '../../../protocol/public/index.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { displayPath } from '../../../util/io/user-files.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import { API_SPECIFIER, type ModuleImport } from './compiled-protocol.ts'
 import { ModeLoadError } from './load-error.ts'
 

@@ -1,6 +1,6 @@
 /** Finds the line of a function, a key or an error in a user's files. */
 import { basename } from 'node:path'
-import { displayPath } from '../../../util/io/user-files.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import type { CompiledProtocol } from './compiled-protocol.ts'
 
 export class SourceLines {

@@ -1,11 +1,11 @@
 /** Checks the history of a simulated run, and finds the operation at which it first went wrong. */
-import { storeOfOperation } from '../../../checkers/history-filter.ts'
+import { storeOfOperation } from '../../../checkers/subhistory-check.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import type { HistoryEntry, Rule } from '../../../protocol/public/types.ts'
 import { checkSimHistory, type HistoryCheckResult } from '../../../sim/invariants/history-checks.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
-import { KV_OPERATIONS, type Program } from '../program.ts'
-import { evaluateRule } from '../world.ts'
+import { KV_OPERATIONS, type Program } from '../resolved-definition.ts'
+import { evaluateRule } from '../rules-and-workload.ts'
 
 /** Checks the history; throws Violation, timed at the first result that breaks a rule. Returns an undecided check's result, if any. */
 export function checkHistory(

@@ -7,13 +7,13 @@ import { reached, type Situation } from '../../../protocol/situations.ts'
 import { createNoopChecker, type InvariantChecker, Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { RunAccess } from '../../../sim/sim-test.ts'
 import { DurableState } from '../durable-state.ts'
-import { type Effects, initialState, type ProcessEvent } from '../interpreter.ts'
 import { RoleMachine } from '../machine.ts'
-import { callExplained } from '../mistake.ts'
-import { isClientId, type Program, roleOf } from '../program.ts'
-import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../world.ts'
+import { callExplained } from '../protocol-errors.ts'
+import { isClientId, type Program, roleOf } from '../resolved-definition.ts'
+import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../rules-and-workload.ts'
+import { type Effects, initialState, type ProcessEvent } from '../run-handler.ts'
+import { StepRows } from './handler-trace-rows.ts'
 import { MOMENTS } from './scripted-faults.ts'
-import { StepRows } from './step-rows.ts'
 
 /** A correct protocol needs a small fraction of this many handler calls. The limit ends a run whose messages multiply. */
 const MAX_STEPS = 300_000

@@ -6,7 +6,7 @@ import { type Random, seededRandom } from '../../../protocol/random.ts'
 import { MS } from '../../../protocol/time.ts'
 import { defaultSettings, type FaultName, type Scenario } from '../../../sim/runner/scenario.ts'
 import type { NetworkProfile } from '../../../sim/world/network.ts'
-import type { Program } from '../program.ts'
+import type { Program } from '../resolved-definition.ts'
 
 export type AllowedFaults = Required<Faults>
 

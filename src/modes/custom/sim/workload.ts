@@ -5,8 +5,8 @@ import type { Random } from '../../../protocol/random.ts'
 import type { ClientRequest, Workload } from '../../../sim/sim-test.ts'
 import { toModeRequest } from '../mode.ts'
 import { toOp } from '../operations.ts'
-import type { Program } from '../program.ts'
-import { drawRequest } from '../world.ts'
+import type { Program } from '../resolved-definition.ts'
+import { drawRequest } from '../rules-and-workload.ts'
 import type { CustomScenario } from './scenario.ts'
 
 export class CustomWorkload implements Workload {

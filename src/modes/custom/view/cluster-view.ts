@@ -3,8 +3,8 @@ import type { NodeStatusRow, RoleClass } from '../../../protocol/display-types.t
 import { abbreviateIds, nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { ClusterSummary, FaultView, NodeView, PredictedHealth, SubjectSpec } from '../../../protocol/mode.ts'
 import type { Process } from '../../../protocol/public/types.ts'
-import { initialState } from '../interpreter.ts'
-import { type Program, roleOf } from '../program.ts'
+import { type Program, roleOf } from '../resolved-definition.ts'
+import { initialState } from '../run-handler.ts'
 import type { Status } from './inspected-machine.ts'
 import { type Cell, type Row, rowOf, toCell } from './row.ts'
 

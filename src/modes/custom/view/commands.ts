@@ -1,7 +1,7 @@
 /** What a user's protocol adds to the prompt: its own operations, the command `state`, the welcome banner, and event texts. */
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { DataCommandSpec, ModeBanner, ViewCommandSpec } from '../../../protocol/mode.ts'
-import { KV_OPERATIONS, type Program } from '../program.ts'
+import { KV_OPERATIONS, type Program } from '../resolved-definition.ts'
 import { isEmitted } from './inspected-machine.ts'
 import { toCell } from './row.ts'
 

@@ -2,9 +2,9 @@
 import type { ModeOperation } from '../../../protocol/mode.ts'
 import type { Data, HistoryEntry } from '../../../protocol/public/types.ts'
 import { toOp } from '../operations.ts'
-import { KV_OPERATIONS, type Program } from '../program.ts'
-import { evaluateRule } from '../world.ts'
-import { judge } from './live-world.ts'
+import { KV_OPERATIONS, type Program } from '../resolved-definition.ts'
+import { evaluateRule } from '../rules-and-workload.ts'
+import { judge } from './live-view-and-rules.ts'
 
 export function checkHistory(program: Program, operations: readonly ModeOperation[]): { readonly holds: boolean; readonly why: string } {
   const history = operations.map(toEntry)

@@ -6,7 +6,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { readList, readText } from '../../../util/schema.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { NodeContext } from '../core/node-context.ts'
-import { PartitionNames } from '../ring/partition-names.ts'
+import { PartitionNames } from '../ring/partition-name-lookup.ts'
 import { MAX_ROOTS_PER_REQUEST, SyncServer } from './sync-server.ts'
 import { startSyncSession } from './sync-session.ts'
 

@@ -3,9 +3,9 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
 import { readKey } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
-import { PartitionNames } from '../ring/partition-names.ts'
+import { PartitionNames } from '../ring/partition-name-lookup.ts'
 import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, takeBatch } from '../rpc/key-value-batches.ts'
-import { servePeers } from '../rpc/peer-handlers.ts'
+import { servePeers } from '../rpc/peer-handler-registration.ts'
 
 /** Maximum number of concurrent sessions served. Further ones are refused as `busy`, and retried. */
 const MAX_SESSIONS = 4

@@ -4,7 +4,7 @@ import type { Control, EndpointId, InspectQuery, Operation } from '../../../prot
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { readFields } from '../../../util/schema.ts'
-import { MAX_QUEUED } from '../../shared/client/client-profile.ts'
+import { MAX_QUEUED } from '../../shared/client/mode-parameters.ts'
 import { DisklessMachine } from '../../shared/diskless-machine.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import type { DynamoRequest } from '../rpc/client-messages.ts'

@@ -2,8 +2,8 @@
 import { readCount, readFields, readFlag, readList, readNullable, readOneOf, readPair, readText } from '../../../util/schema.ts'
 import { readEndpoint, readValue } from '../../shared/message-field-schemas.ts'
 import type { MessageBody } from '../core/node-context.ts'
-import { parseMembershipChanges } from '../membership/history-merge.ts'
-import type { RingChange } from '../ring/ring.ts'
+import { parseMembershipChanges } from '../membership/history-parse-and-merge.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import type { DynamoReply, QuorumTally, ReadVersion, RefusalCode } from '../rpc/client-messages.ts'
 import { parseCausalContext, parseWriteId } from '../versions/version-parsers.ts'
 

@@ -4,9 +4,9 @@
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
-import { MAX_MEMBERSHIP_CHANGES, mergeHistories } from '../membership/history-merge.ts'
-import type { Ring, RingChange } from '../ring/ring.ts'
+import { MAX_MEMBERSHIP_CHANGES, mergeHistories } from '../membership/history-parse-and-merge.ts'
 import { buildRing } from '../ring/ring-builder.ts'
+import type { Ring, RingChange } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
 
 export const LOAD_BALANCER_ID: EndpointId = 'b0'

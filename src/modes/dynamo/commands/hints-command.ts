@@ -1,7 +1,7 @@
 /** The `hints` command: shows which node holds how many hints for which replica (Dynamo §4.6). */
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import { totalHintsOf } from '../view/cluster-summary.ts'
-import { liveStatusesOf } from '../view/cluster-view.ts'
+import { liveStatusesOf } from '../view/ring-from-statuses.ts'
 import { formatCount, formatTable, plural } from '../view/text-format.ts'
 
 export async function showHints(port: ClusterInspector): Promise<ViewCommandResult> {

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
-import { mergedRingOf } from '../view/cluster-view.ts'
+import { mergedRingOf } from '../view/ring-from-statuses.ts'
 
 /** Maximum number of candidate keys to try. With Q partitions, it takes Q tries on average to hit a given partition. */
 const MAX_KEYS_TRIED = 50_000

@@ -2,8 +2,8 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
 import { MerkleComparison } from '../anti-entropy/merkle-comparison.ts'
-import { liveStatusesOf, ringSeenBy } from '../view/cluster-view.ts'
 import { fetchMerkleChildren, fetchMerkleRoots, type PartitionRoot } from '../view/node-queries.ts'
+import { liveStatusesOf, ringSeenBy } from '../view/ring-from-statuses.ts'
 import { formatCount, formatTable, plural, sanitizeForDisplay, wrapText } from '../view/text-format.ts'
 
 const MAX_WALKED_PARTITIONS = 64

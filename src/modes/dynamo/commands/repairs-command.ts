@@ -1,9 +1,9 @@
 /** The `repairs` command: shows which mechanism updated stale replicas, and when (Dynamo §4.6, §4.7, §5). Recent repairs only. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
-import { liveStatusesOf } from '../view/cluster-view.ts'
+import type { DynamoStatus } from '../view/inspect-reply-types.ts'
 import { fetchRepairs, type RepairReport } from '../view/node-queries.ts'
-import type { DynamoStatus } from '../view/node-status.ts'
+import { liveStatusesOf } from '../view/ring-from-statuses.ts'
 import { formatCount, formatTable, plural, sanitizeForDisplay } from '../view/text-format.ts'
 
 type RepairCause = 'hint' | 'read-repair' | 'merkle' | 'transfer'

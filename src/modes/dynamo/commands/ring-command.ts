@@ -7,8 +7,8 @@ import { balanceOf, loadsOf } from '../ring/load-efficiency.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { parseDynamoOptions } from '../settings.ts'
 import { shortDigest, totalHintsOf } from '../view/cluster-summary.ts'
-import { liveStatusesOf, mergedRingOf, type ReportedStatus, ringSeenBy } from '../view/cluster-view.ts'
-import { affectedQuorumLabel } from '../view/node-status.ts'
+import { affectedQuorumLabel } from '../view/inspect-reply-types.ts'
+import { liveStatusesOf, mergedRingOf, type ReportedStatus, ringSeenBy } from '../view/ring-from-statuses.ts'
 import { formatCount, formatPercent, formatTable, plural, wrapText } from '../view/text-format.ts'
 
 const NO_RING_ERROR: ViewCommandResult = { ok: false, code: null, why: 'no live node says what its ring is' }

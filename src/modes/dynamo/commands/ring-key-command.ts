@@ -4,8 +4,8 @@ import type { ClusterInspector, NodeView, ViewCommandResult } from '../../../pro
 import { formatRingPosition, RING_SIZE, ringPositionOf } from '../../shared/ring-hash.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { peekAllNodes, shortDigest } from '../view/cluster-summary.ts'
-import { type FallbackPair, fallbacksOf, liveStatusesOf, mergedRingOf, ringSeenBy, unavailableNodesOf } from '../view/cluster-view.ts'
 import type { KeyPeek, VersionLine } from '../view/inspect-node.ts'
+import { type FallbackPair, fallbacksOf, liveStatusesOf, mergedRingOf, ringSeenBy, unavailableNodesOf } from '../view/ring-from-statuses.ts'
 import { formatPercent, formatTable, sanitizeForDisplay, wrapText } from '../view/text-format.ts'
 
 const MAX_VERSIONS = 8

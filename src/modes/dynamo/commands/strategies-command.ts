@@ -1,15 +1,15 @@
 /** `strategies` compares the three partitioning strategies of Dynamo §6.2, against the paper's Figure 8 and on the running cluster. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ViewCommandResult } from '../../../protocol/mode.ts'
-import { nextLamportTime } from '../membership/history-merge.ts'
+import { nextLamportTime } from '../membership/history-parse-and-merge.ts'
 import { balanceOf } from '../ring/load-efficiency.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
-import type { RingChange } from '../ring/ring.ts'
 import { buildRing, type PartitionedRing } from '../ring/ring-builder.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import { FIGURE_8, FIGURE_NODES, sampleEfficiencies } from '../ring/strategy-comparison.ts'
 import { parseDynamoOptions } from '../settings.ts'
-import { liveStatusesOf } from '../view/cluster-view.ts'
-import { mergedHistoryOf } from '../view/node-status.ts'
+import { mergedHistoryOf } from '../view/inspect-reply-types.ts'
+import { liveStatusesOf } from '../view/ring-from-statuses.ts'
 import { formatCount, formatPercent, formatTable, plural, wrapText } from '../view/text-format.ts'
 
 const STRATEGIES = [1, 2, 3] as const

@@ -3,10 +3,10 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import { readNullable } from '../../../util/schema.ts'
 import { readEndpoint, readKey } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond, UpdateCause } from '../core/node-context.ts'
-import { servePeers, servePeerWrites } from '../rpc/peer-handlers.ts'
+import { servePeers, servePeerWrites } from '../rpc/peer-handler-registration.ts'
 import { parseCopy } from '../versions/version-parsers.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
-import { type MapMismatch, mapMismatchOf } from './membership-mismatch.ts'
+import { type MapMismatch, mapMismatchOf } from './former-replica-detection.ts'
 
 export interface ReplicateRequest {
   readonly type: 'replicate'

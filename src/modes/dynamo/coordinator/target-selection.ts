@@ -1,7 +1,7 @@
 /** Picks a request's targets: the first N healthy preference-list nodes. Non-replicas are fallbacks (Dynamo §4.5, §4.6). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
-import type { Ring } from '../ring/ring.ts'
+import type { Ring } from '../ring/ring-types.ts'
 
 export interface QuorumTarget {
   readonly node: EndpointId

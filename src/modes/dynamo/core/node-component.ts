@@ -1,7 +1,7 @@
 /** The lifecycle of a node's components, and the factories that build them. Tests can substitute their own factories. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MerkleTree } from '../anti-entropy/merkle-tree.ts'
-import type { RecordSubject } from '../storage/live-records.ts'
+import type { RecordSubject } from '../storage/records-to-keep.ts'
 import type { AdmissionControl, DynamoRecord, HintStorage, NodeContext, RingMembership, TransferState } from './node-context.ts'
 
 /** A part of a Dynamo node. At startup it gets all recovered records in order, and then one call of `begin`. */

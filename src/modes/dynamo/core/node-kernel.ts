@@ -9,8 +9,8 @@ import { type DynamoBug, parseDynamoBug } from '../bugs.ts'
 import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
 import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
-import { LiveRecordIndex } from '../storage/live-records.ts'
 import { encodeDynamoRecord, RecentRecords, streamOf } from '../storage/record-codec.ts'
+import { LiveRecordIndex } from '../storage/records-to-keep.ts'
 import type { Versioning } from '../versions/version-types.ts'
 import type {
   AdmissionControl,

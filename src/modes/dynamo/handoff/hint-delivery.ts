@@ -5,7 +5,7 @@ import { readFields, readList } from '../../../util/schema.ts'
 import { readEndpoint } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { type CopyItem, parseCopyItems, parseRefusedIndexes, takeBatch } from '../rpc/key-value-batches.ts'
-import { servePeerWrites } from '../rpc/peer-handlers.ts'
+import { servePeerWrites } from '../rpc/peer-handler-registration.ts'
 import { situations } from '../situations.ts'
 import { type Hint, HintStore } from './hint-store.ts'
 

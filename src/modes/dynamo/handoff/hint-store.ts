@@ -7,7 +7,7 @@ import { reached } from '../../../protocol/situations.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { DynamoRecord, HintStorage, NodeContext } from '../core/node-context.ts'
 import { situations } from '../situations.ts'
-import type { RecordSubject } from '../storage/live-records.ts'
+import type { RecordSubject } from '../storage/records-to-keep.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 
 /** Maximum number of stored hints. A fallback node refuses further ones, to protect itself from overload. */

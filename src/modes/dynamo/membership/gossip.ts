@@ -1,8 +1,8 @@
 /** Gossips the membership history with random peers (Dynamo §4.8.1), and sometimes with a seed node to prevent split rings (§4.8.2). */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext } from '../core/node-context.ts'
-import { servePeers } from '../rpc/peer-handlers.ts'
-import { parseMembershipChanges } from './history-merge.ts'
+import { servePeers } from '../rpc/peer-handler-registration.ts'
+import { parseMembershipChanges } from './history-parse-and-merge.ts'
 import type { MembershipMap } from './membership-map.ts'
 
 /** On average, one in this many gossip rounds goes to a seed. */

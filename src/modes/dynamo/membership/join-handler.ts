@@ -6,10 +6,10 @@ import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeContext, Respond } from '../core/node-context.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
-import type { RingChange } from '../ring/ring.ts'
-import { refuseChange } from './change-refusals.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import type { Gossip } from './gossip.ts'
-import { mergeHistories, parseMembershipChanges } from './history-merge.ts'
+import { mergeHistories, parseMembershipChanges } from './history-parse-and-merge.ts'
+import { refuseChange } from './join-leave-refusals.ts'
 import type { MembershipMap } from './membership-map.ts'
 
 const SEED_TIMEOUT_US = 1_000_000

@@ -6,9 +6,9 @@ import { reached } from '../../../protocol/situations.ts'
 import type { NodeContext, Respond } from '../core/node-context.ts'
 import { lastToLeave } from '../ring/membership-history.ts'
 import { situations } from '../situations.ts'
-import { refuseChange, refuseNonMember } from './change-refusals.ts'
 import type { Gossip } from './gossip.ts'
-import { lastJoinTimeOf } from './history-merge.ts'
+import { lastJoinTimeOf } from './history-parse-and-merge.ts'
+import { refuseChange, refuseNonMember } from './join-leave-refusals.ts'
 import type { MembershipMap } from './membership-map.ts'
 
 const POLL_US = 50_000

@@ -4,7 +4,7 @@ import type { NodeComponent } from '../core/node-component.ts'
 import type { NodeContext, RingMembership } from '../core/node-context.ts'
 import { Gossip } from './gossip.ts'
 import { MembershipMap } from './membership-map.ts'
-import { serveMembershipRequests } from './membership-requests.ts'
+import { serveMembershipRequests } from './membership-request-handlers.ts'
 
 export function createMembership(ctx: NodeContext, founders: readonly EndpointId[]): RingMembership & NodeComponent {
   const map = new MembershipMap(ctx, founders)

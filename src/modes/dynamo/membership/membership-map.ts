@@ -8,11 +8,17 @@ import { reached } from '../../../protocol/situations.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { DynamoRecord, NodeContext, RingChangeListener, RingMembership } from '../core/node-context.ts'
 import { historyDigestOf, isDirectSuccessor, removedNodesOf, ringMembersOf } from '../ring/membership-history.ts'
-import type { RingChange } from '../ring/ring.ts'
 import { buildRing, type PartitionedRing } from '../ring/ring-builder.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import { situations } from '../situations.ts'
-import type { RecordSubject } from '../storage/live-records.ts'
-import { initialHistoryOf, MAX_MEMBERSHIP_CHANGES, mergeHistories, nextLamportTime, parseMembershipChanges } from './history-merge.ts'
+import type { RecordSubject } from '../storage/records-to-keep.ts'
+import {
+  initialHistoryOf,
+  MAX_MEMBERSHIP_CHANGES,
+  mergeHistories,
+  nextLamportTime,
+  parseMembershipChanges,
+} from './history-parse-and-merge.ts'
 
 /** Number of previous rings to remember. A partition transfer finishes long before the ring changes this many times. */
 const REMEMBERED_RINGS = 4

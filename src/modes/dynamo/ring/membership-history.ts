@@ -2,7 +2,7 @@
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { fingerprint } from '../../shared/ring-hash.ts'
-import type { RingChange } from './ring.ts'
+import type { RingChange } from './ring-types.ts'
 
 /** Removes duplicates, and sorts the changes by Lamport time, node, kind and author. */
 export function sortChanges(history: readonly RingChange[]): readonly RingChange[] {

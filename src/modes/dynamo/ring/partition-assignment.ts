@@ -7,7 +7,7 @@ import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
 import { sortChanges } from './membership-history.ts'
-import type { RingChange } from './ring.ts'
+import type { RingChange } from './ring-types.ts'
 
 /** Returns the owner of each partition, or an empty list if there are no members. Each node owns Q/S partitions, give or take one. */
 export function assignPartitions(history: readonly RingChange[], partitions: number): readonly EndpointId[] {

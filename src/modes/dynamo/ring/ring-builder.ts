@@ -6,7 +6,7 @@ import type { DynamoOptions } from '../settings.ts'
 import { historyDigestOf, ringMembersOf } from './membership-history.ts'
 import { assignPartitions } from './partition-assignment.ts'
 import { preferenceListFrom } from './preference-list.ts'
-import type { Ring, RingChange } from './ring.ts'
+import type { Ring, RingChange } from './ring-types.ts'
 
 export type RingOptions = Pick<DynamoOptions, 'strategy' | 'partitions' | 'tokens' | 'n' | 'racks'>
 

@@ -1,8 +1,8 @@
 /** Reproduces Figure 8 of the Dynamo paper (§6.2): each partitioning strategy's load-balancing efficiency against metadata size. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { balanceOf } from './load-efficiency.ts'
-import type { RingChange } from './ring.ts'
 import { buildRing, type RingOptions } from './ring-builder.ts'
+import type { RingChange } from './ring-types.ts'
 
 /** The setup of the Dynamo paper's Figure 8: 30 nodes and N = 3, with 1,000 partitions for strategy 2. */
 export const FIGURE_NODES = 30

@@ -1,6 +1,6 @@
 /** Types of the messages between clients and nodes. Any node accepts a request; a reply carries the request's `id` in `re`. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { RingChange } from '../ring/ring.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import type { CausalContext } from '../versions/version-types.ts'
 
 export interface QuorumOverrides {

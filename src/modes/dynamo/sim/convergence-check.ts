@@ -5,7 +5,7 @@
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence-criteria.ts'
-import type { DynamoStatus, KeyPeekSummary, MerkleRootsPage } from '../view/node-status.ts'
+import type { DynamoStatus, KeyPeekSummary, MerkleRootsPage } from '../view/inspect-reply-types.ts'
 import type { RingCache } from './ring-cache.ts'
 import { requireDynamoStatus } from './status-line.ts'
 

@@ -2,10 +2,10 @@
 import { decode } from '../../../protocol/codec.ts'
 import type { EndpointId, Stream } from '../../../protocol/machine.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
-import { WalRecordCount } from '../../../sim/invariants/wal-record-count.ts'
+import { WalRecordCount } from '../../../sim/invariants/wal-durability-check.ts'
 import type { DynamoRecord } from '../core/node-context.ts'
-import { parseMembershipChanges } from '../membership/history-merge.ts'
-import type { RingChange } from '../ring/ring.ts'
+import { parseMembershipChanges } from '../membership/history-parse-and-merge.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import type { KeyCopy, ValueVersion } from '../versions/version-types.ts'
 import { RecoveredState } from './recovered-state.ts'
 

@@ -2,7 +2,7 @@
 import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, Stream } from '../../../protocol/machine.ts'
 import type { DynamoRecord } from '../core/node-context.ts'
-import { parseRecentWrites } from '../versions/recent-writes.ts'
+import { parseRecentWrites } from '../versions/duplicate-write-tracker.ts'
 import type { KeyCopy, ValueVersion } from '../versions/version-types.ts'
 
 export class RecoveredState {

@@ -1,6 +1,7 @@
 /** Caches the ring of each membership history in a run, because building one takes an MD5 hash per token. */
-import type { RingChange } from '../ring/ring.ts'
+
 import { buildRing, type PartitionedRing } from '../ring/ring-builder.ts'
+import type { RingChange } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
 
 export class RingCache {

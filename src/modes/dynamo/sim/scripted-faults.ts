@@ -4,8 +4,8 @@ import { seededRandom } from '../../../protocol/random.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
 import { ADMIN_CLIENT, type FaultScript, type ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
 import { situations } from '../situations.ts'
-import { asDynamoStatus } from '../view/node-status.ts'
-import type { DynamoScenario } from './scenario.ts'
+import { asDynamoStatus } from '../view/inspect-reply-types.ts'
+import type { DynamoScenario } from './random-scenario.ts'
 
 const DELETER: EndpointId = 'c70'
 /** Limit on cold (rarely used) keys, since each adds reads and writes to the end of the run. */

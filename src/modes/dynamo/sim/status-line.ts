@@ -1,7 +1,7 @@
 /** Reads a Dynamo node's status for the invariants, and formats it for the simulator's trace. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
-import { asDynamoStatus, type DynamoStatus } from '../view/node-status.ts'
+import { asDynamoStatus, type DynamoStatus } from '../view/inspect-reply-types.ts'
 
 export function requireDynamoStatus(status: unknown): DynamoStatus {
   const parsed = asDynamoStatus(status)

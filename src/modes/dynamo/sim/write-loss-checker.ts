@@ -2,14 +2,14 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
-import type { Ring } from '../ring/ring.ts'
+import type { Ring } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
 import { type NodeDiskModel, writeIdsOf } from './disk-model.ts'
 import { ClusterDisks } from './durable-write-tracker.ts'
-import { RunningTimeTracker } from './node-uptime.ts'
 import type { RingCache } from './ring-cache.ts'
+import { RunningTimeTracker } from './running-time-tracker.ts'
 
 /** How long after a replica's disk loss a node may still act on its handoff confirmation: the protocol's 10 s plus one sync session. */
 const TRANSFER_ACK_VALID_US = 20 * SECOND

@@ -5,7 +5,7 @@ import { reached } from '../../../protocol/situations.ts'
 import type { DynamoRecord } from '../core/node-context.ts'
 import type { NodeKernel } from '../core/node-kernel.ts'
 import { situations } from '../situations.ts'
-import type { LiveRecord, RecordSubject } from './live-records.ts'
+import type { LiveRecord, RecordSubject } from './records-to-keep.ts'
 
 /** Compact once obsolete records take this many times the space of live ones. Compaction then adds at most a third to disk writes. */
 const GARBAGE_RATIO = 3

@@ -10,7 +10,7 @@ import { readKey } from '../../shared/message-field-schemas.ts'
 import { maxReplicationUs } from '../coordinator/replica-retry.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
-import { servePeers } from '../rpc/peer-handlers.ts'
+import { servePeers } from '../rpc/peer-handler-registration.ts'
 import { situations } from '../situations.ts'
 import { isDeleted, isPurgeable } from '../versions/tombstones.ts'
 

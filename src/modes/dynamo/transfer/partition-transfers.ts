@@ -7,12 +7,11 @@ import { reached } from '../../../protocol/situations.ts'
 import type { SyncGoal } from '../anti-entropy/sync-session.ts'
 import type { NodeComponent } from '../core/node-component.ts'
 import type { DynamoRecord, NodeContext, TransferState } from '../core/node-context.ts'
-import { PartitionNames } from '../ring/partition-names.ts'
+import { PartitionNames } from '../ring/partition-name-lookup.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { type CopyItem, takeBatch } from '../rpc/key-value-batches.ts'
-import { servePeers } from '../rpc/peer-handlers.ts'
+import { servePeers } from '../rpc/peer-handler-registration.ts'
 import { situations } from '../situations.ts'
-import { IncomingPartitions } from './incoming-partitions.ts'
 import {
   encodeIncompletePartitions,
   hasMergedCompleteSource,
@@ -26,6 +25,7 @@ import {
   unmergedSources,
   unownedPartitions,
 } from './incomplete-partitions.ts'
+import { IncomingPartitions } from './partition-fetcher.ts'
 import { TransferSessions } from './transfer-sessions.ts'
 
 const POLL_US = 500_000

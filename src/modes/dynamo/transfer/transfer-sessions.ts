@@ -1,7 +1,7 @@
 /** Runs the Merkle sync sessions of partition transfers: one at a time per transfer, a limited total, and a backoff after a failure. */
 import { type SyncGoal, type SyncOutcome, startSyncSession } from '../anti-entropy/sync-session.ts'
 import type { NodeContext } from '../core/node-context.ts'
-import type { PartitionNames } from '../ring/partition-names.ts'
+import type { PartitionNames } from '../ring/partition-name-lookup.ts'
 
 const MAX_SESSIONS = 4
 const RETRY_US = 250_000

@@ -11,13 +11,13 @@ import type {
   StatusFact,
   SubjectSpec,
 } from '../../../protocol/mode.ts'
-import { MAX_STATUS_AGE_MS, nodeSubjectBuilder } from '../../shared/status-helpers.ts'
+import { MAX_STATUS_AGE_MS, nodeSubjectBuilder } from '../../shared/node-status-readers.ts'
 import { repairCausesOf } from '../commands/repairs-command.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
-import { liveStatusesOf } from './cluster-view.ts'
 import type { KeyPeek } from './inspect-node.ts'
-import { affectedQuorumLabel, asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './node-status.ts'
+import { affectedQuorumLabel, asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './inspect-reply-types.ts'
 import { cachedRingViewOf } from './per-node-ring-views.ts'
+import { liveStatusesOf } from './ring-from-statuses.ts'
 
 function freshStatuses(nodes: readonly NodeView[]): readonly DynamoStatus[] {
   return liveStatusesOf(nodes.filter(({ statusAgeMs }) => statusAgeMs <= MAX_STATUS_AGE_MS)).map(({ status }) => status)

@@ -4,7 +4,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import type { DynamoOptions } from '../settings.ts'
-import type { DynamoStatus, MerkleRootsPage } from './node-status.ts'
+import type { DynamoStatus, MerkleRootsPage } from './inspect-reply-types.ts'
 import { plural } from './text-format.ts'
 
 const MARGIN = 3

@@ -12,7 +12,7 @@ import type { FaultView, HealthState, PredictedHealth } from '../../../protocol/
 import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { LOAD_BALANCER_ID } from '../client/request-router.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
-import { affectedQuorumLabel, asDynamoStatus } from './node-status.ts'
+import { affectedQuorumLabel, asDynamoStatus } from './inspect-reply-types.ts'
 import { type RingView, ringViewsOf } from './per-node-ring-views.ts'
 
 /** A live ring member as a possible coordinator: its view of the ring, and the members that it can reach (including itself). */

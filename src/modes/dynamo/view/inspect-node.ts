@@ -5,14 +5,14 @@ import { utf8Length } from '../../../protocol/size-limits.ts'
 import { truncate, truncateForReply } from '../../shared/value-truncation.ts'
 import type { NodeKernel } from '../core/node-kernel.ts'
 import { formatMembershipHistory } from '../ring/membership-history.ts'
-import type { Ring } from '../ring/ring.ts'
+import type { Ring } from '../ring/ring-types.ts'
 import type { RecordSummary } from '../storage/record-codec.ts'
 import type { InMemoryReplicaStore } from '../storage/replica-store.ts'
 import { byActor } from '../versions/causal-context.ts'
 import { countSiblings, distinctWrites } from '../versions/siblings.ts'
 import type { KeyCopy, VectorClock } from '../versions/version-types.ts'
 import { inspectPartitions } from './inspect-partitions.ts'
-import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './node-status.ts'
+import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './inspect-reply-types.ts'
 
 const MAX_REPLY_BYTES = 60_000
 const MAX_LINES = 200

@@ -1,6 +1,6 @@
 /** Answers `inspect({what: 'mode'})` queries for a node's key digests and Merkle trees, in pages of at most 64 KB. */
 import type { NodeContext, ReplicaStore, RingMembership, TransferState } from '../core/node-context.ts'
-import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage } from './node-status.ts'
+import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage } from './inspect-reply-types.ts'
 
 /** Size in bytes at which a reply page ends. It leaves room within the 64 KB limit for one more entry with a 256-byte key. */
 const MAX_PAGE_BYTES = 48_000

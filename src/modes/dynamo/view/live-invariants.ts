@@ -5,8 +5,8 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'
 import { shortDigest } from './cluster-summary.ts'
-import { liveStatusesOf } from './cluster-view.ts'
-import type { DynamoStatus } from './node-status.ts'
+import type { DynamoStatus } from './inspect-reply-types.ts'
+import { liveStatusesOf } from './ring-from-statuses.ts'
 import { plural } from './text-format.ts'
 
 const MAX_MAPS = 1_000

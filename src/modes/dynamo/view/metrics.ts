@@ -1,5 +1,5 @@
 /** A Dynamo node's counters since its start, for the `metrics` command and for expressions such as `metric(merkle-hashes)`. */
-import { asDynamoStatus } from './node-status.ts'
+import { asDynamoStatus } from './inspect-reply-types.ts'
 
 /** These counters are always reported, so that one that has not been incremented reads as 0 instead of being unknown. */
 const COUNTER_NAMES = [

@@ -1,7 +1,7 @@
 /** The lab's paginated `inspect` queries to Dynamo nodes. Replies are checked, because a node may be faulty or shutting down. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector } from '../../../protocol/mode.ts'
-import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage, RepairsPage } from './node-status.ts'
+import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage, RepairsPage } from './inspect-reply-types.ts'
 
 const MAX_PAGES = 10_000
 

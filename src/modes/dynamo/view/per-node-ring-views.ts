@@ -4,8 +4,8 @@ import type { FaultView, Settings } from '../../../protocol/mode.ts'
 import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { parseDynamoOptions } from '../settings.ts'
-import { cachedRingOf } from './cluster-view.ts'
-import { asDynamoStatus, mergedHistoryOf } from './node-status.ts'
+import { asDynamoStatus, mergedHistoryOf } from './inspect-reply-types.ts'
+import { cachedRingOf } from './ring-from-statuses.ts'
 
 export interface RingView {
   readonly ring: PartitionedRing

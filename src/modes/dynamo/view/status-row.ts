@@ -2,11 +2,11 @@
 import type { NodeStatusRow, RingLayout, RoleClass } from '../../../protocol/display-types.ts'
 import { compareIds, isHelper } from '../../../protocol/endpoint-ids.ts'
 import type { NodeView, Settings, StatusFact } from '../../../protocol/mode.ts'
-import { UNKNOWN } from '../../shared/status-helpers.ts'
+import { UNKNOWN } from '../../shared/node-status-readers.ts'
 import { formatRepairCounts } from '../commands/repairs-command.ts'
 import { totalHintsOf } from './cluster-summary.ts'
-import { mergedRingOf } from './cluster-view.ts'
-import { asDynamoStatus, type DynamoStatus } from './node-status.ts'
+import { asDynamoStatus, type DynamoStatus } from './inspect-reply-types.ts'
+import { mergedRingOf } from './ring-from-statuses.ts'
 
 export function dynamoStatusRow(node: NodeView): NodeStatusRow {
   if (isHelper(node.id)) return { role: 'balancer', weight: 'none', facts: [], strip: null }

@@ -2,7 +2,7 @@
 import { dirname, isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { inspect } from 'node:util'
-import { displayPath } from '../../../util/io/user-files.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 
 const OWN_FOLDER = dirname(fileURLToPath(import.meta.url))
 /** Matches `at name (file:///a/b.ts:2:7)`, `at /a/b.js:2:7`, or the `file:///a/b.ts:2` above the stack of a failed import. */

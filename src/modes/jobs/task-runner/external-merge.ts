@@ -1,6 +1,6 @@
 /** External merge of files sorted by key. Only one line of each file is in memory at a time. */
 import type { KeyGroup } from '../mapreduce/map-reduce-functions.ts'
-import { readFileLines } from './line-files.ts'
+import { readFileLines } from './intermediate-file-io.ts'
 
 export interface GroupLine {
   readonly key: string

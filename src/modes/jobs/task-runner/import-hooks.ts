@@ -8,7 +8,7 @@ import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compileFunction } from 'node:vm'
 import { transform } from 'sucrase'
-import { displayPath, importCandidates, readScript } from '../../../util/io/user-files.ts'
+import { displayPath, importCandidates, readScript } from '../../../util/io/user-script-files.ts'
 
 function isUserFile(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/')

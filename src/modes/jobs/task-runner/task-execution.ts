@@ -1,13 +1,13 @@
 /** Executes one task of a job over files: split (`cut`), map, reduce or final merge (`join`). */
 import { mkdirSync, rmSync } from 'node:fs'
 import { encodeResult, formatResultLine } from '../mapreduce/value-encoding.ts'
+import { valuesByKey } from './disk-backed-values.ts'
 import { mergeSortedFiles } from './external-merge.ts'
 import { splitInput } from './input/input-splits.ts'
-import type { FileTask } from './job-files.ts'
-import { fetchedPartitionFile, outputDraft, overflowFile, reduceOutputFile } from './job-files.ts'
-import { writeLinesAtomically } from './line-files.ts'
+import { writeLinesAtomically } from './intermediate-file-io.ts'
+import type { FileTask } from './intermediate-file-paths.ts'
+import { fetchedPartitionFile, outputDraft, overflowFile, reduceOutputFile } from './intermediate-file-paths.ts'
 import { runMapTask } from './map-task.ts'
-import { valuesByKey } from './reduce-values.ts'
 import { reduceKey } from './user-function-calls.ts'
 import { loadFunctions, type UserFunctions } from './user-function-loader.ts'
 

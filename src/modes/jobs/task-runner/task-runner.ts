@@ -1,9 +1,9 @@
 /** Starts, feeds and kills the child process (`task-process.ts`) in which a server runs MapReduce tasks. */
 import { type ChildProcess, fork } from 'node:child_process'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
-import { systemReasonOf } from '../../../util/io/errors.ts'
+import { systemReasonOf } from '../../../util/io/environment-errors.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
-import type { FileTask } from './job-files.ts'
+import type { FileTask } from './intermediate-file-paths.ts'
 
 export const HEAP_LIMITS = { maxOldGenerationSizeMb: 320, maxYoungGenerationSizeMb: 48 } as const
 export const OUT_OF_MEMORY_EXIT_CODE = 70

@@ -6,11 +6,11 @@ import { format } from 'node:util'
 import { parentPort } from 'node:worker_threads'
 import { messageOf } from '../../../util/error-message.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
-import { displayPath } from '../../../util/io/user-files.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import { findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
 import { findThrowSite, formatUserError } from './error-location.ts'
-import type { FileTask } from './job-files.ts'
+import type { FileTask } from './intermediate-file-paths.ts'
 import { executeTask } from './task-execution.ts'
 
 let hasHooks = false

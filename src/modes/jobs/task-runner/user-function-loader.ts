@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { displayPath } from '../../../util/io/user-files.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import { BUILT_IN_JOB_NAMES, findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import { findThrowSite, formatUserError } from './error-location.ts'
 

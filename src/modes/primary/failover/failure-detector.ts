@@ -1,7 +1,7 @@
 /** The monitor's failure detector: the last ping of each server, and the comparison of their logs. */
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { hasStalled } from '../../shared/controller/controller.ts'
+import { hasStalled } from '../../shared/controller/controller-interfaces.ts'
 import type { Ping } from '../messages.ts'
 import type { PrimaryOptions } from '../settings.ts'
 

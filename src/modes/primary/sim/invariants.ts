@@ -3,7 +3,7 @@ import type { EndpointId, Input, InspectQuery } from '../../../protocol/machine.
 import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
 import { MONITOR } from '../failover/monitor-ids.ts'
 import type { MonitorStatus } from '../failover/monitor-status.ts'
-import type { PrimaryNodeStatus } from '../inspect.ts'
+import type { PrimaryNodeStatus } from '../status-queries.ts'
 import { asMonitorStatus, asPrimaryNodeStatus } from '../view.ts'
 
 export class PrimaryInvariantChecker implements InvariantChecker {

@@ -5,9 +5,9 @@ import { MS, SECOND } from '../../../protocol/time.ts'
 import type { FaultInjector } from '../../../sim/nemesis/fault-injector.ts'
 import { ADMIN_CLIENT, type FaultScript, type ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
 import type { SimEndpoint } from '../../../sim/world/endpoint.ts'
-import type { PrimaryNodeStatus } from '../inspect.ts'
 import { parsePrimaryOptions } from '../settings.ts'
 import { situations } from '../situations.ts'
+import type { PrimaryNodeStatus } from '../status-queries.ts'
 import { asMonitorStatus, asPrimaryNodeStatus } from '../view.ts'
 
 type PrimaryFaultScript = (script: FaultScript, settings: Settings) => string | null

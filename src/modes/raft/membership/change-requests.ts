@@ -11,8 +11,8 @@ import type { RaftState } from '../node-state.ts'
 import { refuseClient } from '../replication/client-refusals.ts'
 import { sendHeartbeats } from '../replication/log-replication.ts'
 import { situations } from '../situations.ts'
-import { withLearner, withoutMember, withStandbyFlag } from './configuration-changes.ts'
 import type { Membership } from './membership.ts'
+import { withLearner, withoutMember, withStandbyFlag } from './next-configuration.ts'
 import { appendConfiguration, changeBlocker, hasActiveQuorum, isRecentlyActive } from './reconfiguration.ts'
 
 type ChangeRequest = MembershipRequest

@@ -10,9 +10,9 @@ import { becomeFollower } from '../election/role-transitions.ts'
 import type { RaftState } from '../node-state.ts'
 import { FollowerProgress } from '../replication/follower-progress.ts'
 import { situations } from '../situations.ts'
-import { leaveJoint, withPromoted, withReadmitted } from './configuration-changes.ts'
 import { LearnerCatchUp } from './learner-catch-up.ts'
 import type { Membership } from './membership.ts'
+import { leaveJoint, withPromoted, withReadmitted } from './next-configuration.ts'
 
 export function changeBlocker(raft: RaftState): string | null {
   const { log, leadership, bug } = raft

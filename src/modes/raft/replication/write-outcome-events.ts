@@ -2,7 +2,7 @@
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { RaftState } from '../node-state.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
-import { formatWrite } from '../view/command-format.ts'
+import { formatWrite } from '../view/log-command-format.ts'
 
 /** Reports the writes that a follower is about to lose by truncating its log at `from`. */
 export function reportOverwritten(raft: RaftState, from: number, byTerm: number): void {

@@ -1,6 +1,6 @@
 /** Reads a Raft node's status for the invariants, and formats it for simulator traces. */
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
-import type { RaftStatus } from '../view/inspect.ts'
+import type { RaftStatus } from '../view/node-queries.ts'
 
 export type { RaftStatus }
 

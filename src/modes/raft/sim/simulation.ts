@@ -9,8 +9,8 @@ import {
 import { competingMembershipChanges } from './directed/membership-scenarios.ts'
 import { duplicateForOldIncarnation, truncatedTailReturns } from './directed/restart-scenarios.ts'
 
-export { rowsMatch as transcriptRowsMatch } from './legacy-transcript-rows.ts'
 export { drawRaftSimTest as drawTest } from './sim-test.ts'
+export { rowsMatch as transcriptRowsMatch } from './transcript-comparison.ts'
 
 export const directedScenarios = {
   'ack-last': truncatedTailReturns,

@@ -10,7 +10,7 @@ import { extendDigest, formatDigest, LOG_START, type LogPoint } from '../../shar
 import { ConfigurationHistory } from '../membership/configuration-history.ts'
 import { Membership } from '../membership/membership.ts'
 import { NumberColumn } from './chunked-number-array.ts'
-import { RecordSlabs } from './record-buffer-pool.ts'
+import { RecordSlabs } from './packed-record-list.ts'
 import { type DecodedEntry, decodeRaftRecord, type RaftCommand } from './wal-records.ts'
 
 /** The log's entries. To fit millions, each field is stored in its own array, and commands stay decoded only until applied. */

@@ -2,10 +2,10 @@
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterSummary, HealthConcern, NodeView, SubjectSpec } from '../../../protocol/mode.ts'
-import { formatEntryCount, nodeSubjectBuilder, statusWith, withFreshStatus } from '../../shared/status-helpers.ts'
+import { formatEntryCount, nodeSubjectBuilder, statusWith, withFreshStatus } from '../../shared/node-status-readers.ts'
 import { Membership } from '../membership/membership.ts'
 import { quorumSize } from '../membership/quorum.ts'
-import type { RaftStatus } from './inspect.ts'
+import type { RaftStatus } from './node-queries.ts'
 
 export type RaftNodeView = NodeView & { readonly status: RaftStatus }
 

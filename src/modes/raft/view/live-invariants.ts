@@ -8,7 +8,7 @@ import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'
 import { raftStatusOf } from './cluster-view.ts'
-import type { RaftStatus } from './inspect.ts'
+import type { RaftStatus } from './node-queries.ts'
 
 const MAX_REMEMBERED = 4_096
 

@@ -1,10 +1,10 @@
 /** Builds a Raft node's status row: its role, log indexes, lag, and the terms of its newest entries. */
 import type { LogStrip, NodeStatusRow, RoleClass } from '../../../protocol/display-types.ts'
 import type { NodeView, StatusFact } from '../../../protocol/mode.ts'
-import { MAX_STATUS_AGE_MS, UNKNOWN } from '../../shared/status-helpers.ts'
+import { MAX_STATUS_AGE_MS, UNKNOWN } from '../../shared/node-status-readers.ts'
 import type { RaftRole } from '../node-state.ts'
 import { displayRoleOf, findRaftLeader, raftStatusOf } from './cluster-view.ts'
-import type { RaftStatus } from './inspect.ts'
+import type { RaftStatus } from './node-queries.ts'
 
 const ROLE_CLASSES: Readonly<Record<RaftRole, RoleClass>> = {
   follower: 'plain',

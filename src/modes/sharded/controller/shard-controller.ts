@@ -4,7 +4,7 @@ import type { HelperMachineOptions } from '../../../protocol/mode.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { MS } from '../../../protocol/time.ts'
 import type { ChangeProgress } from '../../shared/client/messages.ts'
-import type { ControllerHost, ControllerLogic } from '../../shared/controller/controller.ts'
+import type { ControllerHost, ControllerLogic } from '../../shared/controller/controller-interfaces.ts'
 import {
   type MapChangeRequest,
   type MapChangeResult,
@@ -13,7 +13,7 @@ import {
   type ShardControllerRequest,
 } from '../messages.ts'
 import { parseShardOptions, type ShardOptions } from '../settings.ts'
-import { addDirectoryKeys, whyDirectoryFull } from '../shard-map/directory.ts'
+import { addDirectoryKeys, whyDirectoryFull } from '../shard-map/directory-placement.ts'
 import { isDirectoryPlacement } from '../shard-map/placement.ts'
 import { groupOf, groupsOf, initialShardMap, type ShardMap, serversOf, shardAt } from '../shard-map/shard-map.ts'
 import { situations } from '../situations.ts'

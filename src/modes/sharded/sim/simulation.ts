@@ -2,7 +2,7 @@
 import { controllerCrashesDuringMigration, delayedDropCommand, replyLostDuringMigration } from './directed/migration-scenarios.ts'
 import { groupIsSilent, nullIsWritten, rowMoves } from './directed/table-scenarios.ts'
 
-export { rowsMatch as transcriptRowsMatch } from '../../raft/sim/legacy-transcript-rows.ts'
+export { rowsMatch as transcriptRowsMatch } from '../../raft/sim/transcript-comparison.ts'
 export { drawShardedSimTest as drawTest } from './sim-test.ts'
 
 export const directedScenarios = {

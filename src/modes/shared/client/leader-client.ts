@@ -12,11 +12,11 @@ import type { Random } from '../../../protocol/random.ts'
 import { NO_SERIAL, type RpcSemantics, readRpcSemantics, rpcSetting } from '../../../protocol/rpc-semantics.ts'
 import { isTooLarge } from '../../../protocol/size-limits.ts'
 import { DisklessMachine } from '../diskless-machine.ts'
-import type { ClientProfile } from './client-profile.ts'
-import { MAX_QUEUED } from './client-profile.ts'
 import { LatencyEstimator } from './latency-estimator.ts'
 import { LeaderRouter } from './leader-router.ts'
 import { type ClientMessage, type NodeReply, parseNodeReply } from './messages.ts'
+import type { ClientProfile } from './mode-parameters.ts'
+import { MAX_QUEUED } from './mode-parameters.ts'
 import { PendingOperation } from './pending-operation.ts'
 
 const INITIAL_BACKOFF_US = 20_000

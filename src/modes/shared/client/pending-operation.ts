@@ -1,8 +1,8 @@
 /** Tracks one client operation in flight: the attempts sent and refused, and the resulting outcome (ok, fail, or info for unknown). */
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import type { RpcSemantics } from '../../../protocol/rpc-semantics.ts'
-import type { ClientProfile } from './client-profile.ts'
 import type { NodeReply } from './messages.ts'
+import type { ClientProfile } from './mode-parameters.ts'
 
 type Reply = Extract<NodeReply, { type: 'reply' }>
 type Refusal = Extract<NodeReply, { type: 'refusal' }>

@@ -11,7 +11,7 @@ import {
   type Output,
   type StepInput,
 } from '../../../protocol/machine.ts'
-import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './controller.ts'
+import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './controller-interfaces.ts'
 
 export class SingleController implements Machine, ControllerHost {
   readonly #logic: ControllerLogic

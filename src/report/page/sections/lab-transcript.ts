@@ -7,7 +7,7 @@ import type { CommandResult } from '../../result.ts'
 import { formatRunTime } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
 import { type FenceText, renderInline, renderMarkdown } from '../markdown-renderer.ts'
-import { parseReportQuestion } from '../prediction-parser.ts'
+import { parseReportQuestion } from '../quiz-question-parser.ts'
 import { badgeToneOf, statusBadge } from '../status-badge.ts'
 
 /** The most characters shown of a command's answer. Some answers, such as that of `nodes`, have many lines. */

@@ -8,7 +8,7 @@ import { percentile } from '../../../util/percentile.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../node/host-interface.ts'
 import type { DiskFault, SyncMode } from '../ipc-messages.ts'
 import { lockDataFolder } from './data-folder-lock.ts'
-import { StreamFile } from './stream-file.ts'
+import { StreamFile } from './wal-stream-files.ts'
 
 /** A disk error, after which the node must halt. A failed fsync is never retried, since the kernel may have dropped the dirty pages. */
 export class DiskFailure extends Error {

@@ -5,8 +5,8 @@ import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { Area } from '../../screen/types.ts'
 import { glyphFor, nodeGlyph } from '../../style/glyphs.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
-import { NO_ANSWER, type SideLabels, sideLabels, type TopologyScene } from './side-labels.ts'
-import { sideMemberRows, sideMemberWidth } from './side-members.ts'
+import { NO_ANSWER, type SideLabels, sideLabels, type TopologyScene } from './partition-side-labels.ts'
+import { sideMemberRows, sideMemberWidth } from './partition-side-members.ts'
 
 const GAP = 3
 const BORDER_CELLS = 4

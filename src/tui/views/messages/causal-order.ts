@@ -7,7 +7,7 @@ import type { Scene } from '../../../events/scene/scene.ts'
 import { type CausalOrder, causalOrderOf, parseEventName } from '../../../protocol/logical-timestamps.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Style, Tone } from '../../style/styled-text.ts'
-import type { LegendEntry } from '../scrollable-sheet.ts'
+import type { LegendEntry } from '../scrollable-view-layout.ts'
 import type { MessageGroup } from './message-groups.ts'
 
 export interface EventSelection {

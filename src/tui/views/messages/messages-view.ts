@@ -4,13 +4,13 @@ import type { Scene } from '../../../events/scene/scene.ts'
 import { isClient, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { wrapLine } from '../../../util/text-width.ts'
-import { fitColumn } from '../../draw/cells.ts'
+import { fitColumn } from '../../draw/cell-rows.ts'
 import { formatMicros } from '../../draw/time-format.ts'
 import { hue } from '../../style/glyphs.ts'
 import { rowWidth, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
 import { compareEndpointNames } from '../endpoint-order.ts'
 import { filterLabel, parseRowFilter } from '../row-filter.ts'
-import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from '../scrollable-sheet.ts'
+import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from '../scrollable-view-layout.ts'
 import {
   centreOnSelection,
   type OrderedMessage,

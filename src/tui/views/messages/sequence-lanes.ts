@@ -1,7 +1,7 @@
 /** Draws one row of a sequence diagram: a lane per endpoint, and an arrow between lanes. */
 import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { BLANK_CELL, joinCells, type ScreenCell } from '../../draw/cells.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../../draw/cell-rows.ts'
 import type { Style, StyledRow, Tone } from '../../style/styled-text.ts'
 
 export interface Lanes {

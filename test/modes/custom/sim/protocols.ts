@@ -1,7 +1,7 @@
 /** Small protocols with known-bad variants, for the tests of the simulation. */
 import { applyOp, type Definition, type Me, type Op, protocol } from 'splitbrain/protocol'
 import { toMode } from '../../../../src/modes/custom/mode.ts'
-import { toProgram } from '../../../../src/modes/custom/program.ts'
+import { toProgram } from '../../../../src/modes/custom/resolved-definition.ts'
 import { withSimulation } from '../../../../src/sim/load-simulation.ts'
 import type { SimulatedMode } from '../../../../src/sim/simulation.ts'
 

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { type Definition, protocol } from 'splitbrain/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { readRecording } from '../../../../src/report/recording/run-folder-reader.ts'
-import { saveRun } from '../../../../src/report/recording/run-writer.ts'
-import { describeSeed } from '../../../../src/sim/runner/seed-description.ts'
+import { saveRun } from '../../../../src/report/recording/simulated-run-writer.ts'
+import { describeSeed } from '../../../../src/sim/runner/seed-run-recorder.ts'
 import { type SimOptions, simulate } from '../../../../src/sim/simulate.ts'
-import { openRecording } from '../../../../src/tui/replay/recording.ts'
+import { openRecording } from '../../../../src/tui/replay/seekable-recording.ts'
 import { simulated, singleServer } from './protocols.ts'
 
 const p = protocol()

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { historyDigestOf } from '../../../../src/modes/dynamo/ring/membership-history.ts'
-import type { RingChange } from '../../../../src/modes/dynamo/ring/ring.ts'
+import type { RingChange } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import type { EndpointId, Message } from '../../../../src/protocol/machine.ts'
 import { DynamoCluster } from '../support/cluster-harness.ts'
 import { HISTORY, NODES, type Script, Scripted } from '../support/scripted-nodes.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { RingChange } from '../../../../src/modes/dynamo/ring/ring.ts'
 import { buildRing, type RingOptions } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
+import type { RingChange } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import { ringPositionOf } from '../../../../src/modes/shared/ring-hash.ts'
 import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
 

@@ -2,8 +2,8 @@
 
 import { DynamoClient } from '../../../../src/modes/dynamo/client/client.ts'
 import { DynamoLoadBalancer } from '../../../../src/modes/dynamo/client/load-balancer.ts'
-import type { Ring, RingChange } from '../../../../src/modes/dynamo/ring/ring.ts'
 import { buildRing } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
+import type { Ring, RingChange } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import type { DynamoReply } from '../../../../src/modes/dynamo/rpc/client-messages.ts'
 import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
 import type { Control, EndpointId, Input, Machine, Operation, OperationResult, Output } from '../../../../src/protocol/machine.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseMembershipHistory } from '../../../../src/modes/dynamo/ring/membership-history.ts'
-import type { Ring } from '../../../../src/modes/dynamo/ring/ring.ts'
 import { buildRing } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
+import type { Ring } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
 import { contextOf, DynamoCluster, values } from '../support/cluster-harness.ts'
 

@@ -1,8 +1,8 @@
 /** DESIGN §8: healthy, degraded and unhealthy by partition and live coordinator, the worst shown with how many. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { cachedRingOf } from '../../../../src/modes/dynamo/view/cluster-view.ts'
 import { predictDynamoHealth } from '../../../../src/modes/dynamo/view/health-prediction.ts'
+import { cachedRingOf } from '../../../../src/modes/dynamo/view/ring-from-statuses.ts'
 import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../src/protocol/machine.ts'
 import type { FaultView, NodeView, Settings } from '../../../../src/protocol/mode.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { dynamoLiveChecks } from '../../../../src/modes/dynamo/view/live-checks.ts'
+import { dynamoLiveChecks } from '../../../../src/modes/dynamo/view/live-convergence-checks.ts'
 import type { ClusterInspector, Settings } from '../../../../src/protocol/mode.ts'
 import { DynamoCluster } from '../support/cluster-harness.ts'
 import { portOf } from '../support/cluster-port.ts'

@@ -1,8 +1,8 @@
 /** What a Dynamo cluster shows of itself live: the rules that hold at every moment, and a node's row and the ring. */
 import { describe, expect, test } from 'vitest'
 import { dynamo } from '../../../../src/modes/dynamo/mode.ts'
+import type { DynamoStatus } from '../../../../src/modes/dynamo/view/inspect-reply-types.ts'
 import { DynamoLiveInvariants } from '../../../../src/modes/dynamo/view/live-invariants.ts'
-import type { DynamoStatus } from '../../../../src/modes/dynamo/view/node-status.ts'
 import type { InvariantRow } from '../../../../src/protocol/display-types.ts'
 import type { NodeView, Settings } from '../../../../src/protocol/mode.ts'
 import { DynamoCluster } from '../support/cluster-harness.ts'

@@ -8,7 +8,7 @@ import { MapReduceWorker, type TaskExecutor } from '../../../../src/modes/jobs/m
 import { jobs } from '../../../../src/modes/jobs/mode.ts'
 import { LiveJobsOptions } from '../../../../src/modes/jobs/settings.ts'
 import { MapReduceInvariantChecker } from '../../../../src/modes/jobs/sim/mapreduce-invariants.ts'
-import type { ControllerHost } from '../../../../src/modes/shared/controller/controller.ts'
+import type { ControllerHost } from '../../../../src/modes/shared/controller/controller-interfaces.ts'
 import { type DiskLossNotice, Rebootstrap } from '../../../../src/modes/shared/controller/rebootstrap.ts'
 import { Timers } from '../../../../src/modes/shared/timers.ts'
 import type { EndpointId, Message } from '../../../../src/protocol/machine.ts'

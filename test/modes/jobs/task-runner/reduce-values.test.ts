@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { groupLines, parseGroups } from '../../../../src/modes/jobs/mapreduce/map-reduce-functions.ts'
+import { valuesByKey } from '../../../../src/modes/jobs/task-runner/disk-backed-values.ts'
 import type { GroupLine } from '../../../../src/modes/jobs/task-runner/external-merge.ts'
-import { valuesByKey } from '../../../../src/modes/jobs/task-runner/reduce-values.ts'
 import { folderWith } from './run-job.ts'
 
 const path = join(folderWith({}), 'overflow')

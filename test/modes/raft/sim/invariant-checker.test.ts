@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { Membership } from '../../../../src/modes/raft/membership/membership.ts'
 import { RaftInvariantChecker } from '../../../../src/modes/raft/sim/invariants/invariant-checker.ts'
 import { encodeEntry, encodeHardState } from '../../../../src/modes/raft/storage/wal-records.ts'
-import type { RaftStatus } from '../../../../src/modes/raft/view/inspect.ts'
+import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import { emptyOutput, type Input } from '../../../../src/protocol/machine.ts'
 
 const BLANK: RaftStatus = {

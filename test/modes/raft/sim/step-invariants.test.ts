@@ -11,7 +11,7 @@ import type { RaftStep } from '../../../../src/modes/raft/sim/invariants/observe
 import { ReadInvariants } from '../../../../src/modes/raft/sim/invariants/read-invariants.ts'
 import { VoteInvariants } from '../../../../src/modes/raft/sim/invariants/vote-invariants.ts'
 import { decodeRaftRecord, encodeEntry, encodeHardState } from '../../../../src/modes/raft/storage/wal-records.ts'
-import type { RaftStatus } from '../../../../src/modes/raft/view/inspect.ts'
+import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import { disk, snapshotOf } from '../support/record-fixtures.ts'
 import { Solo } from '../support/single-node-harness.ts'
 

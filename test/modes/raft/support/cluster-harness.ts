@@ -1,6 +1,6 @@
 /** A cluster in the virtual world, with the verbs a test wants: call, elect, run until, converge. */
 
-import type { RaftLogPage, RaftPeekResult } from '../../../../src/modes/raft/view/inspect.ts'
+import type { RaftLogPage, RaftPeekResult } from '../../../../src/modes/raft/view/node-queries.ts'
 import type { EndpointId, Operation, OperationResult } from '../../../../src/protocol/machine.ts'
 import { VirtualWorld } from './virtual-world.ts'
 

@@ -1,7 +1,7 @@
 /** What must hold after every step of every node (paper Figure 3, and durable before reply). Broken ones are collected. */
 
 import { decodeRaftRecord } from '../../../../src/modes/raft/storage/wal-records.ts'
-import type { RaftStatus } from '../../../../src/modes/raft/view/inspect.ts'
+import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import type { EndpointId } from '../../../../src/protocol/machine.ts'
 import type { Letter } from './virtual-world.ts'
 

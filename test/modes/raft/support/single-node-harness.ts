@@ -2,7 +2,7 @@
 
 import type { RaftMessage, RaftPeerMessage } from '../../../../src/modes/raft/messages.ts'
 import { raft } from '../../../../src/modes/raft/mode.ts'
-import type { RaftLogPage, RaftPeekResult, RaftStatus } from '../../../../src/modes/raft/view/inspect.ts'
+import type { RaftLogPage, RaftPeekResult, RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import { decode, encode } from '../../../../src/protocol/codec.ts'
 import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
 import type { EndpointId, Input, Machine, Output, Send } from '../../../../src/protocol/machine.ts'

@@ -5,7 +5,7 @@
 
 import type { RaftMessage } from '../../../../src/modes/raft/messages.ts'
 import { raft } from '../../../../src/modes/raft/mode.ts'
-import type { RaftStatus } from '../../../../src/modes/raft/view/inspect.ts'
+import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import { AssertionFailed } from '../../../../src/protocol/assert.ts'
 import { decode, encode } from '../../../../src/protocol/codec.ts'
 import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'

@@ -1,7 +1,7 @@
 /** The rules that are watched live: each turns red where it is broken, with evidence, stays red, and never where it is kept. */
 import { describe, expect, test } from 'vitest'
-import type { RaftStatus } from '../../../../src/modes/raft/view/inspect.ts'
 import { RaftLiveInvariants } from '../../../../src/modes/raft/view/live-invariants.ts'
+import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import type { NodeView } from '../../../../src/protocol/mode.ts'
 import { figure8 } from '../support/figure-8-scenario.ts'
 import { watchedFor } from '../support/live-invariants-harness.ts'

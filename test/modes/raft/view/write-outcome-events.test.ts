@@ -1,6 +1,6 @@
 /** What people read about a write that got no answer. */
 import { expect, test } from 'vitest'
-import { rowsMatch } from '../../../../src/modes/raft/sim/legacy-transcript-rows.ts'
+import { rowsMatch } from '../../../../src/modes/raft/sim/transcript-comparison.ts'
 import { playTranscript } from '../../../../src/sim/transcript/player.ts'
 
 async function fates(...commands: readonly string[]): Promise<readonly string[]> {

@@ -1,5 +1,5 @@
 /** A history of operations on one table, written event by event, and the verdict of the check `tables` on it. */
-import { modeStoreChecker } from '../../../../src/checkers/mode-store-adapter.ts'
+import { modeStoreChecker } from '../../../../src/checkers/mode-checker-adapter.ts'
 import type { HistoryEvent } from '../../../../src/history/event-types.ts'
 import { completionEvent, invokeEvent } from '../../../../src/history/operation-events.ts'
 import { tables } from '../../../../src/modes/sharded/tables/checker/table-checker.ts'

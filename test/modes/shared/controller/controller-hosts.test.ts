@@ -1,7 +1,7 @@
 /** Both keepers of a decider, under random crashes, cuts and slow disks: what was announced is never forgotten, and a deposed decider is silent. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { ControllerHost, ControllerLogic } from '../../../../src/modes/shared/controller/controller.ts'
+import type { ControllerHost, ControllerLogic } from '../../../../src/modes/shared/controller/controller-interfaces.ts'
 import { ReplicatedController } from '../../../../src/modes/shared/controller/replicated-controller.ts'
 import { SingleController } from '../../../../src/modes/shared/controller/single-controller.ts'
 import type { EndpointId, Input, Machine, Message, Output } from '../../../../src/protocol/machine.ts'

@@ -1,6 +1,6 @@
 /** A member of a council speaks as the decider only after a majority has confirmed that it leads, in each of its terms. */
 import { expect, test } from 'vitest'
-import type { ControllerLogicFactory } from '../../../../src/modes/shared/controller/controller.ts'
+import type { ControllerLogicFactory } from '../../../../src/modes/shared/controller/controller-interfaces.ts'
 import { ReplicatedController } from '../../../../src/modes/shared/controller/replicated-controller.ts'
 import type { EndpointId, Input } from '../../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../../src/protocol/random.ts'

@@ -6,7 +6,7 @@ import { createNoopChecker, Violation } from '../../../../sim/invariants/invaria
 import type { SimEndpoint } from '../../../../sim/world/endpoint.ts'
 import { setLinks } from '../../../../sim/world/network.ts'
 import { dynamo } from '../../mode.ts'
-import type { DynamoStatus } from '../../view/node-status.ts'
+import type { DynamoStatus } from '../../view/inspect-reply-types.ts'
 
 /** An isolated replica acknowledges a write alone, and is then asked to leave. The write must survive once the network heals. */
 export function leaveWhileIsolated(bug: string, seed: number): void {

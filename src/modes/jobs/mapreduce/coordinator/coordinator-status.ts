@@ -1,5 +1,5 @@
 /** The coordinator's status, as read by screens, commands and checks. */
-import { statusWith } from '../../../shared/status-helpers.ts'
+import { statusWith } from '../../../shared/node-status-readers.ts'
 import { completedAttemptOf, type StoredAttempt, type TaskKind, type TaskTable } from './task-table.ts'
 
 export interface TaskStatus {

@@ -11,8 +11,8 @@ import { reached } from '../../../../protocol/situations.ts'
 import { fitsInBytes, MAX_VALUE_BYTES } from '../../../../protocol/size-limits.ts'
 import { SECOND } from '../../../../protocol/time.ts'
 import { BoundedMap } from '../../../../util/bounded-map.ts'
-import type { ControllerHost, ControllerLogic } from '../../../shared/controller/controller.ts'
-import { hasStalled } from '../../../shared/controller/controller.ts'
+import type { ControllerHost, ControllerLogic } from '../../../shared/controller/controller-interfaces.ts'
+import { hasStalled } from '../../../shared/controller/controller-interfaces.ts'
 import {
   type AttemptResult,
   type JobStatusReply,
@@ -22,9 +22,9 @@ import {
 } from '../messages.ts'
 import { situations } from '../situations.ts'
 import { taskOverviewOf } from '../task-overview.ts'
+import { assignmentsFor, jobResultOf } from './assignments-and-result.ts'
 import { type CoordinatorStatus, coordinatorStatusOf } from './coordinator-status.ts'
 import { isTaskDone, type JobSpec, type MapReduceTask, type TaskAttempt, type TaskKind, TaskTable } from './task-table.ts'
-import { assignmentsFor, jobResultOf } from './task-table-queries.ts'
 import { WorkerPool } from './worker-pool.ts'
 
 type WorkerReport = Extract<MessageToCoordinator, { type: 'report' }>

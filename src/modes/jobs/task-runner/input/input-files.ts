@@ -1,7 +1,7 @@
 /** Expands the option `files=` into a file list. Only hidden files are skipped silently; any unreadable file is an error. */
 import { existsSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
-import { displayPath, withPathInErrors } from '../../../../util/io/user-files.ts'
+import { displayPath, withPathInErrors } from '../../../../util/io/user-script-files.ts'
 import { expandBraces, isGlobPattern, nameMatcher, splitAtCommas } from './glob.ts'
 
 /** Limit on input files, because their list must fit in the memory of one thread. */

@@ -1,12 +1,12 @@
 /** Divides a job's input into splits, one per map task. A split is one or more ranges of whole lines. */
 import { accessSync, closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { systemReasonOf } from '../../../../util/io/errors.ts'
+import { systemReasonOf } from '../../../../util/io/environment-errors.ts'
 import { detectFormat, HEAD_BYTES, requireTextFormat } from '../../../../util/io/text-decoding.ts'
-import { withPathInErrors } from '../../../../util/io/user-files.ts'
+import { withPathInErrors } from '../../../../util/io/user-script-files.ts'
 import { type JobConfig, MAX_MAPS } from '../../mapreduce/messages.ts'
-import { type JobFolders, planFile } from '../job-files.ts'
-import { readFileLines, writeLinesAtomically } from '../line-files.ts'
+import { readFileLines, writeLinesAtomically } from '../intermediate-file-io.ts'
+import { type JobFolders, planFile } from '../intermediate-file-paths.ts'
 import { listInputFiles, pathExists } from './input-files.ts'
 import { type InputRange, nextLineStart } from './line-reader.ts'
 

@@ -1,7 +1,7 @@
 /** Reads the lines of a job's input files. LF, CRLF and CR each end a line, as in Hadoop. */
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
 import { ChunkDecoder, decodeStream, TextDecodingError, type UnicodeEncoding } from '../../../../util/io/text-decoding.ts'
-import { displayPath, toReadError } from '../../../../util/io/user-files.ts'
+import { displayPath, toReadError } from '../../../../util/io/user-script-files.ts'
 
 /** A byte range [from, to) of whole lines in a file. A gzip file cannot be split, so its range is the whole file. */
 export type InputRange = readonly [path: string, from: number, to: number, format: UnicodeEncoding | 'gzip']

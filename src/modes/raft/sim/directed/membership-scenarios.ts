@@ -6,7 +6,7 @@ import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import type { SimEndpoint } from '../../../../sim/world/endpoint.ts'
 import { setLinks } from '../../../../sim/world/network.ts'
 import { raft } from '../../mode.ts'
-import type { RaftStatus } from '../../view/inspect.ts'
+import type { RaftStatus } from '../../view/node-queries.ts'
 import { RaftInvariantChecker } from '../invariants/invariant-checker.ts'
 import { waitForLeaderAmong } from './restart-scenarios.ts'
 

@@ -1,7 +1,7 @@
 /** A model of one Raft node's write-ahead log: the records written, those that are synced, and whether compaction is safe. */
 import type { EndpointId, Input, Stream } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
-import { WalRecordCount } from '../../../../sim/invariants/wal-record-count.ts'
+import { WalRecordCount } from '../../../../sim/invariants/wal-durability-check.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../../shared/replication/hash-chain.ts'
 import { decodeBulkRecord, type RaftBulkRecord, type SnapshotMarker } from '../../snapshot/snapshot-format.ts'
 import type { RaftWalRecord } from '../../storage/wal-records.ts'

@@ -1,5 +1,5 @@
 /** Hand-written simulator scenarios in which the `tables` checker must catch the table client's deliberate bugs. */
-import { modeStoreChecker } from '../../../../checkers/mode-store-adapter.ts'
+import { modeStoreChecker } from '../../../../checkers/mode-checker-adapter.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { tables } from '../../tables/checker/table-checker.ts'
 import { ShardScene } from './scenario-cluster.ts'

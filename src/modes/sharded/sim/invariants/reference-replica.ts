@@ -8,7 +8,7 @@ import { type NodeStep, Violation } from '../../../../sim/invariants/invariant-c
 import { decodeRecordOrFail } from '../../../raft/sim/invariants/log-model.ts'
 import { requireRaftStatus } from '../../../raft/sim/node-status.ts'
 import type { RaftCommand } from '../../../raft/storage/wal-records.ts'
-import type { StoreDigest } from '../../../raft/view/inspect.ts'
+import type { StoreDigest } from '../../../raft/view/node-queries.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../../shared/replication/hash-chain.ts'
 import { ReplicatedStore } from '../../../shared/replication/replicated-store.ts'
 import { FragmentScanner } from '../../tables/fragment-scanner.ts'

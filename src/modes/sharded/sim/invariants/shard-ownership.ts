@@ -5,7 +5,7 @@ import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { type HeldShard, ShardStateMachine } from '../../group/shard-state-machine.ts'
 import { keyPosition, type Placement, type Shard, shardContains } from '../../shard-map/placement.ts'
 import { WriteLedger } from './exactly-once-writes.ts'
-import { GroupSituations } from './group-situations.ts'
+import { GroupSituations } from './group-situation-coverage.ts'
 import { type GroupShardState, ReplayProbe, type ShardStateMachineFactory } from './restore-and-replay-check.ts'
 
 export interface ShardHolding {

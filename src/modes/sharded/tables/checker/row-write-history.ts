@@ -1,5 +1,5 @@
 /** The writes of each table row in a history, and the values that a read may therefore return. */
-import type { RecordedOperation } from '../../../../protocol/mode-store.ts'
+import type { RecordedOperation } from '../../../../protocol/mode-specific-store.ts'
 import { primaryKeyOf, type TableRow } from '../rows/table-row.ts'
 import type { FragmentedTable } from '../schema/table-schema.ts'
 import { parseInsertRow } from '../statements/insert.ts'

@@ -1,5 +1,5 @@
 /** The `tables` checker for histories of table statements. */
-import type { ModeStore, RecordedOperation, StoreVerdict } from '../../../../protocol/mode-store.ts'
+import type { ModeStore, RecordedOperation, StoreVerdict } from '../../../../protocol/mode-specific-store.ts'
 import { plural } from '../../../../util/plural.ts'
 import { formatFieldValue } from '../rows/field-syntax.ts'
 import { comparePrimaryKeys, normalizePrimaryKey } from '../rows/row-keys.ts'

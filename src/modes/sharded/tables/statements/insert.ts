@@ -13,9 +13,9 @@ import {
   validateRow,
 } from '../rows/table-row.ts'
 import type { FragmentedTable } from '../schema/table-schema.ts'
-import { findStoredKey } from './row-copies.ts'
+import { combineWriteResults } from './combine-write-results.ts'
+import { findStoredKey } from './row-read-and-cas.ts'
 import { type FragmentRequest, type StatementContext, type StatementRun, statementFailure } from './statement-steps.ts'
-import { combineWriteResults } from './write-outcome.ts'
 
 export function* insert(context: StatementContext, text: string): StatementRun {
   const { table, bug } = context

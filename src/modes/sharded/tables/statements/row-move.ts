@@ -9,7 +9,8 @@
  * any other. So only one copy takes updates at any time, and a copy is deleted only after its content was written elsewhere.
  */
 import type { TableFragment } from '../schema/table-schema.ts'
-import { casRequest, type RowCopy, rowCopyOf } from './row-copies.ts'
+import { combineWriteResults } from './combine-write-results.ts'
+import { casRequest, type RowCopy, rowCopyOf } from './row-read-and-cas.ts'
 import {
   formatGroupsAsked,
   groupsOfFragments,
@@ -18,7 +19,6 @@ import {
   type StatementRun,
   type StatementSteps,
 } from './statement-steps.ts'
-import { combineWriteResults } from './write-outcome.ts'
 
 const NO_ANSWER: StatementResult = { outcome: 'info' }
 

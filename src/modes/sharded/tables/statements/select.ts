@@ -19,7 +19,7 @@ import {
   validateRow,
 } from '../rows/table-row.ts'
 import type { FragmentedTable, TableFragment } from '../schema/table-schema.ts'
-import { keySpellingsOf, rowReadRequest } from './row-copies.ts'
+import { keySpellingsOf, rowReadRequest } from './row-read-and-cas.ts'
 import {
   formatGroupsAsked,
   formatUnanswered,

@@ -12,10 +12,10 @@ import {
   validateRow,
 } from '../rows/table-row.ts'
 import { COLUMN_TYPES, type FragmentedTable, type TableFragment } from '../schema/table-schema.ts'
-import { casRequest, findStoredKey, type RowCopiesRead, type RowCopy, readRowCopies } from './row-copies.ts'
+import { combineWriteResults } from './combine-write-results.ts'
 import { moveRow, resolveLock } from './row-move.ts'
+import { casRequest, findStoredKey, type RowCopiesRead, type RowCopy, readRowCopies } from './row-read-and-cas.ts'
 import { formatGroupsAsked, type StatementContext, type StatementResult, type StatementRun, statementFailure } from './statement-steps.ts'
-import { combineWriteResults } from './write-outcome.ts'
 
 /** Maximum number of times that an update reads its row. It rereads whenever it finds the row moving between fragments. */
 const MAX_READS = 8

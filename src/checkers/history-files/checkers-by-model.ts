@@ -1,0 +1,78 @@
+import { modeStores } from '../../modes/registry.ts'
+import { availabilityChecker, availableChecker } from '../availability.ts'
+import type { Checker } from '../checker.ts'
+import { bankChecker } from '../counters/bank.ts'
+import { counterChecker } from '../counters/counter.ts'
+import { nothingLostChecker } from '../durability/nothing-lost.ts'
+import { perKey } from '../independent-keys.ts'
+import { checkLinearizable } from '../linearizability/checker.ts'
+import { type KvSemantics, MUTEX_FREE } from '../linearizability/register-model.ts'
+import { locksChecker } from '../locks.ts'
+import { modeStoreChecker } from '../mode-checker-adapter.ts'
+import { queueChecker } from '../queues/queue.ts'
+import { setChecker } from '../sets/final-read-set-checker.ts'
+import { setFullChecker } from '../sets/set-full.ts'
+import { stalenessChecker } from '../staleness/staleness-report.ts'
+import { keyValueOnly, storeOfOperation } from '../subhistory-check.ts'
+import { sessionsChecker } from '../versions/session-guarantees.ts'
+import { versionsChecker } from '../versions/versions-checker.ts'
+import { checkInferredKv } from './kv-semantics-inference.ts'
+
+/** The models that a history file can be checked against: `splitbrain check HISTORY.jsonl --model NAME`. */
+export const historyFileModels: ReadonlyMap<string, Checker> = new Map(
+  [
+    keyValueOnly({
+      name: 'kv',
+      help: "linearizable, as the lab's own store: get put del cas add mul append; absent at first",
+      values: 'register',
+      check: checkInferredKv,
+    }),
+    linearizableModel('kv-strings', 'linearizable get put append on text; "" at first, appends answer nothing', {
+      initial: '',
+      answers: false,
+      refusedCas: 'none',
+    }),
+    linearizableModel('register', 'linearizable read write, one value; null at first', {
+      initial: null,
+      answers: false,
+      refusedCas: 'none',
+    }),
+    linearizableModel('cas-register', 'as register with cas; a failed cas says nothing', {
+      initial: null,
+      answers: false,
+      refusedCas: 'none',
+    }),
+    linearizableModel('cas-register-strict', 'as cas-register, but a failed cas met another value', {
+      initial: null,
+      answers: false,
+      refusedCas: 'mismatch',
+    }),
+    linearizableModel('mutex', 'linearizable acquire release; free at first', { initial: MUTEX_FREE, answers: false, refusedCas: 'none' }),
+    ...[nothingLostChecker, versionsChecker, sessionsChecker, stalenessChecker].map((checker) =>
+      keyValueOnly({ ...checker, values: 'siblings' }),
+    ),
+    ...[setChecker, setFullChecker].map((checker) => keyValueOnly(perKey({ ...checker, values: 'set' }))),
+    keyValueOnly(perKey(counterChecker)),
+    fileQueueChecker(),
+    perKey(bankChecker),
+    availabilityChecker,
+    availableChecker,
+    locksChecker,
+    ...modeStores.map(modeStoreChecker),
+  ].map((checker) => [checker.name, checker]),
+)
+
+/** Creates the checker for queue history files. It splits enqueue/dequeue histories by key; the job queue's checker does that itself. */
+function fileQueueChecker(): Checker {
+  const genericQueue = perKey(queueChecker)
+  return {
+    ...queueChecker,
+    values: 'queue',
+    check: (history, ...rest) =>
+      (history.some(({ f }) => storeOfOperation(f) === 'queues') ? queueChecker : genericQueue).check(history, ...rest),
+  }
+}
+
+function linearizableModel(name: string, help: string, semantics: KvSemantics): Checker {
+  return { name, help, values: 'register', check: (history, limits) => checkLinearizable(history, limits, semantics) }
+}

@@ -1,0 +1,111 @@
+/** `splitbrain [--mode M] [--nodes N] [--NAME VALUE]…`: opens the interactive lab, full-screen or in line mode. */
+import type { Command } from 'commander'
+import { emptyScene } from '../../events/scene/scene.ts'
+import type { ModeSyntax } from '../../lab/language/parse-context.ts'
+import { allSettings } from '../../lab/language/setting-parser.ts'
+import { DEFAULT_MODE } from '../../modes/default-mode.ts'
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
+import { exit } from '../../report/exit-codes.ts'
+import type { LabPort } from '../../tui/session/lab-interface.ts'
+import { withTheme } from '../../tui/style/theme.ts'
+import { type CliContext, printLine, requireModule, usesScreenReader } from '../context.ts'
+import { parseNodeCount, parseSeedFlag } from '../flags/number-parsers.ts'
+import { addFolderFlag, baseDirOption, type FolderFlag, parseNonEmptyPath } from '../flags/run-folder-flag.ts'
+import { addThemeFlag, type ThemeFlag } from '../flags/theme-flag.ts'
+import { readLines } from '../input-lines.ts'
+import type { OpenLabRequest, ResumedCluster } from '../module-interfaces.ts'
+import { flushAfterScreen } from '../output/non-blocking-streams.ts'
+
+interface LabFlags extends FolderFlag, ThemeFlag {
+  readonly mode: string
+  readonly nodes?: number
+  readonly seed?: string
+  readonly plain?: true
+  readonly resume?: string
+  readonly [setting: string]: unknown
+}
+
+const BUILT_IN_FLAGS = ['mode', 'nodes', 'seed', 'plain', 'folder', 'resume', 'theme', 'help', 'version']
+
+/** Adds the lab's flags. Every mode setting becomes a flag, so `--pre-vote off` equals `pre-vote: off` in a lab file. */
+export function addLabFlags(program: Command, modes: readonly ModeSyntax[], mode: ModeSyntax | null): void {
+  program
+    .option(
+      '--mode <name>',
+      `the protocol: ${modes.map((one) => one.name).join(', ') || DEFAULT_MODE}, or a file of yours: ./mine.ts`,
+      mode === null ? DEFAULT_MODE : (mode.source?.path ?? mode.name),
+    )
+    .option('--nodes <count>', 'how many servers', parseNodeCount)
+    .option('--seed <seed>', 'decides every random choice', parseSeedFlag)
+    .option('--plain', 'line mode, also on a terminal')
+    .option(
+      '--resume <run>',
+      'the cluster of an earlier run goes on, with a copy of its data: latest, a name or a folder',
+      parseNonEmptyPath,
+    )
+  addFolderFlag(program)
+  addThemeFlag(program)
+  if (mode === null) return
+  for (const { name, kind, choices, defaultValue: fallback, help } of allSettings(mode, modes)) {
+    if (BUILT_IN_FLAGS.includes(name)) continue
+    const values = kind === 'on-off' ? ['on', 'off'] : (choices ?? [])
+    // A long list of values goes in the description: in the flag column it would push all descriptions off the screen.
+    const isShort = values.length > 0 && values.length <= 3
+    const list = isShort || values.length === 0 ? '' : `: ${values.join(', ')}`
+    program.option(`--${name} <${isShort ? values.join('|') : kind}>`, `${help}${list} (${fallback})`)
+  }
+}
+
+function toRequest(flags: LabFlags, program: Command): OpenLabRequest {
+  const settings: Record<string, string> = {}
+  for (const option of program.options) {
+    const name = option.name()
+    const value = flags[option.attributeName()]
+    if (!BUILT_IN_FLAGS.includes(name) && typeof value === 'string') settings[name] = value
+  }
+  const { mode, nodes = null, seed = null, resume } = flags
+  return { mode, nodes, seed, settings, ...baseDirOption(flags), ...(resume === undefined ? {} : { resume }) }
+}
+
+export async function openLabCommand(
+  context: CliContext,
+  program: Command,
+  mode: ModeSyntax | null,
+  resumed: ResumedCluster | null,
+): Promise<number> {
+  const flags = program.opts<LabFlags>()
+  const request = toRequest(flags, program)
+  const open = (): Promise<LabPort> => requireModule(context, 'openLab')(request)
+  const locals = new Map([['labs', async () => (await import('./list-labs.ts')).bundledLabLines(context)]])
+  if (context.terminal !== null && flags.plain !== true && !usesScreenReader(context.env)) {
+    const { runInteractiveSession: runSession } = await import('../../tui/session/interactive-session.ts')
+    const starting = emptyScene(
+      mode?.name ?? request.mode,
+      resumed?.servers ?? nodeIds(request.nodes ?? defaultNodeCount(mode)),
+      mode?.banner ?? null,
+    )
+    const { code, lesson } = await runSession(open, { ...context.terminal, env: withTheme(context.env, flags.theme), locals, starting })
+    if (lesson === null) return flushAfterScreen(context, context.terminal.output, code)
+    const { playSession } = await import('./lesson-session.ts')
+    return playSession(context, context.terminal, lesson, {
+      patience: 1,
+      ...(flags.folder === undefined ? {} : { folder: flags.folder }),
+      ...(flags.theme === undefined ? {} : { theme: flags.theme }),
+    })
+  }
+  const { runLineMode } = await import('../line-mode.ts')
+  const unsubscribe = context.onInterrupt(() => {
+    if (context.isInteractive === true) printLine(context.stderr, '')
+    context.exit(exit.interrupted)
+  })
+  const lab = await open()
+  unsubscribe()
+  // The dashboard hint is for interactive users only.
+  if (context.terminal !== null && lab.dashboard != null) printLine(context.stderr, `# dashboard: ${lab.dashboard.words}`)
+  return runLineMode({ lab, lines: readLines(context.stdin), context, locals, stdoutClosed: context.stdoutClosed })
+}
+
+function defaultNodeCount(mode: ModeSyntax | null): number {
+  if (mode === null) return 0
+  return Number(allSettings(mode, [mode]).find(({ name }) => name === 'nodes')?.defaultValue ?? 0)
+}

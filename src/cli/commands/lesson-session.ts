@@ -1,0 +1,90 @@
+/** Loads a lesson, opens its lab, and runs the full-screen session with the lesson panel. */
+import { resolve } from 'node:path'
+import { bundledCourse } from '../../course/bundled-course.ts'
+import { lessonList, nextLesson, readLesson } from '../../course/lessons/catalogue.ts'
+import { PACE_MS } from '../../course/lessons/duration-estimates.ts'
+import { chooseRun, createLesson, findHeadingIndex } from '../../course/lessons/lesson-builder.ts'
+import { LessonPlayer } from '../../course/lessons/player/player.ts'
+import { type LessonProgress, progressFolder, readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
+import { emptyScene } from '../../events/scene/scene.ts'
+import { Lab } from '../../lab/lab.ts'
+import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
+import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
+import { expectsViolation } from '../../lab/suites/final-checks.ts'
+import type { LabSource } from '../../lab/suites/lab-loader.ts'
+import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
+import { LessonLab } from '../../tui/lesson/lesson-lab-wrapper.ts'
+import { LessonGuide } from '../../tui/lesson/lesson-pane.ts'
+import { runInteractiveSession } from '../../tui/session/interactive-session.ts'
+import { withTheme } from '../../tui/style/theme.ts'
+import { stateFolder } from '../../util/io/state-folder.ts'
+import type { CliContext } from '../context.ts'
+import type { PlayFlags } from '../flags/play-flags.ts'
+import { baseDirOption } from '../flags/run-folder-flag.ts'
+import { flushAfterScreen } from '../output/non-blocking-streams.ts'
+import { bundledLabLines } from './list-labs.ts'
+
+export async function playSession(context: CliContext, terminal: RealTerminal, file: string, flags: PlayFlags): Promise<number> {
+  const source = await readLesson(file)
+  const labRun = chooseRun(source, flags.mode ?? null)
+  const lesson = createLesson(source, labRun)
+  const until = flags.until === undefined ? null : findHeadingIndex(lesson, flags.until)
+  const run = runOptionsForLab(
+    { source, labRun },
+    { seed: flags.seed ?? null, patience: flags.patience, course: bundledCourse, ...baseDirOption(flags) },
+  )
+  const saver = createProgressSaver(context, source)
+  const player = new LessonPlayer({ source, labRun, run, until, paceMs: PACE_MS, ...saver })
+  const open = async (): Promise<LessonLab> => {
+    const lab = await Lab.open(run)
+    saver.onSaveError((text) => lab.run.events.emit('note', text))
+    player.begin(lab)
+    return new LessonLab(lab, () => player.state.phase.kind === 'rebuilding', {
+      again: `${lesson.command} --seed ${run.seed}`,
+      wantsViolation: (check) => expectsViolation(lab.run, labRun, check),
+    })
+  }
+  const { mode, nodes } = run
+  const { code, lesson: next } = await runInteractiveSession(open, {
+    ...terminal,
+    env: withTheme(context.env, flags.theme),
+    locals: new Map([['labs', () => bundledLabLines(context)]]),
+    starting: emptyScene(mode.name, nodeIds(nodes), mode.banner),
+    guide: () => new LessonGuide(player, folderFlagFor(run.baseDir)),
+  })
+  if (next === null) return flushAfterScreen(context, terminal.output, code)
+  return playSession(context, terminal, next, {
+    patience: flags.patience,
+    ...(flags.folder === undefined ? {} : { folder: flags.folder }),
+    ...(flags.theme === undefined ? {} : { theme: flags.theme }),
+  })
+}
+
+type RealTerminal = NonNullable<CliContext['terminal']>
+
+interface ProgressSaver {
+  saveProgress(progress: LessonProgress): void
+  next(): ReturnType<typeof nextLesson>
+  onSaveError(reportError: (text: string) => void): void
+}
+
+/** Creates the function that saves lesson progress. Only bundled lessons are saved, not the user's own lab files. */
+function createProgressSaver({ env }: CliContext, { file }: LabSource): ProgressSaver {
+  const name = bundledLabName(resolve(file))
+  const folder = progressFolder(stateFolder(env))
+  let reportError: (text: string) => void = () => {}
+  let hasReported = false
+  return {
+    saveProgress: (progress) => {
+      const error = name === null ? null : saveProgress(folder, name, progress)
+      if (error === null || hasReported) return
+      hasReported = true
+      reportError(error)
+    },
+    next: () => nextLesson(lessonList(readProgress(folder)), name),
+    onSaveError: (listener) => {
+      reportError = listener
+    },
+  }
+}

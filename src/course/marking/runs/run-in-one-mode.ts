@@ -1,0 +1,63 @@
+/** Runs a submission in one mode on a fresh cluster. The request and the result are serialisable for IPC. */
+import type { RunOptions } from '../../../lab/run/run-options.ts'
+import type { LabSource } from '../../../lab/suites/lab-loader.ts'
+import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
+import { runSuite, type SuiteOutcome } from '../../../lab/suites/single-lab-runner.ts'
+import { bundledCourse } from '../../bundled-course.ts'
+import { watchCpuStarvation } from './cpu-starvation.ts'
+import { predictFirstLeader } from './distinct-leader-seeds.ts'
+
+export interface SubmissionRunRequest {
+  /** The answer key with the student's blocks merged in. */
+  readonly source: LabSource
+  readonly mode: string
+  readonly seed: string
+  readonly patience: number
+  readonly baseDir?: string
+  /** Whether the submission names nodes (`n2`), so that its result depends on which node is elected. */
+  readonly namesServers: boolean
+}
+
+export interface SubmissionRunResult {
+  readonly outcome: SuiteOutcome
+  readonly starved: boolean
+}
+
+export type SubmissionRunner = (order: SubmissionRunRequest, signal: AbortSignal) => Promise<SubmissionRunResult>
+
+const MAX_CLUSTER_STARTS = 5
+
+export const runSubmission: SubmissionRunner = async ({ source, mode, namesServers, ...rest }, signal) => {
+  const labRun = source.lab.runs.find((one) => one.mode === mode)
+  if (labRun === undefined) throw new Error(`${source.file} does not run in ${mode} mode`)
+  let wasStarved = (): boolean => false
+  const run = runOptionsForLab({ source, labRun }, { ...rest, course: bundledCourse })
+  for (let starts = 1; ; starts++) {
+    let unfit: string | null = null
+    const outcome = await runSuite({
+      source,
+      labRun,
+      run,
+      round: 1,
+      answers: 'compare',
+      afterFailure: 'next',
+      signal,
+      unfit: (opened) => {
+        // Measure CPU starvation only from here, because cluster start-up itself keeps two CPUs busy.
+        wasStarved = watchCpuStarvation()
+        unfit = namesServers ? unexpectedLeader(opened.run.summary().leader, run) : null
+        return unfit
+      },
+      onBlock: () => {},
+    })
+    if (unfit === null || starts === MAX_CLUSTER_STARTS || signal.aborted) return { outcome, starved: wasStarved() }
+  }
+}
+
+/** Reports a first leader other than the one that the seed determines, which means that a process was delayed. */
+function unexpectedLeader(leader: string | null, run: RunOptions): string | null {
+  const expected = predictFirstLeader(String(run.seed), run)
+  return expected === null || expected === leader
+    ? null
+    : `the machine was busy: ${leader ?? 'nobody'} leads, and under seed ${run.seed} ${expected} should`
+}

@@ -1,0 +1,128 @@
+/** Runs one submission under one seed in every mode of the answer key, saves the run for the teacher, and detects host interference. */
+import { existsSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import type { LabRun, ParsedLab as LabText } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { RunOptions } from '../../../lab/run/run-options.ts'
+import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
+import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
+import type { SuiteOutcome } from '../../../lab/suites/single-lab-runner.ts'
+import { reproductionCommand } from '../../../lab/suites/suite-result.ts'
+import { exit, exitOfSuite, unexplainedIncidents } from '../../../report/exit-codes.ts'
+import { failureSummary, hostLossLine, incidentLine, significantStalls, stallLine } from '../../../report/formats/reporter-phrases.ts'
+import type { Stall, SuiteResult } from '../../../report/result.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import type { AnswerKey } from '../answer-key.ts'
+import { withSourceLocations } from '../scoring/block-scores.ts'
+import type { ExtractedLab } from '../submissions/block-extraction.ts'
+import type { SubmissionRunner } from './run-in-one-mode.ts'
+
+export interface MarkingAttempt {
+  readonly seed: string
+  /** One result per mode. Line numbers refer to the answer key with the student's blocks merged in. */
+  readonly suites: readonly SuiteResult[]
+  readonly saveErrors: readonly string[]
+  /** The host problem that invalidates this attempt, or null if there was none. */
+  readonly spoiled: string | null
+  /** Whether the host was under load, which may have cost points. */
+  readonly busy: boolean
+  /** Whether the lab spent too much of its time waiting for a CPU. */
+  readonly starved: boolean
+}
+
+export interface AttemptOptions {
+  readonly patience: number
+  readonly baseDir?: string
+  readonly signal: AbortSignal
+  readonly runOnce: SubmissionRunner
+}
+
+export async function runAttempt(
+  key: AnswerKey,
+  extracted: ExtractedLab,
+  lab: LabText,
+  seed: string,
+  options: AttemptOptions,
+): Promise<MarkingAttempt> {
+  const { patience, baseDir, signal, runOnce } = options
+  const source = { file: key.source.file, text: extracted.text, lab }
+  const runSettings = { seed, patience, ...(baseDir !== undefined && { baseDir }) }
+  const suites: SuiteResult[] = []
+  const unkept: string[] = []
+  const spoiled: string[] = []
+  let busy = false
+  let starved = false
+  for (const labRun of lab.runs) {
+    const ran = await runOnce({ source, mode: labRun.mode, namesServers: extracted.namesServers, ...runSettings }, signal)
+    const stalls = stallsAfterReady(ran.outcome)
+    const { result, why } = saveRun(ran.outcome.result, extracted.text, patience, (suite) => withSourceLocations(suite, extracted.origins))
+    const reason =
+      spoiledReason(result, stalls, failoverTimeoutMs(runOptionsForLab({ source, labRun }, runSettings))) ??
+      failureBeforeFirstTodo(result, labRun)
+    if (reason !== null) spoiled.push(reason)
+    starved ||= ran.starved
+    busy ||= starved || significantStalls(stalls).length > 0
+    const problem = why ?? ran.outcome.unkept[0] ?? null
+    if (problem !== null) unkept.push(problem)
+    // A run that was not saved cannot be reproduced, so drop its folder.
+    suites.push(problem === null ? result : { ...result, folder: null })
+  }
+  return { seed, suites, saveErrors: unkept, spoiled: spoiled[0] ?? null, busy, starved }
+}
+
+/** Returns how long a process must stall to risk a leader change. Infinite for a single node. */
+function failoverTimeoutMs({ mode, nodes, settings }: RunOptions): number {
+  return nodes === 1 ? Number.POSITIVE_INFINITY : (mode.failureTimeoutMs?.(settings) ?? Number.POSITIVE_INFINITY)
+}
+
+/** Returns the stalls after the cluster became ready. Earlier ones can only change the first leader, which `unexpectedLeader` detects. */
+function stallsAfterReady({ readyNs, result }: SuiteOutcome): readonly Stall[] {
+  return result.stalls.filter(({ time }) => readyNs === null || time >= readyNs)
+}
+
+/**
+ * Returns why a run must not count, or null. Reasons are an environment failure; a stall of `silenceMs` or more, since a leader change can
+ * let a wrong solution pass; or a shorter stall if something also failed.
+ */
+function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: number): string | null {
+  if (suite.cut === 'interrupted') return 'the marking was interrupted'
+  const broken = suite.cases.find(({ status }) => status === 'environment')
+  if (broken !== undefined) return broken.why ?? 'the machine failed'
+  const [incident] = unexplainedIncidents(suite)
+  if (incident !== undefined) return incidentLine(incident)
+  const long = stalls.find(({ ms }) => ms >= silenceMs)
+  if (long !== undefined) return stallLine(long)
+  if (exitOfSuite(suite) === exit.passed) return null
+  const [stall] = significantStalls(stalls)
+  return hostLossLine(suite.hostLoss) ?? (stall === undefined ? null : stallLine(stall))
+}
+
+/**
+ * Describes a failure before the student's first block, for which the answer key or the host is to blame. `cases` has one result per block,
+ * in order.
+ */
+function failureBeforeFirstTodo({ cases }: SuiteResult, { parts }: LabRun): string | null {
+  const blocks = parts.filter((part) => part.kind === 'lab')
+  const firstExercise = blocks.findIndex(({ role }) => role.kind === 'todo' || role.kind === 'check')
+  // If this mode has no student block, search all the results.
+  const failed = (firstExercise < 0 ? cases : cases.slice(0, firstExercise)).find(({ status }) => status !== 'passed')
+  return failed === undefined ? null : `the lab failed before the first todo: ${failureSummary(failed)}`
+}
+
+/** Saves the lab text next to its result, so that the teacher can rerun it. A failed save does not affect the points. */
+function saveRun(
+  suite: SuiteResult,
+  text: string,
+  patience: number,
+  mapToSources: (suite: SuiteResult) => SuiteResult,
+): { readonly result: SuiteResult; readonly why: string | null } {
+  if (suite.folder === null || !existsSync(suite.folder)) return { result: { ...suite, folder: null }, why: null }
+  const file = join(suite.folder, 'lab.md')
+  const result = { ...suite, reproduce: reproductionCommand(relative(process.cwd(), file), suite.seed, patience) }
+  try {
+    writeLabText(suite.folder, text)
+    writeSuiteResult(mapToSources(result))
+    return { result, why: null }
+  } catch (error) {
+    return { result, why: `what ran could not be kept: ${messageOf(error)}` }
+  }
+}

@@ -1,0 +1,14 @@
+/** Creates the files of `splitbrain new`, and never overwrites one. */
+import { writeFileSync } from 'node:fs'
+import { UsageError } from '../../lab/usage-error.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
+
+export function writeNewFile(file: string, content: string | Uint8Array): void {
+  try {
+    writeFileSync(file, content, { flag: 'wx' })
+  } catch (cause) {
+    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause)
+    if (code === 'EEXIST') throw new UsageError(`${file} is already there`)
+    throw new EnvironmentFailure(`${file} cannot be written: ${code}`, cause)
+  }
+}

@@ -1,0 +1,210 @@
+/** Syntax and help of `clock`, `disk`, `chaos`, `load`, `recover` and `reset`. */
+import { isModePath } from '../../../modes/mode-path.ts'
+import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
+import { type ModeSyntax, modesOf } from '../parse-context.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { reject } from '../parser/parse-errors.ts'
+import { allSettings, MAX_NODES, readSetting, requireMode } from '../setting-parser.ts'
+import { type CoreCommand, NO_OPTIONS } from './built-in-command-type.ts'
+import type { ArgSpec } from './command-spec.ts'
+
+const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
+const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
+/** The default operation weights of `load`, filtered by what the mode supports. */
+const DEFAULT_MIX: readonly (readonly [string, number])[] = [
+  ['put', 40],
+  ['get', 50],
+  ['cas', 10],
+]
+
+function defaultMix(mode: ModeSyntax): readonly (readonly [string, number])[] {
+  return [...DEFAULT_MIX.filter(([name]) => mode.operations.includes(name)), ...Object.entries(mode.loadMix ?? {})]
+}
+
+export function withModeLoadMix(command: CoreCommand, mode: ModeSyntax): CoreCommand {
+  const names = [...new Set([...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.loadMix ?? {})])]
+  const shown = defaultMix(mode)
+    .map(([name, weight]) => `${name}:${weight}`)
+    .join(',')
+  const withModeMix = (text: string): string => text.replace('mix=put:40,get:50,cas:10', `mix=${shown}`)
+  return {
+    ...command,
+    usage: command.usage.map(withModeMix),
+    examples: command.examples.map(withModeMix),
+    options: command.options.map((option) => (option.name === 'mix' ? { ...option, choices: names } : option)),
+  }
+}
+
+export const disturbanceCommands: readonly CoreCommand[] = [
+  {
+    name: 'clock',
+    group: 'clock and disk',
+    usage: ['clock S +60s', 'clock S drift=1%', 'clock S ok'],
+    help: 'moves clocks, or makes them fast or slow; ok sets them right',
+    examples: ['clock n1 +60s', 'clock leader drift=-1%', 'clock all ok'],
+    args: [NODES, { name: 'JUMP', kind: 'skew', choices: ['ok'], optional: true }],
+    options: [{ name: 'drift', kind: 'signed-percent', help: 'time runs this much faster, or slower with -' }],
+    parse: parseClock,
+  },
+  {
+    name: 'disk',
+    group: 'clock and disk',
+    usage: ['disk S slow=200ms', 'disk S full', 'disk S fail', 'disk S flip', 'disk S ok'],
+    help: 'makes disks slow, full, failing, or flips a stored bit; ok repairs slow, full and fail',
+    examples: ['disk leader slow=200ms', 'disk n2 full', 'disk n2 ok'],
+    args: [NODES, { name: 'FAULT', kind: 'word', choices: ['full', 'fail', 'flip', 'ok'], optional: true }],
+    options: [{ name: 'slow', kind: 'duration', max: 60_000, help: 'every sync takes this much longer' }],
+    parse: parseDisk,
+  },
+  {
+    name: 'chaos',
+    group: 'chaos and load',
+    usage: ['chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]', 'chaos stop'],
+    help: 'makes faults at random until chaos stop',
+    examples: ['chaos start', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
+    args: [{ name: 'WHAT', kind: 'word', choices: ['start', 'stop'] }],
+    options: [
+      { name: 'faults', kind: 'choices', choices: CHAOS_FAULTS, help: 'which; the first six by default' },
+      { name: 'every', kind: 'duration', min: 50, help: 'a fault this often; 2s by default' },
+      { name: 'hold', kind: 'duration', min: 50, help: 'each lasts this long; 3s by default' },
+      { name: 'keep', kind: 'choice', choices: ['majority', 'none'], help: 'majority: never more than f nodes out at once' },
+    ],
+    parse: parseChaos,
+  },
+  {
+    name: 'load',
+    group: 'chaos and load',
+    usage: ['load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]', 'load stop'],
+    help: 'clients that ask all the time, with unique values, until load stop',
+    examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load stop'],
+    args: [{ name: 'WHAT', kind: 'word', choices: ['start', 'stop'] }],
+    options: [
+      { name: 'clients', kind: 'count', min: 1, max: 64, help: 'how many; 3 by default' },
+      { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'over how many keys; 10 by default' },
+      { name: 'rate', kind: 'ops-rate', help: 'operations a second in all, or max; 200/s by default' },
+      { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often which operation' },
+      { name: 'hot', kind: 'percent', help: 'so many of the operations are on the first key: k1, sum1' },
+      { name: 'spread', kind: 'choice', choices: ['even', 'zipf'], help: 'zipf: the tenth key is asked a tenth as often as the first' },
+      { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'how long each tries; 3s by default' },
+    ],
+    parse: parseLoad,
+  },
+  {
+    name: 'recover',
+    group: 'recovery',
+    usage: ['recover'],
+    help: 'undoes every fault and waits until the cluster is healthy',
+    examples: ['recover'],
+    args: [],
+    options: NO_OPTIONS,
+    parse: () => ({ name: 'recover' }),
+  },
+  {
+    name: 'reset',
+    group: 'recovery',
+    usage: ['reset [nodes=N] [mode=M] [NAME=VALUE …]'],
+    help: 'starts a new cluster with an empty history; NAME=VALUE changes settings',
+    examples: ['reset', 'reset nodes=3'],
+    args: [{ name: 'NAME=VALUE', kind: 'setting', optional: true }],
+    options: NO_OPTIONS,
+    reads: 'free',
+    parse: parseReset,
+  },
+]
+
+function parseClock(cursor: ArgumentCursor): CommandBody {
+  const nodes = cursor.nodes(clockStopWords(cursor))
+  const drift = cursor.number('drift')
+  if (drift !== undefined) return { name: 'clock', nodes, change: { kind: 'drift', fraction: drift } }
+  if (cursor.takeWord('ok')) return { name: 'clock', nodes, change: { kind: 'ok' } }
+  return { name: 'clock', nodes, change: { kind: 'skew', ms: cursor.skew() } }
+}
+
+/** Returns the words that end the node set of `clock`: `ok`, and any word that starts with + or -. */
+function clockStopWords(cursor: ArgumentCursor): string[] {
+  const signed = cursor.line.tokens.filter((token) => token.kind === 'word' && /^[+-]/.test(token.text))
+  return ['ok', ...signed.map((token) => (token.kind === 'word' ? token.text : ''))]
+}
+
+const DISK_FAULTS = ['full', 'fail', 'flip', 'ok'] as const
+/** Disk faults that users may ask for in a form that does not exist, each with the command to suggest instead. */
+const DISK_FAULT_REDIRECTS = new Map<string, (nodes: string) => string>([
+  ['slow', (nodes) => `disk ${nodes} slow=200ms`],
+  ['torn', (nodes) => `powercut ${nodes} torn`],
+  ['wipe', (nodes) => `wipe ${nodes}`],
+])
+
+function parseDisk(cursor: ArgumentCursor): CommandBody {
+  const nodes = cursor.nodes([...DISK_FAULTS, ...DISK_FAULT_REDIRECTS.keys()])
+  for (const [word, instead] of DISK_FAULT_REDIRECTS) {
+    const { column } = cursor
+    if (cursor.takeWord(word)) reject(`disk has no fault "${word}"; type: ${instead(nodes.text)}`, column)
+  }
+  const slow = cursor.number('slow')
+  if (slow !== undefined) return { name: 'disk', nodes, change: { kind: 'slow', ms: slow } }
+  return { name: 'disk', nodes, change: { kind: cursor.oneOf(DISK_FAULTS) } }
+}
+
+function startOrStop(cursor: ArgumentCursor): 'start' | 'stop' {
+  const column = cursor.column
+  const what = cursor.oneOf(['start', 'stop'] as const)
+  if (what === 'stop' && Object.keys(cursor.options()).length > 0) reject(`${cursor.spec.name} stop takes no options`, column)
+  return what
+}
+
+function parseChaos(cursor: ArgumentCursor): CommandBody {
+  if (startOrStop(cursor) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
+  const wanted = cursor.list('faults') ?? DEFAULT_CHAOS_FAULTS
+  return {
+    name: 'chaos',
+    change: {
+      kind: 'start',
+      faults: CHAOS_FAULTS.filter((fault) => wanted.includes(fault)),
+      everyMs: cursor.number('every') ?? 2000,
+      holdMs: cursor.number('hold') ?? 3000,
+      keep: cursor.text('keep') === 'none' ? 'none' : 'majority',
+    },
+  }
+}
+
+function parseLoad(cursor: ArgumentCursor): CommandBody {
+  if (startOrStop(cursor) === 'stop') return { name: 'load', change: { kind: 'stop' } }
+  const { mode } = cursor.context
+  const unused = ['mix', 'keys', 'hot', 'spread'].find((name) => mode.hasOwnWorkload === true && name in cursor.options())
+  if (unused !== undefined) reject(`${unused}= does not apply: the workload of ${mode.name} chooses the requests`, 1)
+  return {
+    name: 'load',
+    change: {
+      kind: 'start',
+      clients: cursor.number('clients') ?? 3,
+      keys: cursor.number('keys') ?? 10,
+      ratePerSecond: cursor.number('rate') ?? 200,
+      mix: cursor.weights('mix') ?? Object.fromEntries(defaultMix(cursor.context.mode)),
+      hot: cursor.number('hot') ?? 0,
+      spread: cursor.text('spread') === 'zipf' ? 'zipf' : 'even',
+      timeoutMs: cursor.number('timeout') ?? 3000,
+    },
+  }
+}
+
+function parseReset(cursor: ArgumentCursor): CommandBody {
+  const { context } = cursor
+  const modeToken = cursor.settings.find(({ name }) => name === 'mode')
+  const path = modeToken !== undefined && isModePath(modeToken.value) ? modeToken.value : null
+  const isUnloaded = path !== null && context.protocolAt === undefined
+  const mode =
+    modeToken === undefined || isUnloaded
+      ? context.mode
+      : requireMode(modesOf(context), modeToken.value, modeToken.valueStart + 1, context.protocolAt)
+  const settings = allSettings(mode, modesOf(context))
+  const changes = cursor.settings.map(({ name, value, start, valueStart }) =>
+    name === 'mode' || (isUnloaded && name !== 'nodes') ? { name, value } : readSetting(settings, name, value, start + 1, valueStart + 1),
+  )
+  const nodes = changes.find(({ name }) => name === 'nodes')
+  return {
+    name: 'reset',
+    nodes: nodes === undefined ? null : Math.min(Number(nodes.value), MAX_NODES),
+    mode: modeToken === undefined ? null : isUnloaded ? path : (mode.source?.path ?? mode.name),
+    settings: changes.filter(({ name }) => name !== 'nodes' && name !== 'mode'),
+  }
+}

@@ -1,0 +1,121 @@
+/** Finds apparent lab blocks that Markdown does not parse as blocks, because silently skipping one could make a failing lab pass. */
+import { MAX_DEPTH, type MarkdownBlock, readBlocks } from '../../../util/markdown/block-parser.ts'
+import { findFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
+import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
+
+export interface SkippedBlock {
+  /** The line number, from 1. */
+  readonly line: number
+  readonly why: string
+  /** Whether Markdown renders the block as an example. That may be intended, so it gets a note instead of an error. */
+  readonly shown: boolean
+}
+
+/** Matches a well-formed opening fence, after any quote or list markers. */
+const OPENING = /^[\s>*+\-\d.)]*(?:`{3,}|~{3,})\s*(?:lab|predict)(?:\s[^`]*)?$/i
+/** Matches a malformed opening fence. A match counts only above a command, since prose can match too. */
+const MALFORMED_OPENING = /[`~'´‘’‛′ˋ｀]{2}\s*lab(?:\s[^`~'´‘’‛′ˋ｀]*)?$|^[\s>]*`{3,}\s*lab\s*`+\s*$/i
+const ONE_LINE_BLOCK = /^\s*`{3,}\s*lab\s+>\s.*`\s*$/i
+const COMMAND = /^\s*>\s*\S/
+/** Matches `lab` with a letter missing, added or swapped, or with punctuation as in `{.lab}` and `lab:`. */
+const MISSPELT_NAME = /^\W*(?:\w?lab\w?|la|lb|ab|lba|alb|laab)(?![\w-])/i
+
+export function findSkippedBlocks(text: string): readonly SkippedBlock[] {
+  const all = splitLines(text)
+  const offset = findFrontMatter(all)?.end ?? 0
+  const lines = all.slice(offset)
+  const findIn = (blocks: readonly MarkdownBlock[], nested: boolean): readonly SkippedBlock[] =>
+    blocks.flatMap((block) => {
+      if (block.kind === 'quote') return findIn(block.blocks, true)
+      if (block.kind === 'list') return block.items.flatMap((item) => findIn(item.blocks, true))
+      return skippedInLeaf(block, lines, nested, offset)
+    })
+  return findIn(readBlocks(lines), false).map((skipped) => ({ ...skipped, line: skipped.line + offset }))
+}
+
+/** Finds skipped lab blocks in a leaf Markdown block. All line numbers count from the end of the front matter. */
+function skippedInLeaf(block: MarkdownBlock, lines: readonly string[], nested: boolean, offset: number): readonly SkippedBlock[] {
+  const error = (line: number, why: string): SkippedBlock => ({ line, why, shown: false })
+  const note = (line: number, why: string): SkippedBlock => ({ line, why, shown: true })
+  const openings = openingsIn(block, lines)
+  const begin = block.line + offset
+  switch (block.kind) {
+    case 'fence': {
+      const inner = swallowedBy(block, openings).map((line) =>
+        error(line, `this block begins inside the one of line ${begin}, which is not closed before it`),
+      )
+      const wrong = wrongName(block)
+      return wrong === null ? inner : [error(block.line, wrong), ...inner]
+    }
+    case 'html': {
+      const tag = /<(?:!--|[!?]|\w+>?)/.exec(block.text)?.[0] ?? '<'
+      if (tag === '<!--') return skippedInComment(block, lines, openings)
+      if (block.closed && /^<pre/i.test(tag)) return openings.map((line) => note(line, `this block stands in <pre>, so it does not run`))
+      return openings.map((line) => error(line, `this block is hidden by the ${tag} of line ${begin}; close that, or put it in backticks`))
+    }
+    case 'code':
+      return openings.map((line) =>
+        nested
+          ? error(line, 'this block stands too far in, so it is read as an example; begin it below the first letter of the text above it')
+          : note(line, 'this block is indented by four spaces or a tab, so it is an example and does not run'),
+      )
+    default:
+      return openings.map((line) => error(line, explainReadAsProse(block, lines[line - 1] ?? '')))
+  }
+}
+
+/** Returns the lines of `block` that look like the start of a lab block, excluding a fence's own first line. */
+function openingsIn(block: MarkdownBlock, lines: readonly string[]): readonly number[] {
+  const found: number[] = []
+  for (let line = block.kind === 'fence' ? block.line + 1 : block.line; line < block.end; line++) {
+    const text = normalizeForComparison(lines[line - 1] ?? '')
+    const malformed = MALFORMED_OPENING.test(text) && COMMAND.test(nextText(lines, line))
+    if (malformed || OPENING.test(text) || ONE_LINE_BLOCK.test(text)) found.push(line)
+  }
+  return found
+}
+
+function nextText(lines: readonly string[], line: number): string {
+  let at = line
+  while (lines[at]?.trim() === '') at++
+  return lines[at] ?? ''
+}
+
+function explainReadAsProse(block: MarkdownBlock, text: string): string {
+  if (block.kind === 'paragraph' && block.tooDeep === true)
+    return `this block stands in too many lists and quotes; the limit is ${MAX_DEPTH - 1} levels, and a list counts as two`
+  return /^[\s>]*(?: {4}|\t)[`~]{3}/.test(text)
+    ? 'this block stands too far in, so it is read as a part of the text above it; put an empty line before it and begin it at the margin'
+    : 'this is read as text, not as a block; a block begins with ```lab on a line of its own'
+}
+
+type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
+
+/** Returns the lines of lab blocks hidden in a fence by mistake: the fence never closes, or one of its kind opens inside it. */
+function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
+  const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
+  return closed && !reopened ? [] : openings
+}
+
+function wrongName({ info, body }: BlockOfKind<'fence'>): string | null {
+  const [word = ''] = info.split(/\s/, 1)
+  if (word === 'lab' || word === 'predict') return null
+  const plain = normalizeForComparison(word).normalize('NFKC').toLowerCase()
+  if (plain === 'lab' || plain === 'predict') return `a block is called ${plain}, not ${word}`
+  return MISSPELT_NAME.test(plain) && COMMAND.test(nextText(body, 0)) ? `a block is called lab, not ${word}` : null
+}
+
+/** Finds lab blocks inside an HTML comment. That is the supported way to disable one, so only a badly closed comment is an error. */
+function skippedInComment(
+  { line, end, closed }: BlockOfKind<'html'>,
+  lines: readonly string[],
+  openings: readonly number[],
+): readonly SkippedBlock[] {
+  const error = (why: string): readonly SkippedBlock[] => [{ line, why, shown: false }]
+  if (!closed) return error('this comment is never closed with -->, so the rest of the file is part of it')
+  const last = openings.at(-1)
+  if (last === undefined) return []
+  const rest = lines.slice(last - 1, end - 1).join('\n')
+  if (/\n[ \t>]*<!--/.test(rest)) return error('this comment is not closed with --> before the next one begins, so it hides a block')
+  return /\n.*(?:```|~~~)/.test(rest) ? [] : error('this comment ends inside a block; put --> on a line above or below the block')
+}

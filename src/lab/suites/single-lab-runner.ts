@@ -1,0 +1,205 @@
+/** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
+import { RunClock } from '../../history/run-clock.ts'
+import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
+import { waitUntilReady } from '../cluster-readiness.ts'
+import { Lab } from '../lab.ts'
+import type { RecordedAnswer } from '../language/answers/answer-matching.ts'
+import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
+import type { RunOptions } from '../run/run-options.ts'
+import { BlockRunner, emitBlockStatus, failBlockWithError } from './block-runner.ts'
+import { type AnswerRule, BlockState } from './block-state.ts'
+import { runFinalChecks } from './final-checks.ts'
+import { IncidentCollector } from './incident-collector.ts'
+import type { LabSource } from './lab-loader.ts'
+import { writeLabText } from './result-files.ts'
+import { buildSuiteResult, healthTimelineOf, operationCountsOf } from './suite-result.ts'
+
+export interface SuiteOptions {
+  readonly source: LabSource
+  readonly labRun: LabRun
+  readonly run: RunOptions
+  readonly round: number
+  readonly answers: AnswerRule
+  /** What a failed block does: `stop` ends the lab; `next` goes on after an exercise's `todo` or `check`, so later ones still count. */
+  readonly afterFailure: 'stop' | 'next'
+  readonly signal: AbortSignal
+  /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
+  readonly unfit?: (lab: Lab) => string | null
+  /** Called for each finished block, and at the end for each block that never began. */
+  readonly onBlock: (result: CaseResult) => void
+}
+
+export interface SuiteOutcome {
+  readonly result: SuiteResult
+  readonly answers: readonly RecordedAnswer[]
+  /** The time at which the cluster became ready, on the same clock as the stalls; null if it never did. */
+  readonly readyNs: number | null
+  /** One message for each file that could not be written to the run folder. */
+  readonly unkept: readonly string[]
+}
+
+/** Runs one lab in one mode. Never rejects: all failures are reported in the result. */
+export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
+  return new SuiteRunner(options).run()
+}
+
+const INTERRUPTION_LABELS = { 'time-limit': 'the time limit', interrupted: 'ctrl-C' } as const
+
+class SuiteRunner {
+  readonly #options: SuiteOptions
+  readonly #blocks: readonly BlockState[]
+  readonly #reported = new Set<BlockState>()
+  readonly #incidents: IncidentCollector
+  readonly #stopping = new AbortController()
+  /** A clock that continues across `reset`, unlike the run's own. */
+  readonly #clock = new RunClock()
+  #cut: EarlyEnd = 'none'
+  #limit: NodeJS.Timeout | undefined
+  #readyNs: number | null = null
+  /** The run folder to which the lab's text was last written. */
+  #folder = ''
+  #verdicts: SuiteResult['verdicts'] = []
+  #operations: SuiteResult['operations'] = { ok: 0, fail: 0, info: 0 }
+  readonly #writeErrors: string[] = []
+
+  constructor(options: SuiteOptions) {
+    this.#options = options
+    this.#incidents = new IncidentCollector(options.labRun, () => this.#clock.nowNs())
+    const blocks = options.labRun.parts.filter((part): part is LabBlock => part.kind === 'lab')
+    this.#blocks = blocks.map((block) => new BlockState(options.source.file, block, options.answers))
+  }
+
+  async run(): Promise<SuiteOutcome> {
+    const startedMs = performance.now()
+    const { signal, source, run } = this.#options
+    this.#limit = setTimeout(() => this.#stop('time-limit'), source.lab.limitMs * run.patience)
+    const interrupt = (): void => this.#stop('interrupted')
+    signal.addEventListener('abort', interrupt, { once: true })
+    if (signal.aborted) interrupt()
+    const lab = await this.#open()
+    const { checks, ribbon } = lab === null ? { checks: [], ribbon: [] } : await this.#runInLab(lab)
+    clearTimeout(this.#limit)
+    signal.removeEventListener('abort', interrupt)
+    for (const block of this.#blocks) this.#report(block)
+    const result = this.#result(checks, ribbon, lab, performance.now() - startedMs)
+    return { result, answers: this.#blocks.flatMap((block) => block.answers), readyNs: this.#readyNs, unkept: this.#writeErrors }
+  }
+
+  async #open(): Promise<Lab | null> {
+    if (this.#stopping.signal.aborted) return null
+    try {
+      return await Lab.open(this.#options.run)
+    } catch (error) {
+      this.#blocks[0]?.fail('environment', messageOf(error))
+      return null
+    }
+  }
+
+  async #runInLab(lab: Lab): Promise<{ readonly checks: readonly CheckResult[]; readonly ribbon: readonly HealthSpan[] }> {
+    let checks: readonly CheckResult[] = []
+    let ribbon: readonly HealthSpan[] = []
+    this.#incidents.subscribe(lab)
+    try {
+      await waitUntilReady(lab, this.#stopping.signal)
+      this.#readyNs = this.#clock.nowNs()
+      const unfit = this.#options.unfit?.(lab) ?? null
+      if (unfit !== null) throw new EnvironmentFailure(unfit)
+      const startNs = lab.run.clock.nowNs()
+      lab.session.ribbonNs = startNs
+      const runner = this.#createRunner(lab)
+      for (const block of this.#blocks) {
+        if (!this.#shouldContinue || this.#checksFailedTodo(block)) continue
+        await this.#storeLabText(lab)
+        await runner.run(block, () => this.#shouldContinue)
+      }
+      await runner.settle()
+      // The time limit covers only the blocks; the final checks have their own timeouts.
+      clearTimeout(this.#limit)
+      await this.#storeLabText(lab)
+      for (const block of this.#blocks) if (!block.begun) emitBlockStatus(lab, block, 'skipped')
+      ribbon = healthTimelineOf(lab, startNs)
+      this.#verdicts = this.#incidents.verdicts
+      this.#operations = operationCountsOf(lab)
+      const { signal, source, labRun } = this.#options
+      if (!lab.resetting && !signal.aborted) {
+        const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
+        if (!signal.aborted) checks = finalChecks
+        await lab.run.pollHost()
+      }
+      if (signal.aborted) lab.always.close()
+    } catch (error) {
+      failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
+    }
+    await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
+    return { checks, ribbon }
+  }
+
+  /** Records a failed write to the run folder without changing any verdict. */
+  async #tolerateWriteError(write: () => void | Promise<void>): Promise<void> {
+    try {
+      await write()
+    } catch (error) {
+      if (!(error instanceof EnvironmentFailure)) throw error
+      this.#writeErrors.push(error.message)
+    }
+  }
+
+  /** Saves the lab's text in the current run folder. Each `reset` creates a new folder, which needs its own copy. */
+  async #storeLabText({ folder }: Lab): Promise<void> {
+    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, this.#options.source.text))
+    this.#folder = folder
+  }
+
+  #createRunner(lab: Lab): BlockRunner {
+    return new BlockRunner({
+      lab,
+      signal: this.#stopping.signal,
+      nowNs: () => this.#clock.nowNs(),
+      cut: () => (this.#cut === 'none' ? null : INTERRUPTION_LABELS[this.#cut]),
+      onOver: (block) => this.#report(block),
+    })
+  }
+
+  get #shouldContinue(): boolean {
+    return !this.#stopping.signal.aborted && !this.#blocks.some((block) => block.wrong && !this.#isFailureTolerated(block))
+  }
+
+  #isFailureTolerated({ block, broken }: BlockState): boolean {
+    return this.#options.afterFailure === 'next' && block.role.kind !== 'steps' && !broken
+  }
+
+  #checksFailedTodo({ block: { role } }: BlockState): boolean {
+    if (role.kind !== 'check') return false
+    return this.#blocks.some(({ block, wrong }) => wrong && block.role.kind === 'todo' && block.role.name === role.name)
+  }
+
+  #report(block: BlockState): void {
+    if (this.#reported.has(block)) return
+    this.#reported.add(block)
+    this.#options.onBlock(block.result(this.#incidents.stalls))
+  }
+
+  #stop(cut: Exclude<EarlyEnd, 'none'>): void {
+    // Ctrl-C takes precedence over an expired time limit.
+    if (this.#cut === 'none' || cut === 'interrupted') this.#cut = cut
+    this.#stopping.abort()
+  }
+
+  #result(checks: readonly CheckResult[], ribbon: readonly HealthSpan[], lab: Lab | null, ms: number): SuiteResult {
+    return buildSuiteResult({
+      ...this.#options,
+      blocks: this.#blocks,
+      witness: this.#incidents,
+      checks,
+      verdicts: this.#verdicts,
+      operations: this.#operations,
+      ribbon,
+      cut: this.#cut,
+      folder: lab?.folder ?? null,
+      earlier: lab?.earlier ?? [],
+      ms,
+    })
+  }
+}

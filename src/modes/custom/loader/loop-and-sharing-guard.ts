@@ -1,0 +1,108 @@
+/** Run-time checks inserted into a user's code: they stop endless loops, and changes to variables that all nodes would share. */
+import { ProtocolMistake } from '../protocol-errors.ts'
+
+/** The most loop iterations in one call of a user's function, by kind. Unlike a timeout, a count is the same on every machine. */
+export const MAX_ITERATIONS = { handler: 2_000_000, rule: 20_000_000, history: 500_000_000 } as const
+/** CPU time limit of one call, for loops with slow iterations. Unlike wall time, it does not advance while a process is paused. */
+const MAX_CPU_MS = 5_000
+const MAX_GROWTH_BYTES = 512 * 1024 * 1024
+/** Reading CPU time and memory use costs a system call, so it starts only once a call has looped this long. */
+const MEASURE_AFTER_MS = 50
+/** Loops in the user's code call `check` once in this many iterations. */
+const CHECK_EVERY = 1024
+
+export const KEEP_STATE_INSIDE = 'The simulator would share it between all nodes. Keep state in me.memory or me.disk'
+
+/** Matches V8's error messages for an attempt to change a frozen object. */
+const FROZEN = /^Cannot (?:assign to read only property|delete property|redefine property)|object is not extensible$/
+
+// Keep the real functions, because the simulator replaces the process's clocks while it runs.
+const { uptime, cpuUsage, memoryUsage } = process
+
+function usage(): { readonly cpuMs: number; readonly bytes: number } {
+  const { user, system } = cpuUsage()
+  return { cpuMs: (user + system) / 1000, bytes: memoryUsage.rss() }
+}
+
+export class Guard {
+  /** The iterations that the current call has left. */
+  fuel = 0
+  isLoading = true
+  /** Getters for the variables created while the user's files loaded. All nodes share their values, which are frozen afterwards. */
+  readonly shared: (() => unknown)[] = []
+  #budget = 0
+  #isInCall = false
+  #loopingSinceMs: number | null = null
+  #usageBefore: ReturnType<typeof usage> | null = null
+  #overrun: { readonly error: Error; readonly fuel: number; isBlamed: boolean } | null = null
+
+  /** Calls a user's function with a fresh budget of loop iterations. A nested call shares its caller's budget. */
+  call(target: CallableFunction, self: unknown, args: readonly unknown[], maxIterations: number): unknown {
+    if (this.#isInCall) return Reflect.apply(target, self, args)
+    this.#budget = Math.ceil(maxIterations / CHECK_EVERY) * CHECK_EVERY
+    this.fuel = this.#budget
+    this.#loopingSinceMs = null
+    this.#usageBefore = null
+    this.#overrun = null
+    this.#isInCall = true
+    try {
+      return Reflect.apply(target, self, args)
+    } catch (error) {
+      throw this.isLoading ? error : explainFrozen(error)
+    } finally {
+      this.#isInCall = false
+    }
+  }
+
+  check(): void {
+    if (this.#overrun === null) {
+      if (this.fuel > 0 && !this.#isOverdue()) return
+      const rounds = (this.#budget - this.fuel).toLocaleString('en-US')
+      const advice = 'Check its condition. To wait, return, and go on in a timer or in the handler of a message'
+      const error = new ProtocolMistake(`this loop does not end: it was stopped after ${rounds} iterations. ${advice}`)
+      this.#overrun = { error, fuel: this.fuel, isBlamed: false }
+    }
+    // The next iteration of any loop throws again, in case the user's code catches the error.
+    this.fuel = 1
+    throw this.#overrun.error
+  }
+
+  /** Points an endless-loop error at the innermost loop that used most of the budget. Each loop calls this as an error leaves it. */
+  blame(error: unknown, fuelAtEntry: number, file: string, line: number): unknown {
+    const overrun = this.#overrun
+    if (overrun === null || error !== overrun.error || overrun.isBlamed) return error
+    overrun.isBlamed = fuelAtEntry - overrun.fuel > (this.#budget - overrun.fuel) / 2
+    if (overrun.isBlamed) overrun.error.stack = `${overrun.error}\n    at ${file}:${line}:1`
+    return error
+  }
+
+  share(...variables: (() => unknown)[]): true {
+    this.shared.push(...variables)
+    return true
+  }
+
+  assigned<T>(isShared: boolean, name: string, value: T): T {
+    if (isShared && !this.isLoading) throw new ProtocolMistake(`${name} is a variable outside the node. ${KEEP_STATE_INSIDE}`)
+    return value
+  }
+
+  #isOverdue(): boolean {
+    const nowMs = uptime() * 1000
+    this.#loopingSinceMs ??= nowMs
+    const elapsedMs = nowMs - this.#loopingSinceMs
+    if (elapsedMs < MEASURE_AFTER_MS) return false
+    const now = usage()
+    this.#usageBefore ??= now
+    // Other threads count towards the CPU time, so the elapsed time must have passed too.
+    return Math.min(elapsedMs, now.cpuMs - this.#usageBefore.cpuMs) > MAX_CPU_MS || now.bytes - this.#usageBefore.bytes > MAX_GROWTH_BYTES
+  }
+}
+
+function explainFrozen(error: unknown): unknown {
+  if (!(error instanceof TypeError) || !FROZEN.test(error.message)) return error
+  const mistake = new ProtocolMistake(
+    `this changes a read-only value, such as an object or array outside the node. ${KEEP_STATE_INSIDE}, or change a copy`,
+  )
+  mistake.stack = String(error.stack).replace(String(error), () => String(mistake))
+  return mistake
+}

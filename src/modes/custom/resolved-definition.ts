@@ -1,0 +1,67 @@
+/** A user's protocol definition with its defaults filled in. */
+import { isClient, isHelper, isNode, PROBE } from '../../protocol/endpoint-ids.ts'
+import type { Definition, Id, OperationSpec, Role, SettingSpec } from '../../protocol/public/types.ts'
+import { defaultClient } from './default-client.ts'
+import { checkDefinition } from './definition-check.ts'
+import type { Locate } from './protocol-errors.ts'
+
+export const KV_OPERATIONS: readonly string[] = ['get', 'put', 'del', 'cas', 'add', 'append']
+
+export interface Program {
+  readonly name: string
+  readonly definition: Definition
+  readonly locate: Locate
+  readonly nodeCount: number
+  readonly helpers: readonly Id[]
+  readonly client: Role
+  /** Whether a node filters repeats of a write before its `request` handler sees them. */
+  readonly filtersRepeats: boolean
+  readonly resendMs: number
+  readonly operations: Readonly<Record<string, OperationSpec>>
+  readonly settings: Readonly<Record<string, SettingSpec>>
+  /** Maps the name of each deliberately buggy variant to the rule that it should break. */
+  readonly bugs: Readonly<Record<string, string>>
+  readonly checks: readonly string[]
+}
+
+/** Validates a protocol's definition and fills in its defaults. Throws ProtocolMistake. */
+export function toProgram(definition: Definition, fileName: string, locate: Locate = () => undefined): Program {
+  checkDefinition(definition, locate)
+  const { roles, client = {}, operations = ['put', 'get'], settings = {}, bugs = [] } = definition
+  const ids = Object.keys(roles)
+  const specs = byName<OperationSpec>(operations, {})
+  const isKv = Object.keys(specs).some((name) => KV_OPERATIONS.includes(name))
+  const isRole = 'kind' in client
+  const isRead = (f: string): boolean => specs[f]?.readOnly ?? f === 'get'
+  const serves = (id: Id): boolean => Object.hasOwn((roles[id] ?? (isNode(id) ? roles.n : undefined))?.handlers ?? {}, 'request')
+  return {
+    name: definition.name ?? fileName,
+    definition,
+    locate,
+    nodeCount: definition.nodes ?? Math.max(ids.includes('n') ? 3 : 1, ...ids.filter(isNode).map((id) => Number(id.slice(1)))),
+    helpers: ids.filter(isHelper),
+    client: isRole ? client : defaultClient(client, { isRead, serves }),
+    filtersRepeats: !isRole && client.delivery !== 'at-least-once',
+    resendMs: definition.resendMs ?? 200,
+    operations: Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, { ...spec, readOnly: isRead(name) }])),
+    settings: Object.fromEntries(
+      Object.entries(settings).map(([name, spec]) => [name, typeof spec === 'object' ? spec : { default: spec }]),
+    ),
+    bugs: byName(bugs, 'a rule of the protocol'),
+    checks: definition.checks ?? (isKv ? ['linearizable'] : []),
+  }
+}
+
+function byName<T>(given: readonly string[] | Readonly<Record<string, T>>, fallback: T): Readonly<Record<string, T>> {
+  return Array.isArray(given) ? Object.fromEntries(given.map((name) => [name, fallback])) : (given as Readonly<Record<string, T>>)
+}
+
+export function isClientId(id: Id): boolean {
+  return isClient(id) || id === PROBE
+}
+
+/** Returns the role that the process `id` runs, or undefined if the protocol has no such process. */
+export function roleOf({ definition: { roles }, client }: Program, id: Id): Role | undefined {
+  if (isClientId(id)) return client
+  return Object.hasOwn(roles, id) ? roles[id] : isNode(id) ? roles.n : undefined
+}

@@ -1,0 +1,276 @@
+/**
+ * Fetches the partitions that this node has to receive from each source (a node that may have the data) in turn. The node counts towards
+ * read quorums only after merging enough sources (incomplete-partitions.ts), and towards strict write quorums only once enough sources
+ * share its membership map.
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { reached } from '../../../protocol/situations.ts'
+import type { SyncGoal } from '../anti-entropy/sync-session.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import type { PartitionNames } from '../ring/partition-name-lookup.ts'
+import { situations } from '../situations.ts'
+import { BulkRootCheck } from './bulk-merkle-root-check.ts'
+import {
+  hasMergedCompleteSource,
+  hasNoCompleteSource,
+  type IncompletePartition,
+  type IncompletePartitions,
+  maxReadQuorumOf,
+  unmergedSources,
+} from './incomplete-partitions.ts'
+import { MapWitnesses } from './membership-agreement.ts'
+import type { TransferSessions } from './transfer-sessions.ts'
+
+/** How long to wait for all source nodes before data from R of them suffices. By then no write from before a disk loss is in flight. */
+const WAIT_FOR_ALL_US = 3_000_000
+/**
+ * How long to wait for a silent source node that has left the ring, which could otherwise block reads forever. If enough other sources have
+ * been fetched, only `WAIT_FOR_ALL_US` applies.
+ */
+const GIVE_UP_US = 10_000_000
+/** Minimum delay before fetching again from a node that did not have the whole partition itself. */
+const RETRY_US = 1_000_000
+/** Delay before transfer progress is written to disk, to batch the writes. Losing the progress only costs another sync session. */
+const PERSIST_DELAY_US = 100_000
+
+interface FetchState {
+  /** Which of the nodes that may have the partition's data to fetch from next, in round-robin order. */
+  sourceIndex: number
+  readonly sinceUs: number
+  retryAtUs: number
+  /** The nodes fetched from a second time, after none of the source nodes turned out to have the whole partition. */
+  readonly rechecked: Set<EndpointId>
+}
+
+export class IncomingPartitions {
+  readonly #ctx: NodeContext
+  readonly #names: PartitionNames
+  readonly #sessions: TransferSessions
+  readonly #rootCheck: BulkRootCheck
+  readonly #witnesses: MapWitnesses
+  readonly #wake: () => void
+  #incomplete: Map<string, IncompletePartition> = new Map()
+  readonly #fetches = new Map<string, FetchState>()
+  #isWaiting = false
+  #isPersistScheduled = false
+  /** Whether this node lost its disk, in which case it may have fallen back to an outdated membership map. */
+  lostDisk = false
+
+  /** `wake` schedules another call of `fetch`. */
+  constructor(ctx: NodeContext, names: PartitionNames, sessions: TransferSessions, wake: () => void) {
+    this.#ctx = ctx
+    this.#names = names
+    this.#sessions = sessions
+    this.#wake = wake
+    this.#witnesses = new MapWitnesses(ctx, wake)
+    this.#rootCheck = new BulkRootCheck(ctx, (name, peer) => this.#markMerged(name, peer, ctx.options.n))
+  }
+
+  get all(): IncompletePartitions {
+    return this.#incomplete
+  }
+
+  /** Starts over with the partitions that are incomplete under the current ring. */
+  reset(incomplete: IncompletePartitions): void {
+    this.#incomplete = new Map(this.#ctx.bug === 'count-at-once' ? [] : incomplete)
+    this.#fetches.clear()
+    this.#rootCheck.clear()
+    this.#witnesses.clear()
+  }
+
+  get(partition: number): IncompletePartition | null {
+    return this.#incomplete.get(this.#ctx.membership.ring.nameOf(partition)) ?? null
+  }
+
+  /**
+   * Returns the largest R for which this node's reply counts, or 0. It must have fetched from R nodes, and R must share its membership map.
+   */
+  maxReadQuorum(partition: number): number {
+    const { options } = this.#ctx
+    const entry = this.get(partition)
+    if (entry === null) return options.n
+    if (!this.#hasWaitedForAll(this.#ctx.membership.ring.nameOf(partition))) return 0
+    return Math.min(maxReadQuorumOf(entry), this.#witnesses.countSimultaneous(entry.substitutes))
+  }
+
+  /**
+   * Returns the largest W for which this node's acknowledgement counts in a strict quorum: W other nodes must share its membership map. For
+   * a new replica, this ensures that any R replicas of the old ring include one that knows of the ring change. After a disk loss, the node
+   * may have forgotten a change that R replicas knew, and any W other nodes include one that still knows it.
+   */
+  maxWriteQuorum(partition: number): number {
+    const { options, bug } = this.#ctx
+    const entry = this.get(partition)
+    if (entry === null || bug === 'trust-one-map') return options.n
+    const { sources, substitutes: inPlace } = entry
+    return this.#witnesses.countSimultaneous(sources) === sources.length ? options.n : this.#witnesses.countSimultaneous(inPlace)
+  }
+
+  countsInSloppyRead(partition: number): boolean {
+    const entry = this.get(partition)
+    return entry === null || hasMergedCompleteSource(entry) || hasNoCompleteSource(entry)
+  }
+
+  get uncounted(): number {
+    return this.#ownIncomplete().filter((partition) => !this.#countsInQuorum(partition)).length
+  }
+
+  /** The partitions for which this node counts in no quorum yet, or still expects data from a node that is not a down member. */
+  get waiting(): readonly number[] {
+    const { membership, detector } = this.#ctx
+    const isDownMember = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
+    return this.#ownIncomplete().filter((partition) => {
+      const entry = this.get(partition)
+      return !this.#countsInQuorum(partition) || (entry !== null && !unmergedSources(entry).every(isDownMember))
+    })
+  }
+
+  #countsInQuorum(partition: number): boolean {
+    const { r, w, quorum } = this.#ctx.options
+    if (quorum === 'sloppy') return this.maxReadQuorum(partition) >= r || this.countsInSloppyRead(partition)
+    return this.maxReadQuorum(partition) >= r && this.maxWriteQuorum(partition) >= w
+  }
+
+  waitsFor(node: EndpointId): boolean {
+    return this.waiting.some((partition) => this.get(partition)?.sources.includes(node) === true)
+  }
+
+  #ownIncomplete(): readonly number[] {
+    const { membership, id } = this.#ctx
+    return [...this.#incomplete.keys()].flatMap((name) => {
+      const partition = this.#names.find(name)
+      return partition !== null && membership.ring.replicasOf(partition).includes(id) ? [partition] : []
+    })
+  }
+
+  fetch(): void {
+    const { ring } = this.#ctx.membership
+    const unasked = new Map<EndpointId, string[]>()
+    const partitions = this.#ownIncomplete()
+    const allSources = new Set(partitions.flatMap((partition) => this.get(partition)?.sources ?? []))
+    this.#witnesses.poll([...allSources].filter((node) => this.#isReachable(node)))
+    for (const partition of partitions) {
+      const name = ring.nameOf(partition)
+      const state = this.#fetches.get(name) ?? { sourceIndex: 0, sinceUs: this.#ctx.nowUs, retryAtUs: 0, rechecked: new Set() }
+      this.#fetches.set(name, state)
+      this.#giveUpLostSources(name, state)
+      this.#recheckSources(name, partition, state)
+      const sources = this.#nextSources(name, state)
+      for (const peer of sources.filter((source) => !this.#rootCheck.hasChecked(source, name))) {
+        const names = unasked.get(peer) ?? []
+        unasked.set(peer, names)
+        names.push(name)
+      }
+      const ready = sources.filter((source) => this.#rootCheck.hasChecked(source, name))
+      const peer = ready[state.sourceIndex % Math.max(1, ready.length)]
+      if (peer !== undefined) this.#fetchFrom(peer, name, state)
+    }
+    for (const [peer, names] of unasked) this.#rootCheck.check(peer, names, () => this.#wake())
+    this.#reportCompletion()
+  }
+
+  /** Returns the nodes to fetch the partition from next. If no new one is reachable, returns those whose data was incomplete before. */
+  #nextSources(name: string, { retryAtUs, rechecked }: FetchState): readonly EndpointId[] {
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined) return []
+    if (hasNoCompleteSource(entry)) return entry.sources.filter((node) => !rechecked.has(node) && this.#isReachable(node))
+    const { nowUs, options } = this.#ctx
+    const { r, n } = options
+    const unmerged = unmergedSources(entry).filter((node) => this.#isReachable(node))
+    if (unmerged.length > 0 || !this.#hasWaitedForAll(name) || maxReadQuorumOf(entry) >= r || nowUs < retryAtUs) return unmerged
+    return entry.sources.filter((node) => (entry.merged.get(node) ?? n) < r && this.#isReachable(node))
+  }
+
+  /** Whether the node can be reached. Nodes that left the ring need extra checks, since the failure detector ignores them. */
+  #isReachable(node: EndpointId): boolean {
+    const { membership, detector } = this.#ctx
+    if (membership.ring.members.includes(node)) return detector.isUp(node)
+    return detector.isUp(node) && !this.#rootCheck.isUnreachable(node) && !membership.isRemoved(node)
+  }
+
+  #fetchFrom(peer: EndpointId, name: string, state: FetchState): void {
+    const goal: SyncGoal = { peer, partition: name, cause: 'transfer', pull: true, push: false, allowsIncomplete: true }
+    this.#sessions.run(`in ${name}`, goal, (end) => {
+      if (end.kind === 'equal') {
+        this.#markMerged(name, peer, end.peerMaxR, end.peerUnmerged)
+        if (end.peerMaxR >= this.#ctx.options.r) return
+        state.sourceIndex++
+        state.retryAtUs = this.#ctx.nowUs + RETRY_US
+      } else if (end.why === 'silent') this.#rootCheck.markUnreachable(peer)
+      else if (end.why !== 'busy' && end.why !== 'map') state.sourceIndex++
+    })
+  }
+
+  #hasWaitedForAll(name: string): boolean {
+    const { nowUs } = this.#ctx
+    return nowUs - (this.#fetches.get(name)?.sinceUs ?? nowUs) > WAIT_FOR_ALL_US
+  }
+
+  #giveUpLostSources(name: string, { sinceUs }: FetchState): void {
+    const { membership, nowUs, options } = this.#ctx
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined) return
+    const waitUs = maxReadQuorumOf(entry) >= options.r ? WAIT_FOR_ALL_US : GIVE_UP_US
+    if (nowUs - sinceUs < waitUs) return
+    for (const node of unmergedSources(entry)) {
+      // Replying is not enough: a node that lost its disk after leaving still replies, but never has the ring's membership map.
+      const isUsable = this.#isReachable(node) && this.#rootCheck.hasChecked(node, name)
+      if (isUsable || membership.ring.members.includes(node)) continue
+      reached(situations.sourceGivenUp)
+      this.#markMerged(name, node, 0)
+    }
+  }
+
+  /** Records that the peer's data for a partition has been fetched. The nodes it still had to fetch from become our sources too. */
+  #markMerged(name: string, peer: EndpointId, peerMaxR: number, peerUnmerged: readonly EndpointId[] = []): void {
+    const previous = this.#incomplete.get(name)
+    if (previous === undefined) return
+    if (hasNoCompleteSource(previous)) this.#fetches.get(name)?.rechecked.add(peer)
+    const others = peerUnmerged.filter((node) => node !== this.#ctx.id && !previous.sources.includes(node))
+    const entry = { ...previous, sources: [...previous.sources, ...others], merged: new Map([...previous.merged, [peer, peerMaxR]]) }
+    if (unmergedSources(entry).length > 0 || (this.lostDisk && hasNoCompleteSource(entry))) this.#incomplete.set(name, entry)
+    else this.#markComplete(name)
+    this.#persistSoon()
+  }
+
+  /**
+   * Rechecks a partition that no source node had completely. A source may have recovered its data since, or all may have forgotten a newer
+   * ring in which another replica has it. So this node asks every source in the ring again, adds newly learned replicas, and leaves time
+   * for gossip, before it accepts its own data as complete.
+   */
+  #recheckSources(name: string, partition: number, { rechecked }: FetchState): void {
+    const { membership, id } = this.#ctx
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined || !hasNoCompleteSource(entry)) return
+    const unasked = membership.ring.replicasOf(partition).filter((replica) => replica !== id && !entry.sources.includes(replica))
+    const isSure = entry.sources.every((node) => rechecked.has(node) || !membership.ring.members.includes(node))
+    if (unasked.length > 0) this.#incomplete.set(name, { ...entry, sources: [...entry.sources, ...unasked] })
+    else if (isSure && this.#hasWaitedForAll(name)) {
+      reached(situations.noSourceWhole)
+      this.#markComplete(name)
+    } else return
+    this.#persistSoon()
+  }
+
+  #markComplete(name: string): void {
+    this.#incomplete.delete(name)
+    this.#fetches.delete(name)
+    reached(situations.partitionArrived)
+    this.#ctx.count('partitions-arrived')
+  }
+
+  #reportCompletion(): void {
+    const isWaiting = this.waiting.length > 0
+    if (this.#isWaiting && !isWaiting) this.#ctx.emit('arrived')
+    this.#isWaiting = isWaiting
+  }
+
+  #persistSoon(): void {
+    if (this.#isPersistScheduled) return
+    this.#isPersistScheduled = true
+    this.#ctx.after(PERSIST_DELAY_US, () => {
+      this.#isPersistScheduled = false
+      this.#ctx.membership.persist()
+    })
+  }
+}

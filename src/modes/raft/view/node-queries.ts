@@ -1,0 +1,268 @@
+/** Read-only queries on a Raft node, for views, health, `expect` and invariants. Results are plain data of at most 64 KB. */
+import { unreachable } from '../../../protocol/assert.ts'
+import type { EndpointId, InspectQuery, ResultFacts } from '../../../protocol/machine.ts'
+import { utf8Length } from '../../../protocol/size-limits.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
+import { truncateForReply } from '../../shared/value-truncation.ts'
+import { isRecentlyActive } from '../membership/reconfiguration.ts'
+import type { RaftRole, RaftState } from '../node-state.ts'
+import type { RaftLog } from '../storage/raft-log.ts'
+import type { RaftCommand } from '../storage/wal-records.ts'
+import { formatCommandValue } from './log-command-format.ts'
+
+export interface SnapshotProgress {
+  /** Index of the last entry that the snapshot covers. */
+  readonly index: number
+  readonly chunks: number
+  readonly of: number
+}
+
+export interface RaftPeerStatus {
+  readonly id: EndpointId
+  readonly match: number
+  readonly next: number
+  readonly state: 'probe' | 'replicate' | 'snapshot'
+  readonly snapshot: SnapshotProgress | null
+  readonly inflight: number
+  readonly inflightBytes: number
+  /** Milliseconds since the follower's last reply in this term; null if there was none. */
+  readonly ackAgeMs: number | null
+  /** Whether the follower replied within the maximum election timeout. A new leader assumes so for the length of one such timeout. */
+  readonly acknowledged: boolean
+  readonly lost: boolean
+}
+
+export interface RaftStatus {
+  readonly role: RaftRole
+  readonly term: number
+  readonly vote: EndpointId | null
+  readonly leader: EndpointId | null
+  readonly members: number
+  /** Index of the first entry in the log. Earlier entries were compacted into a snapshot. */
+  readonly first: number
+  readonly voters: readonly EndpointId[]
+  /** The old voters during joint consensus; otherwise empty. */
+  readonly outgoing: readonly EndpointId[]
+  readonly learners: readonly EndpointId[]
+  /** Learners that are not promoted automatically. */
+  readonly standbys: readonly EndpointId[]
+  /** This node's role in the membership that it knows; `outsider` if it is not a member. */
+  readonly standing: 'voter' | 'learner' | 'outsider'
+  readonly last: number
+  readonly lastTerm: number
+  /** Index of the last entry covered by this node's newest snapshot; 0 if there is none. */
+  readonly snapshot: number
+  readonly snapshotBytes: number
+  readonly commit: number
+  readonly applied: number
+  readonly uncommitted: number
+  readonly durable: number
+  /** Hash chain over the whole log; `commitDigest` covers only the committed prefix. */
+  readonly digest: string
+  readonly commitDigest: string
+  /** The terms of the newest log entries, as runs, oldest first. They end at index `last`, and may include the last compacted entry. */
+  readonly tail: readonly (readonly [term: number, count: number])[]
+  /** The progress of each follower; empty unless this node is the leader. */
+  readonly peers: readonly RaftPeerStatus[]
+  readonly electionsStarted: number
+  readonly electionsWon: number
+  readonly uncommittedBytes: number
+  readonly leaseReads: number
+  readonly sessions: number
+  /** Hash chain over every update of the session table. Equal on nodes with the same `applied` index. */
+  readonly sessionDigest: string
+  readonly lostDisk: boolean
+  /** This node's incarnation: how many times it has started. */
+  readonly life: number
+  readonly dropped: Readonly<Record<string, number>>
+}
+
+export interface RaftLogLine {
+  readonly index: number
+  readonly term: number
+  /** The entry's type: `noop`, `open` (a client session), `members` (a membership change), or the name of a write operation. */
+  readonly kind: string
+  readonly key: string | null
+  /** The value for display: long values are truncated, and a cas is shown as `old → new`. */
+  readonly value: string | null
+  readonly client: EndpointId | null
+  readonly session: number | null
+  readonly serial: number | null
+  readonly committed: boolean
+  readonly digest: string
+}
+
+export interface RaftLogPage {
+  /** Index of the first entry in the log. Earlier entries were compacted into a snapshot. */
+  readonly first: number
+  readonly last: number
+  readonly commit: number
+  readonly entries: readonly RaftLogLine[]
+}
+
+export interface RaftPeekResult {
+  readonly key: string
+  /** The value in this node's local store, or null if absent. A value over 60,000 bytes is truncated. */
+  readonly value: string | null
+  readonly applied: number
+  /** Set if another replica group owns the key. */
+  readonly elsewhere?: true
+}
+
+export interface StoreDigest {
+  readonly applied: number
+  /** Hash of all state machines and sessions. Equal stores have equal digests. */
+  readonly digest: string
+}
+
+const MAX_LINES = 200
+const MAX_LOG_BYTES = 48_000
+
+export function inspectRaft(
+  raft: RaftState,
+  query: InspectQuery,
+): RaftStatus | RaftLogPage | RaftPeekResult | StoreDigest | ResultFacts | null {
+  switch (query.what) {
+    case 'status':
+      return statusOf(raft)
+    case 'log':
+      return logLines(raft, query.from, query.limit ?? MAX_LINES)
+    case 'peek':
+      return peek(raft, query.key)
+    case 'mode':
+      return inspectStore(raft, query.about, query.args.key ?? '')
+    default:
+      return unreachable(query)
+  }
+}
+
+function peek({ store, applied }: RaftState, key: string): RaftPeekResult {
+  const { status, value } = store.readResponse(key)
+  return { key, value: truncateForReply(value), applied, ...(status === 'moved' && { elsewhere: true }) }
+}
+
+function inspectStore(raft: RaftState, about: string, key: string): StoreDigest | ResultFacts | null {
+  if (about === 'store') return digestOf(raft)
+  if (about === 'parts') return raft.store.shardFacts(key)
+  return about === 'locks' || about === 'queues' ? raft.store.factsOf(about, key, raft.clock.read(raft.nowUs)) : null
+}
+
+function digestOf(raft: RaftState): StoreDigest {
+  let digest = EMPTY_DIGEST
+  for (const part of raft.store.snapshot()) digest = extendDigest(digest, part)
+  return { applied: raft.applied, digest: formatDigest(digest) }
+}
+
+function statusOf(raft: RaftState): RaftStatus {
+  const { log, membership, snapshots } = raft
+  return {
+    role: raft.role,
+    term: raft.term,
+    vote: raft.vote,
+    leader: raft.leader,
+    members: membership.ids.length,
+    voters: membership.voters,
+    outgoing: membership.outgoing,
+    learners: membership.learners,
+    standbys: membership.standbys,
+    standing: standingOf(raft),
+    first: log.first,
+    last: log.last,
+    lastTerm: log.lastTerm,
+    snapshot: snapshots.newest?.about.index ?? 0,
+    snapshotBytes: snapshots.newest?.about.bytes ?? 0,
+    commit: log.commit,
+    applied: raft.applied,
+    uncommitted: log.last - log.commit,
+    durable: log.durableIndex,
+    digest: log.digestAt(log.last),
+    commitDigest: log.digestAt(log.commit),
+    tail: tailOf(log),
+    peers: peerStatuses(raft),
+    electionsStarted: raft.electionsStarted,
+    electionsWon: raft.electionsWon,
+    uncommittedBytes: raft.leadership?.uncommittedBytes ?? 0,
+    leaseReads: raft.leaseReads,
+    sessions: raft.store.sessionCount,
+    sessionDigest: raft.store.sessionDigest,
+    lostDisk: raft.lostDisk,
+    life: raft.incarnation,
+    dropped: Object.fromEntries(raft.dropped),
+  }
+}
+
+/** Maximum number of log entries whose terms a status reports: enough to fill a status row on a wide screen. */
+const MAX_TAIL_ENTRIES = 64
+
+function standingOf({ id, membership }: RaftState): RaftStatus['standing'] {
+  if (membership.isVoter(id)) return 'voter'
+  return membership.has(id) ? 'learner' : 'outsider'
+}
+
+function tailOf(log: RaftLog): RaftStatus['tail'] {
+  const runs: [term: number, count: number][] = []
+  for (let index = Math.max(1, log.before.index, log.last - MAX_TAIL_ENTRIES + 1); index <= log.last; index++) {
+    const term = log.termAt(index) ?? 0
+    const run = runs.at(-1)
+    if (run?.[0] === term) run[1]++
+    else runs.push([term, 1])
+  }
+  return runs
+}
+
+function peerStatuses(raft: RaftState): readonly RaftPeerStatus[] {
+  const { leadership, nowUs } = raft
+  if (leadership === null) return []
+  return [...leadership.progress.values()].map((peer) => ({
+    id: peer.id,
+    match: peer.match,
+    next: peer.next,
+    state: peer.snapshotTransfer === null ? peer.state : 'snapshot',
+    snapshot: peer.snapshotTransfer?.progress ?? null,
+    inflight: peer.inflight,
+    inflightBytes: peer.inflightBytes,
+    ackAgeMs: Number.isFinite(peer.lastAckUs) ? Math.round((nowUs - peer.lastAckUs) / 1_000) : null,
+    acknowledged: isRecentlyActive(raft, peer.id),
+    lost: peer.lost,
+  }))
+}
+
+function logLines(raft: RaftState, from: number | undefined, limit: number): RaftLogPage {
+  const { log } = raft
+  const count = Math.max(0, Math.min(limit, MAX_LINES, log.last - log.before.index))
+  const entries: RaftLogLine[] = []
+  let bytes = 0
+  const first = Math.max(log.first, from ?? log.last - count + 1)
+  // If the query gives no start index (`from`), the newest entries matter most, so the size limit drops the oldest.
+  const indexes = Array.from({ length: Math.min(count, Math.max(0, log.last - first + 1)) }, (_, i) => first + i)
+  if (from === undefined) indexes.reverse()
+  for (const index of indexes) {
+    const line = describeEntry(raft, index)
+    bytes += utf8Length(JSON.stringify(line))
+    if (bytes > MAX_LOG_BYTES) break
+    entries.push(line)
+  }
+  if (from === undefined) entries.reverse()
+  return { first: log.first, last: log.last, commit: log.commit, entries }
+}
+
+function describeEntry(raft: RaftState, index: number): RaftLogLine {
+  const command = raft.log.commandAt(index)
+  const write = command.kind === 'write' ? command : null
+  return {
+    index,
+    term: raft.log.termAt(index) ?? 0,
+    kind: write === null ? command.kind : write.f,
+    key: write?.key ?? null,
+    value: formatCommandValue(command),
+    client: clientOf(command),
+    session: write?.session ?? null,
+    serial: write?.serial ?? null,
+    committed: index <= raft.log.commit,
+    digest: raft.log.digestAt(index),
+  }
+}
+
+function clientOf(command: RaftCommand): EndpointId | null {
+  return command.kind === 'noop' || command.kind === 'members' ? null : command.client
+}

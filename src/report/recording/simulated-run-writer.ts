@@ -1,0 +1,148 @@
+/** Saves a run that happened outside the lab as a run folder for `replay` and `report`. It does not become the `latest` run. */
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join, resolve, sep } from 'node:path'
+import type { LabEvent, SampledStatusRow } from '../../events/event-types.ts'
+import type { RunDescription, RunMoment } from '../../events/simulated-run-data.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
+import type { CheckResult } from '../result.ts'
+import type { SavedResult } from './model.ts'
+
+/** The name of the marker file that shows that `saveRun` wrote a folder, and so may overwrite it. */
+const MARK_FILE = '.saved-run'
+/** Messages are recorded in batches of this many microseconds, the interval at which a lab samples them. */
+const BATCH_US = 100_000
+
+export class UnusableFolder extends Error {
+  static override readonly name = 'UnusableFolder'
+  /** Makes the CLI exit with the code for a usage error. */
+  readonly code = 'usage'
+}
+
+/** Throws UnusableFolder unless the folder is new, empty, or holds an earlier saved run. Call it before the work starts. */
+export function checkOutFolder(folder: string): void {
+  const refuse = (why: string): never => {
+    throw new UnusableFolder(`--out ${folder}: ${why}. Name a new or an empty folder`)
+  }
+  if (folder === '') refuse('the name is empty')
+  if (`${resolve(folder)}${sep}`.includes(`${sep}${join('.splitbrain', 'runs')}${sep}`)) refuse("the lab's own runs are kept there")
+  if (!existsSync(folder)) return
+  if (!isFolder(folder)) refuse('it is a file')
+  const names = readdirSync(folder)
+  if (names.length > 0 && !names.includes(MARK_FILE)) refuse('it holds other files')
+}
+
+/** Writes the run into the folder. Throws UnusableFolder or EnvironmentFailure. */
+export function saveRun(folder: string, run: RunDescription): void {
+  checkOutFolder(folder)
+  const lines = (items: readonly object[]): string => items.map((item) => `${JSON.stringify(item)}\n`).join('')
+  try {
+    makeFolder(folder)
+    writeFileSync(join(folder, MARK_FILE), '')
+    // Remove the report of an earlier run, which would no longer match.
+    rmSync(join(folder, 'report.html'), { force: true })
+    writeFileSync(join(folder, 'events.jsonl'), lines(eventsOf(run)))
+    writeFileSync(join(folder, 'history.jsonl'), lines(run.history))
+    writeFileSync(join(folder, 'result.json'), lines([resultOf(run, folder)]))
+  } catch (cause) {
+    throw new EnvironmentFailure(`cannot write the run folder ${folder}: ${systemReasonOf(cause)}`, cause)
+  }
+}
+
+function eventsOf(run: RunDescription): LabEvent[] {
+  const { mode, seed, bug, servers, endUs } = run
+  const { name, passed: _, ...verdict } = checkOf(run)
+  // Use an end time of at least 1 ns, because a recording that ends at time 0 would be treated as empty.
+  const time = Math.max(1, endUs * 1000)
+  const batches = groupBy(
+    run.messages.toSorted((a, b) => a[0] - b[0]),
+    ([atUs]) => Math.floor(atUs / BATCH_US),
+  )
+  const events: LabEvent[] = [
+    { time: 0, type: 'started', mode, nodes: servers.filter(isNode).length, seed, bug, tolerates: null, settings: {} },
+    { time: 0, type: 'faces', ids: servers, faces: servers.map((id) => statusRowOf({ atUs: 0, kind: 'server', id, state: 'live' })) },
+    ...run.moments.map((moment) => ({ time: moment.atUs * 1000, ...eventOf(moment, servers) })),
+    ...healthEvents(run.moments),
+    ...[...batches.values()].map((records) => ({ time: (records.at(-1)?.[0] ?? 0) * 1000, type: 'messages', records, left: 0 })),
+    ...(verdict.verdict === 'invalid' ? [{ time, type: 'finding', text: `BROKEN ${name}: ${verdict.why}` }] : []),
+    { time, type: 'check', name, verdict },
+  ]
+  return events.sort((a, b) => a.time - b.time)
+}
+
+/** Derives health events from crashed servers and cut links alone, since a saved run has no health probe. */
+function healthEvents(moments: readonly RunMoment[]): LabEvent[] {
+  const faulty = new Set<string>()
+  const eventAt = (atUs: number): LabEvent => {
+    const [state, why] = faulty.size === 0 ? ['healthy', 'no server down, no link cut'] : ['degraded', 'a server down or a link cut']
+    return { time: atUs * 1000, type: 'health', which: 'observed', state, why: `simulated: ${why}` }
+  }
+  const events = [eventAt(0)]
+  for (const moment of moments) {
+    if (moment.kind !== 'server' && moment.kind !== 'links') continue
+    const [subject, isFaulty] = moment.kind === 'links' ? ['links', moment.cut.length > 0] : [moment.id, moment.state !== 'live']
+    if (isFaulty) faulty.add(subject)
+    else faulty.delete(subject)
+    const event = eventAt(moment.atUs)
+    if (event.state !== events.at(-1)?.state) events.push(event)
+  }
+  return events
+}
+
+function eventOf(moment: RunMoment, ids: readonly string[]): { readonly type: string; readonly [field: string]: unknown } {
+  switch (moment.kind) {
+    case 'server':
+      return { type: 'faces', ids, faces: [statusRowOf(moment)] }
+    case 'links':
+      return { type: 'links', bent: moment.cut.map(([from, to]) => ({ from, to, cut: true, words: 'cut' })) }
+    case 'leader': {
+      const predicted = { state: 'healthy', uncertain: true, spare: 0, why: 'a simulated run has no prediction' }
+      return { type: 'cluster', leader: moment.leader, term: moment.term, facts: null, predicted, faults: [] }
+    }
+    default:
+      return { type: moment.kind, text: moment.text }
+  }
+}
+
+function statusRowOf({ id, state, row }: Extract<RunMoment, { kind: 'server' }>): SampledStatusRow {
+  return {
+    ...(row ?? { role: null, weight: 'none', facts: [], strip: null }),
+    id,
+    state,
+    rssMb: null,
+    cpuPercent: null,
+    disk: null,
+    clock: null,
+  }
+}
+
+function checkOf({ verdict, history }: RunDescription): CheckResult {
+  const operations = countOf(history, 'invoke')
+  const open = operations - countOf(history, 'ok') - countOf(history, 'fail')
+  return { witness: [], ...verdict, operations, open, passed: verdict.verdict === 'valid' }
+}
+
+function countOf(history: RunDescription['history'], type: string): number {
+  return history.filter((event) => event.type === type).length
+}
+
+function resultOf(run: RunDescription, folder: string): SavedResult {
+  const { title, mode, bug, reproduce, history, verdict } = run
+  return {
+    kind: 'session',
+    status: { valid: 'passed', invalid: 'failed', unknown: 'unknown' }[verdict.verdict],
+    ...{ file: title, title, mode, reproduce, folder },
+    nodes: run.servers.filter(isNode).length,
+    seed: String(run.seed),
+    settings: bug === 'none' ? {} : { bug },
+    round: 1,
+    checks: [checkOf(run)],
+    verdicts: [{ name: verdict.name, verdict: verdict.verdict }],
+    operations: { ok: countOf(history, 'ok'), fail: countOf(history, 'fail'), info: countOf(history, 'info') },
+    ...{ cases: [], ribbon: [], stalls: [], incidents: [], hostLoss: [] },
+    cut: 'none',
+    ms: run.endUs / 1000,
+  }
+}

@@ -1,0 +1,126 @@
+/** Runs a seed and collects what a saved run folder needs: server and link states, faults, messages, history and verdict. */
+import type { MessageRecord } from '../../events/event-types.ts'
+import type { RunDescription, RunMoment, RunVerdict } from '../../events/simulated-run-data.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { Message } from '../../protocol/machine.ts'
+import type { Mode, NodeView } from '../../protocol/mode.ts'
+import { MS } from '../../protocol/time.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { describeFaultActions, type FaultAction } from '../nemesis/fault-actions.ts'
+import type { RecordedAction } from '../shrinking/recording.ts'
+import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
+import { drawSimTest } from '../simulation.ts'
+import { messagesIn } from '../world/datagram-decoder.ts'
+import type { World, WorldObserver } from '../world/world.ts'
+
+/** Status rows are sampled this often, and whenever a process or a link changes its state. */
+const SAMPLE_US = 5 * MS
+
+export function describeSeed(options: SimOptions, reproduce: string): RunDescription {
+  const { mode, seed, bug = 'none' } = options
+  const sampler = new Sampler(mode, drawSimTest(mode, seed, options.changes).scenario.settings)
+  const notes: RunMoment[] = []
+  let faults: RunMoment[] = []
+  let checked: { history: readonly HistoryEvent[]; witness: readonly HistoryEvent[] } = { history: [], witness: [] }
+  const result = simulate({
+    ...options,
+    observer: sampler,
+    onRow: (row, atUs) => notes.push({ atUs, kind: 'note', text: row.replace(/^\s*\S+ /, '') }),
+    onRecording: ({ actions }) => {
+      faults = faultMoments(actions)
+    },
+    onHistory: (history, witness) => {
+      checked = { history, witness }
+    },
+  })
+  const endUs = Math.ceil(result.violation?.atUs ?? result.stats.virtualMs * MS + MS)
+  return {
+    title: `seed ${seed} of ${mode.name}: ${result.scenario}`,
+    ...{ mode: mode.name, seed, bug, reproduce, endUs },
+    servers: sampler.servers,
+    moments: [...faults, ...notes, ...sampler.moments].filter(({ atUs }) => atUs <= endUs),
+    messages: sampler.messages.filter(([atUs]) => atUs <= endUs),
+    history: checked.history.filter(({ time }) => time <= endUs * 1000),
+    verdict: { ...verdictOf(result), witness: checked.witness },
+  }
+}
+
+function verdictOf({ violation, verdict }: SimResult): RunVerdict {
+  if (violation !== undefined) return { name: violation.invariant, verdict: 'invalid', why: violation.why }
+  if (verdict === 'valid') return { name: 'simulation', verdict, why: 'no rule was broken' }
+  return { name: 'simulation', verdict: 'unknown', why: verdict === 'thin' ? 'too few operations succeeded' : 'a check could not decide' }
+}
+
+function faultMoments(actions: readonly RecordedAction[]): RunMoment[] {
+  return [...groupBy(actions, ({ atUs, fault }) => `${atUs} ${fault}`).values()].flatMap((group): RunMoment[] => {
+    const done = group.map(({ action }) => action)
+    const unlisted = done.flatMap((one) =>
+      ['power-cut', 'restart', 'wake'].includes(one.does) && 'node' in one ? [`${one.does} ${one.node}`] : [],
+    )
+    const text = [...unlisted, ...describeFaultActions(done)].join('; ')
+    return [{ atUs: group[0]?.atUs ?? 0, kind: done.every(isUndo) ? 'undone' : 'fault', text }]
+  })
+}
+
+function isUndo(action: FaultAction): boolean {
+  if ('extraUs' in action) return action.extraUs === 0
+  return action.does === 'clock' ? action.rate === 1 : ['restart', 'wake', 'mend', 'release'].includes(action.does)
+}
+
+class Sampler implements WorldObserver {
+  readonly moments: RunMoment[] = []
+  readonly messages: MessageRecord[] = []
+  servers: readonly string[] = []
+  readonly #mode: Mode
+  readonly #settings: Readonly<Record<string, string>>
+  /** The last state recorded for each thing observed, as text, so that only changes are recorded. */
+  readonly #last = new Map<string, string>()
+  #shape = ''
+  #sampledAtUs = 0
+
+  constructor(mode: Mode, settings: Readonly<Record<string, string>>) {
+    this.#mode = mode
+    this.#settings = settings
+  }
+
+  onDatagram(...[{ from, to, bytes }, sentUs, arrivedUs]: Parameters<WorldObserver['onDatagram']>): void {
+    const [first, ...more] = messagesIn(bytes) as Message[]
+    const type = `${first?.type.replace(/^\$/, '') ?? '?'}${more.length > 0 ? `+${more.length}` : ''}`
+    this.messages.push([
+      sentUs,
+      from,
+      to,
+      type,
+      typeof arrivedUs === 'number' ? 'passed' : arrivedUs,
+      typeof arrivedUs === 'number' ? arrivedUs - sentUs : 0,
+    ])
+  }
+
+  afterEvent(world: World): void {
+    const atUs = world.now()
+    const { servers } = world
+    const cut = world.network.cutLinks()
+    const shape = `${servers.map(({ state }) => state)} ${cut}`
+    if (shape === this.#shape && atUs < this.#sampledAtUs + SAMPLE_US) return
+    this.#shape = shape
+    this.#sampledAtUs = atUs
+    this.servers = servers.map(({ id }) => id)
+    const nodes = world.views()
+    for (const server of servers) {
+      const { id } = server
+      const state = server.state === 'up' ? 'live' : server.state === 'asleep' ? 'asleep' : 'dead'
+      const view: NodeView | undefined = nodes.find((node) => node.id === id)
+      const row = view === undefined ? undefined : this.#mode.statusRow?.(view, nodes, this.#settings)
+      this.#add(id, { atUs, kind: 'server', id, state, ...(row !== undefined && { row }) })
+    }
+    this.#add('links', { atUs, kind: 'links', cut })
+    const { leader, term } = this.#mode.summarize(nodes)
+    this.#add('leader', { atUs, kind: 'leader', leader, term })
+  }
+
+  #add(subject: string, moment: RunMoment): void {
+    const text = JSON.stringify({ ...moment, atUs: 0 })
+    if (this.#last.get(subject) !== text) this.moments.push(moment)
+    this.#last.set(subject, text)
+  }
+}

@@ -1,0 +1,34 @@
+/** The view of the nodes' stored state: a hash ring, shards, tasks or mode-specific text if the mode has any, or else the logs. */
+import { printable } from '../../../util/text-width.ts'
+import type { BodyView } from '../../screen/types.ts'
+import { span } from '../../style/styled-text.ts'
+import { sheetTitle, sheetView } from '../scrollable-view-layout.ts'
+import { ringSheet } from './hash-ring-view.ts'
+import { tasksSheet } from './job-tasks-view.ts'
+import { logSheet } from './replicated-logs-view.ts'
+import { shardsSheet } from './shards-view.ts'
+
+const NO_TASKS = 'no tasks yet; try: job count lines="aba abc"'
+
+const view = sheetView({
+  digit: '4',
+  name: 'ring or log',
+  help: 'what the nodes keep: the ring by owners, or the logs side by side',
+  begins: 'top',
+  sheet(request) {
+    const { scene } = request
+    if (scene.drawn !== undefined)
+      return { head: [sheetTitle('view', [scene.mode], request.style)], body: scene.drawn.map((line) => [span(printable(line))]), foot: [] }
+    if (scene.ring !== null) return ringSheet(request)
+    if (scene.parts !== null) return shardsSheet(request, scene.parts)
+    if (scene.tasks !== null) return tasksSheet(request, scene.tasks)
+    if (scene.nodes.some(({ strip }) => strip !== null)) return logSheet(request)
+    return {
+      head: [sheetTitle(scene.banner?.keeps?.word ?? 'ring or log', [], request.style)],
+      body: [[span(scene.banner?.keeps?.word === 'tasks' ? NO_TASKS : 'no node has told yet what it keeps', 'dim')]],
+      foot: [],
+    }
+  },
+})
+
+export const dataView: BodyView = { ...view, ofMode: true }

@@ -1,0 +1,36 @@
+/** Reads a user's script files, lists the paths that their imports may mean, and formats file paths for error messages. */
+import { readFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import { systemReasonOf } from './environment-errors.ts'
+import { decodeText, TextDecodingError } from './text-decoding.ts'
+
+/** Returns a path for messages: relative if it lies inside the working directory, as the user probably typed it, or else unchanged. */
+export function displayPath(path: string): string {
+  const inside = relative(process.cwd(), path)
+  return inside === '..' || inside.startsWith('../') ? path : inside || '.'
+}
+
+export function toReadError(path: string, error: unknown): unknown {
+  if (error instanceof TextDecodingError) return new Error(error.in(displayPath(path)))
+  return error instanceof Error && 'errno' in error ? new Error(`${displayPath(path)} cannot be read: ${systemReasonOf(error)}`) : error
+}
+
+export function withPathInErrors<T>(path: string, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw toReadError(path, error)
+  }
+}
+
+/** Reads a source file. Falls back to Windows-1252, since scripts with comments in that encoding are common. */
+export function readScript(path: string): string {
+  return withPathInErrors(path, () => decodeText(readFileSync(path), 'windows-1252').text)
+}
+
+const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
+
+/** Returns the paths to try, in order, for a relative import: `./util` and `./util.js` may both mean `./util.ts`. */
+export function importCandidates(specifier: string): readonly string[] {
+  return [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
+}
