@@ -194,6 +194,6 @@ const persistence = {
 
 export const stages = [
   { name: 'election', points: 3, seeds: 30, rules: election },
-  { name: 'replication', points: 4, seeds: 60, rules: replication },
+  { name: 'replication', points: 4, seeds: 100, rules: replication },
   { name: 'persistence', points: 3, seeds: 40, rules: persistence },
 ] as const satisfies readonly Stage[]
