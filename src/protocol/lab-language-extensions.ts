@@ -12,7 +12,7 @@ export interface SubjectSpec {
   readonly hiddenInTable?: true
   /** Whether `read` also receives the statuses of helper processes, such as controllers. */
   readonly includesHelpers?: true
-  /** Returns the current value, or null for "none" or unknown. */
+  /** Returns the value that `expect` compares, such as the leader's id. Null means that there is no value or that it is unknown. */
   read(nodes: readonly NodeView[], node: EndpointId | null): string | number | null
 }
 

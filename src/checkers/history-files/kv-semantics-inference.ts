@@ -48,7 +48,7 @@ function updatesEchoArguments(history: readonly HistoryEvent[]): boolean {
   return completions > 0
 }
 
-/** Whether a read returns a value that was never written or returned by an update, which shows that updates took effect. */
+/** Whether some read saw a value that appears in no write or update of its key. Only an applied update can have produced it. */
 function readsShowUpdatedValues(history: readonly HistoryEvent[]): boolean {
   const mentioned = new Set<string>()
   for (const { f, key, value } of history) if (!READS.has(f)) for (const item of [value].flat()) mentioned.add(`${key}\n${String(item)}`)

@@ -8,7 +8,8 @@ import type { StartedProcess, StartProcess } from './execa-spawn.ts'
 
 /**
  * Reads `+ pid` and `- pid` lines, and kills the listed pids at EOF. It kills them one by one, because a builtin `kill` may stop at the
- * first missing pid. Pid reuse is no risk: the lab removes each child that it reaps, and EOF follows its death within milliseconds.
+ * first missing pid. Pid reuse is no risk: the lab sends `- pid` for each child that it reaps, and EOF arrives within milliseconds of
+ * the lab's own exit.
  */
 const SCRIPT = `trap '' HUP INT QUIT TERM PIPE TSTP TTIN TTOU USR1 USR2 ALRM
 pids=' '

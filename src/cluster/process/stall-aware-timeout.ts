@@ -5,7 +5,7 @@ const STALL_THRESHOLD_MS = 50
 /** Limits the restarts, so that the timeout also expires on a machine that stalls constantly. */
 const MAX_STALLS = 20
 
-/** Calls `onTimeout` after `ms` without a stall. Returns a function that cancels the timeout. */
+/** Calls `onTimeout` after `ms`. If the timer fires late because this process stalled, the wait restarts. Returns a cancel function. */
 export function setStallAwareTimeout(ms: number, onTimeout: () => void): () => void {
   let stalls = 0
   let timer: NodeJS.Timeout | null = null

@@ -122,7 +122,7 @@ export class BlockRunner {
   }
 }
 
-/** Emits a block's status to the event stream, so that views can show the lesson beside the run. */
+/** Emits the status of one code block of a lab file, so that views can show which part of that file is running. */
 export function emitBlockStatus(
   { run }: Lab,
   { file, block: { line, heading } }: BlockState,

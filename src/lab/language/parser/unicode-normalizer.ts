@@ -111,7 +111,7 @@ class LineNormalizer {
     const start = this.#at
     const close = open === '"' ? this.#straightEnd(start) : this.#endOf(start, open)
     if (close < 0 && open !== '"' && (start + 1 === this.#source.length || this.#isBlank(start + 1))) {
-      // A quote character on its own is a literal value.
+      // A word that consists of one quote character opens no string, so it is kept as text.
       this.#put(open, this.#at++)
       return
     }

@@ -49,7 +49,7 @@ export class ModuleRunner {
       $guard: this.#guard,
       $file: path,
       $meta: { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) },
-      // Gives a console that knows the calling line, unless the name `console` refers to a variable of the user's own.
+      // Returns a console that tags its output with the source line. If the user's code defines its own `console`, returns that.
       $console: (named: unknown, line: number) => {
         if (named !== console) return named
         consoles[line] ??= this.#printer.consoleAt(`${basename(path)}:${line}`)

@@ -115,7 +115,10 @@ function switchOverWithDivergence(world: World, next: SimEndpoint, id: number): 
   setLinks(world, [old.id], others, 'join')
 }
 
-/** Two switchovers each make the old primary install a snapshot. Just as it installs the second, the other two servers crash. */
+/**
+ * Exposes the installation of an outdated snapshot. The primary role moves to a second server and back, and each demoted server must
+ * install a snapshot. During the second installation, the other two servers crash.
+ */
 export function outdatedSnapshotInstalled(bug: string, seed: number): void {
   const world = startCluster(seed, bug)
   const first = awaitServingPrimary(world, world.nodes)
