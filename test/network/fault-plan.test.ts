@@ -97,7 +97,7 @@ describe('partition', () => {
     expect(plan.takeUpdates()).toEqual([])
   })
 
-  it('by name replaces as any other, and leaves clients alone', () => {
+  it('a named partition replaces the previous partition and does not affect clients', () => {
     plan.partition([['n1'], ['n2', 'n3', 'n4', 'n5']])
     plan.partitionAs('bridge', NODES)
     expect(plan.reachableFrom('c1', NODES)).toBeNull()

@@ -16,7 +16,7 @@ const PLACES = [
 ]
 const program = [process.env.CHROMIUM, ...PLACES].find((path) => path !== undefined && existsSync(path))
 
-// On a machine of one's own a browser may be missing; where the project is built it may not.
+// Without Chromium these tests are skipped locally, but they fail when CI is set.
 const opened = program === undefined && process.env.CI === undefined ? describe.skip : describe
 const name =
   program === undefined ? 'the page in a browser (skipped where there is no Chromium; CHROMIUM names one)' : 'the page in a browser'

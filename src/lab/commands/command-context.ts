@@ -10,7 +10,7 @@ import type { Run } from '../run/run.ts'
 import type { Session } from '../session.ts'
 import { Refusal } from './command-outcome.ts'
 
-/** Who issued a command: `person` (the user or a lab file), `chaos`, or the `lab` itself. The last two show only as events. */
+/** The issuer of a command: `person` (the user or a lab file), `chaos` or `lab`. Commands from `chaos` and `lab` appear only as events. */
 export type CommandAuthor = 'person' | 'chaos' | 'lab'
 
 export interface CommandScope {

@@ -1,4 +1,4 @@
-/** A plain UDP program beside the shim, as any node or stranger is. */
+/** A UDP socket for tests that sends to and receives from the network shim, in the place of a node or an unregistered sender. */
 import { createSocket, type Socket } from 'node:dgram'
 import { performance } from 'node:perf_hooks'
 
