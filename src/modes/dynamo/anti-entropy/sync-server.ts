@@ -30,6 +30,7 @@ export class SyncServer {
   serve(): void {
     const ctx = this.#ctx
     servePeers(ctx, 'sync-roots', (_from, body, respond) => this.#respond(body, respond, () => this.#compareRoots(body)))
+    servePeers(ctx, 'sync-progress', (_from, body, respond) => this.#respond(body, respond, () => this.#reportProgress(body)))
     servePeers(ctx, 'sync-open', (from, body, respond) => this.#inSession(from, body, respond, (partition) => this.#open(partition, body)))
     servePeers(ctx, 'sync-children', (from, body, respond) =>
       this.#inSession(from, body, respond, (partition) => this.#children(partition, body)),
@@ -83,6 +84,13 @@ export class SyncServer {
       return partition !== null && this.#ctx.transfers.substitutesFor(partition) !== null ? [name] : []
     })
     return { body: { type: 'sync-differ', differ, partial } }
+  }
+
+  /** Returns, for each named partition, the largest read quorum size (R) for which this node's copy counts. */
+  #reportProgress(body: MessageBody): SyncReply | SyncRefusal {
+    const partitions = readList(body.partitions, (name) => this.#names.find(name) ?? undefined, MAX_ROOTS_PER_REQUEST)
+    if (partitions === undefined) return 'malformed'
+    return { body: { type: 'sync-progress', counts: partitions.map((partition) => this.#ctx.transfers.maxReadQuorum(partition)) } }
   }
 
   #open(partition: number, body: MessageBody): SyncReply | SyncRefusal {

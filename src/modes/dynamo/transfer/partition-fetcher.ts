@@ -19,6 +19,7 @@ import {
   unmergedSources,
 } from './incomplete-partitions.ts'
 import { MapWitnesses } from './membership-agreement.ts'
+import { SourceProgressPoller } from './source-progress-poller.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
 
 /**
@@ -31,8 +32,6 @@ const WAIT_FOR_ALL_US = 3_000_000
  * have been fetched from, the wait is only `WAIT_FOR_ALL_US`.
  */
 const GIVE_UP_US = 10_000_000
-/** Minimum delay before fetching again from a node that did not have the whole partition itself. */
-const RETRY_US = 1_000_000
 /** Delay before transfer progress is written to disk, to batch the writes. Losing the progress only costs another sync session. */
 const PERSIST_DELAY_US = 100_000
 
@@ -40,7 +39,8 @@ interface FetchState {
   /** The round-robin index of the source node from which to fetch the partition next. */
   sourceIndex: number
   readonly sinceUs: number
-  retryAtUs: number
+  /** The source nodes that have received more of the partition since this node last fetched from them. */
+  readonly advanced: Set<EndpointId>
   /** The nodes fetched from a second time, after none of the source nodes turned out to have the whole partition. */
   readonly rechecked: Set<EndpointId>
 }
@@ -51,6 +51,7 @@ export class IncomingPartitions {
   readonly #sessions: TransferSessions
   readonly #rootCheck: BulkRootCheck
   readonly #witnesses: MapWitnesses
+  readonly #progress: SourceProgressPoller
   readonly #wake: () => void
   #incomplete: Map<string, IncompletePartition> = new Map()
   readonly #fetches = new Map<string, FetchState>()
@@ -66,6 +67,7 @@ export class IncomingPartitions {
     this.#sessions = sessions
     this.#wake = wake
     this.#witnesses = new MapWitnesses(ctx, wake)
+    this.#progress = new SourceProgressPoller(ctx, (name, peer, peerMaxR) => this.#onSourceProgress(name, peer, peerMaxR))
     this.#rootCheck = new BulkRootCheck(ctx, (name, peer) => this.#markMerged(name, peer, ctx.options.n))
   }
 
@@ -153,42 +155,57 @@ export class IncomingPartitions {
   fetch(): void {
     const { ring } = this.#ctx.membership
     const unasked = new Map<EndpointId, string[]>()
+    const awaited = new Map<EndpointId, string[]>()
     const partitions = this.#ownIncomplete()
     const allSources = new Set(partitions.flatMap((partition) => this.get(partition)?.sources ?? []))
     this.#witnesses.poll([...allSources].filter((node) => this.#isReachable(node)))
     for (const partition of partitions) {
       const name = ring.nameOf(partition)
-      const state = this.#fetches.get(name) ?? { sourceIndex: 0, sinceUs: this.#ctx.nowUs, retryAtUs: 0, rechecked: new Set() }
+      const state = this.#fetches.get(name) ?? { sourceIndex: 0, sinceUs: this.#ctx.nowUs, advanced: new Set(), rechecked: new Set() }
       this.#fetches.set(name, state)
       this.#giveUpLostSources(name, state)
       this.#recheckSources(name, partition, state)
+      for (const peer of this.#awaitedSources(name)) appendTo(awaited, peer, name)
       const sources = this.#nextSources(name, state)
-      for (const peer of sources.filter((source) => !this.#rootCheck.hasChecked(source, name))) {
-        const names = unasked.get(peer) ?? []
-        unasked.set(peer, names)
-        names.push(name)
-      }
+      for (const peer of sources) if (!this.#rootCheck.hasChecked(peer, name)) appendTo(unasked, peer, name)
       const ready = sources.filter((source) => this.#rootCheck.hasChecked(source, name))
       const peer = ready[state.sourceIndex % Math.max(1, ready.length)]
       if (peer !== undefined) this.#fetchFrom(peer, name, state)
     }
     for (const [peer, names] of unasked) this.#rootCheck.check(peer, names, () => this.#wake())
+    for (const [peer, names] of awaited) this.#progress.poll(peer, names)
     this.#reportCompletion()
   }
 
   /**
    * Returns the reachable nodes to fetch the partition from next. Nodes not yet fetched from come first; failing that, those whose data was
-   * incomplete last time.
+   * incomplete last time and that have received more since.
    */
-  #nextSources(name: string, { retryAtUs, rechecked }: FetchState): readonly EndpointId[] {
+  #nextSources(name: string, { advanced, rechecked }: FetchState): readonly EndpointId[] {
     const entry = this.#incomplete.get(name)
     if (entry === undefined) return []
     if (hasNoCompleteSource(entry)) return entry.sources.filter((node) => !rechecked.has(node) && this.#isReachable(node))
-    const { nowUs, options } = this.#ctx
-    const { r, n } = options
     const unmerged = unmergedSources(entry).filter((node) => this.#isReachable(node))
-    if (unmerged.length > 0 || !this.#hasWaitedForAll(name) || maxReadQuorumOf(entry) >= r || nowUs < retryAtUs) return unmerged
+    return unmerged.length > 0 || advanced.size === 0 ? unmerged : this.#awaitedSources(name).filter((node) => advanced.has(node))
+  }
+
+  /**
+   * Returns the reachable sources whose own data was incomplete when this node fetched from them. The list is empty unless this node
+   * depends on them to count towards read quorums, because no other source can be reached.
+   */
+  #awaitedSources(name: string): readonly EndpointId[] {
+    const { r, n } = this.#ctx.options
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined || !this.#hasWaitedForAll(name) || hasNoCompleteSource(entry) || maxReadQuorumOf(entry) >= r) return []
+    if (unmergedSources(entry).some((node) => this.#isReachable(node))) return []
     return entry.sources.filter((node) => (entry.merged.get(node) ?? n) < r && this.#isReachable(node))
+  }
+
+  #onSourceProgress(name: string, peer: EndpointId, peerMaxR: number): void {
+    const mergedMaxR = this.#incomplete.get(name)?.merged.get(peer)
+    if (mergedMaxR === undefined || peerMaxR <= mergedMaxR) return
+    this.#fetches.get(name)?.advanced.add(peer)
+    this.#wake()
   }
 
   /** Whether the node can be reached. Nodes that left the ring need extra checks, since the failure detector ignores them. */
@@ -203,9 +220,8 @@ export class IncomingPartitions {
     this.#sessions.run(`in ${name}`, goal, (end) => {
       if (end.kind === 'equal') {
         this.#markMerged(name, peer, end.peerMaxR, end.peerUnmerged)
-        if (end.peerMaxR >= this.#ctx.options.r) return
-        state.sourceIndex++
-        state.retryAtUs = this.#ctx.nowUs + RETRY_US
+        state.advanced.delete(peer)
+        if (end.peerMaxR < this.#ctx.options.r) state.sourceIndex++
       } else if (end.why === 'silent') this.#rootCheck.markUnreachable(peer)
       else if (end.why !== 'busy' && end.why !== 'map') state.sourceIndex++
     })
@@ -287,4 +303,10 @@ export class IncomingPartitions {
       this.#ctx.membership.persist()
     })
   }
+}
+
+function appendTo(namesByPeer: Map<EndpointId, string[]>, peer: EndpointId, name: string): void {
+  const names = namesByPeer.get(peer)
+  if (names === undefined) namesByPeer.set(peer, [name])
+  else names.push(name)
 }

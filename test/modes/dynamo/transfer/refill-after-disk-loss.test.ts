@@ -210,3 +210,34 @@ describe('a leaving node', () => {
     },
   )
 })
+
+describe('two wiped replicas that cannot reach the third', () => {
+  /** Returns a cluster in which n1 and n2 have lost their disks and have waited 5 s for n3, which alone has the key. */
+  function waitingForN3(): DynamoCluster {
+    const cluster = new DynamoCluster({ nodes: 3, settings: { ...ALONE, r: '1', w: '3', partitions: '8' } })
+    cluster.put('n1', 'k', 'v')
+    cluster.partition(['n1', 'n2'], ['n3'])
+    for (const id of ['n1', 'n2']) cluster.wipe(id)
+    cluster.restart('n1', 'n2')
+    cluster.run(5_000)
+    return cluster
+  }
+
+  it('open no sync sessions while they wait, and poll each other at most once a second', () => {
+    const cluster = waitingForN3()
+    const sent: string[] = []
+    cluster.onSend = ({ message }) => {
+      if (message.type.startsWith('sync-') && message.re === undefined) sent.push(message.type)
+    }
+    cluster.run(5_000)
+    expect(new Set(sent)).toEqual(new Set(['sync-progress']))
+    expect(sent.length).toBeLessThanOrEqual(10)
+  })
+
+  it('both recover the data once one of them reaches the third', () => {
+    const cluster = waitingForN3()
+    cluster.heal()
+    cluster.partition(['n1'], ['n3'])
+    cluster.eventually('n1 has the key through n2', () => cluster.peek('n1', 'k').value === 'v')
+  })
+})
