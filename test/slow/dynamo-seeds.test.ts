@@ -31,6 +31,10 @@ describe('the shipped Dynamo', () => {
   ])('no invariant is violated under seed %i, where %s', (seed) => {
     expect(simulate({ mode: dynamo, seed, changes: UNAIMED }).violation).toBeUndefined()
   })
+
+  test('the replicas converge under seed 25642610, where a node with a slow clock misses the purge of a tombstone', () => {
+    expect(simulate({ mode: dynamo, seed: 25_642_610 }).violation).toBeUndefined()
+  })
 })
 
 describe('known-bad variants are caught soon; test/slow/known-bad-variants-sim.test.ts has all of them', () => {

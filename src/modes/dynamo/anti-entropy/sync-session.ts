@@ -197,7 +197,10 @@ class SyncSession {
   #itemsToPush({ key, theirs }: Difference): readonly CopyItem[] {
     const copy = this.#ctx.copies.get(key)
     if (copy === null || (theirs !== null && this.#ctx.versioning.digest(copy) === theirs)) return []
-    if (this.#goal.cause === 'merkle' && theirs === null && this.#isPurgeable(copy)) return []
+    if (this.#goal.cause === 'merkle' && theirs === null && this.#isPurgeable(copy)) {
+      this.#ctx.copies.unsharedTombstones.add(key)
+      return []
+    }
     return [[key, copy]]
   }
 

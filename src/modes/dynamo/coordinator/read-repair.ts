@@ -29,6 +29,19 @@ export class ReadRepair {
 
   repairAsync(responders: readonly ReadResponder[]): void {
     for (const responder of responders) if (this.#isStale(responder)) this.#send(responder, () => {})
+    this.#reportUnsharedTombstone(responders)
+  }
+
+  /**
+   * Read repair does not copy an expired tombstone to a replica that lacks the key, since that could undo a purge. It tells a replica that
+   * has the tombstone, whose tombstone collector then finds out whether to purge or to copy it.
+   */
+  #reportUnsharedTombstone(responders: readonly ReadResponder[]): void {
+    if (!this.#isEmptyOrPurgeable || !responders.some(({ hintFor, digest }) => hintFor === null && digest === null)) return
+    const holder = responders.find(({ hintFor, digest }) => hintFor === null && digest !== null)?.node
+    if (holder === undefined) return
+    if (holder === this.#ctx.id) this.#ctx.copies.unsharedTombstones.add(this.#key)
+    else this.#ctx.send(holder, { type: 'reap-check', key: this.#key })
   }
 
   /**

@@ -130,6 +130,8 @@ export interface ReplicaStore {
   /** Removes a deleted key, but remembers its tombstone for a while to reject delayed old values. */
   purge(key: string): void
   purgedTombstoneOf(key: string): KeyCopy | null
+  /** Keys whose expired tombstone this node has and another replica lacks. Repair adds them, and the tombstone collector takes them. */
+  readonly unsharedTombstones: Set<string>
   /** Removes all copies, as after a disk loss. */
   clear(): void
   keysIn(partition: number): readonly string[]

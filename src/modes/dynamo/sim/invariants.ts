@@ -122,7 +122,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
   }
 
   unsettledReason(nodes: readonly SimNodeView[]): string | null {
-    return whyNotConverged(nodes, this.#keys, this.#rings)
+    return whyNotConverged(nodes, [...new Set([...this.#keys, ...this.#graph.keys()])], this.#rings)
   }
 
   recordMembershipChange(what: 'join' | 'leave', outcome: OperationResult['outcome']): void {

@@ -40,6 +40,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
   readonly #siblingCounts = new Map<string, number>()
   #lastPosition = 0
   readonly repairLog: RepairLog
+  readonly unsharedTombstones = new Set<string>()
 
   constructor(ctx: NodeContext, newTree: () => MerkleTree) {
     this.#ctx = ctx
@@ -141,6 +142,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
     if (!this.#copies.delete(key)) return
     this.#buffer.delete(key)
     this.#siblingCounts.delete(key)
+    this.unsharedTombstones.delete(key)
     const partition = this.#partitions.get(this.#ctx.membership.ring.partitionOf(key))
     partition?.keys.delete(key)
     partition?.dirty.add(key)

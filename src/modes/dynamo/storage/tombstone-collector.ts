@@ -2,6 +2,9 @@
  * Garbage collection of tombstones. A tombstone is purged only when the deleted value cannot return: it is past the grace period, every
  * replica has it, and no other node holds the key, even as a hint. One replica collects votes from all members, tells them to purge, and
  * purges last.
+ *
+ * A purge can stop halfway, through a lost message or a crash. Repair then finds an expired tombstone on only some replicas, and a replica
+ * that has it calls a vote at once. If a member has already purged it, the grace period is over whatever this node's clocks say.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -28,11 +31,21 @@ const STAGGER_FRACTION = 0.5
 /** Maximum number of tombstones tracked at once. The rest are picked up later. */
 const MAX_WATCHED = 50_000
 
-/** A member's vote on purging a tombstone: `same` (has or had it), `none` (has nothing for the key) or `wait` (has other data). */
-const VOTES = ['same', 'none', 'wait'] as const
+/**
+ * A member's vote on purging a tombstone: `same` (has it), `gone` (has purged it), `none` (has nothing for the key) or `wait` (has other
+ * data).
+ */
+const VOTES = ['same', 'gone', 'none', 'wait'] as const
 type Vote = (typeof VOTES)[number]
 
 type KeyDigest = readonly [key: string, digest: string]
+
+/** A tombstone that is put to the vote. `isDue` tells whether this node has itself waited out the grace period. */
+interface Candidate {
+  readonly key: string
+  readonly digest: string
+  readonly isDue: boolean
+}
 
 export function createTombstoneCollector(ctx: NodeContext): NodeComponent {
   return new TombstoneCollector(ctx)
@@ -49,6 +62,7 @@ class TombstoneCollector implements NodeComponent {
     this.#ctx = ctx
     servePeers(ctx, 'reap-ask', (_from, body, reply) => this.#onVoteRequest(body, reply))
     servePeers(ctx, 'reap', (_from, body, reply) => this.#onPurgeRequest(body, reply))
+    servePeers(ctx, 'reap-check', (_from, body) => this.#onUnsharedTombstone(body))
   }
 
   begin(): void {
@@ -72,17 +86,34 @@ class TombstoneCollector implements NodeComponent {
     }
     const due = this.#cursor.splice(-KEYS_PER_SCAN).filter((key) => this.#isDue(key))
     if (this.#ctx.bug === 'no-grace') for (const key of due) copies.drop(key)
-    else this.#collect(due)
+    else this.#collect([...new Set([...due, ...this.#takeUnshared()])], new Set(due))
   }
 
-  #collect(due: readonly string[]): void {
-    const admitted = due.length === 0 ? 0 : this.#ctx.admission.admit(Math.min(due.length, MAX_BATCH_KEYS))
-    const keys = due.slice(0, admitted)
+  /** Takes the next keys whose tombstone repair has found missing on another replica. If their vote fails, repair finds them again. */
+  #takeUnshared(): readonly string[] {
+    const { unsharedTombstones } = this.#ctx.copies
+    const keys: string[] = []
+    for (const key of unsharedTombstones) {
+      if (keys.length === KEYS_PER_SCAN) break
+      unsharedTombstones.delete(key)
+      if (this.#isDeleted(key) && this.#replicaRankOf(key) >= 0) keys.push(key)
+    }
+    return keys
+  }
+
+  #collect(queued: readonly string[], due: ReadonlySet<string>): void {
+    const admitted = queued.length === 0 ? 0 : this.#ctx.admission.admit(Math.min(queued.length, MAX_BATCH_KEYS))
+    const keys = queued.slice(0, admitted)
     // A purge needs the vote of every member, so do not start while one is down.
     this.#isCollecting = keys.length > 0 && this.#ctx.membership.peers.every((peer) => this.#ctx.detector.isUp(peer))
     if (!this.#isCollecting) return
-    const tombstones = keys.flatMap((key): readonly KeyDigest[] => (this.#isDeleted(key) ? [[key, this.#digestOf(key) ?? '']] : []))
-    this.#requestVotes(tombstones, () => this.#collect(due.slice(admitted)))
+    const candidates = keys.flatMap((key): readonly Candidate[] => {
+      if (!this.#isDeleted(key)) return []
+      const digest = this.#digestOf(key) ?? ''
+      // The key may have been written and deleted again since the scan. Its new tombstone then has its own grace period.
+      return [{ key, digest, isDue: due.has(key) && this.#watched.get(key)?.digest === digest }]
+    })
+    this.#requestVotes(candidates, () => this.#collect(queued.slice(admitted), due))
   }
 
   #isDue(key: string): boolean {
@@ -113,28 +144,34 @@ class TombstoneCollector implements NodeComponent {
     return transfers.substitutesFor(partition) === null ? membership.ring.replicasOf(partition).indexOf(id) : -1
   }
 
-  #requestVotes(due: readonly KeyDigest[], then: () => void): void {
+  #requestVotes(candidates: readonly Candidate[], then: () => void): void {
     const { membership, options } = this.#ctx
     const { peers, ring } = membership
-    for (const [key] of due) {
+    for (const { key } of candidates) {
       const watched = this.#watched.get(key)
       if (watched !== undefined) watched.notBeforeUs = this.#ctx.nowUs + options.graceUs * STAGGER_FRACTION
     }
     reached(situations.reapStarted)
     const votesByPeer = new Map<EndpointId, readonly Vote[]>()
     let outstanding = peers.length
-    if (outstanding === 0) this.#ctx.after(0, () => this.#countVotes(due, votesByPeer, ring.digest, then))
+    if (outstanding === 0) this.#ctx.after(0, () => this.#countVotes(candidates, votesByPeer, ring.digest, then))
+    const keys = candidates.map(({ key, digest }): KeyDigest => [key, digest])
     for (const peer of peers) {
-      this.#ctx.call(peer, { type: 'reap-ask', map: ring.digest, keys: due }, TIMEOUT_US, (reply) => {
+      this.#ctx.call(peer, { type: 'reap-ask', map: ring.digest, keys }, TIMEOUT_US, (reply) => {
         const votes = reply === null ? undefined : readList(reply.words, (vote) => readOneOf(vote, VOTES), MAX_BATCH_KEYS)
-        if (votes?.length === due.length) votesByPeer.set(peer, votes)
-        if (--outstanding === 0) this.#countVotes(due, votesByPeer, ring.digest, then)
+        if (votes?.length === keys.length) votesByPeer.set(peer, votes)
+        if (--outstanding === 0) this.#countVotes(candidates, votesByPeer, ring.digest, then)
       })
     }
   }
 
-  #countVotes(due: readonly KeyDigest[], votesByPeer: ReadonlyMap<EndpointId, readonly Vote[]>, map: string, then: () => void): void {
-    const { membership, hints } = this.#ctx
+  #countVotes(
+    candidates: readonly Candidate[],
+    votesByPeer: ReadonlyMap<EndpointId, readonly Vote[]>,
+    map: string,
+    then: () => void,
+  ): void {
+    const { membership, copies, hints } = this.#ctx
     const { ring, peers } = membership
     if (ring.digest !== map || votesByPeer.size < peers.length) {
       reached(situations.reapPostponed)
@@ -142,17 +179,19 @@ class TombstoneCollector implements NodeComponent {
       return
     }
     const approved: KeyDigest[] = []
-    for (const [i, [key, digest]] of due.entries()) {
+    for (const [i, { key, digest, isDue }] of candidates.entries()) {
       if (!this.#hasTombstone(key, digest) || hints.mergedCopyOf(key) !== null) continue
       const replicas = ring.replicasOf(ring.partitionOf(key))
       const votes = peers.map((peer) => ({ peer, word: votesByPeer.get(peer)?.[i] ?? 'wait' }))
       if (votes.some(({ word: vote }) => vote === 'wait')) continue
       const lacking = votes.filter(({ peer, word: vote }) => vote === 'none' && replicas.includes(peer))
       // A replica without the tombstone could still accept an older value. Send it the tombstone now, and vote again later.
-      if (lacking.length > 0) for (const { peer } of lacking) this.#sendTombstone(peer, key)
-      else approved.push([key, digest])
+      for (const { peer } of lacking) this.#sendTombstone(peer, key)
+      const isPartlyPurged = votes.some(({ word: vote }) => vote === 'gone')
+      if (lacking.length === 0 && (isDue || isPartlyPurged)) approved.push([key, digest])
+      else if (isPartlyPurged) copies.unsharedTombstones.add(key)
     }
-    if (approved.length < due.length) reached(situations.reapPostponed)
+    if (approved.length < candidates.length) reached(situations.reapPostponed)
     this.#purgeEverywhere(approved, then)
   }
 
@@ -197,8 +236,14 @@ class TombstoneCollector implements NodeComponent {
     const { copies, hints, versioning } = this.#ctx
     if (hints.mergedCopyOf(key) !== null) return 'wait'
     const [own, purged] = [copies.get(key), copies.purgedTombstoneOf(key)]
-    if (own === null) return purged !== null && versioning.digest(purged) === digest ? 'same' : 'none'
+    if (own === null) return purged !== null && versioning.digest(purged) === digest ? 'gone' : 'none'
     return this.#replicaRankOf(key) >= 0 && versioning.digest(own) === digest ? 'same' : 'wait'
+  }
+
+  #onUnsharedTombstone(body: MessageBody): void {
+    const key = readKey(body.key)
+    if (key === undefined) this.#ctx.drop('bad-reap')
+    else if (this.#isDeleted(key)) this.#ctx.copies.unsharedTombstones.add(key)
   }
 
   #onPurgeRequest(body: MessageBody, reply: Respond): void {

@@ -4,7 +4,7 @@ import { DynamoCluster, values } from '../support/cluster-harness.ts'
 
 const TYPES = [
   'put get map replicate read copy replicated declined forward outcome taken ping pong ping-for-me done unmet refused',
-  'gossip gossip-map hint hints sync sync-open sync-tree sync-keys sync-items reap reap-ask __proto__ constructor',
+  'gossip gossip-map hint hints sync sync-open sync-tree sync-keys sync-items sync-progress reap reap-ask reap-check __proto__ constructor',
 ].flatMap((words) => words.split(' '))
 const FIELDS =
   'key value op context map id re r w quorum home copy durable cause path request token outcome peer history digest partition items keys hashes from seed node arriving'.split(
