@@ -5,6 +5,7 @@ import type { EndpointId, Stream } from '../protocol/machine.ts'
 import { STREAMS } from '../protocol/machine.ts'
 import type { Random } from '../protocol/random.ts'
 import { decodeSyncMark, readBatch } from '../runtime/node/wal/format.ts'
+import { tornRange } from '../runtime/node/wal/torn-tail.ts'
 import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../runtime/process/disk/segment-files.ts'
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
@@ -15,7 +16,7 @@ import { crc32 } from '../util/io/native-crc32.ts'
 export interface StreamExtent {
   /** The start of the oldest segment. */
   readonly begin: number
-  /** The end of the written data. */
+  /** The end of the written data, without the zeros that fill the file after it. */
   readonly size: number
   /** The end of the data covered by the last completed fsync. */
   readonly mark: number
@@ -105,17 +106,22 @@ export function detectLostDisk(dataDir: string): boolean {
 }
 
 function extentOf(dataDir: string, stream: Stream, segments: readonly SegmentFile[]): StreamExtent {
-  const [begin, size] = [segments[0]?.offset ?? 0, segments.reduce((_, last) => last.offset + last.size, 0)]
+  const begin = segments[0]?.offset ?? 0
+  let size = 0
   const markFile = markPath(dataDir, stream)
   const mark = existsSync(markFile) ? (decodeSyncMark(readFileSync(markFile), crc32) ?? 0) : 0
   // Collect the ends of the unsynced batches. Fully synced segments are not read: they always survive, and may be large.
   const ends: number[] = []
   for (const { path, offset, size: bytes } of segments) {
-    if (offset + bytes <= mark) continue
+    size = offset + bytes
+    if (size <= mark) continue
     const segment = { offset, bytes: readFileSync(path) }
-    for (let batch = readBatch(segment, Math.max(offset, mark), crc32); batch.ok; batch = readBatch(segment, batch.end, crc32)) {
-      ends.push(batch.end)
+    let end = Math.max(offset, mark)
+    for (let batch = readBatch(segment, end, crc32); batch.ok; batch = readBatch(segment, end, crc32)) {
+      end = batch.end
+      ends.push(end)
     }
+    size = offset + tornRange(segment.bytes, end - offset)[1]
   }
   return { begin, size, mark, ends }
 }

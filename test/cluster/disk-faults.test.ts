@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { cutPower, flipBit, NothingSynced, survivingLength } from '../../src/cluster/disk-faults.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
@@ -95,6 +95,33 @@ describe.each([4, 1])('on a real log with %i batches per file', (perFile) => {
   test('a randomly flipped bit is detected as corruption', () => {
     for (const seed of SEEDS.slice(0, 60)) {
       const dir = disk(['alpha', 'beta', 'gamma'], 3, perFile)
+      flipBit('n1', dir, seededRandom(seed))
+      expect(() => recovered(dir)).toThrow(DamagedStream)
+    }
+  })
+})
+
+describe('on a log file that ends in zeros', () => {
+  function filledDisk(synced: number): { dir: string; dataBytes: number } {
+    const dir = disk(['a', 'b', 'c', 'd\0\0'], synced)
+    const dataBytes = sizeOf(dir)
+    truncateSync(segmentPath(dir, 'log', 0), 8192)
+    return { dir, dataBytes }
+  }
+
+  test.each([2, 4])('a power cut counts and tears only records (%i of 4 synced)', (synced) => {
+    for (const seed of SEEDS.slice(0, 10)) {
+      const { dir, dataBytes } = filledDisk(synced)
+      const unfilled = disk(['a', 'b', 'c', 'd\0\0'], synced)
+      expect(cutPower('n1', dir, true, seededRandom(seed))).toEqual(cutPower('n1', unfilled, true, seededRandom(seed)))
+      expect(sizeOf(dir)).toBe(sizeOf(unfilled))
+      expect(sizeOf(dir) < dataBytes).toBe(synced < 4)
+    }
+  })
+
+  test('a flipped bit hits a record', () => {
+    for (const seed of SEEDS.slice(0, 10)) {
+      const { dir } = filledDisk(4)
       flipBit('n1', dir, seededRandom(seed))
       expect(() => recovered(dir)).toThrow(DamagedStream)
     }

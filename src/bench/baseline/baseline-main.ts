@@ -1,8 +1,10 @@
 /** Entry point of the baseline store: runs a node when started as a process, and the clients when started as a worker thread. */
-import { fdatasync, openSync, writeSync } from 'node:fs'
+import { openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { isMainThread, parentPort } from 'node:worker_threads'
 import { assert } from '../../protocol/assert.ts'
+import { AdaptiveSync, MAX_BLOCKING_SYNC_BYTES } from '../../runtime/process/disk/adaptive-sync.ts'
+import { fillWithZeros } from '../../runtime/process/disk/zero-fill.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import {
   type BaselineClientsRequest,
@@ -15,16 +17,19 @@ import {
 
 const RETRY_AFTER_MS = 1_000
 
-/** An append-only file with group commit: appends that arrive during an fsync share the next one. */
+/** A log file, zero-filled and synced like a real node's, with group commit: appends that arrive during an fsync share the next one. */
 class BaselineLog {
   readonly #fd: number
   readonly #recordBytes: number
   #waiting: ((last: boolean) => void)[] = []
   #syncing = false
+  readonly #syncer = new AdaptiveSync()
+  #length = 0
+  #fileSize = 0
 
   constructor({ file, put }: BaselineNodeConfig) {
     this.#recordBytes = put.recordBytes
-    this.#fd = openSync(file, 'a')
+    this.#fd = openSync(file, 'w')
   }
 
   append(onDurable: (last: boolean) => void): void {
@@ -37,14 +42,17 @@ class BaselineLog {
     this.#syncing = true
     const batch = this.#waiting
     this.#waiting = []
-    writeSync(this.#fd, Buffer.alloc(batch.length * this.#recordBytes))
-    fdatasync(this.#fd, (error) => {
-      if (error !== null) throw error
+    const bytes = batch.length * this.#recordBytes
+    this.#length += writeSync(this.#fd, Buffer.alloc(bytes, 1), 0, bytes, this.#length)
+    const [isSmall, grows] = [bytes <= MAX_BLOCKING_SYNC_BYTES, this.#length > this.#fileSize]
+    if (grows) this.#fileSize = isSmall ? fillWithZeros(this.#fd, this.#length, this.#length) : this.#length
+    void this.#syncer.sync(this.#fd, isSmall && !grows).then(() => {
       this.#syncing = false
       batch.forEach((onDurable, i) => {
         onDurable(i === batch.length - 1)
       })
-      this.#sync()
+      // The next sync may block, so it waits until the acknowledgements of this one are sent.
+      if (this.#waiting.length > 0) setImmediate(() => this.#sync())
     })
   }
 }

@@ -1,7 +1,9 @@
+import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { WalSegment } from '../../../src/runtime/node/host-interface.ts'
 import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from '../../../src/runtime/node/wal/format.ts'
 import { DamagedStream, recoverStream } from '../../../src/runtime/node/wal/recovery.ts'
+import { FILL_PAGE_BYTES } from '../../../src/runtime/node/wal/torn-tail.ts'
 import { crc32, text, whole } from './support.ts'
 
 const BATCHES = [['one', 'two'], ['three'], ['', 'four', 'five']]
@@ -93,9 +95,9 @@ describe('WAL recovery after a crash', () => {
     }
   })
 
-  it('truncates zeros or garbage after the last batch', () => {
+  it('truncates garbage after the last batch', () => {
     const garbage = Uint8Array.from({ length: 100 }, (_, i) => (i * 37) & 0xff)
-    for (const tail of [new Uint8Array(64), garbage, bytes.subarray(0, first)]) {
+    for (const tail of [garbage, bytes.subarray(0, first)]) {
       const longer = Uint8Array.from(Buffer.concat([bytes, tail]))
       expect(recover(longer, third)).toEqual({ records: BATCHES.flat(), length: third, tornBytes: tail.length })
     }
@@ -129,6 +131,66 @@ describe('WAL recovery after a crash', () => {
     })()
     expect(error).toMatchObject({ code: 'damaged', stream: 'bulk', offset: first })
     expect(String(error)).toContain(`bulk is damaged at byte ${first}: the checksum does not match, below the synced length ${third}`)
+  })
+})
+
+describe('a WAL file that was filled with zeros in advance', () => {
+  function filled(data: Uint8Array): Uint8Array {
+    const file = new Uint8Array(2 * FILL_PAGE_BYTES)
+    file.set(data)
+    return file
+  }
+
+  const logs = fc.array(fc.array(fc.string({ unit: fc.constantFrom('\0', 'a', 'S'), maxLength: 20 }), { minLength: 1, maxLength: 3 }), {
+    minLength: 1,
+    maxLength: 5,
+  })
+  const RUNS = { seed: 1, numRuns: 200 }
+
+  it('recovers every record, even one that ends in zeros, and reports no torn tail', () => {
+    const property = fc.property(logs, fc.nat(5000), fc.boolean(), (batches, zeros, hasMark) => {
+      const log = stream(batches).bytes
+      const file = Buffer.concat([log, new Uint8Array(zeros)])
+      expect(recover(file, hasMark ? log.length : null)).toEqual({ records: batches.flat(), length: log.length, tornBytes: 0 })
+    })
+    fc.assert(property, RUNS)
+  })
+
+  it('drops a last batch of which any range is still zero, and counts only its bytes as torn', () => {
+    const property = fc.property(logs, fc.nat(), fc.nat(), (batches, a, b) => {
+      const log = stream(batches)
+      const start = log.ends.at(-2) ?? 0
+      const from = start + (a % (log.bytes.length - start))
+      const file = filled(log.bytes).fill(0, from, from + 1 + (b % 200))
+      fc.pre(Buffer.compare(file, filled(log.bytes)) !== 0)
+      const written = Buffer.from(file.subarray(start, log.bytes.length)).toString('latin1').replace(/\0+$/, '')
+      expect(recover(file, start)).toEqual({ records: batches.slice(0, -1).flat(), length: start, tornBytes: written.length })
+    })
+    fc.assert(property, RUNS)
+  })
+
+  it('reports any zeroed range below the sync mark as corruption', () => {
+    const property = fc.property(logs, fc.nat(), fc.nat(500), (batches, a, count) => {
+      const log = stream(batches)
+      const from = a % log.bytes.length
+      const file = filled(log.bytes).fill(0, from, from + count)
+      const changed = log.bytes.findIndex((byte, at) => byte !== file[at])
+      fc.pre(changed !== -1)
+      expect(recover(file, log.bytes.length)).toEqual({ damaged: log.ends.findLast((end) => end <= changed) ?? 0 })
+    })
+    fc.assert(property, RUNS)
+  })
+
+  it('counts garbage after the zeros, but not the zeros', () => {
+    expect(recover(Buffer.concat([filled(bytes), text('garbage')]), third)).toEqual({
+      records: BATCHES.flat(),
+      length: third,
+      tornBytes: 7,
+    })
+  })
+
+  it('reports a zeroed batch before an intact one as corruption, even without a sync mark', () => {
+    expect(recover(filled(bytes).fill(0, first, second), null)).toEqual({ damaged: first })
   })
 })
 

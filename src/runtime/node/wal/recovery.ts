@@ -2,12 +2,13 @@
  * Recovers a write-ahead log stream after a crash. Only one batch is written at a time, so only the last batch can be torn. A torn batch
  * also lies beyond the recorded synced length, which the host updates before sending any message that depends on the batch. Any other
  * unreadable data is corruption, and truncating there could lose acknowledged records (Alagappan et al., "Protocol-Aware Recovery", FAST
- * '18). A missing segment is corruption too, unless the log records its deletion.
+ * '18). A missing segment is corruption too, unless the log records its deletion. Zeros after the last batch are unused space.
  */
 import type { Stream } from '../../../protocol/machine.ts'
 import type { Crc32 } from '../crc32-type.ts'
 import type { RecoveredStream, SegmentStart, StoredStream, WalSegment } from '../host-interface.ts'
 import { decodeSyncMark, findBatch, readBatch } from './format.ts'
+import { tornRange } from './torn-tail.ts'
 
 /** The log is corrupt. The node must not serve, since an acknowledged record may be unreadable. */
 export class DamagedStream extends Error {
@@ -43,8 +44,12 @@ export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32
   const next = unreadable === null ? null : findLaterBatch(segments, length, crc32)
   if (next !== null) throw new DamagedStream(stream, length, `${unreadable}, but an intact batch follows at byte ${next}`)
   if (dropped < begin) throw new DamagedStream(stream, 0, `it begins at byte ${begin}, and nothing before was ever dropped`)
-  const found = segments.reduce((sum, { bytes }) => sum + bytes.length, 0)
-  return { ...read, dropped, length, tornBytes: found - (length - begin) }
+  let tornBytes = 0
+  for (const { offset, bytes } of segments) {
+    const [start, end] = tornRange(bytes, Math.max(0, length - offset))
+    tornBytes += end - start
+  }
+  return { ...read, dropped, length, tornBytes }
 }
 
 interface ScanResult extends Omit<RecoveredStream, 'tornBytes'> {

@@ -70,7 +70,7 @@ export class NodeDisk {
     this.#options = options
     this.#fault = options.fault
     lockDataFolder(options.dataDir)
-    this.#streams = { log: openStreamState(options.dataDir, 'log'), bulk: openStreamState(options.dataDir, 'bulk') }
+    this.#streams = { log: openStreamState(options, 'log'), bulk: openStreamState(options, 'bulk') }
     if (this.#streams.log.file.created || this.#streams.bulk.file.created) this.#syncFolder('log')
     this.#lazySyncTimer = options.sync === 'never' ? setInterval(() => this.#syncLazily(), LAZY_SYNC_MS) : null
   }
@@ -236,9 +236,9 @@ export class NodeDisk {
   }
 }
 
-function openStreamState(dataDir: string, stream: Stream): StreamState {
+function openStreamState({ dataDir, sync }: NodeDiskOptions, stream: Stream): StreamState {
   return {
-    file: new StreamFile(dataDir, stream),
+    file: new StreamFile(dataDir, stream, stream === 'log' && sync !== 'never'),
     pendingMark: null,
     isLazySyncRunning: false,
     syncStartedMs: Number.NEGATIVE_INFINITY,

@@ -1,12 +1,16 @@
 /** One write-ahead log stream on a real disk: its segment files, and the sync mark file that holds the synced length. */
-import { closeSync, fdatasync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs'
+import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs'
 import { unlink } from 'node:fs/promises'
+import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { syncFolderBlocking } from '../../../util/io/fsync-folder.ts'
 import { crc32 } from '../../../util/io/native-crc32.ts'
 import type { DiskWrite, StoredStream } from '../../node/host-interface.ts'
 import { decodeSyncMark } from '../../node/wal/format.ts'
+import { SEGMENT_BYTES } from '../../node/wal/segment-index.ts'
+import { AdaptiveSync, MAX_BLOCKING_SYNC_BYTES } from './adaptive-sync.ts'
 import { listSegmentFiles, markPath, type SegmentFile, segmentPath, truncateSegments } from './segment-files.ts'
+import { fillWithZeros } from './zero-fill.ts'
 
 /** Limit on one read call. Node.js reads at most 2 GiB at once, and a single-file log from an earlier version can be larger. */
 const MAX_READ_BYTES = 1024 ** 3
@@ -28,9 +32,17 @@ export class StreamFile {
   #open: readonly OpenSegment[] = []
   /** The stream length that was recorded as synced before this process started. */
   #markedLength = 0
+  readonly #fillsWithZeros: boolean
+  readonly #syncer = new AdaptiveSync()
+  /** The stream offset at which the last segment's file ends. The file holds zeros from `#length` to here. */
+  #fileEnd = 0
+  /** Whether the last append was small and only replaced zeros. */
+  #isSyncCheap = false
 
-  constructor(dataDir: string, stream: Stream) {
+  /** `fillsWithZeros` suits a stream of small appends, each of which is synced before the next. */
+  constructor(dataDir: string, stream: Stream, fillsWithZeros: boolean) {
     this.stream = stream
+    this.#fillsWithZeros = fillsWithZeros
     this.#dataDir = dataDir
     const mark = openOrCreate(markPath(dataDir, stream))
     this.#markFd = mark.fd
@@ -59,10 +71,11 @@ export class StreamFile {
     return { segments, mark: mark.length === 0 ? null : mark }
   }
 
-  /** Truncates the log to `keep` bytes, dropping a torn last write. Fsyncs the rest, as it may have been only in the page cache. */
+  /** Truncates the log to `keep` bytes, dropping a torn write and any zeros. Fsyncs the rest, which may be only in the page cache. */
   finishRecovery(keep: number, mark: Uint8Array): void {
     this.#segments = truncateSegments(this.#segments, keep)
     this.#length = keep
+    this.#fileEnd = keep
     const unsynced = this.#segments.filter(({ offset, size }) => size > 0 && offset + size > this.#markedLength)
     for (const { path } of unsynced) fsyncFile(path)
     // Without an fsync of the folder, a power cut could lose new files or bring back deleted ones.
@@ -72,17 +85,25 @@ export class StreamFile {
 
   /** Appends a batch; blocking is safe, as batches are bounded. Returns true if it created a file: the folder then needs an fsync. */
   append({ segment, offset, bytes }: Pick<DiskWrite, 'segment' | 'offset' | 'bytes'>): boolean {
+    assert(segment !== offset || this.#fileEnd <= offset, 'a full log segment ends with a batch, not with zeros')
     const isNewFile = this.#open.at(-1)?.offset !== segment && this.#openSegment(segment)
     const fd = this.#open.at(-1)?.fd ?? -1
     writeAll(fd, bytes, offset - segment)
     this.#length = offset + bytes.length
+    const isSmall = bytes.length <= MAX_BLOCKING_SYNC_BYTES
+    this.#isSyncCheap = isSmall && this.#length <= this.#fileEnd
+    if (this.#length > this.#fileEnd) {
+      // Zeros double the bytes written, which pays only if they serve many syncs. They stop at the size at which a segment is full.
+      const size = this.#length - segment
+      this.#fileEnd = segment + (this.#fillsWithZeros && isSmall ? fillWithZeros(fd, size, this.#length, SEGMENT_BYTES) : size)
+    }
     return isNewFile
   }
 
-  /** Runs fdatasync in the thread pool, so that a slow disk delays no heartbeat. */
+  /** Runs fdatasync on every segment that has unsynced data. */
   async sync(): Promise<void> {
     const open = this.#open
-    for (const { fd } of open) await fsyncAsync(fd)
+    for (const { fd } of open) await this.#syncer.sync(fd, this.#isSyncCheap)
     // Only the last segment gets appends. The earlier ones are now fully synced, so they can be closed.
     const complete = open.slice(0, -1)
     this.#open = this.#open.filter((segment) => !complete.includes(segment))
@@ -145,10 +166,6 @@ function fsyncFile(path: string): void {
   } finally {
     closeSync(fd)
   }
-}
-
-function fsyncAsync(fd: number): Promise<void> {
-  return new Promise((resolve, reject) => fdatasync(fd, (error) => (error === null ? resolve() : reject(error))))
 }
 
 function writeAll(fd: number, bytes: Uint8Array, offset: number): void {
