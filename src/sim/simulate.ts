@@ -23,8 +23,10 @@ export interface SimOptions {
   /** Receives the run's history. `witness` holds the operations that prove a violation, and is empty if no history check failed. */
   onHistory?(history: readonly HistoryEvent[], witness: readonly HistoryEvent[]): void
   readonly observer?: WorldObserver
-  /** Formats no trace rows unless the seed fails, and then runs it again to get them. This is faster if most seeds pass. */
+  /** Records no trace unless the seed fails, and then runs it again to get the trace's rows and hash. This is faster if most seeds pass. */
   readonly rowsOnDemand?: boolean
+  /** Whether messages travel as copied objects instead of bytes. By default they do in most seeds that record no trace. */
+  readonly passesObjects?: boolean
 }
 
 export interface SimViolation {
@@ -41,25 +43,28 @@ export interface SimResult {
   readonly verdict: 'valid' | 'invalid' | 'thin' | 'unknown'
   readonly scenario: string
   readonly violation?: SimViolation
-  /** A hash of all events, equal for identical runs. */
-  readonly traceHash: string
+  /** A hash of all events, equal for identical runs. Null if no trace was recorded. */
+  readonly traceHash: string | null
   readonly stats: SimStats
 }
 
 /** The length at which a violation's reason is truncated, since it can quote long values. */
 const MAX_REASON_CHARS = 1_000
 const STEP_TAIL_ROWS = 60
+/** A seed that is a multiple of this always sends bytes, so that a range of seeds also tests the codec and the envelope. */
+const BYTE_PATH_INTERVAL = 16
 
 /** Runs one seed. The same mode, seed and bug give the same result, byte for byte. */
 export function simulate(options: SimOptions): SimResult {
-  const keepsTail = options.rowsOnDemand !== true
-  const result = runSeed(options, keepsTail)
+  const isTraced = options.rowsOnDemand !== true
+  const first = runSeed(options, isTraced)
+  if (first.violation === undefined) return first
+  const result = isTraced ? first : runSeed(options, true)
   const { violation } = result
-  if (violation === undefined) return result
+  // Only nondeterministic code passes the second time, and its failure must still be reported.
+  if (violation === undefined) return first
   const lacksSteps = options.mode.simulation.showsSteps === true && options.onRow === undefined && options.recorded === undefined
-  if (!lacksSteps && keepsTail) return result
-  const tail = lacksSteps ? rowsUpTo(options, violation.atUs, STEP_TAIL_ROWS).rows : (runSeed(options).violation?.tail ?? [])
-  return { ...result, violation: { ...violation, tail } }
+  return lacksSteps ? { ...result, violation: { ...violation, tail: rowsUpTo(options, violation.atUs, STEP_TAIL_ROWS).rows } } : result
 }
 
 /** Runs a seed, and returns the last trace rows up to `untilUs` and the number of earlier rows omitted. */
@@ -71,13 +76,13 @@ export function rowsUpTo(options: SimOptions, untilUs: number, maxRows: number):
     count++
     if (rows.push(row) > 2 * maxRows) rows.splice(0, maxRows)
   }
-  runSeed({ ...options, onRow })
+  runSeed({ ...options, onRow }, true)
   return { rows: rows.slice(-maxRows), omitted: Math.max(0, count - maxRows) }
 }
 
-function runSeed(options: SimOptions, keepsTail = true): SimResult {
+function runSeed(options: SimOptions, isTraced: boolean): SimResult {
   const test = drawSimTest(options.mode, options.seed, options.changes)
-  const trace = new SimTrace(options.onRow ?? null, keepsTail)
+  const trace = new SimTrace(options.onRow ?? null, isTraced)
   const run = new SimRun({
     mode: options.mode,
     bug: options.bug ?? 'none',
@@ -85,6 +90,7 @@ function runSeed(options: SimOptions, keepsTail = true): SimResult {
     trace,
     recorded: options.recorded ?? null,
     observer: options.observer,
+    passesObjects: options.passesObjects ?? (!trace.isOn && options.seed % BYTE_PATH_INTERVAL !== 0),
   })
   const violationOf = (invariant: string, why: string, atUs = run.nowUs): SimViolation => ({
     invariant,

@@ -1,6 +1,7 @@
 /** Holds back messages, such as acknowledgements and votes, until the records that they depend on are fsynced. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
+import type { OutgoingMessage } from './wire/object-datagram.ts'
 
 /** Maximum total size of the messages that wait for an fsync of one log stream. Further messages are dropped. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024
@@ -8,9 +9,11 @@ const MAX_HELD_BYTES = 64 * 1024 * 1024
 export interface HeldMessage {
   readonly to: EndpointId
   readonly type: string
-  readonly bytes: Uint8Array
+  readonly bytes: OutgoingMessage
   readonly upTo: number
 }
+
+const NONE: readonly HeldMessage[] = []
 
 /** Holds the messages that wait for one stream's fsync. They leave in FIFO order, so a ready message can wait behind an unready one. */
 export class DurabilityBarrier {
@@ -24,7 +27,8 @@ export class DurabilityBarrier {
     return true
   }
 
-  release(durable: number): HeldMessage[] {
+  release(durable: number): readonly HeldMessage[] {
+    if (this.#waiting.length === 0) return NONE
     const released: HeldMessage[] = []
     for (let first = this.#waiting.peek(); first !== undefined && first.upTo <= durable; first = this.#waiting.peek()) {
       released.push(first)

@@ -6,6 +6,7 @@ import { messageRangesOf } from './outbox.ts'
 import type { EnvelopeHeader } from './wire/envelope.ts'
 import { type Fragment, Reassembler, readFragment } from './wire/fragments.ts'
 import { endOfValue } from './wire/msgpack-bounds.ts'
+import type { CopiedMessage } from './wire/object-datagram.ts'
 
 const MAX_WAITING = 32_768
 const MAX_WAITING_BYTES = 32 * 1024 * 1024
@@ -59,6 +60,10 @@ export class Inbox {
       if (read.ok) this.#push({ kind: 'message', from, message: read.value, size: end - start })
       else this.#drop('malformed')
     }
+  }
+
+  addCopies(from: EndpointId, messages: readonly CopiedMessage[]): void {
+    for (const { value, length } of messages) this.#push({ kind: 'message', from, message: value, size: length })
   }
 
   /**

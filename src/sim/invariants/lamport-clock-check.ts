@@ -2,17 +2,25 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeCore } from '../../runtime/node/node-core.ts'
 import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
+import { type DatagramContent, ObjectDatagram } from '../../runtime/node/wire/object-datagram.ts'
 import { Violation } from './invariant-checker.ts'
 
 /** Passes a datagram to the core, and throws Violation if the clock condition is broken. */
-export function receiveAndCheckClock(core: NodeCore, from: EndpointId, bytes: Uint8Array, decoded?: readonly unknown[]): void {
+export function receiveAndCheckClock(
+  core: NodeCore<DatagramContent>,
+  from: EndpointId,
+  bytes: DatagramContent,
+  decoded?: readonly unknown[],
+): void {
   const { clock } = core
   const before = clock.count
-  if (!core.receive(from, bytes, decoded)) return
-  const sent = readSendTimestamp(bytes)
-  const fail = (why: string): never => {
-    throw new Violation('clocks', `${core.id} got a message that ${from} sent at Lamport time ${sent.lamport}, and ${why}`)
-  }
-  if (clock.lamport <= sent.lamport) fail(`its own clock stands at ${clock.lamport}: the receiver must be later`)
-  if (clock.count !== before + 1) fail(`counts ${clock.count - before} events for it, not one`)
+  if (bytes instanceof ObjectDatagram) core.receiveObjects(from, bytes)
+  else if (!core.receive(from, bytes, decoded)) return
+  const { lamport } = bytes instanceof ObjectDatagram ? bytes.time : readSendTimestamp(bytes)
+  if (clock.lamport > lamport && clock.count === before + 1) return
+  const why =
+    clock.lamport <= lamport
+      ? `its own clock stands at ${clock.lamport}: the receiver must be later`
+      : `counts ${clock.count - before} events for it, not one`
+  throw new Violation('clocks', `${core.id} got a message that ${from} sent at Lamport time ${lamport}, and ${why}`)
 }

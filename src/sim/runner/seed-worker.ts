@@ -10,9 +10,15 @@ const port = parentPort
 assert(port !== null, 'the simulator worker runs in a worker thread')
 /** The mode and its simulation, loaded only once, since all jobs of a worker use the same mode. */
 let loaded: ReturnType<typeof withSimulation> | undefined
+/** After a failure the next seed is traced at once: if most seeds fail, running each of them twice would cost more than it saves. */
+let hasLastSeedFailed = false
 port.on('message', async ({ mode: handle, bug, overrides, seeds }: SeedJob) => {
   loaded ??= loadMode(handle).then((found) => withSimulation(found, overrides))
   const mode = await loaded
-  // With a deliberate bug many seeds fail, and running each of them again for its rows would cost more than it saves.
-  port.postMessage(seeds.map((seed) => simulate({ mode, seed, bug, rowsOnDemand: bug === 'none' })))
+  const results = seeds.map((seed) => {
+    const result = simulate({ mode, seed, bug, rowsOnDemand: !hasLastSeedFailed })
+    hasLastSeedFailed = result.verdict === 'invalid'
+    return result
+  })
+  port.postMessage(results)
 })

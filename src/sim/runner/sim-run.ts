@@ -52,6 +52,7 @@ export interface SimRunOptions {
   readonly trace: SimTrace
   readonly recorded: SimRecording | null
   readonly observer?: WorldObserver | undefined
+  readonly passesObjects?: boolean
 }
 
 export class SimRun implements RecoveryPhase {
@@ -76,7 +77,7 @@ export class SimRun implements RecoveryPhase {
   #lastResult: OperationResult | null = null
   okUnderFaults = 0
 
-  constructor({ mode, bug, test, trace, recorded, observer }: SimRunOptions) {
+  constructor({ mode, bug, test, trace, recorded, observer, passesObjects = false }: SimRunOptions) {
     this.#mode = mode
     this.#recorded = recorded
     const { scenario, checker } = test
@@ -93,7 +94,7 @@ export class SimRun implements RecoveryPhase {
     }
     this.#world = new World({
       mode: test.instrument?.(mode, access) ?? mode,
-      ...{ bug, scenario, checker, trace, observer },
+      ...{ bug, scenario, checker, trace, observer, passesObjects },
       onResult: (id, result) => this.#onResult(id, result),
       onAdminRequest: () => this.#sendAdminRequest(),
       onMembershipChange: (what, node, done) => this.#changeMembership(what, node, done),

@@ -4,7 +4,9 @@
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
+import { type DatagramContent, ObjectDatagram } from '../../runtime/node/wire/object-datagram.ts'
 import { LinkMap } from './link-map.ts'
+import { copyDatagram } from './message-copy.ts'
 
 export interface NetworkProfile {
   readonly loss: number
@@ -32,13 +34,13 @@ export const FAULT_FREE_NETWORK: NetworkProfile = {
 
 export interface Delivery {
   readonly atUs: number
-  readonly bytes: Uint8Array
+  readonly bytes: DatagramContent
 }
 
 export interface HeldDatagram {
   readonly from: EndpointId
   readonly to: EndpointId
-  readonly bytes: Uint8Array
+  readonly bytes: DatagramContent
 }
 
 /** A held link queues its datagrams until it is released. Datagrams beyond this many per link are lost. */
@@ -53,7 +55,7 @@ export class SimNetwork {
   /** The number of queued datagrams of each link that is held. */
   readonly #heldCount = new LinkMap<number>()
   /** Returns true to drop a datagram. Hand-written scenarios set this hook to lose specific messages. */
-  shouldDrop: (from: EndpointId, to: EndpointId, bytes: Uint8Array) => boolean = () => false
+  shouldDrop: (from: EndpointId, to: EndpointId, bytes: DatagramContent) => boolean = () => false
 
   constructor(random: Random, profile: NetworkProfile) {
     this.#random = random
@@ -61,7 +63,7 @@ export class SimNetwork {
   }
 
   /** Sends a datagram. Returns the copies that will arrive, with their arrival times; none if it is lost, blocked or held back. */
-  send(nowUs: number, from: EndpointId, to: EndpointId, bytes: Uint8Array): Delivery[] {
+  send(nowUs: number, from: EndpointId, to: EndpointId, bytes: DatagramContent): Delivery[] {
     if (this.shouldDrop(from, to, bytes) || this.isCut(from, to)) return []
     const profile = this.#profile
     if (profile.loss > 0 && this.#random.chance(profile.loss)) return []
@@ -73,17 +75,12 @@ export class SimNetwork {
       }
       return []
     }
-    const copies = profile.duplicate > 0 && this.#random.chance(profile.duplicate) ? 2 : 1
-    const out: Delivery[] = []
-    for (let i = 0; i < copies; i++)
-      out.push({
-        atUs:
-          nowUs +
-          (this.#extraDelayUs.get(from, to) ?? 0) +
-          this.#delayUs(i === 0 ? profile.late : Math.max(profile.late, profile.lateCopies)),
-        bytes: this.#maybeCorrupt(bytes),
-      })
-    return out
+    const isDuplicated = profile.duplicate > 0 && this.#random.chance(profile.duplicate)
+    const startUs = nowUs + (this.#extraDelayUs.get(from, to) ?? 0)
+    const first = this.#delivery(startUs, profile.late, bytes)
+    if (!isDuplicated) return [first]
+    const duplicate = bytes instanceof ObjectDatagram ? copyDatagram(bytes) : bytes
+    return [first, this.#delivery(startUs, Math.max(profile.late, profile.lateCopies), duplicate)]
   }
 
   isCut(from: EndpointId, to: EndpointId): boolean {
@@ -134,15 +131,20 @@ export class SimNetwork {
     return this.release()
   }
 
+  #delivery(startUs: number, lateChance: number, bytes: DatagramContent): Delivery {
+    return { atUs: startUs + this.#delayUs(lateChance), bytes: this.#maybeCorrupt(bytes) }
+  }
+
   #delayUs(lateChance: number): number {
     const profile = this.#profile
     const late = lateChance > 0 && this.#random.chance(lateChance) ? this.#random.between(0, profile.lateUs) : 0
     return profile.minDelayUs + this.#random.between(0, profile.jitterUs) + late
   }
 
-  #maybeCorrupt(bytes: Uint8Array): Uint8Array {
+  #maybeCorrupt(bytes: DatagramContent): DatagramContent {
     if (this.#profile.corrupt === 0 || bytes.length === 0 || !this.#random.chance(this.#profile.corrupt)) return bytes
-    const corrupted = Uint8Array.from(bytes)
+    // The checksum detects every flipped bit, so any invalid bytes of the same length can stand for a corrupted object datagram.
+    const corrupted = bytes instanceof ObjectDatagram ? new Uint8Array(bytes.length) : Uint8Array.from(bytes)
     const at = this.#random.between(0, corrupted.length - 1)
     corrupted[at] = (corrupted[at] ?? 0) ^ (1 << this.#random.between(0, 7))
     return corrupted

@@ -16,11 +16,13 @@ const MAX_VALUE_CHARS = 32
 
 export class TraceWriter {
   readonly #options: TraceWriterOptions
+  readonly #isOn: boolean
   readonly #numbers = new Map<EndpointId, number>()
   readonly #lastRows = new Map<EndpointId, string>()
 
   constructor(options: TraceWriterOptions) {
     this.#options = options
+    this.#isOn = options.trace.isOn
   }
 
   /** Gives a new endpoint the next number, which stands for the endpoint in the trace hash. */
@@ -29,6 +31,7 @@ export class TraceWriter {
   }
 
   hashEvent(kind: Parameters<SimTrace['hashEvent']>[1], id: EndpointId, content: Uint8Array | string | null): void {
+    if (!this.#isOn) return
     const { trace, now } = this.#options
     trace.hashEvent(now(), kind, this.#numbers.get(id) ?? 0, content)
   }
@@ -38,6 +41,7 @@ export class TraceWriter {
   }
 
   logRequest(client: EndpointId, operation: Operation): void {
+    if (!this.#isOn) return
     const value = JSON.stringify(operation.value)
     this.hashEvent('invoke', client, `${operation.f} ${operation.key} ${value}`)
     const shown = operation.value === null ? '' : ` ${value.slice(0, MAX_VALUE_CHARS)}`
@@ -48,6 +52,7 @@ export class TraceWriter {
   }
 
   logResult(client: EndpointId, result: OperationResult): void {
+    if (!this.#isOn) return
     this.hashEvent('result', client, JSON.stringify(result))
     const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-MAX_VALUE_CHARS) : (result.code ?? '')
     const text = `${client} hears ${result.outcome} ${answer}`.trimEnd()
@@ -56,8 +61,8 @@ export class TraceWriter {
 
   /** Logs one step of a node: a trace row if its displayed status changed, and one for each event that the mode has text for. */
   logStep(id: EndpointId, status: unknown, events: readonly MachineEvent[]): void {
-    const { checker, mode, trace } = this.#options
-    if (!trace.hasRows) return
+    if (!this.#isOn) return
+    const { checker, mode } = this.#options
     const row = checker.needsStatus ? checker.formatStatus(id, status) : null
     if (row !== null && row !== this.#lastRows.get(id)) {
       this.#lastRows.set(id, row)

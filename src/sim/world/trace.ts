@@ -20,8 +20,8 @@ const KIND_NUMBERS: Readonly<Record<TraceKind, number>> = {
 export type RowListener = (row: string, atUs: number) => void
 
 export class SimTrace {
-  /** Whether readable rows are wanted. The hash does not depend on them. */
-  readonly hasRows: boolean
+  /** Whether anything is recorded. If not, the trace has neither rows nor a hash. */
+  readonly isOn: boolean
   readonly #rows: string[] = []
   readonly #onRow: RowListener | null
   readonly #header = new Float64Array(4)
@@ -29,8 +29,8 @@ export class SimTrace {
   #low = 0
   #high = 0x9e3779b9
 
-  constructor(onRow: RowListener | null, keepsTail = true) {
-    this.hasRows = keepsTail || onRow !== null
+  constructor(onRow: RowListener | null, isOn = true) {
+    this.isOn = isOn || onRow !== null
     this.#onRow = onRow
   }
 
@@ -51,7 +51,7 @@ export class SimTrace {
 
   /** Adds a human-readable row. Only the most recent rows are retained. */
   addRow(atUs: number, text: string): void {
-    if (!this.hasRows) return
+    if (!this.isOn) return
     const line = `${(atUs / 1000).toFixed(3).padStart(11)} ${text}`
     this.#onRow?.(line, atUs)
     this.#rows.push(line)
@@ -63,7 +63,8 @@ export class SimTrace {
   }
 
   /** Returns the hash of all events so far as sixteen hex digits. Identical runs have the same hash. */
-  hash(): string {
+  hash(): string | null {
+    if (!this.isOn) return null
     return [this.#high, this.#low].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
   }
 }

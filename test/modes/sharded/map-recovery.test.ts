@@ -8,6 +8,7 @@ import { asShardControllerStatus } from '../../../src/modes/sharded/view.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
 import type { ClusterInspector } from '../../../src/protocol/mode.ts'
+import type { DatagramContent } from '../../../src/runtime/node/wire/object-datagram.ts'
 import { messagesIn } from '../../../src/sim/world/datagram-decoder.ts'
 
 const KEYS = ['anna', 'ben', 'city', 'dora', '7']
@@ -26,7 +27,7 @@ function dieAt(scene: ShardScene, f: string, arrives: boolean): void {
   const { world } = scene
   const pass = world.transmit.bind(world)
   let isOver = false
-  world.transmit = (from: EndpointId, to: EndpointId, bytes: Uint8Array): void => {
+  world.transmit = (from: EndpointId, to: EndpointId, bytes: DatagramContent): void => {
     const isIt = from === 'v0' && [...messagesIn(bytes)].some((message) => (message as { f?: string }).f === f)
     if (isIt && !isOver) {
       isOver = true
@@ -200,7 +201,7 @@ test('a delayed command from before the recovery changes nothing', () => {
   const { world } = scene
   scene.sendAndWait('c1', 'put', KEY, 'Oslo')
   const { part, group, other } = scene.locate()
-  const late: (readonly [EndpointId, EndpointId, Uint8Array])[] = []
+  const late: (readonly [EndpointId, EndpointId, DatagramContent])[] = []
   const pass = world.transmit.bind(world)
   world.transmit = (from, to, bytes) => {
     const isDrop = from === 'v0' && [...messagesIn(bytes)].some((message) => (message as { f?: string }).f === 'part-drop')

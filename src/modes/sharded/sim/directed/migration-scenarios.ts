@@ -1,6 +1,7 @@
 /** Hand-written simulator scenarios that expose the deliberate bugs (known-bad variants) in shard migration. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { MS, SECOND } from '../../../../protocol/time.ts'
+import type { DatagramContent } from '../../../../runtime/node/wire/object-datagram.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { messagesIn } from '../../../../sim/world/datagram-decoder.ts'
 import { waitForLeaderAmong } from '../../../raft/sim/directed/restart-scenarios.ts'
@@ -47,9 +48,9 @@ export function delayedDropCommand(bug: string, seed: number): void {
   const scene = sceneOf(bug, seed)
   const { part: shard, group, other } = scene.locate()
   const { world } = scene
-  const delayed: (readonly [from: EndpointId, to: EndpointId, bytes: Uint8Array])[] = []
+  const delayed: (readonly [from: EndpointId, to: EndpointId, bytes: DatagramContent])[] = []
   const pass = world.transmit.bind(world)
-  const isDrop = (from: EndpointId, bytes: Uint8Array): boolean =>
+  const isDrop = (from: EndpointId, bytes: DatagramContent): boolean =>
     from === CONTROLLER && [...messagesIn(bytes)].some((message) => (message as { f?: string }).f === 'part-drop')
   world.transmit = (from, to, bytes) => {
     if (isDrop(from, bytes)) delayed.push([from, to, bytes])
