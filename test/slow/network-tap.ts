@@ -1,11 +1,12 @@
 /**
  * A tap between every process and the shim. It forwards and records all datagrams, and can inject its own under any sender. Each endpoint
  * gets two sockets. Other endpoints treat its `face` socket as its virtual address, and the shim treats its `proxy` socket as the endpoint
- * itself.
+ * itself. Processes exchange coalesced packets with the tap, and the tap exchanges plain datagrams with the shim, so that each is counted.
  */
 import { createSocket, type Socket } from 'node:dgram'
 import type { Shim } from '../../src/network/types.ts'
 import type { EndpointId } from '../../src/protocol/machine.ts'
+import { PacketWriter, readPacket } from '../../src/runtime/process/udp/packet.ts'
 
 const HOST = '127.0.0.1'
 /** How many datagrams to keep per pair of endpoints for mutation and replay. The earliest and the latest ones are kept. */
@@ -14,6 +15,7 @@ const REMEMBERED = 64
 interface Side {
   readonly face: Socket
   readonly proxy: Socket
+  readonly facePort: number
   virtualPort: number
   realPort: number | null
 }
@@ -64,8 +66,10 @@ export class Tap {
 
   /** Sends a datagram directly to the process of `to`, as if it came from the virtual address of `from`. */
   toProcess(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
-    const { realPort } = this.#side(to)
-    if (realPort !== null) this.#side(from).face.send(bytes, realPort, HOST)
+    const { realPort, face, facePort } = this.#side(to)
+    const writer = new PacketWriter()
+    writer.add(this.#side(from).facePort, facePort, bytes)
+    if (realPort !== null) face.send(writer.take(), realPort, HOST)
   }
 
   /** Returns the endpoint's virtual and real port, for sending to it from an unregistered socket. */
@@ -90,9 +94,12 @@ export class Tap {
     const virtualPort = await this.#shim.open(id)
     const known = this.#sides.get(id)
     if (known !== undefined) return known.face.address().port
-    const side: Side = { face: await bound(), proxy: await bound(), virtualPort, realPort: null }
+    const face = await bound()
+    const side: Side = { face, facePort: face.address().port, proxy: await bound(), virtualPort, realPort: null }
     this.#sides.set(id, side)
-    side.face.on('message', (bytes, remote) => this.#sent(this.#whoseReal(remote.port), id, bytes))
+    side.face.on('message', (packet) =>
+      readPacket(packet, (from, to, bytes) => this.#sent(this.#whoseFace(from), this.#whoseFace(to), bytes)),
+    )
     side.proxy.on('message', (bytes, remote) => this.#came(this.#whoseVirtual(remote.port), id, bytes))
     return side.face.address().port
   }
@@ -103,8 +110,8 @@ export class Tap {
     await this.#shim.attach(id, side.proxy.address().port)
   }
 
-  #sent(from: EndpointId | null, to: EndpointId, bytes: Uint8Array): void {
-    if (from === null || !this.passes) return
+  #sent(from: EndpointId | null, to: EndpointId | null, bytes: Uint8Array): void {
+    if (from === null || to === null || !this.passes) return
     this.#remember({ from, to, bytes })
     this.relayed++
     this.toShim(from, to, bytes)
@@ -130,8 +137,8 @@ export class Tap {
     return side
   }
 
-  #whoseReal(port: number): EndpointId | null {
-    for (const [id, side] of this.#sides) if (side.realPort === port) return id
+  #whoseFace(port: number): EndpointId | null {
+    for (const [id, side] of this.#sides) if (side.facePort === port) return id
     return null
   }
 

@@ -37,9 +37,9 @@ export async function openBaselineCluster(run: Run, put: PutProfile, clients: nu
   try {
     const ports = await Promise.all(Array.from({ length: put.nodes }, (_, i) => shim.open(`f${i + 1}`)))
     await Promise.all(
-      ports.map(async (_, i) => {
+      ports.map(async (virtualPort, i) => {
         const replicas = Array.from({ length: put.replicas }, (_, step) => ports[(i + 1 + step) % put.nodes] ?? 0)
-        const config: BaselineNodeConfig = { file: join(folder.path, `f${i + 1}`), put, replicas }
+        const config: BaselineNodeConfig = { file: join(folder.path, `f${i + 1}`), put, port: virtualPort, replicas }
         const child = start([process.execPath, ...nodeFlags(mode), bundlePath('bare.js'), JSON.stringify(config)], {
           // Give each process its own OS session, like the lab's nodes. Linux divides CPU time by session, which affects the result.
           detached: true,
@@ -48,14 +48,13 @@ export async function openBaselineCluster(run: Run, put: PutProfile, clients: nu
         })
         processes.push(child)
         const [{ port }] = (await once(child, 'message')) as [{ readonly port: number }]
-        await shim.attach(`f${i + 1}`, port)
+        await shim.attach(`f${i + 1}`, port, 'coalesced')
       }),
     )
-    const realPorts = await callWorker<number[]>(thread, { type: 'open', clients, put })
-    for (const [i, port] of realPorts.entries()) {
-      await shim.open(`g${i + 1}`)
-      await shim.attach(`g${i + 1}`, port)
-    }
+    const clientIds = Array.from({ length: clients }, (_, i) => `g${i + 1}`)
+    const clientPorts = await Promise.all(clientIds.map((id) => shim.open(id)))
+    const sharedPort = await callWorker<number>(thread, { type: 'open', ports: clientPorts, put })
+    await Promise.all(clientIds.map((id) => shim.attach(id, sharedPort, 'coalesced')))
     const entryPorts = ports.slice(0, put.entrances)
     const pids = processes.flatMap(({ pid }) => pid ?? [])
     return { pids, run: (count, ms) => callWorker<BaselineResult>(thread, { type: 'run', nodes: entryPorts, clients: count, ms }), close }

@@ -5,14 +5,13 @@ import { isMainThread, parentPort } from 'node:worker_threads'
 import { assert } from '../../protocol/assert.ts'
 import { AdaptiveSync, MAX_BLOCKING_SYNC_BYTES } from '../../runtime/process/disk/adaptive-sync.ts'
 import { fillWithZeros } from '../../runtime/process/disk/zero-fill.ts'
-import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
+import { RelaySocket } from '../../runtime/process/udp/relay-socket.ts'
 import {
   type BaselineClientsRequest,
   type BaselineNodeConfig,
   type BaselineResult,
   FrameBatcher,
-  type PutProfile,
-  readFrames,
+  listenForFrames,
 } from './baseline-protocol.ts'
 
 const RETRY_AFTER_MS = 1_000
@@ -59,8 +58,8 @@ class BaselineLog {
 
 async function runNode(config: BaselineNodeConfig): Promise<void> {
   const { put: profile, replicas } = config
-  const socket = await openSocket()
-  const batcher = new FrameBatcher(profile, (bytes, port) => socket.send(bytes, port, LOOPBACK))
+  const socket = await RelaySocket.open()
+  const batcher = new FrameBatcher(profile, socket, config.port)
   const log = new BaselineLog(config)
   const puts = new Map<number, { readonly client: number; readonly id: number; copies: number }>()
   let last = 0
@@ -76,45 +75,38 @@ async function runNode(config: BaselineNodeConfig): Promise<void> {
     for (let putId = profile.inOrder ? (ackedUpTo.get(port) ?? 0) + 1 : upTo; putId <= upTo; putId++) countDurableCopy(putId)
     ackedUpTo.set(port, upTo)
   }
-  socket.on('message', (bytes, { port }) =>
-    readFrames(bytes, (kind, id) => {
-      if (kind === 'put') {
-        const putId = ++last
-        puts.set(putId, { client: port, id, copies: 0 })
-        for (const replica of replicas) batcher.add(replica, 'replicate', putId)
-        log.append(() => countDurableCopy(putId))
-      }
-      if (kind === 'replicate') {
-        log.append((last) => {
-          if (last || !profile.inOrder) batcher.add(port, 'ack', id)
-        })
-      }
-      if (kind === 'ack') onAck(port, id)
-    }),
-  )
+  listenForFrames(socket, config.port, (kind, id, port) => {
+    if (kind === 'put') {
+      const putId = ++last
+      puts.set(putId, { client: port, id, copies: 0 })
+      for (const replica of replicas) batcher.add(replica, 'replicate', putId)
+      log.append(() => countDurableCopy(putId))
+    }
+    if (kind === 'replicate') {
+      log.append((last) => {
+        if (last || !profile.inOrder) batcher.add(port, 'ack', id)
+      })
+    }
+    if (kind === 'ack') onAck(port, id)
+  })
   process.on('disconnect', () => process.exit(0))
-  process.send?.({ port: socket.address().port })
+  process.send?.({ port: socket.port })
 }
 
 class BaselineClients {
-  #sockets: Awaited<ReturnType<typeof openSocket>>[] = []
-  #put: PutProfile | null = null
+  #batchers: readonly FrameBatcher[] = []
   #onReply: (client: number, id: number) => void = () => {}
 
-  async open({ clients, put }: Extract<BaselineClientsRequest, { type: 'open' }>): Promise<number[]> {
-    this.#put = put
-    this.#sockets = await Promise.all(Array.from({ length: clients }, () => openSocket()))
-    this.#sockets.forEach((socket, client) => {
-      socket.on('message', (bytes) => readFrames(bytes, (_kind, id) => this.#onReply(client, id)))
-    })
-    return this.#sockets.map((socket) => socket.address().port)
+  /** Opens one client per virtual port, and returns the real port of the socket that they share. */
+  async open({ ports, put }: Extract<BaselineClientsRequest, { type: 'open' }>): Promise<number> {
+    const socket = await RelaySocket.open()
+    this.#batchers = ports.map((port) => new FrameBatcher(put, socket, port))
+    for (const [client, port] of ports.entries()) listenForFrames(socket, port, (_kind, id) => this.#onReply(client, id))
+    return socket.port
   }
 
   /** Measures for `ms`: each client sends a put to a random node, and waits for the answer before it sends the next. */
   async run({ nodes, clients, ms }: Extract<BaselineClientsRequest, { type: 'run' }>): Promise<BaselineResult> {
-    const put = this.#put
-    assert(put !== null, 'opened before the first run')
-    const batchers = this.#sockets.map((socket) => new FrameBatcher(put, (bytes, port) => socket.send(bytes, port, LOOPBACK)))
     const latencies: number[] = []
     const inFlight = new Map<number, { readonly id: number; readonly atMs: number }>()
     let last = Math.floor(Math.random() * 2 ** 31)
@@ -125,7 +117,7 @@ class BaselineClients {
     const begin = (client: number): void => {
       const id = next()
       inFlight.set(client, { id, atMs: performance.now() })
-      batchers[client]?.add(nodes[Math.floor(Math.random() * nodes.length)] ?? 0, 'put', id)
+      this.#batchers[client]?.add(nodes[Math.floor(Math.random() * nodes.length)] ?? 0, 'put', id)
     }
     this.#onReply = (client, id) => {
       const put = inFlight.get(client)

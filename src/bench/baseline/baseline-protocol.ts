@@ -1,5 +1,7 @@
 /** The wire format of the baseline store. A datagram holds several frames, each `length u16 · kind u8 · id u32 · padding`. */
 import { MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
+import { u16, u32 } from '../../runtime/node/wire/little-endian.ts'
+import type { RelaySocket } from '../../runtime/process/udp/relay-socket.ts'
 
 export type FrameKind = 'put' | 'replicate' | 'ack' | 'done'
 
@@ -45,11 +47,13 @@ const KINDS: readonly FrameKind[] = ['put', 'replicate', 'ack', 'done']
 export interface BaselineNodeConfig {
   readonly file: string
   readonly put: PutProfile
+  /** The virtual ports of this node and of the nodes that receive its copies. */
+  readonly port: number
   readonly replicas: readonly number[]
 }
 
 export type BaselineClientsRequest =
-  | { readonly type: 'open'; readonly clients: number; readonly put: PutProfile }
+  | { readonly type: 'open'; readonly ports: readonly number[]; readonly put: PutProfile }
   | { readonly type: 'run'; readonly nodes: readonly number[]; readonly clients: number; readonly ms: number }
 
 export interface BaselineResult {
@@ -61,13 +65,15 @@ export interface BaselineResult {
 /** Batches the frames of one event-loop turn by destination, into as few datagrams as possible. */
 export class FrameBatcher {
   readonly #sizes: PutProfile['frameBytes']
-  readonly #send: (bytes: Uint8Array, port: number) => void
+  readonly #socket: RelaySocket
+  readonly #fromPort: number
   readonly #pending = new Map<number, Uint8Array[]>()
   #scheduled = false
 
-  constructor({ frameBytes }: PutProfile, send: (bytes: Uint8Array, port: number) => void) {
+  constructor({ frameBytes }: PutProfile, socket: RelaySocket, fromPort: number) {
     this.#sizes = frameBytes
-    this.#send = send
+    this.#socket = socket
+    this.#fromPort = fromPort
   }
 
   add(port: number, kind: FrameKind, id: number): void {
@@ -80,7 +86,7 @@ export class FrameBatcher {
     else frames.push(frame)
     if (this.#scheduled) return
     this.#scheduled = true
-    setImmediate(() => this.#flush())
+    this.#socket.schedule(() => this.#flush())
   }
 
   #flush(): void {
@@ -90,22 +96,30 @@ export class FrameBatcher {
       let size = 0
       for (const frame of frames) {
         if (size + frame.length > MAX_DATAGRAM_BYTES) {
-          this.#send(Buffer.concat(batch), port)
+          this.#socket.send(this.#fromPort, port, Buffer.concat(batch))
           batch = []
           size = 0
         }
         batch.push(frame)
         size += frame.length
       }
-      this.#send(Buffer.concat(batch), port)
+      this.#socket.send(this.#fromPort, port, Buffer.concat(batch))
     }
     this.#pending.clear()
   }
 }
 
-export function readFrames(bytes: Buffer, onFrame: (kind: FrameKind, id: number) => void): void {
-  for (let at = 0; at + 7 <= bytes.length; at += Math.max(7, bytes.readUInt16LE(at))) {
-    const kind = KINDS[bytes[at + 2] ?? 0]
-    if (kind !== undefined) onFrame(kind, bytes.readUInt32LE(at + 3))
-  }
+/** Passes each frame that arrives for a virtual port to `onFrame`. */
+export function listenForFrames(socket: RelaySocket, port: number, onFrame: (kind: FrameKind, id: number, fromPort: number) => void): void {
+  socket.listen(port, {
+    receive: (fromPort, bytes) => {
+      for (let at = 0; at + 7 <= bytes.length; at += Math.max(7, u16(bytes, at))) {
+        const kind = KINDS[bytes[at + 2] ?? 0]
+        if (kind !== undefined) onFrame(kind, u32(bytes, at + 3), fromPort)
+      }
+    },
+    fail: (error) => {
+      throw error
+    },
+  })
 }

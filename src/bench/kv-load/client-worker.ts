@@ -1,6 +1,6 @@
 /** Worker thread that runs benchmark clients without recording a history. It is reused across measurements to keep its JIT warm. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { ClientEndpoint } from '../../drivers/machine/client-endpoint.ts'
+import { ClientEndpoint, openSharedSocket } from '../../drivers/machine/client-endpoint.ts'
 import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
@@ -15,6 +15,7 @@ const { mode: modeName, settings, nodes, runId, clients, keys, valueBytes } = wo
 assert(parentPort !== null, 'the clients run in a worker thread')
 const port = parentPort
 const post = (message: FromKvClients): void => port.postMessage(message)
+const socket = await openSharedSocket()
 
 class BenchClient {
   readonly id: EndpointId
@@ -35,6 +36,7 @@ class BenchClient {
     this.#endpoint = await ClientEndpoint.open({
       id: this.id,
       runId,
+      socket,
       machine: mode.createClient({ id: this.id, nodes, settings, random: seededRandom(`clients/${this.id}`) }),
       connect: (id, realPort, onAddresses) =>
         new Promise((resolve) => {

@@ -1,4 +1,4 @@
-/** Runs a protocol's client state machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
+/** Runs a protocol's client state machine on a UDP socket. Used by interactive clients, load clients and the health probe. */
 
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, InspectQuery, Machine, Operation } from '../../protocol/machine.ts'
@@ -6,6 +6,7 @@ import { PRINT_EVENT } from '../../protocol/machine.ts'
 import { EMPTY_STREAM } from '../../runtime/node/host-interface.ts'
 import { NodeCore } from '../../runtime/node/node-core.ts'
 import { SkewedClock } from '../../runtime/process/skewed-clock.ts'
+import { RelaySocket } from '../../runtime/process/udp/relay-socket.ts'
 import { type Addresses, UdpEndpoint } from '../../runtime/process/udp-event-loop.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
@@ -21,6 +22,8 @@ export interface ClientEndpointOptions extends ConnectionListener {
    * Defaults to a per-thread counter.
    */
   readonly incarnation?: number | undefined
+  /** A socket that the clients of this thread share. By default the client opens its own. */
+  readonly socket?: RelaySocket
   /** Registers the client's port with the lab's network, and resolves to all endpoints' addresses. `onAddresses` gets later updates. */
   connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
 }
@@ -30,6 +33,17 @@ export interface ClientEndpointOptions extends ConnectionListener {
  * its id.
  */
 let lastIncarnation = 0
+
+/** Opens the socket that the clients of a load share. Rejects with EnvironmentFailure if it cannot be opened. */
+export function openSharedSocket(): Promise<RelaySocket> {
+  return RelaySocket.open().catch(socketFailureOf("the load's clients"))
+}
+
+function socketFailureOf(user: string): (error: unknown) => never {
+  return (error) => {
+    throw new EnvironmentFailure(`cannot open a socket for ${user}: ${messageOf(error)}`, error)
+  }
+}
 
 export class ClientEndpoint implements ClientConnection {
   readonly #core: NodeCore
@@ -42,6 +56,7 @@ export class ClientEndpoint implements ClientConnection {
     core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
     const opening = UdpEndpoint.open({
       core,
+      socket: options.socket,
       clock: new SkewedClock(),
       onTurn: ({ results, events }) => {
         for (const event of events) {
@@ -52,9 +67,7 @@ export class ClientEndpoint implements ClientConnection {
       },
       onFailure: (error) => options.onFailure(error),
     })
-    const endpoint = await opening.catch((error: unknown) => {
-      throw new EnvironmentFailure(`cannot open a socket for ${id}: ${messageOf(error)}`, error)
-    })
+    const endpoint = await opening.catch(socketFailureOf(id))
     try {
       const updateAddresses = (addresses: Addresses): void => {
         endpoint.setAddresses(addresses)

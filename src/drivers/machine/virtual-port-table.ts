@@ -34,7 +34,7 @@ export class AddressBook {
 
   async attach(id: EndpointId, realPort: number): Promise<void> {
     try {
-      await this.#shim.attach(id, realPort)
+      await this.#shim.attach(id, realPort, 'coalesced')
     } catch (error) {
       throw new EnvironmentFailure(`cannot put ${id} on the network: ${messageOf(error)}`, error)
     }

@@ -1,52 +1,21 @@
 /** The relay's sending side: forwards datagrams to the receiver's process, paced to fit its socket buffer, and traces each outcome. */
 import type { Socket } from 'node:dgram'
 import { assert } from '../../protocol/assert.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import { DATAGRAM_HEADER_BYTES } from '../../runtime/process/udp/packet.ts'
 import { LOOPBACK } from '../../util/io/udp-socket.ts'
 import type { DropReason, LinkDatagram } from '../link-model.ts'
-import type { DatagramFate, ScheduledLink } from '../link-scheduler.ts'
+import type { DatagramFate } from '../link-scheduler.ts'
 import type { TraceRing } from './datagram-trace.ts'
-import { PacingQueue } from './pacing-queue.ts'
+import type { OutgoingDatagram, ProcessSocket, RelayLink } from './endpoints.ts'
 
-/** Maximum number of socket sends in progress per endpoint. Further datagrams are dropped as `send-error`. */
+/** Maximum number of datagrams whose send to one socket is in progress. Further datagrams are dropped as `send-error`. */
 const MAX_PENDING_SENDS = 65_536
-
-export class RelayEndpoint {
-  readonly id: EndpointId
-  readonly socket: Socket
-  /** The port on which the endpoint's process listens; null while it has no process. */
-  realPort: number | null = null
-  pendingSends = 0
-  /** The links that end at this endpoint, by sender. */
-  readonly inbound = new Map<EndpointId, RelayLink>()
-  /** Datagrams waiting for space in the endpoint's socket buffer. */
-  readonly pacingQueue = new PacingQueue<OutgoingDatagram>()
-
-  constructor(id: EndpointId, socket: Socket) {
-    this.id = id
-    this.socket = socket
-  }
-}
-
-export interface RelayLink extends ScheduledLink<Uint8Array> {
-  /** The sending endpoint, whose relay socket forwards the datagrams. Like the receiver `to`, it is null until its socket is open. */
-  source: RelayEndpoint | null
-  to: RelayEndpoint | null
-  readonly fromCode: number
-  readonly toCode: number
-  /** The callback passed to the socket's `send`. It updates the link's counters and never throws. */
-  readonly onSent: (error: Error | null, bytes: number) => void
-}
-
-interface OutgoingDatagram {
-  readonly wire: RelayLink
-  readonly passage: LinkDatagram
-  readonly length: number
-}
 
 export class Egress {
   readonly #trace: TraceRing
-  readonly #backlogged = new Set<RelayEndpoint>()
+  readonly #backlogged = new Set<ProcessSocket>()
+  /** The sockets for which a packet has been started in this event-loop iteration. */
+  #unsent: ProcessSocket[] = []
 
   constructor(trace: TraceRing) {
     this.#trace = trace
@@ -69,36 +38,62 @@ export class Egress {
       this.#record(wire, datagram, datagram.fate, nowMs)
       return datagram.fate
     }
-    const { to } = wire
-    const { length } = datagram.bytes
-    if (to === null || to.realPort === null || to.pacingQueue.tryPass(length, nowMs)) return this.#send(wire, datagram, nowMs)
-    if (!to.pacingQueue.enqueue({ wire, passage: datagram, length })) return this.#drop(wire, datagram, 'queue-full', nowMs)
-    this.#backlogged.add(to)
+    const receiver = wire.to?.processSocket ?? null
+    if (receiver === null) return this.#drop(wire, datagram, 'unmapped', nowMs)
+    const { pacingQueue, writer } = receiver
+    const outgoing = { wire, passage: datagram, length: DATAGRAM_HEADER_BYTES + datagram.bytes.length }
+    if (pacingQueue.tryPass(outgoing.length, nowMs, writer.fits(datagram.bytes.length) ? writer.length : 0))
+      return this.#send(outgoing, nowMs)
+    if (!pacingQueue.enqueue(outgoing)) return this.#drop(wire, datagram, 'queue-full', nowMs)
+    this.#backlogged.add(receiver)
     return 'passed'
   }
 
   /** Sends the queued datagrams that pacing now allows. Drops those whose link was blocked meanwhile. */
   flush(nowMs: number): void {
-    for (const endpoint of this.#backlogged) {
-      const { pacingQueue } = endpoint
+    for (const receiver of this.#backlogged) {
+      const { pacingQueue } = receiver
       for (let next = pacingQueue.next(nowMs); next !== undefined; next = pacingQueue.next(nowMs)) {
         if (next.wire.link.rules.cut) this.#drop(next.wire, next.passage, 'cut', nowMs)
-        else this.#send(next.wire, next.passage, nowMs)
+        else this.#send(next, nowMs)
       }
-      if (pacingQueue.nextMs === Number.POSITIVE_INFINITY) this.#backlogged.delete(endpoint)
+      if (pacingQueue.nextMs === Number.POSITIVE_INFINITY) this.#backlogged.delete(receiver)
     }
   }
 
-  #send(wire: RelayLink, datagram: LinkDatagram, nowMs: number): DatagramFate {
-    const { source } = wire
-    const port = wire.to?.realPort ?? null
-    if (port === null || source === null) return this.#drop(wire, datagram, 'unmapped', nowMs)
-    if (source.pendingSends >= MAX_PENDING_SENDS) return this.#drop(wire, datagram, 'send-error', nowMs)
-    source.pendingSends++
-    wire.delays.add(nowMs - datagram.arrivedMs)
-    source.socket.send(datagram.bytes, port, LOOPBACK, wire.onSent)
-    this.#record(wire, datagram, 'passed', nowMs)
+  /** Sends the started packets. This happens by itself after the socket reads of each event-loop iteration. */
+  readonly sendPackets = (): void => {
+    const receivers = this.#unsent
+    this.#unsent = []
+    for (const receiver of receivers) this.#sendPacket(receiver)
+  }
+
+  #send(outgoing: OutgoingDatagram, nowMs: number): DatagramFate {
+    const { wire, passage } = outgoing
+    const { source, to } = wire
+    if (source === null || to === null || to.processSocket === null) return this.#drop(wire, passage, 'unmapped', nowMs)
+    const receiver = to.processSocket
+    if (receiver.pendingSends >= MAX_PENDING_SENDS) return this.#drop(wire, passage, 'send-error', nowMs)
+    receiver.pendingSends++
+    wire.delays.add(nowMs - passage.arrivedMs)
+    if (receiver.framing === 'plain') transmit(source.socket, receiver, passage.bytes, [outgoing])
+    else {
+      if (receiver.writer.length === 0 && this.#unsent.push(receiver) === 1) setImmediate(this.sendPackets)
+      if (!receiver.writer.fits(passage.bytes.length)) this.#sendPacket(receiver)
+      receiver.writer.add(source.virtualPort, to.virtualPort, passage.bytes)
+      receiver.packed.push(outgoing)
+    }
+    this.#record(wire, passage, 'passed', nowMs)
     return 'passed'
+  }
+
+  /** Sends a packet from the virtual address of one of the socket's own endpoints, which is how the process recognizes the relay. */
+  #sendPacket(receiver: ProcessSocket): void {
+    const { packed, writer } = receiver
+    const addressee = packed[0]?.wire.to ?? null
+    assert(addressee !== null, 'a started packet holds a datagram')
+    receiver.packed = []
+    transmit(addressee.socket, receiver, writer.take(), packed)
   }
 
   #drop(wire: RelayLink, datagram: LinkDatagram, reason: DropReason, nowMs: number): DatagramFate {
@@ -111,4 +106,15 @@ export class Egress {
     const leftNs = fate === 'passed' ? Math.round(nowMs * 1e6) : Number.NaN
     this.#trace.push(wire.fromCode, wire.toCode, datagram.bytes, fate, Math.round(datagram.arrivedMs * 1e6), leftNs, datagram.damaged)
   }
+}
+
+/** Sends one UDP packet, and counts each of its datagrams on its link as passed or as dropped. */
+function transmit(socket: Socket, receiver: ProcessSocket, packet: Uint8Array, datagrams: readonly OutgoingDatagram[]): void {
+  socket.send(packet, receiver.port, LOOPBACK, (error) => {
+    receiver.pendingSends -= datagrams.length
+    for (const { wire, passage } of datagrams) {
+      if (error) wire.link.countDrop('send-error')
+      else wire.link.countPassed(passage.bytes.length)
+    }
+  })
 }

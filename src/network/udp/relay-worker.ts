@@ -57,7 +57,7 @@ function handleRequest(request: RelayRequest): RelayResponses[keyof RelayRespons
     case 'open':
       return relay.open(request.id)
     case 'attach':
-      relay.attach(request.id, request.port)
+      relay.attach(request.id, request.port, request.framing)
       return null
     case 'detach':
       relay.detach(request.id)

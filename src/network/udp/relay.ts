@@ -1,16 +1,19 @@
 /**
- * The UDP relay. Each endpoint has one relay socket, its virtual address. A datagram from i's real port to j's virtual socket passes the
- * link i → j, and is forwarded from i's virtual socket, so that j sees i as the sender. The relay never decodes messages.
+ * The UDP relay. Each endpoint has one relay socket, its virtual address. A datagram from i's real port to j's virtual address passes the
+ * link i → j, and reaches j's real port with i's virtual address as its sender. In a coalesced packet each datagram names both addresses,
+ * and passes its own link. The relay never decodes messages.
  */
 import type { EndpointId } from '../../protocol/machine.ts'
+import { readPacket } from '../../runtime/process/udp/packet.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import type { DelaySample } from '../delay-sampler.ts'
 import { DATAGRAMS } from '../link-model.ts'
 import { LinkScheduler, type ScheduledLink } from '../link-scheduler.ts'
 import { PreciseTimer } from '../precise-timer.ts'
-import type { FateCounts, LinkCounters, LinkUpdate } from '../types.ts'
+import type { FateCounts, Framing, LinkCounters, LinkUpdate } from '../types.ts'
 import { type PackedTrace, TraceRing } from './datagram-trace.ts'
-import { Egress, RelayEndpoint, type RelayLink } from './egress.ts'
+import { Egress } from './egress.ts'
+import { ProcessSocket, RelayEndpoint, type RelayLink } from './endpoints.ts'
 
 /** A failed request, which is reported to the caller while the relay keeps running. */
 export class RelayRequestError extends Error {
@@ -21,7 +24,8 @@ export class RelayRequestError extends Error {
 export class Relay {
   readonly #nowMs: () => number
   readonly #endpoints = new Map<EndpointId, RelayEndpoint>()
-  readonly #byRealPort = new Map<number, RelayEndpoint>()
+  readonly #byVirtualPort = new Map<number, RelayEndpoint>()
+  readonly #byRealPort = new Map<number, ProcessSocket>()
   readonly #links: LinkScheduler<Uint8Array, RelayLink>
   readonly #timer: PreciseTimer
   readonly #trace = new TraceRing()
@@ -35,51 +39,61 @@ export class Relay {
       finish: (wire, datagram, atMs) => this.#egress.finish(wire, datagram, atMs),
     })
     this.#nowMs = nowMs
-    this.#timer = new PreciseTimer(nowMs, () => this.#releaseDue(nowMs()))
+    this.#timer = new PreciseTimer(nowMs, () => {
+      this.#releaseDue(nowMs())
+      this.#egress.sendPackets()
+    })
   }
 
   /** Opens the relay socket that stands in for the endpoint, unless it is already open, and returns its port. */
   async open(id: EndpointId): Promise<number> {
     const existing = this.#endpoints.get(id)
-    if (existing !== undefined) return existing.socket.address().port
+    if (existing !== undefined) return existing.virtualPort
     const socket = await openSocket()
     const raced = this.#endpoints.get(id)
     if (raced !== undefined) {
       socket.close()
-      return raced.socket.address().port
+      return raced.virtualPort
     }
     const endpoint = new RelayEndpoint(id, socket)
     this.#endpoints.set(id, endpoint)
+    this.#byVirtualPort.set(endpoint.virtualPort, endpoint)
     for (const wire of this.#links.all()) this.#connectWire(wire, endpoint)
     socket.on('error', () => this.#socketErrors++)
     socket.on('message', (bytes, remote) => {
       const sender = remote.address === LOOPBACK ? this.#byRealPort.get(remote.port) : undefined
       if (sender === undefined) this.#unknownSenders++
-      else this.#onDatagram(sender.id, endpoint, bytes)
+      else this.#onPacket(sender, endpoint, bytes)
     })
-    return socket.address().port
+    return endpoint.virtualPort
   }
 
   async close(): Promise<void> {
     this.#timer.set(Number.POSITIVE_INFINITY)
+    this.#egress.sendPackets()
     await Promise.all([...this.#endpoints.values()].map(({ socket }) => new Promise<void>((resolve) => socket.close(() => resolve()))))
   }
 
-  attach(id: EndpointId, port: number): void {
+  attach(id: EndpointId, port: number, framing: Framing): void {
     const endpoint = this.#getEndpoint(id)
     if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new RelayRequestError(`${port} is no port`)
     this.detach(id)
-    // If another endpoint is still mapped to this port, unmap it. Its process must have exited, since a port has one owner at a time.
     const previous = this.#byRealPort.get(port)
-    if (previous !== undefined) previous.realPort = null
-    endpoint.realPort = port
-    this.#byRealPort.set(port, endpoint)
+    const isShared = framing === 'coalesced' && previous?.framing === framing
+    // A plain port has one owner at a time, so the process of an endpoint that is still mapped to it must have exited.
+    if (!isShared) for (const other of previous?.endpoints ?? []) this.detach(other.id)
+    const socket = isShared ? previous : new ProcessSocket(port, framing)
+    socket.endpoints.add(endpoint)
+    endpoint.processSocket = socket
+    this.#byRealPort.set(port, socket)
   }
 
   detach(id: EndpointId): void {
     const endpoint = this.#getEndpoint(id)
-    if (endpoint.realPort !== null) this.#byRealPort.delete(endpoint.realPort)
-    endpoint.realPort = null
+    const socket = endpoint.processSocket
+    endpoint.processSocket = null
+    socket?.endpoints.delete(endpoint)
+    if (socket?.endpoints.size === 0) this.#byRealPort.delete(socket.port)
   }
 
   /** Applies all link updates atomically and returns when they took effect. A link whose hold ends delivers its held datagrams. */
@@ -113,7 +127,7 @@ export class Relay {
   }
 
   virtualPorts(): Set<number> {
-    return new Set([...this.#endpoints.values()].map((endpoint) => endpoint.socket.address().port))
+    return new Set(this.#byVirtualPort.keys())
   }
 
   /** The smallest receive buffer of the relay's sockets, as the system reports it; 0 if none is open. */
@@ -142,11 +156,6 @@ export class Relay {
       toCode: this.#trace.codeOf(to),
       delays,
       hasReorderTimer: false,
-      onSent: (error, bytes) => {
-        if (wire.source !== null) wire.source.pendingSends--
-        if (error) link.countDrop('send-error')
-        else link.countPassed(bytes)
-      },
     }
     for (const id of [from, to]) {
       const endpoint = this.#endpoints.get(id)
@@ -162,12 +171,27 @@ export class Relay {
     endpoint.inbound.set(wire.link.from, wire)
   }
 
-  #onDatagram(from: EndpointId, to: RelayEndpoint, bytes: Uint8Array): void {
+  #onPacket(sender: ProcessSocket, addressee: RelayEndpoint, packet: Uint8Array): void {
     const nowMs = this.#nowMs()
     // Release due datagrams first, or an undelayed new datagram would overtake them.
     if (this.#links.nextAtMs <= nowMs) this.#releaseDue(nowMs)
-    this.#links.admit(to.inbound.get(from) ?? this.#links.get(from, to.id), bytes, nowMs)
+    if (sender.framing === 'plain') {
+      for (const from of sender.endpoints) this.#admit(from, addressee, packet, nowMs)
+    } else {
+      const isWhole = readPacket(packet, (fromPort, toPort, bytes) => {
+        const from = this.#byVirtualPort.get(fromPort)
+        const to = this.#byVirtualPort.get(toPort)
+        // A process may send only in the name of its own endpoints.
+        if (from?.processSocket !== sender || to === undefined) this.#unknownSenders++
+        else this.#admit(from, to, bytes, nowMs)
+      })
+      if (!isWhole) this.#unknownSenders++
+    }
     this.#setTimer()
+  }
+
+  #admit({ id }: RelayEndpoint, to: RelayEndpoint, bytes: Uint8Array, nowMs: number): void {
+    this.#links.admit(to.inbound.get(id) ?? this.#links.get(id, to.id), bytes, nowMs)
   }
 
   #setTimer(): void {

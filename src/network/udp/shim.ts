@@ -43,7 +43,8 @@ export function startShim({ seed, startNs }: ShimOptions): Shim {
   const thread = new RelayThread(new Worker(bundlePath('shim.cjs'), { workerData: data, name: 'shim', execArgv: [] }))
   return {
     open: (id) => thread.request<'open'>({ type: 'open', id }),
-    attach: async (id, realPort) => void (await thread.request<'attach'>({ type: 'attach', id, port: realPort })),
+    attach: async (id, realPort, framing = 'plain') =>
+      void (await thread.request<'attach'>({ type: 'attach', id, port: realPort, framing })),
     detach: async (id) => void (await thread.request<'detach'>({ type: 'detach', id })),
     apply: (updates) => thread.request<'apply'>({ type: 'apply', updates }),
     release: () => thread.request<'release'>({ type: 'release' }),

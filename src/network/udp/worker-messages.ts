@@ -1,7 +1,7 @@
 /** Messages between the main thread and the relay's worker thread. Each request has an id (`ticket`) and gets one response. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { DelaySample } from '../delay-sampler.ts'
-import type { FateCounts, LinkUpdate, ShimReport } from '../types.ts'
+import type { FateCounts, Framing, LinkUpdate, ShimReport } from '../types.ts'
 import type { PackedTrace } from './datagram-trace.ts'
 
 export interface ShimWorkerData {
@@ -12,7 +12,7 @@ export interface ShimWorkerData {
 
 export type RelayRequest =
   | { readonly type: 'open'; readonly id: EndpointId }
-  | { readonly type: 'attach'; readonly id: EndpointId; readonly port: number }
+  | { readonly type: 'attach'; readonly id: EndpointId; readonly port: number; readonly framing: Framing }
   | { readonly type: 'detach'; readonly id: EndpointId }
   | { readonly type: 'apply'; readonly updates: readonly LinkUpdate[] }
   | { readonly type: 'release' }

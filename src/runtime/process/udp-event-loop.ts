@@ -2,14 +2,12 @@
  * The event loop of a node or client on a UDP socket. It passes received datagrams to the state machine, runs one step (a turn), sends the
  * output, and sleeps until the next deadline.
  */
-import type { RemoteInfo, Socket } from 'node:dgram'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
-import { NamedCounters } from '../node/counters.ts'
 import { DrainPolicy } from '../node/drain-socket-before-timers.ts'
 import type { Datagram, Turn } from '../node/host-interface.ts'
 import type { NodeCore } from '../node/node-core.ts'
 import type { HostClock } from './skewed-clock.ts'
+import { type DatagramReceiver, RelaySocket } from './udp/relay-socket.ts'
 
 /** Each endpoint's virtual address: the port on 127.0.0.1 at which the network relay accepts datagrams for it. */
 export type Addresses = Readonly<Record<EndpointId, number>>
@@ -17,15 +15,14 @@ export type Addresses = Readonly<Record<EndpointId, number>>
 export interface UdpEndpointOptions {
   readonly core: NodeCore
   readonly clock: HostClock
-  readonly addresses?: Addresses
+  /** A socket to share with other endpoints of this thread, which the caller closes. By default the endpoint opens its own. */
+  readonly socket?: RelaySocket | undefined
   /** Called with each step's output before its datagrams are sent, so that an fsync can run in the background during the sending. */
   onTurn(turn: Turn): void
   /** Called if the core or machine throws, or the socket fails. The endpoint has then stopped and sends nothing more. */
   onFailure(error: unknown): void
 }
 
-/** Limit on the user-space send queue, which grows when the kernel's buffer is full. Further datagrams are dropped. */
-const MAX_SEND_QUEUE_BYTES = 8 * 1024 * 1024
 /** The longest delay given to `setTimeout`, which takes only 31 bits. A longer wait sets the timer again when it fires. */
 const MAX_TIMER_MS = 3_600_000
 
@@ -33,11 +30,16 @@ export class UdpEndpoint {
   readonly #core: NodeCore
   readonly #clock: HostClock
   readonly #options: UdpEndpointOptions
-  readonly #socket: Socket
+  readonly #socket: RelaySocket
   readonly #drain = new DrainPolicy()
-  readonly #dropped = new NamedCounters()
   readonly #ports = new Map<EndpointId, number>()
   readonly #ids = new Map<number, EndpointId>()
+  readonly #receiver: DatagramReceiver = {
+    receive: (fromPort, bytes) => this.#receive(fromPort, bytes),
+    fail: (error) => this.#fail(error),
+  }
+  /** This endpoint's own virtual port; null until an address table names it. */
+  #virtualPort: number | null = null
   #state: 'bound' | 'turning' | 'stopped' = 'bound'
   #scheduled = false
   #hasNewInput = false
@@ -45,27 +47,24 @@ export class UdpEndpoint {
   #timerAtMs = Number.POSITIVE_INFINITY
 
   static async open(options: UdpEndpointOptions): Promise<UdpEndpoint> {
-    return new UdpEndpoint(options, await openSocket())
+    return new UdpEndpoint(options, options.socket ?? (await RelaySocket.open()))
   }
 
-  private constructor(options: UdpEndpointOptions, socket: Socket) {
+  private constructor(options: UdpEndpointOptions, socket: RelaySocket) {
     this.#options = options
     this.#core = options.core
     this.#clock = options.clock
     this.#socket = socket
-    if (options.addresses !== undefined) this.setAddresses(options.addresses)
-    socket.on('message', (bytes, remote) => this.#receive(bytes, remote))
-    socket.on('error', (error) => this.#fail(error))
   }
 
   /** The port that the socket is bound to. Other endpoints reach it through a virtual port of the network relay. */
   get port(): number {
-    return this.#socket.address().port
+    return this.#socket.port
   }
 
-  /** Counts the datagrams that this endpoint dropped, by reason: `unknown-sender`, `unmapped`, `send-queue`, or a system error code. */
+  /** Counts what was dropped at this endpoint's socket, by reason. */
   get dropped(): Readonly<Record<string, number>> {
-    return this.#dropped.record
+    return this.#socket.dropped.record
   }
 
   /** Replaces the table of virtual addresses. Datagrams from or to other addresses are dropped. */
@@ -76,6 +75,8 @@ export class UdpEndpoint {
       this.#ports.set(id, port)
       this.#ids.set(port, id)
     }
+    this.#virtualPort ??= this.#ports.get(this.#core.id) ?? null
+    if (this.#virtualPort !== null && this.#state !== 'stopped') this.#socket.listen(this.#virtualPort, this.#receiver)
   }
 
   /** Starts stepping the node core, the first time immediately. `NodeCore.recover` must have been called before. */
@@ -91,45 +92,41 @@ export class UdpEndpoint {
     this.#schedule()
   }
 
-  /** Closes the socket. Nothing is sent or read after this call. */
-  close(): Promise<void> {
-    if (this.#state === 'stopped') return Promise.resolve()
-    this.#stop()
-    return new Promise((resolve) => this.#socket.close(resolve))
-  }
-
-  #stop(): void {
+  /** Stops the endpoint, and closes the socket unless it is shared. The endpoint sends and reads nothing after this call. */
+  async close(): Promise<void> {
+    if (this.#state === 'stopped') return
     this.#state = 'stopped'
     if (this.#timer !== null) clearTimeout(this.#timer)
-    this.#timer = null
+    if (this.#virtualPort !== null) this.#socket.listen(this.#virtualPort, null)
+    if (this.#options.socket === undefined) await this.#socket.close()
   }
 
   #fail(error: unknown): void {
     if (this.#state === 'stopped') return
-    this.#stop()
-    this.#socket.close()
+    void this.close()
     this.#options.onFailure(error)
   }
 
-  #receive(bytes: Uint8Array, remote: RemoteInfo): void {
-    if (this.#state === 'stopped') return
-    const from = remote.address === LOOPBACK ? this.#ids.get(remote.port) : undefined
+  #receive(fromPort: number, bytes: Uint8Array): void {
+    const from = this.#ids.get(fromPort)
     if (from === undefined) {
-      this.#dropped.add('unknown-sender')
+      this.#socket.dropped.add('unknown-sender')
       return
     }
     this.#core.receive(from, bytes)
     this.wake()
   }
 
-  /** Schedules a step of the node. Socket reads run before `setImmediate`, so one step handles all datagrams that arrived together. */
+  /** Schedules a step of the node. Socket reads run first, so one step handles all datagrams that arrived together. */
   #schedule(): void {
     if (this.#scheduled || this.#state !== 'turning') return
     this.#scheduled = true
-    setImmediate(() => {
-      this.#scheduled = false
-      if (this.#state === 'turning') this.#runTurn()
-    })
+    this.#socket.schedule(this.#onScheduled)
+  }
+
+  readonly #onScheduled = (): void => {
+    this.#scheduled = false
+    if (this.#state === 'turning') this.#runTurn()
   }
 
   #runTurn(): void {
@@ -156,14 +153,8 @@ export class UdpEndpoint {
     // `onTurn` may have closed the endpoint, and a halted node must not send.
     if (this.#state === 'stopped') return
     const port = this.#ports.get(to)
-    if (port === undefined) this.#dropped.add('unmapped')
-    else if (this.#socket.getSendQueueSize() > MAX_SEND_QUEUE_BYTES) this.#dropped.add('send-queue')
-    else this.#socket.send(bytes, port, LOOPBACK, this.#onSent)
-  }
-
-  /** Counts a failed send (EMSGSIZE, ENOBUFS) as a lost datagram, which every protocol tolerates. */
-  readonly #onSent = (error: Error | null): void => {
-    if (error !== null) this.#dropped.add('code' in error ? String(error.code) : error.message)
+    if (port === undefined || this.#virtualPort === null) this.#socket.dropped.add('unmapped')
+    else this.#socket.send(this.#virtualPort, port, bytes)
   }
 
   /**

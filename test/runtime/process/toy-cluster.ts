@@ -1,8 +1,9 @@
-/** Starts toy nodes as real processes, and talks to them as a client over its own UDP socket. */
+/** Starts toy nodes as real processes, and talks to them as a client through a relay in this thread. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { Relay } from '../../../src/network/udp/relay.ts'
 import type { Message } from '../../../src/protocol/machine.ts'
 import type { NodeCore } from '../../../src/runtime/node/node-core.ts'
 import {
@@ -101,6 +102,8 @@ export class ToyBench {
   readonly #core: NodeCore = makeCore('c1', this.machine, { durable: false })
   readonly #processes: ToyProcess[] = []
   readonly #outgoing: Message[] = []
+  readonly #relay = new Relay('toy', () => performance.now())
+  #addresses = {}
   #endpoint: UdpEndpoint | null = null
 
   async open(): Promise<void> {
@@ -114,6 +117,9 @@ export class ToyBench {
       throw error
     }
     this.#endpoint = await UdpEndpoint.open({ core: this.#core, clock: new SkewedClock(), onTurn: () => {}, onFailure })
+    this.#addresses = { n1: await this.#relay.open('n1'), c1: await this.#relay.open('c1') }
+    this.#relay.attach('c1', this.#endpoint.port, 'coalesced')
+    this.#endpoint.setAddresses(this.#addresses)
     this.#endpoint.start()
   }
 
@@ -149,9 +155,8 @@ export class ToyBench {
   /** Spawns a node, exchanges addresses with it, and waits for its first status. */
   async start(dataDir: string, more: Partial<NodeConfig> = {}): Promise<ToyProcess> {
     const node = this.spawn(this.config(dataDir, more))
-    const port = await node.bound()
-    this.#endpoint?.setAddresses({ n1: port })
-    node.tell({ type: 'go', addresses: { c1: this.#endpoint?.port ?? 0 } })
+    this.#relay.attach('n1', await node.bound(), 'coalesced')
+    node.tell({ type: 'go', addresses: this.#addresses })
     await until('the first status', () => node.of('status')[0])
     return node
   }
@@ -184,6 +189,7 @@ export class ToyBench {
   async close(): Promise<void> {
     for (const node of this.#processes) if (node.exit === null) await node.kill()
     await this.#endpoint?.close()
+    await this.#relay.close()
     rmSync(this.folder, { recursive: true, force: true })
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The load generator's worker thread. It runs all load clients, each on its own socket, so that rendering and checking on the main thread
- * cannot slow them.
+ * The load generator's worker thread. It runs all load clients on one socket, so that rendering and checking on the main thread cannot
+ * slow them.
  */
 
 import { parentPort, workerData } from 'node:worker_threads'
@@ -15,7 +15,7 @@ import type { Addresses } from '../../../runtime/process/udp-event-loop.ts'
 import { Ed25519Signatures } from '../../../util/io/ed25519-signatures.ts'
 import type { ClientConnection, ConnectionOptions } from '../../../workload/client-connection.ts'
 import { RunningLoad } from '../../../workload/load/running-load.ts'
-import { ClientEndpoint } from '../client-endpoint.ts'
+import { ClientEndpoint, openSharedSocket } from '../client-endpoint.ts'
 import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
 
 const { plan, mode: handle, bug, settings, nodes, epoch, runId, startNs } = workerData as LoadWorkerData
@@ -25,6 +25,7 @@ const post = (message: FromLoadWorker): void => port.postMessage(message)
 const clock = new RunClock(startNs)
 const mode = requireMachineMode(specialiseMode(await loadMode(handle), settings), 'the load thread')
 const signatures = new Ed25519Signatures(plan.seed)
+const socket = await openSharedSocket()
 type AddressListener = (addresses: Addresses) => void
 const connecting = new Map<EndpointId, { resolve: AddressListener; reject(error: Error): void; onAddresses: AddressListener }>()
 let load: RunningLoad | null = null
@@ -47,7 +48,11 @@ port.on('message', (message: ToLoadWorker) => {
       load?.set(message.name, message.value)
       break
     case 'stop':
-      void load?.stop().then((report) => post({ type: 'stopped', report }))
+      void load?.stop().then(async (report) => {
+        // The lab terminates this thread next. Node.js aborts the whole process if that happens while a socket receives.
+        await socket.close()
+        post({ type: 'stopped', report })
+      })
   }
 })
 
@@ -81,6 +86,7 @@ function connect(options: ConnectionOptions): Promise<ClientConnection> {
   return ClientEndpoint.open({
     ...options,
     runId,
+    socket,
     onEvent: (event) => {
       if (mode.createObserver !== undefined) post({ type: 'event', origin: { id, incarnation: epoch, atMs: clock.nowNs() / 1e6 }, event })
     },

@@ -14,6 +14,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Crc32 } from '../crc32-type.ts'
 import type { SendTimestamp } from '../logical-clock.ts'
 import { SlabAllocator } from '../slab-allocator.ts'
+import { setU16, setU32, u16, u32 } from './little-endian.ts'
 
 /**
  * Maximum datagram size. By default, macOS rejects datagrams over 9,216 bytes. On Linux, a datagram over 7,808 bytes takes 16 KiB of socket
@@ -158,26 +159,6 @@ export function readEnvelopeKind(head: Uint8Array): { readonly kind: EnvelopeKin
 
 function checksum(bytes: Uint8Array, crc32: Crc32): number {
   return crc32(bytes.subarray(AFTER_CRC), u32(bytes, 0))
-}
-
-// Header fields are read byte by byte, since creating a DataView for every datagram would be slower.
-
-function u16(bytes: Uint8Array, at: number): number {
-  return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8)
-}
-
-function u32(bytes: Uint8Array, at: number): number {
-  return (u16(bytes, at) | (u16(bytes, at + 2) << 16)) >>> 0
-}
-
-function setU16(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value
-  bytes[at + 1] = value >>> 8
-}
-
-function setU32(bytes: Uint8Array, at: number, value: number): void {
-  setU16(bytes, at, value)
-  setU16(bytes, at + 2, value >>> 16)
 }
 
 function writeAscii(bytes: Uint8Array, at: number, text: string): void {

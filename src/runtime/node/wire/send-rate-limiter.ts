@@ -11,15 +11,21 @@ export interface PacerLimits {
 }
 
 /**
- * The rate limit for sending from an endpoint to the network relay, which reads quickly. One burst takes a quarter of the buffer of the
- * relay socket that it is sent to.
+ * The rate limit from one endpoint to another. One burst takes a quarter of a socket's buffer, so that a large transfer leaves room for the
+ * traffic of other links.
  */
 export const SENDER_PACE: PacerLimits = { burstBytes: 106_496, bytesPerUs: 40 }
 /**
- * The rate limit for sending from the network relay to an endpoint, which receives from no one else. At this rate, the endpoint can stall
- * for 3 ms during a long burst without losing datagrams.
+ * The rate limit for a socket that has only one sender, as between a process and the relay. At this rate, the receiver can stall for 3 ms
+ * during a long burst without losing datagrams.
  */
 export const RECEIVER_PACE: PacerLimits = { burstBytes: 212_992, bytesPerUs: 64 }
+
+/** Scales `RECEIVER_PACE` up to a larger socket buffer. The receiver can stall for as long as with the default size. */
+export function receiverPaceFor(bufferBytes: number): PacerLimits {
+  const scale = Math.max(1, bufferBytes / (2 * RECEIVER_PACE.burstBytes))
+  return { burstBytes: scale * RECEIVER_PACE.burstBytes, bytesPerUs: scale * RECEIVER_PACE.bytesPerUs }
+}
 
 /** The least memory that Linux allocates for a datagram. The next two constants are its overhead for headers and for bookkeeping. */
 const MIN_ALLOCATION_BYTES = 576
@@ -41,9 +47,12 @@ export class Pacer {
     this.#limits = limits
   }
 
-  /** Returns true, and counts the datagram as sent, if it may be sent now. */
-  trySend(length: number, nowUs: number): boolean {
-    const bytes = socketBufferCost(length)
+  /**
+   * Returns true, and counts the datagram as sent, if it may be sent now. If it joins a packet that already has `packetBytes`, only the
+   * growth of that packet's cost counts.
+   */
+  trySend(length: number, nowUs: number, packetBytes = 0): boolean {
+    const bytes = socketBufferCost(packetBytes + length) - (packetBytes === 0 ? 0 : socketBufferCost(packetBytes))
     if (nowUs < this.#earliestSendUs(bytes)) return false
     this.#drainedAtUs = Math.max(this.#drainedAtUs, nowUs) + bytes / this.#limits.bytesPerUs
     return true

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { PacingQueue } from '../../../src/network/udp/pacing-queue.ts'
-import { RECEIVER_PACE, socketBufferCost } from '../../../src/runtime/node/wire/send-rate-limiter.ts'
+import { RECEIVER_PACE, socketBufferCost } from '../../../../src/runtime/node/wire/send-rate-limiter.ts'
+import { PacingQueue } from '../../../../src/runtime/process/udp/pacing-queue.ts'
 
 it("a burst from many links is paced to fit the receiver's buffer, in order", () => {
   const outflow = new PacingQueue<{ readonly length: number; readonly at: number }>()

@@ -1,20 +1,25 @@
 /**
- * An ordered queue that limits the rate of datagrams to one endpoint. Without it, a burst from many senders, or from a held link that is
- * released, would overflow the endpoint's socket buffer.
+ * An ordered queue that limits the rate of sends to one socket. Without it, a burst from many senders, or from a held link that is
+ * released, would overflow that socket's buffer.
  */
-import { Pacer, RECEIVER_PACE } from '../../runtime/node/wire/send-rate-limiter.ts'
-import { Fifo } from '../../util/fifo-queue.ts'
 
-/** Maximum datagrams queued per endpoint; large enough for many held links to be released at once. */
+import { Fifo } from '../../../util/fifo-queue.ts'
+import { Pacer, type PacerLimits, RECEIVER_PACE } from '../../node/wire/send-rate-limiter.ts'
+
+/** Maximum datagrams queued per socket; large enough for many held links to be released at once. */
 const MAX_QUEUED = 65_536
 
 export class PacingQueue<T extends { readonly length: number }> {
-  readonly #pacer = new Pacer(RECEIVER_PACE)
+  readonly #pacer: Pacer
   readonly #waiting = new Fifo<T>()
 
-  /** Returns true, and counts the datagram as sent, if it may be sent immediately. */
-  tryPass(length: number, nowMs: number): boolean {
-    return this.#waiting.length === 0 && this.#pacer.trySend(length, toUs(nowMs))
+  constructor(limits: PacerLimits = RECEIVER_PACE) {
+    this.#pacer = new Pacer(limits)
+  }
+
+  /** Returns true, and counts the datagram as sent, if it may be sent immediately. `packetBytes` is as in `Pacer.trySend`. */
+  tryPass(length: number, nowMs: number, packetBytes = 0): boolean {
+    return this.#waiting.length === 0 && this.#pacer.trySend(length, toUs(nowMs), packetBytes)
   }
 
   enqueue(item: T): boolean {
