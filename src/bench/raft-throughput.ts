@@ -1,4 +1,4 @@
-/** Compares Raft mode with the baseline store and etcd (if installed), in interleaved runs with equal clients and sockets. */
+/** Compares Raft mode with the baseline store and etcd (if installed), in interleaved runs with the same load. */
 import { Lab } from '../lab/lab.ts'
 import { runOptionsOf } from '../lab/open-lab.ts'
 import { openBaselineCluster } from './baseline/baseline-cluster.ts'

@@ -82,7 +82,7 @@ export interface ShimReport {
   readonly strangers: number
   /** Number of errors on the relay's sockets, except send errors, which are counted per link. */
   readonly socketErrors: number
-  /** Number of datagrams that the kernel dropped at the relay's sockets; null if the system does not report it. */
+  /** Number of UDP packets that the kernel dropped at the relay's sockets; null if the system does not report it. */
   readonly kernelDrops: number | null
   /** The longest stall of the relay thread's event loop since the last report, in milliseconds. */
   readonly stallMs: number

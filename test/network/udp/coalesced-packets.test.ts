@@ -1,0 +1,115 @@
+/** Tests that the relay treats each datagram of a coalesced packet on its own, with real sockets in one thread. */
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { OPEN_LINK } from '../../../src/network/types.ts'
+import { unpackTrace } from '../../../src/network/udp/datagram-trace.ts'
+import { Relay } from '../../../src/network/udp/relay.ts'
+import { PacketWriter, readPacket } from '../../../src/runtime/process/udp/packet.ts'
+import { RelaySocket } from '../../../src/runtime/process/udp/relay-socket.ts'
+import { openPeer, until } from './udp-peer.ts'
+
+const CLIENTS = ['l1', 'l2', 'l3']
+
+let relay: Relay
+/** The socket of n1, and the one that the clients share. */
+let node: RelaySocket
+let clients: RelaySocket
+let ports: Record<string, number>
+let received: string[]
+
+beforeEach(async () => {
+  relay = new Relay('1', () => performance.now())
+  ;[node, clients] = await Promise.all([RelaySocket.open(), RelaySocket.open()])
+  ports = {}
+  received = []
+  for (const id of ['n1', ...CLIENTS]) {
+    ports[id] = await relay.open(id)
+    relay.attach(id, socketOf(id).port, 'coalesced')
+    socketOf(id).listen(ports[id], {
+      receive: (from, bytes) => received.push(`${idOf(from)}>${id} ${Buffer.from(bytes).toString().trim()}`),
+      fail: (error) => received.push(error.message),
+    })
+  }
+})
+
+afterEach(() => Promise.all([relay.close(), node.close(), clients.close()]))
+
+const socketOf = (id) => (id === 'n1' ? node : clients)
+const idOf = (port) => Object.keys(ports).find((id) => ports[id] === port)
+
+function send(from, to, text, socket = socketOf(from)) {
+  socket.schedule(() => socket.send(ports[from], ports[to], Buffer.from(text)))
+}
+
+it("applies each link's rules, counters and trace to each datagram of a packet", async () => {
+  relay.apply([
+    { from: 'n1', to: 'l1', rules: { ...OPEN_LINK, cut: true } },
+    { from: 'n1', to: 'l2', rules: { ...OPEN_LINK, hold: true } },
+  ])
+  for (const id of CLIENTS) send('n1', id, `for ${id}`)
+  await until(() => received.length === 1, 'the datagram on the open link')
+  expect(relay.release()).toEqual({ passed: 1 })
+  await until(() => received.length === 2, 'the held datagram')
+  expect(received).toEqual(['n1>l3 for l3', 'n1>l2 for l2'])
+  expect(relay.counters()).toMatchObject({
+    'n1>l1': { passed: 0, dropped: { cut: 1 } },
+    'n1>l2': { passed: 1, bytes: 6 },
+    'n1>l3': { passed: 1, bytes: 6 },
+  })
+  const { records } = unpackTrace(relay.takeTrace())
+  expect(records.map(({ to, fate, bytes }) => `${to} ${fate} ${bytes}`)).toEqual(['l1 cut 6', 'l3 passed 6', 'l2 passed 6'])
+})
+
+it('the datagrams of one iteration reach a process in one packet', async () => {
+  const peer = await openPeer()
+  const packets = []
+  peer.socket.on('message', (packet) => {
+    const senders = []
+    readPacket(packet, (from) => senders.push(idOf(from)))
+    packets.push(senders)
+  })
+  relay.attach('n1', peer.port, 'coalesced')
+  for (const id of CLIENTS) send(id, 'n1', 'request')
+  await until(() => packets.length > 0, 'a packet')
+  await peer.close()
+  expect(packets).toEqual([CLIENTS])
+})
+
+it('a burst that the rate limit spreads out arrives whole and in order', async () => {
+  await node.close()
+  vi.stubEnv('SPLITBRAIN_SOCKET_BUFFER', '212992')
+  node = await RelaySocket.open()
+  vi.unstubAllEnvs()
+  node.listen(ports.n1, null)
+  relay.attach('n1', node.port, 'coalesced')
+  // The 40 large datagrams exceed the limit on one burst, but fit Linux's default buffer even if this thread stalls.
+  const texts = Array.from({ length: 60 }, (_, i) => `${i}`.padEnd(i % 3 === 0 ? 10 : 7_000))
+  for (const [i, text] of texts.entries()) send('n1', CLIENTS[i % 2], text)
+  await until(() => received.length === texts.length, 'every datagram')
+  expect(received).toEqual(texts.map((_, i) => `n1>${CLIENTS[i % 2]} ${i}`))
+})
+
+it('a process cannot send in the name of an endpoint of another process', async () => {
+  send('n1', 'l1', 'forged', clients)
+  send('l2', 'l1', 'real')
+  await until(() => received.length > 0, 'the real datagram')
+  expect([received, relay.strangers]).toEqual([['l2>l1 real'], 1])
+})
+
+it('detaching one endpoint leaves the others on its socket attached', async () => {
+  relay.detach('l1')
+  send('n1', 'l1', 'lost')
+  send('n1', 'l2', 'kept')
+  await until(() => received.length > 0, 'the datagram for l2')
+  expect(received).toEqual(['n1>l2 kept'])
+  expect(relay.counters()['n1>l1']).toMatchObject({ dropped: { unmapped: 1 } })
+})
+
+it('a process drops and counts a packet that did not come from the relay', async () => {
+  const stranger = await openPeer()
+  const writer = new PacketWriter()
+  writer.add(ports.l1, ports.n1, Buffer.from('past the relay'))
+  stranger.send(writer.take(), node.port)
+  await until(() => node.dropped.record['unknown-sender'] === 1, 'the count')
+  await stranger.close()
+  expect(received).toEqual([])
+})
