@@ -52,16 +52,22 @@ export function buildRing(history: readonly RingChange[], options: RingOptions, 
     }
   }
   const [replicas, preference] = [cachedLists(Math.min(n, members.length)), cachedLists(members.length)]
+  // Names are cached because they are used as map keys, and a newly built string has to be hashed again.
+  const names = new Array<string | undefined>(partitioning.partitions)
   return {
     members,
     partitions: partitioning.partitions,
     tokenCount: partitioning.slots.length,
     digest: historyDigestOf(history),
-    partitionOf: memoize((key) => partitioning.partitionAt(ringPositionOf(key))),
+    partitionOf: rememberLast((key) => partitioning.partitionAt(ringPositionOf(key))),
     preferenceListOf: preference,
     replicasOf: replicas,
     ownerOf: (partition) => replicas(partition)[0] ?? null,
-    nameOf: partitioning.nameOf,
+    nameOf: (partition) => {
+      const name = names[partition] ?? partitioning.nameOf(partition)
+      names[partition] = name
+      return name
+    },
     partitionAt: partitioning.partitionAt,
     endOf: partitioning.endOf,
     widthOf: partitioning.widthOf,
@@ -145,18 +151,15 @@ function successorIndex(positions: readonly number[], position: number): number 
   return low === positions.length ? 0 : low
 }
 
-const CACHE_GENERATION_SIZE = 8_192
-
-/** Caches key lookups, as hashing a key takes microseconds and a request needs it several times. Old entries are evicted in bulk. */
-function memoize(find: (key: string) => number): (key: string) => number {
-  let newer = new Map<string, number>()
-  let older = new Map<string, number>()
+/** Caches the last lookup, since a step asks for the same key several times. A larger cache would cost more than the hash that it saves. */
+function rememberLast(find: (key: string) => number): (key: string) => number {
+  let lastKey: string | null = null
+  let found = 0
   return (key) => {
-    const cached = newer.get(key)
-    if (cached !== undefined) return cached
-    const found = older.get(key) ?? find(key)
-    if (newer.size >= CACHE_GENERATION_SIZE) [older, newer] = [newer, new Map()]
-    newer.set(key, found)
+    if (key !== lastKey) {
+      found = find(key)
+      lastKey = key
+    }
     return found
   }
 }
