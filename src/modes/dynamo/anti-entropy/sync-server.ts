@@ -1,6 +1,7 @@
 /** Answers a peer's Merkle sync requests. The only state is a list of sessions that expire, so an aborted sync needs no cleanup. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
+import { withFields } from '../../../util/with-fields.ts'
 import { readKey } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { PartitionNames } from '../ring/partition-name-lookup.ts'
@@ -57,7 +58,7 @@ export class SyncServer {
       const session = readText(body.session, 64)
       if (partition === null || session === undefined) return 'malformed'
       const reply = this.#admit(`${from} ${session}`) ? buildReply(partition) : 'busy'
-      return typeof reply === 'string' ? reply : { ...reply, body: { ...reply.body, life: this.#ctx.incarnation } }
+      return typeof reply === 'string' ? reply : { body: withFields(reply.body, { life: this.#ctx.incarnation }), after: reply.after ?? 0 }
     })
   }
 
@@ -75,14 +76,14 @@ export class SyncServer {
   #compareRoots(body: MessageBody): SyncReply | SyncRefusal {
     const roots = parseRoots(body.roots)
     if (roots === undefined) return 'malformed'
-    const differ = roots.flatMap(([name, root]) => {
+    const { copies, transfers } = this.#ctx
+    const differ: string[] = []
+    const partial: string[] = []
+    for (const [name, root] of roots) {
       const partition = this.#names.find(name)
-      return partition !== null && this.#ctx.copies.tree(partition).root === root ? [] : [name]
-    })
-    const partial = roots.flatMap(([name]) => {
-      const partition = this.#names.find(name)
-      return partition !== null && this.#ctx.transfers.substitutesFor(partition) !== null ? [name] : []
-    })
+      if (partition === null || copies.tree(partition).root !== root) differ.push(name)
+      if (partition !== null && transfers.substitutesFor(partition) !== null) partial.push(name)
+    }
     return { body: { type: 'sync-differ', differ, partial } }
   }
 

@@ -1,5 +1,6 @@
 /** A partition's Merkle tree (Dynamo §4.7). A leaf is the XOR of its keys' hashes, so updates take constant time and commute. */
 import { assert } from '../../../protocol/assert.ts'
+import { formatLane } from '../../shared/replication/hash-chain.ts'
 import type { MerkleTree } from './merkle-tree.ts'
 
 /** The fan-out per level, for 1,024 leaves. Finding 10 differing keys among 10,000 takes about 200 hashes. */
@@ -84,7 +85,7 @@ export class XorMerkleTree implements MerkleTree {
     if (this.#hashes === null) return EMPTY_HASH
     this.#refresh(this.#hashes, level, index)
     const at = (LEVEL_START[level] ?? 0) + index
-    return hex(this.#hashes.high[at] ?? 0) + hex(this.#hashes.low[at] ?? 0)
+    return formatLane(this.#hashes.high[at] ?? 0) + formatLane(this.#hashes.low[at] ?? 0)
   }
 
   #refresh(hashes: Hashes, level: number, index: number): void {
@@ -92,10 +93,12 @@ export class XorMerkleTree implements MerkleTree {
     if (level === DEPTH || hashes.stale[at] !== 1) return
     const count = FAN_OUT[level] ?? 0
     const first = (LEVEL_START[level + 1] ?? 0) + index * count
-    let [high, low] = [0, 0]
+    let high = 0
+    let low = 0
     for (let i = 0; i < count; i++) {
       this.#refresh(hashes, level + 1, index * count + i)
-      const [childHigh, childLow] = [hashes.high[first + i] ?? 0, hashes.low[first + i] ?? 0]
+      const childHigh = hashes.high[first + i] ?? 0
+      const childLow = hashes.low[first + i] ?? 0
       // Skip empty children, so that an emptied tree has the same hash as a new one.
       if (childHigh === 0 && childLow === 0) continue
       mixPair(childHigh, childLow, i)
@@ -164,8 +167,4 @@ function mixPair(a: number, b: number, childIndex: number): void {
   }
   hashResult.high = high >>> 0
   hashResult.low = low >>> 0
-}
-
-function hex(word: number): string {
-  return word.toString(16).padStart(8, '0')
 }

@@ -38,8 +38,7 @@ export class ContextCache {
   #remember(key: string, context: ClientContext): ClientContext {
     this.#contexts.delete(key)
     this.#contexts.set(key, context)
-    const [oldest] = this.#contexts.keys()
-    if (this.#contexts.size > MAX_KEYS && oldest !== undefined) this.#contexts.delete(oldest)
+    if (this.#contexts.size > MAX_KEYS) this.#contexts.delete(this.#contexts.keys().next().value ?? '')
     return context
   }
 }

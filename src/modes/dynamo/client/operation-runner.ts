@@ -34,7 +34,8 @@ export class OperationRunner {
   }
 
   begin(): void {
-    const [plan, { key }] = [this.#plan, this.#operation]
+    const plan = this.#plan
+    const { key } = this.#operation
     switch (plan.kind) {
       case 'get':
       case 'append':
@@ -88,7 +89,8 @@ export class OperationRunner {
   }
 
   #onRead(reply: Done, versions: readonly ReadVersion[]): void {
-    const [{ key }, plan] = [this.#operation, this.#plan]
+    const { key } = this.#operation
+    const plan = this.#plan
     const seen = versions.map(({ op }) => op)
     const held = this.#host.session.recordRead(key, { causality: reply.context, ops: seen })
     const values = valuesOf(versions)
@@ -205,7 +207,8 @@ function failureReasonOf({ answer, refusal, attempts }: RequestOutcome): readonl
 
 /** Returns the distinct values, sorted, without tombstones. */
 function valuesOf(versions: readonly ReadVersion[]): readonly string[] {
-  return [...new Set(versions.flatMap(({ value }) => (value === null ? [] : [value])))].sort()
+  const values = versions.map(({ value }) => value).filter((value) => value !== null)
+  return values.length < 2 ? values : [...new Set(values)].sort()
 }
 
 /** Returns lines that tell the user how to resolve siblings. A long or unusual key is replaced by the placeholder `KEY`. */

@@ -36,7 +36,9 @@ function parseByType(body: MessageBody): DynamoReply | undefined {
     case 'unmet':
       return parseUnmet(body)
     case 'refused': {
-      const [code, why, maybe] = [readOneOf(body.code, REFUSAL_CODES), readText(body.why), readFlag(body.maybe)]
+      const code = readOneOf(body.code, REFUSAL_CODES)
+      const why = readText(body.why)
+      const maybe = readFlag(body.maybe)
       if (code === undefined || why === undefined || maybe === undefined) return undefined
       return { type: 'refused', code, why, maybe, ...parseOptionalHistory(body) }
     }
@@ -59,20 +61,25 @@ function parseOptionalHistory({ history }: MessageBody): { readonly history?: re
 }
 
 function parseDone(body: MessageBody): DynamoReply | undefined {
-  const [tally, context] = [parseTally(body), parseCausalContext(body.context)]
+  const tally = parseTally(body)
+  const context = parseCausalContext(body.context)
   const versions = readNullable(body.versions, (raw) => readList(raw, parseVersion, MAX_VERSIONS))
   return tally === undefined || context === undefined || versions === undefined ? undefined : { type: 'done', ...tally, context, versions }
 }
 
 function parseUnmet(body: MessageBody): DynamoReply | undefined {
-  const [tally, needed, maybe] = [parseTally(body), readCount(body.needed), readFlag(body.maybe)]
+  const tally = parseTally(body)
+  const needed = readCount(body.needed)
+  const maybe = readFlag(body.maybe)
   const missing = readList(body.missing, readEndpoint, MAX_NODES)
   if (tally === undefined || needed === undefined || maybe === undefined || missing === undefined) return undefined
   return { type: 'unmet', ...tally, needed, missing, maybe }
 }
 
 function parseTally(body: MessageBody): QuorumTally | undefined {
-  const [node, got, of] = [readEndpoint(body.node), readCount(body.got), readCount(body.of)]
+  const node = readEndpoint(body.node)
+  const got = readCount(body.got)
+  const of = readCount(body.of)
   const fallbacks = readList(body.standIns, (raw) => readPair(raw, readEndpoint, readEndpoint), MAX_NODES)
   return node === undefined || got === undefined || of === undefined || fallbacks === undefined
     ? undefined
@@ -81,6 +88,7 @@ function parseTally(body: MessageBody): QuorumTally | undefined {
 
 function parseVersion(raw: unknown): ReadVersion | undefined {
   const fields = readFields(raw)
-  const [op, value] = [parseWriteId(fields?.op), readValue(fields?.value)]
+  const op = parseWriteId(fields?.op)
+  const value = readValue(fields?.value)
   return op === undefined || value === undefined ? undefined : { op, value }
 }

@@ -201,11 +201,11 @@ class GetCoordinator {
 
 function parseReadReply(body: Readonly<Record<string, unknown>>): (ReplicaReadResult & { readonly other: MapMismatch | null }) | null {
   if (body.type !== 'copy') return null
-  const [copy, arriving] = [
-    readNullable(body.copy, parseCopy),
-    readNullable(body.arriving, (raw) => readList(raw, readEndpoint, MAX_SUBSTITUTES)),
-  ]
-  const [counts, countsIfSloppy, other] = [readCount(body.counts), readFlag(body.countsIfSloppy), parseMapMismatch(body.other)]
+  const copy = readNullable(body.copy, parseCopy)
+  const arriving = readNullable(body.arriving, (raw) => readList(raw, readEndpoint, MAX_SUBSTITUTES))
+  const counts = readCount(body.counts)
+  const countsIfSloppy = readFlag(body.countsIfSloppy)
+  const other = parseMapMismatch(body.other)
   if (copy === undefined || arriving === undefined || counts === undefined || countsIfSloppy === undefined || other === undefined)
     return null
   return { copy, arriving, counts, countsIfSloppy, other }

@@ -154,7 +154,8 @@ class PutCoordinator {
     const map = confirmedMapDigest(this.#ctx)
     const body: ReplicateRequest = { type: 'replicate', key, copy: this.#copy, home: target.hintFor, durable, cause: 'replicate', map }
     callWithRetry(this.#ctx, target.node, { ...body }, (reply) => {
-      const [other, counts] = reply?.type === 'replicated' ? [parseMapMismatch(reply.other), readCount(reply.counts)] : []
+      const other = reply?.type === 'replicated' ? parseMapMismatch(reply.other) : undefined
+      const counts = readCount(reply?.counts)
       if (other === undefined || counts === undefined) {
         this.#substitute(target, durable, substitutes)
         return

@@ -5,6 +5,7 @@ import type { QuorumTally } from '../rpc/client-messages.ts'
 import type { QuorumTarget } from './target-selection.ts'
 
 export function quorumTallyOf(ctx: NodeContext, counting: readonly QuorumTarget[]): QuorumTally {
-  const fallbacks = counting.flatMap(({ node, hintFor }): [EndpointId, EndpointId][] => (hintFor === null ? [] : [[node, hintFor]]))
+  const fallbacks: [EndpointId, EndpointId][] = []
+  for (const { node, hintFor } of counting) if (hintFor !== null) fallbacks.push([node, hintFor])
   return { node: ctx.id, got: counting.length, of: ctx.options.n, standIns: fallbacks }
 }

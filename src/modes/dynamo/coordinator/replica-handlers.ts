@@ -73,7 +73,9 @@ export function serveReplica(ctx: NodeContext): void {
 }
 
 function replicate(ctx: NodeContext, body: MessageBody, reply: Respond): void {
-  const [key, copy, hintFor] = [readKey(body.key), parseCopy(body.copy), readNullable(body.home, readEndpoint)]
+  const key = readKey(body.key)
+  const copy = parseCopy(body.copy)
+  const hintFor = readNullable(body.home, readEndpoint)
   if (key === undefined || copy === undefined || copy.versions.length === 0 || hintFor === undefined) {
     ctx.drop('malformed')
     return
@@ -82,7 +84,8 @@ function replicate(ctx: NodeContext, body: MessageBody, reply: Respond): void {
   const stored = storeCopyOrHint(ctx, key, copy, hintFor, cause, body.durable === true)
   if (stored === null) reply({ type: 'declined' } satisfies ReplicateReply)
   else {
-    const [other, counts] = [mapMismatchOf(ctx, key, body.map), maxWriteQuorumFor(ctx, key)]
+    const other = mapMismatchOf(ctx, key, body.map)
+    const counts = maxWriteQuorumFor(ctx, key)
     reply({ type: 'replicated', other, counts } satisfies ReplicateReply, stored.position, stored.stream)
   }
 }
@@ -125,7 +128,8 @@ export function readLocally(ctx: NodeContext, key: string): ReplicaReadResult {
   const holdsPartition = isReplica(ctx, key) || (membership.wasReplicaOf(key) && !transfers.hasHandedOff(partition))
   if (!holdsPartition) return readAsNonReplica(ctx, key)
   const arriving = transfers.substitutesFor(partition)?.slice(0, MAX_SUBSTITUTES) ?? null
-  const [counts, countsIfSloppy] = [transfers.maxReadQuorum(partition), transfers.countsInSloppyRead(partition)]
+  const counts = transfers.maxReadQuorum(partition)
+  const countsIfSloppy = transfers.countsInSloppyRead(partition)
   return { copy: localCopyOf(ctx, key), arriving, counts, countsIfSloppy }
 }
 

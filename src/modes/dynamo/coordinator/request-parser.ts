@@ -30,7 +30,9 @@ export function parseRequest(ctx: NodeContext, body: MessageBody): RequestParseR
   const terms = quorumSpecOf(ctx, body)
   if (typeof terms === 'string') return malformed(terms)
   if (type === 'get') return { ok: true, request: { type, key, terms } }
-  const [value, op, context] = [readValue(body.value), parseWriteId(body.op), readNullable(body.context ?? null, parseCausalContext)]
+  const value = readValue(body.value)
+  const op = parseWriteId(body.op)
+  const context = readNullable(body.context ?? null, parseCausalContext)
   if (value === undefined && typeof body.value === 'string') return { ok: false, code: 'too-large', why: 'values take 64 kB' }
   if (value === undefined) return malformed('a value is text')
   if (op === undefined) return malformed('a write has a name')
@@ -41,12 +43,15 @@ export function parseRequest(ctx: NodeContext, body: MessageBody): RequestParseR
 /** Returns the request's quorum parameters with the settings as defaults, or an error text. */
 function quorumSpecOf({ options }: NodeContext, body: MessageBody): QuorumSpec | string {
   const { r = options.r, w = options.w, quorum = options.quorum } = body as QuorumOverrides
-  for (const [name, count] of [['r', r] as const, ['w', w] as const]) {
-    if (!Number.isInteger(count) || count < 1) return `${name}=${formatValue(count)}: expected a whole number from 1 on`
-    if (count > options.n) return `${name}=${count} is more than n=${options.n}`
-  }
+  const why = checkQuorumSize('r', r, options.n) ?? checkQuorumSize('w', w, options.n)
+  if (why !== null) return why
   if (quorum !== 'sloppy' && quorum !== 'strict') return 'quorum is sloppy or strict'
   return { r, w, strict: quorum === 'strict' }
+}
+
+function checkQuorumSize(name: string, count: number, n: number): string | null {
+  if (!Number.isInteger(count) || count < 1) return `${name}=${formatValue(count)}: expected a whole number from 1 on`
+  return count > n ? `${name}=${count} is more than n=${n}` : null
 }
 
 function formatValue(value: unknown): string {

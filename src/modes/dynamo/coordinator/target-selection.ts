@@ -31,9 +31,10 @@ export function selectTargets(ctx: NodeContext, key: string, avoid: ReadonlySet<
   const partition = ring.partitionOf(key)
   if (avoid.size > 0 || !ctx.detector.allUp) return computePlan(ctx, ring, partition, avoid)
   const plans = HEALTHY_PLANS.get(ring) ?? new Map<number, TargetPlan>()
-  HEALTHY_PLANS.set(ring, plans)
-  const plan = plans.get(partition) ?? computePlan(ctx, ring, partition, avoid)
-  plans.set(partition, plan)
+  const cached = plans.get(partition)
+  if (cached !== undefined) return cached
+  const plan = computePlan(ctx, ring, partition, avoid)
+  HEALTHY_PLANS.set(ring, plans.set(partition, plan))
   return plan
 }
 

@@ -106,8 +106,8 @@ export type UpdateCause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merk
 export interface ReplicaStore {
   get(key: string): KeyCopy | null
   /**
-   * Merges a copy into the stored one. Returns the log position to sync before acknowledging, or null if the result is already durable or
-   * only buffered.
+   * Merges a copy into the stored one. Returns the log position to sync before acknowledging, which may be durable already. Returns null
+   * if there is nothing to wait for: the result was recovered from disk, or is only buffered.
    */
   merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
   /**
@@ -135,6 +135,8 @@ export interface ReplicaStore {
   /** Removes all copies, as after a disk loss. */
   clear(): void
   keysIn(partition: number): readonly string[]
+  /** Returns the keys whose copy has only tombstones. */
+  deletedKeys(): string[]
   partitions(): readonly number[]
   tree(partition: number): MerkleTree
   readonly size: number

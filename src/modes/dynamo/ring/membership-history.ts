@@ -9,13 +9,16 @@ import type { RingChange } from './ring-types.ts'
 
 /** Removes duplicates, and sorts the changes by Lamport time, node, kind and author. */
 export function sortChanges(history: readonly RingChange[]): readonly RingChange[] {
-  const sorted = [...history].sort(
-    (a, b) => a.at - b.at || compareText(a.node, b.node) || compareText(a.kind, b.kind) || compareText(a.by, b.by),
-  )
-  return sorted.filter((change, i) => {
-    const before = sorted[i - 1]
-    return before === undefined || before.at !== change.at || changeKeyOf(before) !== changeKeyOf(change)
-  })
+  return history.every(followsPrevious) ? history : [...history].sort(compareChanges).filter(followsPrevious)
+}
+
+function followsPrevious(change: RingChange, i: number, all: readonly RingChange[]): boolean {
+  const previous = i === 0 ? undefined : all[i - 1]
+  return previous === undefined || compareChanges(previous, change) < 0
+}
+
+function compareChanges(a: RingChange, b: RingChange): number {
+  return a.at - b.at || compareText(a.node, b.node) || compareText(a.kind, b.kind) || compareText(a.by, b.by)
 }
 
 function compareText(a: string, b: string): number {

@@ -65,7 +65,10 @@ export class CausalityGraph {
   }
 
   #walk(ops: Iterable<string>, older: string): 'covered' | 'uncovered' | 'unknown' {
-    if (Array.isArray(ops) && ops.includes(older)) return 'covered'
+    if (Array.isArray(ops)) {
+      if (ops.includes(older) || ops.some((op) => this.#ancestorCache.get(op)?.has(older) === true)) return 'covered'
+      if (ops.every((op) => this.#ancestorCache.has(op))) return 'uncovered'
+    }
     const visited = new Set<string>(ops)
     if (visited.has(older)) return 'covered'
     const stack = [...visited]

@@ -35,8 +35,8 @@ export class ClusterDisks {
    * progress.
    */
   coverageOn({ synced, written }: NodeDiskModel, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
-    const inSynced = this.#graph.coverage(synced.copiesOf(key).flatMap(writeIdsOf), op)
-    const inWritten = this.#graph.coverage(written.copiesOf(key).flatMap(writeIdsOf), op)
+    const inSynced = this.#graph.coverage(synced.writeIdsOf(key), op)
+    const inWritten = this.#graph.coverage(written.writeIdsOf(key), op)
     if (inSynced === 'uncovered' || inWritten === 'uncovered') return 'uncovered'
     return inSynced === 'unknown' || inWritten === 'unknown' ? 'unknown' : 'covered'
   }

@@ -67,7 +67,15 @@ export class RecoveredState {
   copiesOf(key: string): readonly KeyCopy[] {
     const copy = this.copies.get(key)
     const hints = this.hints.get(key)
-    return [...(copy === undefined ? [] : [copy]), ...(hints === undefined ? [] : hints.values())]
+    const own = copy === undefined ? [] : [copy]
+    return hints === undefined ? own : [...own, ...hints.values()]
+  }
+
+  /** Returns the ids of the writes in the node's own copy of the key and in all its hints. */
+  writeIdsOf(key: string): readonly string[] {
+    const ops: string[] = []
+    for (const { versions } of this.copiesOf(key)) for (const { op } of versions) ops.push(op)
+    return ops
   }
 
   /**

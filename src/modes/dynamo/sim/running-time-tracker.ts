@@ -8,14 +8,19 @@ import { SECOND } from '../../../protocol/time.ts'
 const MAX_STEP_GAP_US = SECOND
 
 export class RunningTimeTracker {
-  readonly #clocks = new Map<EndpointId, { readonly nowUs: number; readonly runningUs: number }>()
+  readonly #clocks = new Map<EndpointId, { nowUs: number; runningUs: number }>()
   /** Each node's running time at the moment of each marked event. */
   readonly #marks = new Map<string, ReadonlyMap<EndpointId, number>>()
 
   /** Records that the node took a step at `nowUs`, a time on its own clock. */
   stepped(node: EndpointId, nowUs: number): void {
-    const { nowUs: before, runningUs } = this.#clocks.get(node) ?? { nowUs, runningUs: 0 }
-    this.#clocks.set(node, { nowUs, runningUs: runningUs + Math.min(MAX_STEP_GAP_US, Math.max(0, nowUs - before)) })
+    const clock = this.#clocks.get(node)
+    if (clock === undefined) {
+      this.#clocks.set(node, { nowUs, runningUs: 0 })
+      return
+    }
+    clock.runningUs += Math.min(MAX_STEP_GAP_US, Math.max(0, nowUs - clock.nowUs))
+    clock.nowUs = nowUs
   }
 
   mark(event: string): void {

@@ -75,7 +75,8 @@ export class SuspicionTracker {
     const ofPeer = view.pending.get(to) ?? new Map<string, PendingRequest>()
     view.pending.set(to, ofPeer)
     ofPeer.set(id, { atUs: view.nowUs, key })
-    const [oldest] = ofPeer
+    if (ofPeer.size === 1) return
+    const oldest = ofPeer.entries().next().value
     if (oldest !== undefined && view.nowUs - oldest[1].atUs > MAX_HINT_DELAY_US) ofPeer.delete(oldest[0])
   }
 

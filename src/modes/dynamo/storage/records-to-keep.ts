@@ -38,8 +38,9 @@ export class LiveRecordIndex {
   add(position: number, record: DynamoRecord, bytes: number): void {
     this.#totalBytes += bytes
     const put = (subject: RecordSubject): void => {
-      this.delete(subject)
-      this.#records.set(indexKeyOf(subject), { subject, position, bytes })
+      const name = indexKeyOf(subject)
+      this.#remove(name)
+      this.#records.set(name, { subject, position, bytes })
       this.#liveBytes += bytes
     }
     switch (record.kind) {
@@ -67,8 +68,13 @@ export class LiveRecordIndex {
   }
 
   delete(subject: RecordSubject): void {
-    const name = indexKeyOf(subject)
-    this.#liveBytes -= this.#records.get(name)?.bytes ?? 0
+    this.#remove(indexKeyOf(subject))
+  }
+
+  #remove(name: string): void {
+    const record = this.#records.get(name)
+    if (record === undefined) return
+    this.#liveBytes -= record.bytes
     this.#records.delete(name)
   }
 }

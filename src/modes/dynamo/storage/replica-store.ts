@@ -10,6 +10,7 @@ import { ActorIdAllocator, canContinueActor } from '../versions/actor-ids.ts'
 import { isSameDot } from '../versions/causal-context.ts'
 import { RecentWrites } from '../versions/duplicate-write-tracker.ts'
 import { countSiblings } from '../versions/siblings.ts'
+import { isDeleted } from '../versions/tombstones.ts'
 import type { KeyCopy, ValueVersion } from '../versions/version-types.ts'
 import { PurgedTombstones } from './purged-tombstones.ts'
 import type { RecordSubject } from './records-to-keep.ts'
@@ -25,13 +26,18 @@ interface PartitionIndex {
   readonly dirty: Set<string>
 }
 
+interface StoredKey {
+  copy: KeyCopy
+  /** The log position of the key's newest record, or null if this incarnation has not written one. */
+  position: number | null
+}
+
 export class InMemoryReplicaStore implements ReplicaStore {
   readonly #ctx: NodeContext
   readonly #newTree: () => MerkleTree
-  readonly #copies = new Map<string, KeyCopy>()
+  readonly #copies = new Map<string, StoredKey>()
   readonly #partitions = new Map<number, PartitionIndex>()
-  /** The log position of each key's newest record, until that record is durable. */
-  readonly #unsyncedPositions = new Map<string, number>()
+  readonly #deletedKeys = new Set<string>()
   readonly #buffer: WriteBuffer
   readonly #actorIds: ActorIdAllocator
   readonly #recentWrites = new RecentWrites()
@@ -48,12 +54,16 @@ export class InMemoryReplicaStore implements ReplicaStore {
     this.repairLog = new RepairLog(ctx)
     this.#purged = new PurgedTombstones(ctx.versioning)
     this.#actorIds = new ActorIdAllocator(ctx.id, (copy, dot) => canContinueActor(copy, dot, ctx.options))
-    this.#buffer = new WriteBuffer(ctx, (key, copy) => this.#appendRecord(key, copy))
+    this.#buffer = new WriteBuffer(ctx, (key) => {
+      const stored = this.#copies.get(key)
+      assert(stored !== undefined, 'a buffered key is stored')
+      this.#appendRecord(key, stored)
+    })
   }
 
   recover(record: DynamoRecord): void {
     if (record.kind === 'copy') {
-      this.#copies.set(record.key, record.copy)
+      this.#copies.set(record.key, { copy: record.copy, position: null })
       this.#recentWrites.add(record.key, record.copy.versions)
     }
     if (record.kind === 'drop') {
@@ -78,7 +88,7 @@ export class InMemoryReplicaStore implements ReplicaStore {
   begin(): void {
     const { membership } = this.#ctx
     this.#reindex(membership.ring)
-    for (const [key, copy] of this.#copies) this.#countSiblings(key, copy)
+    for (const [key, { copy }] of this.#copies) this.#classify(key, copy)
     membership.onChange((before, now) => {
       if (!hasSamePartitions(before, now)) this.#reindex(now)
     })
@@ -89,20 +99,20 @@ export class InMemoryReplicaStore implements ReplicaStore {
   }
 
   get(key: string): KeyCopy | null {
-    return this.#copies.get(key) ?? null
+    return this.#copies.get(key)?.copy ?? null
   }
 
   merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer = false): number | null {
-    const own = this.#copies.get(key)
+    const stored = this.#copies.get(key)
     const tombstone = this.#purged.findSuperseding(key, copy)
-    if (own !== undefined && tombstone !== null) return this.#syncPositionOf(key, bypassBuffer)
+    if (stored !== undefined && tombstone !== null) return this.#syncPositionOf(key, stored, bypassBuffer)
     // If a deleted value arrives after its tombstone was purged, restore the tombstone, so that the delete also reaches other nodes that
     // hold the value.
-    const base = own ?? tombstone
+    const base = stored?.copy ?? tombstone
     const merged = this.withoutSupersededDuplicates(key, base === null ? copy : this.#ctx.versioning.merge(base, copy))
-    if (own !== undefined && isSameCopy(merged, own)) return this.#syncPositionOf(key, bypassBuffer)
+    if (stored !== undefined && isSameCopy(merged, stored.copy)) return this.#syncPositionOf(key, stored, bypassBuffer)
     this.repairLog.record(key, cause)
-    return this.#put(key, merged, bypassBuffer)
+    return this.#put(key, stored, merged, bypassBuffer)
   }
 
   actorFor(key: string, base: KeyCopy): string {
@@ -116,8 +126,8 @@ export class InMemoryReplicaStore implements ReplicaStore {
   }
 
   withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy {
-    this.#recentWrites.add(key, copy.versions)
-    return this.#ctx.options.versions === 'dotted' ? this.#recentWrites.withoutSuperseded(key, copy) : copy
+    const hasDuplicates = this.#recentWrites.add(key, copy.versions)
+    return hasDuplicates && this.#ctx.options.versions === 'dotted' ? this.#recentWrites.withoutSuperseded(key, copy) : copy
   }
 
   findRecentWrite(key: string, op: string): ValueVersion | null {
@@ -142,11 +152,12 @@ export class InMemoryReplicaStore implements ReplicaStore {
     if (!this.#copies.delete(key)) return
     this.#buffer.delete(key)
     this.#siblingCounts.delete(key)
+    this.#deletedKeys.delete(key)
     this.unsharedTombstones.delete(key)
     const partition = this.#partitions.get(this.#ctx.membership.ring.partitionOf(key))
     partition?.keys.delete(key)
     partition?.dirty.add(key)
-    this.#trackUntilDurable(key, this.#ctx.store({ kind: 'drop', key, reaped: purgedCopy }))
+    this.#lastPosition = this.#ctx.store({ kind: 'drop', key, reaped: purgedCopy })
   }
 
   clear(): void {
@@ -163,15 +174,24 @@ export class InMemoryReplicaStore implements ReplicaStore {
     return [...(this.#partitions.get(partition)?.keys ?? [])]
   }
 
+  deletedKeys(): string[] {
+    return [...this.#deletedKeys]
+  }
+
   partitions(): readonly number[] {
-    return [...this.#partitions].filter(([, { keys }]) => keys.size > 0).map(([partition]) => partition)
+    const nonEmpty: number[] = []
+    this.#partitions.forEach(({ keys }, partition) => {
+      if (keys.size > 0) nonEmpty.push(partition)
+    })
+    return nonEmpty
   }
 
   tree(partition: number): MerkleTree {
     const { tree, dirty } = this.#partition(partition)
+    if (dirty.size === 0) return tree
     for (const key of dirty) {
-      const copy = this.#copies.get(key)
-      tree.set(key, copy === undefined ? null : this.#ctx.versioning.digest(copy))
+      const copy = this.get(key)
+      tree.set(key, copy === null ? null : this.#ctx.versioning.digest(copy))
     }
     dirty.clear()
     return tree
@@ -191,46 +211,46 @@ export class InMemoryReplicaStore implements ReplicaStore {
     return max
   }
 
-  #put(key: string, copy: KeyCopy, bypassBuffer: boolean): number | null {
+  #put(key: string, existing: StoredKey | undefined, copy: KeyCopy, bypassBuffer: boolean): number | null {
     assert(
       copy.versions.length > 0 || copy.seen.dots.length > 0 || Object.keys(copy.seen.clock).length > 0,
       'a copy that is kept holds something',
     )
-    this.#copies.set(key, copy)
     const partition = this.#partition(this.#ctx.membership.ring.partitionOf(key))
-    partition.keys.add(key)
+    const stored = existing ?? { copy, position: null }
+    stored.copy = copy
+    if (existing === undefined) {
+      this.#copies.set(key, stored)
+      partition.keys.add(key)
+    }
     partition.dirty.add(key)
-    this.#countSiblings(key, copy)
+    this.#classify(key, copy)
     if (this.#ctx.options.durability !== 'all' && !bypassBuffer) {
-      this.#buffer.add(key, copy)
+      this.#buffer.add(key)
       return null
     }
     // Flush earlier buffered writes first, so that the disk never holds a later write without an earlier one.
     this.#buffer.delete(key)
     this.#buffer.flush()
-    this.#appendRecord(key, copy)
-    return this.#syncPositionOf(key, bypassBuffer)
+    this.#appendRecord(key, stored)
+    return stored.position
   }
 
-  #appendRecord(key: string, copy: KeyCopy): void {
-    this.#trackUntilDurable(key, this.#ctx.store({ kind: 'copy', key, copy }))
+  #appendRecord(key: string, stored: StoredKey): void {
+    this.#lastPosition = this.#ctx.store({ kind: 'copy', key, copy: stored.copy })
+    stored.position = this.#lastPosition
   }
 
-  #trackUntilDurable(key: string, position: number): void {
-    this.#lastPosition = position
-    this.#unsyncedPositions.set(key, position)
-    this.#ctx.whenDurable(position, () => {
-      if (this.#unsyncedPositions.get(key) === position) this.#unsyncedPositions.delete(key)
-    })
-  }
-
-  /** Returns the log position that must be durable for the key's copy to be safe, or null if it is durable already or buffered. */
-  #syncPositionOf(key: string, bypassBuffer: boolean): number | null {
+  /** Returns the log position that must be durable for the key's copy to be safe, or null if it was recovered or is buffered. */
+  #syncPositionOf(key: string, stored: StoredKey, bypassBuffer: boolean): number | null {
     if (bypassBuffer && this.#buffer.has(key)) this.#buffer.flush()
-    return this.#buffer.has(key) ? null : (this.#unsyncedPositions.get(key) ?? null)
+    return this.#buffer.has(key) ? null : stored.position
   }
 
-  #countSiblings(key: string, copy: KeyCopy): void {
+  /** Updates the indexes of deleted keys and of keys with siblings. */
+  #classify(key: string, copy: KeyCopy): void {
+    if (isDeleted(copy)) this.#deletedKeys.add(key)
+    else this.#deletedKeys.delete(key)
     const before = this.#siblingCounts.get(key) ?? 1
     const now = countSiblings(copy)
     if (now > 1) this.#siblingCounts.set(key, now)
@@ -259,12 +279,12 @@ export class InMemoryReplicaStore implements ReplicaStore {
 
 /** Whether two copies of a key, one derived from the other, are equal. Versions are compared by their ids, not by their values. */
 function isSameCopy(a: KeyCopy, b: KeyCopy): boolean {
-  const [left, right] = [Object.entries(a.seen.clock), b.seen.clock]
+  const actors = Object.keys(a.seen.clock)
   return (
     a.versions.length === b.versions.length &&
     a.seen.dots.length === b.seen.dots.length &&
-    left.length === Object.keys(right).length &&
-    left.every(([actor, n]) => right[actor] === n) &&
+    actors.every((actor) => a.seen.clock[actor] === b.seen.clock[actor]) &&
+    actors.length === Object.keys(b.seen.clock).length &&
     a.seen.dots.every((dot, i) => isSameDot(b.seen.dots[i], dot)) &&
     a.versions.every(({ dot, op }, i) => isSameDot(b.versions[i]?.dot, dot) && op === b.versions[i]?.op)
   )

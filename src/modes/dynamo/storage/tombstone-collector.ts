@@ -81,9 +81,10 @@ class TombstoneCollector implements NodeComponent {
     const { copies, membership } = this.#ctx
     if (this.#isCollecting || !membership.isMember) return
     if (this.#cursor.length === 0) {
-      this.#cursor = copies.partitions().flatMap((partition) => [...copies.keysIn(partition)])
-      for (const key of this.#watched.keys()) if (copies.get(key) === null) this.#watched.delete(key)
+      this.#cursor = copies.deletedKeys()
+      for (const key of this.#watched.keys()) if (!this.#isDeleted(key)) this.#watched.delete(key)
     }
+    if (this.#cursor.length === 0 && copies.unsharedTombstones.size === 0) return
     const due = this.#cursor.splice(-KEYS_PER_SCAN).filter((key) => this.#isDue(key))
     if (this.#ctx.bug === 'no-grace') for (const key of due) copies.drop(key)
     else this.#collect([...new Set([...due, ...this.#takeUnshared()])], new Set(due))

@@ -4,17 +4,17 @@
  */
 import { assert } from '../../../protocol/assert.ts'
 import type { NodeContext } from '../core/node-context.ts'
-import type { KeyCopy } from '../versions/version-types.ts'
 
 const MAX_BUFFERED = 1_000
 
 export class WriteBuffer {
   readonly #ctx: NodeContext
-  readonly #write: (key: string, copy: KeyCopy) => void
-  readonly #buffered = new Map<string, KeyCopy>()
+  /** Appends the key's current copy to the log. */
+  readonly #write: (key: string) => void
+  readonly #buffered = new Set<string>()
   #cancelTimer: (() => void) | null = null
 
-  constructor(ctx: NodeContext, write: (key: string, copy: KeyCopy) => void) {
+  constructor(ctx: NodeContext, write: (key: string) => void) {
     this.#ctx = ctx
     this.#write = write
   }
@@ -27,8 +27,8 @@ export class WriteBuffer {
     return this.#buffered.has(key)
   }
 
-  add(key: string, copy: KeyCopy): void {
-    this.#buffered.set(key, copy)
+  add(key: string): void {
+    this.#buffered.add(key)
     if (this.#buffered.size >= MAX_BUFFERED) this.flush()
     else this.#cancelTimer ??= this.#ctx.after(this.#ctx.options.flushUs, () => this.flush())
     assert(this.#buffered.size < MAX_BUFFERED, 'the write buffer is bounded')
@@ -44,8 +44,8 @@ export class WriteBuffer {
     if (this.#buffered.size === 0 && this.#cancelTimer === null) return
     this.#cancelTimer?.()
     this.#cancelTimer = null
-    const entries = [...this.#buffered]
+    const keys = [...this.#buffered]
     this.#buffered.clear()
-    for (const [key, copy] of entries) this.#write(key, copy)
+    for (const key of keys) this.#write(key)
   }
 }

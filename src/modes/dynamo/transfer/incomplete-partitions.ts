@@ -41,9 +41,12 @@ export function unmergedSources({ sources, merged }: IncompletePartition): reado
  * themselves count for R.
  */
 export function maxReadQuorumOf({ merged, substitutes }: IncompletePartition): number {
-  const counted = substitutes.flatMap((node) => merged.get(node) ?? []).sort((a, b) => b - a)
-  const short = counted.findIndex((maxR, i) => maxR < i + 1)
-  return short < 0 ? counted.length : short
+  for (let r = Math.min(merged.size, substitutes.length); r > 0; r--) {
+    let counted = 0
+    for (const node of substitutes) if ((merged.get(node) ?? 0) >= r) counted++
+    if (counted >= r) return r
+  }
+  return 0
 }
 
 /**
@@ -51,11 +54,12 @@ export function maxReadQuorumOf({ merged, substitutes }: IncompletePartition): n
  * fallback nodes.
  */
 export function hasMergedCompleteSource({ merged }: IncompletePartition): boolean {
-  return [...merged.values()].some((maxR) => maxR > 0)
+  for (const maxR of merged.values()) if (maxR > 0) return true
+  return false
 }
 
 export function hasNoCompleteSource(entry: IncompletePartition): boolean {
-  return unmergedSources(entry).length === 0 && !hasMergedCompleteSource(entry)
+  return entry.sources.every((node) => entry.merged.has(node)) && !hasMergedCompleteSource(entry)
 }
 
 /**

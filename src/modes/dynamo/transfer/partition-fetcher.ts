@@ -8,6 +8,7 @@ import { reached } from '../../../protocol/situations.ts'
 import type { SyncGoal } from '../anti-entropy/sync-session.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-name-lookup.ts'
+import type { PartitionedRing } from '../ring/ring-builder.ts'
 import { situations } from '../situations.ts'
 import { BulkRootCheck } from './bulk-merkle-root-check.ts'
 import {
@@ -55,6 +56,8 @@ export class IncomingPartitions {
   readonly #wake: () => void
   #incomplete: Map<string, IncompletePartition> = new Map()
   readonly #fetches = new Map<string, FetchState>()
+  /** A cache of the incomplete partitions that this node replicates under `ring`. Null after the set of them has changed. */
+  #own: { readonly ring: PartitionedRing; readonly partitions: readonly number[] } | null = null
   #isWaiting = false
   #isPersistScheduled = false
   /** Whether this node lost its disk, in which case it may have fallen back to an outdated membership map. */
@@ -78,12 +81,14 @@ export class IncomingPartitions {
   /** Starts over with the partitions that are incomplete under the current ring. */
   reset(incomplete: IncompletePartitions): void {
     this.#incomplete = new Map(this.#ctx.bug === 'count-at-once' ? [] : incomplete)
+    this.#own = null
     this.#fetches.clear()
     this.#rootCheck.clear()
     this.#witnesses.clear()
   }
 
   get(partition: number): IncompletePartition | null {
+    if (this.#incomplete.size === 0) return null
     return this.#incomplete.get(this.#ctx.membership.ring.nameOf(partition)) ?? null
   }
 
@@ -126,12 +131,14 @@ export class IncomingPartitions {
    * source. Sources that are down members are ignored.
    */
   get waiting(): readonly number[] {
+    return this.#ownIncomplete().filter((partition) => this.#isWaitingFor(partition))
+  }
+
+  #isWaitingFor(partition: number): boolean {
     const { membership, detector } = this.#ctx
     const isDownMember = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
-    return this.#ownIncomplete().filter((partition) => {
-      const entry = this.get(partition)
-      return !this.#countsInQuorum(partition) || (entry !== null && !unmergedSources(entry).every(isDownMember))
-    })
+    const entry = this.get(partition)
+    return (entry !== null && !unmergedSources(entry).every(isDownMember)) || !this.#countsInQuorum(partition)
   }
 
   #countsInQuorum(partition: number): boolean {
@@ -146,18 +153,29 @@ export class IncomingPartitions {
 
   #ownIncomplete(): readonly number[] {
     const { membership, id } = this.#ctx
-    return [...this.#incomplete.keys()].flatMap((name) => {
+    const { ring } = membership
+    if (this.#own?.ring === ring) return this.#own.partitions
+    const partitions: number[] = []
+    for (const name of this.#incomplete.keys()) {
       const partition = this.#names.find(name)
-      return partition !== null && membership.ring.replicasOf(partition).includes(id) ? [partition] : []
-    })
+      if (partition !== null && ring.replicasOf(partition).includes(id)) partitions.push(partition)
+    }
+    this.#own = { ring, partitions }
+    return partitions
   }
 
   fetch(): void {
+    const partitions = this.#ownIncomplete()
+    if (partitions.length > 0) this.#advance(partitions)
+    this.#reportCompletion()
+  }
+
+  #advance(partitions: readonly number[]): void {
     const { ring } = this.#ctx.membership
     const unasked = new Map<EndpointId, string[]>()
     const awaited = new Map<EndpointId, string[]>()
-    const partitions = this.#ownIncomplete()
-    const allSources = new Set(partitions.flatMap((partition) => this.get(partition)?.sources ?? []))
+    const allSources = new Set<EndpointId>()
+    for (const partition of partitions) for (const node of this.get(partition)?.sources ?? []) allSources.add(node)
     this.#witnesses.poll([...allSources].filter((node) => this.#isReachable(node)))
     for (const partition of partitions) {
       const name = ring.nameOf(partition)
@@ -167,14 +185,16 @@ export class IncomingPartitions {
       this.#recheckSources(name, partition, state)
       for (const peer of this.#awaitedSources(name)) appendTo(awaited, peer, name)
       const sources = this.#nextSources(name, state)
-      for (const peer of sources) if (!this.#rootCheck.hasChecked(peer, name)) appendTo(unasked, peer, name)
-      const ready = sources.filter((source) => this.#rootCheck.hasChecked(source, name))
-      const peer = ready[state.sourceIndex % Math.max(1, ready.length)]
+      const ready: EndpointId[] = []
+      for (const source of sources) {
+        if (this.#rootCheck.hasChecked(source, name)) ready.push(source)
+        else appendTo(unasked, source, name)
+      }
+      const peer = ready.length === 0 || this.#sessions.isFull ? undefined : ready[state.sourceIndex % ready.length]
       if (peer !== undefined) this.#fetchFrom(peer, name, state)
     }
     for (const [peer, names] of unasked) this.#rootCheck.check(peer, names, () => this.#wake())
     for (const [peer, names] of awaited) this.#progress.poll(peer, names)
-    this.#reportCompletion()
   }
 
   /**
@@ -235,7 +255,7 @@ export class IncomingPartitions {
   #giveUpLostSources(name: string, { sinceUs }: FetchState): void {
     const { membership, nowUs, options } = this.#ctx
     const entry = this.#incomplete.get(name)
-    if (entry === undefined) return
+    if (entry === undefined || nowUs - sinceUs < WAIT_FOR_ALL_US) return
     const waitUs = maxReadQuorumOf(entry) >= options.r ? WAIT_FOR_ALL_US : GIVE_UP_US
     if (nowUs - sinceUs < waitUs) return
     for (const node of unmergedSources(entry)) {
@@ -284,13 +304,14 @@ export class IncomingPartitions {
 
   #markComplete(name: string): void {
     this.#incomplete.delete(name)
+    this.#own = null
     this.#fetches.delete(name)
     reached(situations.partitionArrived)
     this.#ctx.count('partitions-arrived')
   }
 
   #reportCompletion(): void {
-    const isWaiting = this.waiting.length > 0
+    const isWaiting = this.#ownIncomplete().some((partition) => this.#isWaitingFor(partition))
     if (this.#isWaiting && !isWaiting) this.#ctx.emit('arrived')
     this.#isWaiting = isWaiting
   }

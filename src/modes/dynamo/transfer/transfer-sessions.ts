@@ -24,6 +24,10 @@ export class TransferSessions {
     this.#wake = wake
   }
 
+  get isFull(): boolean {
+    return this.#running.size >= MAX_SESSIONS
+  }
+
   newId(): string {
     return `t${++this.#started}`
   }
@@ -34,7 +38,7 @@ export class TransferSessions {
 
   run(name: string, goal: SyncGoal, done: (outcome: SyncOutcome) => void): void {
     const { nowUs, random, membership } = this.#ctx
-    if (this.#running.has(name) || this.#running.size >= MAX_SESSIONS || nowUs < (this.#notBefore.get(name) ?? 0)) return
+    if (this.isFull || this.#running.has(name) || nowUs < (this.#notBefore.get(name) ?? 0)) return
     this.#running.add(name)
     const map = membership.ring.digest
     startSyncSession(this.#ctx, this.#names, this.newId(), goal, (outcome) => {

@@ -21,7 +21,8 @@ export function hasDot(set: CausalContext, dot: Dot): boolean {
 
 export function coversContext(set: CausalContext, inner: CausalContext): boolean {
   for (const actor of Object.keys(inner.clock)) {
-    const [n, from] = [counterOf(inner.clock, actor), counterOf(set.clock, actor)]
+    const n = counterOf(inner.clock, actor)
+    const from = counterOf(set.clock, actor)
     if (n <= from) continue
     const beyond = new Set(set.dots.filter((dot) => dot.actor === actor && dot.n > from && dot.n <= n).map((dot) => dot.n))
     if (beyond.size < n - from) return false
@@ -73,7 +74,7 @@ export function normalizeContext(clock: Map<string, number>, dots: readonly Dot[
 
 /** Builds a clock sorted by actor. Every actor id becomes an own property, even `__proto__`. */
 export function toVectorClock(entries: Iterable<readonly [string, number]>): VectorClock {
-  return Object.fromEntries([...entries].filter(([, n]) => n > 0).sort(([a], [b]) => byActor(a, b)))
+  return Object.fromEntries([...entries].filter((entry) => entry[1] > 0).sort((a, b) => byActor(a[0], b[0])))
 }
 
 /** Whether the clock's actors are sorted as `toVectorClock` sorts them. */

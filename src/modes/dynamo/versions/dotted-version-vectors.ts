@@ -47,8 +47,8 @@ function write(copy: KeyCopy, { context, value, op, actor, wallMs }: VersionedWr
 function withoutSupersededDuplicates(kept: ValueVersion[], a: KeyCopy, b: KeyCopy): ValueVersion[] {
   const isSuperseded = (version: ValueVersion): boolean => !kept.some((other) => isSameVersion(other, version))
   const hasSupersededDuplicate = ({ op }: ValueVersion): boolean => {
-    for (const { versions } of [a, b]) if (versions.some((version) => version.op === op && isSuperseded(version))) return true
-    return false
+    const isSupersededDuplicate = (version: ValueVersion): boolean => version.op === op && isSuperseded(version)
+    return a.versions.some(isSupersededDuplicate) || b.versions.some(isSupersededDuplicate)
   }
   return kept.some(hasSupersededDuplicate) ? kept.filter((version) => !hasSupersededDuplicate(version)) : kept
 }

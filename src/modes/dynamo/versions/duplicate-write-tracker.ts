@@ -28,13 +28,17 @@ export class RecentWrites {
   #young = new Map<string, WriteEntry>()
   #old = new Map<string, WriteEntry>()
 
-  add(key: string, versions: readonly ValueVersion[]): void {
+  /** Remembers the versions. Returns whether one of their writes is known to have created more than one version. */
+  add(key: string, versions: readonly ValueVersion[]): boolean {
+    let hasDuplicates = false
     for (const version of versions) {
       const entry = this.#find(key, version.op)
       if (entry === null) this.#insert(key, version)
       else if (!isKnown(entry, version) && entry.others.length + 1 < MAX_DOTS_PER_WRITE)
-        entry.others = [...entry.others, { ...version, value: null }]
+        entry.others = [...entry.others, withoutValue(version)]
+      hasDuplicates ||= entry !== null && entry.others.length > 0
     }
+    return hasDuplicates
   }
 
   /** The recent writes as plain data, oldest first. Saved to disk before log compaction drops the records that they came from. */
@@ -77,13 +81,17 @@ export class RecentWrites {
       this.#old = this.#young
       this.#young = new Map()
     }
-    this.#young.set(version.op, { key, first: { ...version, value: null }, others: NO_OTHERS })
+    this.#young.set(version.op, { key, first: withoutValue(version), others: NO_OTHERS })
   }
 
   #find(key: string, op: string): WriteEntry | null {
     const found = this.#young.get(op) ?? this.#old.get(op)
     return found?.key === key ? found : null
   }
+}
+
+function withoutValue({ dot, clock, op, wallMs }: ValueVersion): ValueVersion {
+  return { dot, clock, value: null, op, wallMs }
 }
 
 function isKnown({ first, others }: WriteEntry, { dot }: ValueVersion): boolean {

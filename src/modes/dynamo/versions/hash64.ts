@@ -15,7 +15,8 @@ export class Hash64 {
 
   /** Hashes a string together with its length, so that the boundaries between strings matter. */
   text(text: string): void {
-    let [high, low] = [this.#high ^ text.length, this.#low]
+    let high = this.#high ^ text.length
+    let low = this.#low
     for (let i = 0; i < text.length; i++) {
       const unit = text.charCodeAt(i)
       high = Math.imul(high ^ unit, 0x01000193)

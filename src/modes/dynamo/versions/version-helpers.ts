@@ -87,7 +87,8 @@ const hash = new Hash64()
 
 /** A 64-bit digest of values, clocks and tombstones. The elements' hashes are summed, so their order does not matter. */
 export function digestCopy({ seen, versions }: KeyCopy): string {
-  let [high, low] = [0, 0]
+  let high = 0
+  let low = 0
   const addUp = (): void => {
     high = (high + hash.high) | 0
     low = (low + hash.low) | 0

@@ -25,7 +25,8 @@ export function parseActor(raw: unknown): string | undefined {
 
 function parseDot(raw: unknown): Dot | undefined {
   const fields = readFields(raw)
-  const [actor, n] = [parseActor(fields?.actor), readCount(fields?.n)]
+  const actor = parseActor(fields?.actor)
+  const n = readCount(fields?.n)
   return actor === undefined || n === undefined || n === 0 ? undefined : { actor, n }
 }
 
@@ -37,7 +38,8 @@ export function parseClock(raw: unknown): VectorClock | undefined {
   if (names.length === 0) return EMPTY_CLOCK
   const clock: Record<string, number> = {}
   for (const name of names) {
-    const [actor, n] = [parseActor(name), readCount(fields[name])]
+    const actor = parseActor(name)
+    const n = readCount(fields[name])
     if (actor === undefined || n === undefined) return undefined
     if (n > 0) clock[actor] = n
   }
@@ -57,7 +59,10 @@ export function parseCausalContext(raw: unknown): CausalContext | undefined {
 export function parseVersion(raw: unknown): ValueVersion | undefined {
   const fields = readFields(raw)
   if (fields === undefined) return undefined
-  const [dot, clock, op, value] = [parseDot(fields.dot), parseClock(fields.clock), parseWriteId(fields.op), readValue(fields.value)]
+  const dot = parseDot(fields.dot)
+  const clock = parseClock(fields.clock)
+  const op = parseWriteId(fields.op)
+  const value = readValue(fields.value)
   const { wallMs } = fields
   if (dot === undefined || clock === undefined || op === undefined || value === undefined) return undefined
   return typeof wallMs === 'number' && Number.isFinite(wallMs) ? { dot, clock, value, op, wallMs } : undefined
@@ -65,6 +70,7 @@ export function parseVersion(raw: unknown): ValueVersion | undefined {
 
 export function parseCopy(raw: unknown): KeyCopy | undefined {
   const fields = readFields(raw)
-  const [seen, versions] = [parseCausalContext(fields?.seen), readList(fields?.versions, parseVersion, MAX_VERSIONS)]
+  const seen = parseCausalContext(fields?.seen)
+  const versions = readList(fields?.versions, parseVersion, MAX_VERSIONS)
   return seen === undefined || versions === undefined ? undefined : { seen, versions }
 }

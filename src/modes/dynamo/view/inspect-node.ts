@@ -82,9 +82,11 @@ function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoSt
 }
 
 /** Counts the partitions whose replica list names a node twice. The ring caches these lists, so only the first call is costly. */
-function countDuplicateReplicaLists({ partitions, replicasOf: replicas }: Ring): number {
-  const listed = Array.from({ length: Math.min(partitions, MAX_CHECKED_PARTITIONS) }, (_, partition) => replicas(partition))
-  return listed.filter((nodes) => new Set(nodes).size < nodes.length).length
+function countDuplicateReplicaLists({ partitions, replicasOf }: Ring): number {
+  let count = 0
+  for (let partition = 0; partition < Math.min(partitions, MAX_CHECKED_PARTITIONS); partition++)
+    if (replicasOf(partition).some((node, i, replicas) => replicas.indexOf(node) < i)) count++
+  return count
 }
 
 function hintCounts({ hints }: NodeKernel): Readonly<Record<EndpointId, number>> {

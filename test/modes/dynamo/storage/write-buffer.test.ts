@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeContext } from '../../../../src/modes/dynamo/core/node-context.ts'
 import { WriteBuffer } from '../../../../src/modes/dynamo/storage/write-buffer.ts'
-import { EMPTY_COPY } from '../../../../src/modes/dynamo/versions/version-helpers.ts'
 import { Timers } from '../../../../src/modes/shared/timers.ts'
 
 const FLUSH_US = 100
@@ -12,12 +11,12 @@ describe('the write buffer', () => {
     const written: string[] = []
     const house = { options: { flushUs: FLUSH_US }, after: (us: number, run: () => void) => timers.after(us, run) }
     const buffer = new WriteBuffer(house as unknown as NodeContext, (key) => written.push(key))
-    buffer.add('forgotten', EMPTY_COPY)
+    buffer.add('forgotten')
     buffer.delete('forgotten')
     buffer.flush()
     timers.nowUs = 2 * FLUSH_US
     timers.runDue()
-    buffer.add('kept', EMPTY_COPY)
+    buffer.add('kept')
     timers.nowUs += FLUSH_US
     timers.runDue()
     expect(written).toEqual(['kept'])
