@@ -4,6 +4,7 @@ import type { Stream } from '../../protocol/machine.ts'
 import { STREAMS } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../../runtime/node/host-interface.ts'
+import { FILL_PAGE_BYTES } from '../../runtime/node/wal/torn-tail.ts'
 
 interface FileState {
   /** All bytes ever written to this log stream, including deleted segments. `starts` lists the segments that still exist. */
@@ -20,11 +21,13 @@ interface FileState {
   olderMark: Uint8Array | null
   mark: Uint8Array | null
   inFlight: DiskWrite | null
+  /** Whether the latest batch, had it been written whole, would end in a zero byte. */
+  lastBatchEndsInZero: boolean
 }
 
 function emptyFile(): FileState {
   const fresh = { length: 0, synced: 0, starts: [0], deleted: null, dropBefore: 0, olderMark: null, mark: null, inFlight: null }
-  return { ...fresh, bytes: new Uint8Array(4096) }
+  return { ...fresh, bytes: new Uint8Array(4096), lastBatchEndsInZero: false }
 }
 
 function writeBytes(file: FileState, write: DiskWrite, bytes: Uint8Array): void {
@@ -36,6 +39,7 @@ function writeBytes(file: FileState, write: DiskWrite, bytes: Uint8Array): void 
   }
   file.bytes.set(bytes, write.offset)
   file.length = Math.max(file.length, end)
+  file.lastBatchEndsInZero = write.bytes.at(-1) === 0
   if (!file.starts.includes(write.segment)) file.starts.push(write.segment)
 }
 
@@ -149,6 +153,20 @@ export class SimDisk {
       return { segments, mark }
     }
     return { log: view('log'), bulk: view('bulk') }
+  }
+
+  /**
+   * Like `read`, but the log's last segment ends in zeros, as a real node's often does. An unsynced tail that is cut at a zero, or lacks a
+   * final zero, gets none: they would hide part of the tear, and the fault would no longer be the one that the seed chose.
+   */
+  readZeroFilled(): Record<Stream, StoredStream> {
+    const { log, bulk } = this.read()
+    const { length, synced, lastBatchEndsInZero } = this.#files.log
+    const last = log.segments.at(-1)
+    if (last === undefined || (length > synced && (lastBatchEndsInZero || last.bytes.at(-1) === 0))) return { log, bulk }
+    const bytes = new Uint8Array(Math.ceil(last.bytes.length / FILL_PAGE_BYTES) * FILL_PAGE_BYTES)
+    bytes.set(last.bytes)
+    return { log: { segments: [...log.segments.slice(0, -1), { offset: last.offset, bytes }], mark: log.mark }, bulk }
   }
 
   /** Truncates a torn last write, then syncs the rest and records its length, so that the node may rely on recovered records at once. */

@@ -102,7 +102,7 @@ export class SimEndpoint {
       clockBug: clockBugOf(bug),
       copyMessage: passesObjects ? copyMessage : undefined,
     })
-    const { keep, marks } = core.recover(this.disk.read(), this.amnesiac)
+    const { keep, marks } = core.recover(this.disk.readZeroFilled(), this.amnesiac)
     if (durable) this.disk.finishRecovery(keep, marks)
     this.#core = core
     this.state = 'up'

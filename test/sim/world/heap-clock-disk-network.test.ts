@@ -111,6 +111,17 @@ describe('a disk', () => {
     expect(disk.read().log.mark).toEqual(Uint8Array.of(100))
   })
 
+  test('a restart finds zeros after the log, unless they could complete a torn write', () => {
+    const sizeAfter = (lastByte: number): number | undefined => {
+      const disk = new SimDisk({ ...seededRandom(3), next: () => 0.9, between: () => 20 }, seededRandom('drops'))
+      disk.begin({ ...write(0, 100), bytes: new Uint8Array(100).fill(7).fill(lastByte, 20) })
+      disk.kill()
+      expect(disk.length('log')).toBe(20)
+      return disk.readZeroFilled().log.segments[0]?.bytes.length
+    }
+    expect([sizeAfter(7), sizeAfter(0)]).toEqual([4096, 20])
+  })
+
   test('recovery may not drop what was synced', () => {
     const disk = new SimDisk(seededRandom(3), seededRandom('drops'))
     disk.begin(write(0, 100))
