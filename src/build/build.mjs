@@ -2,7 +2,7 @@
 // `--dev` makes a build for debugging: not minified, and with source maps.
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { build, transform } from 'esbuild'
 import { convertChunks } from './commonjs-chunks.mjs'
 import { mendInk } from './ink-patches.mjs'
@@ -74,7 +74,6 @@ const common = {
 }
 
 const programs = {
-  cli: 'src/cli/main.ts',
   api: 'src/api.ts',
   protocol: 'src/protocol/public/index.ts',
   load: 'src/drivers/machine/load/worker.ts',
@@ -137,29 +136,31 @@ const usedBuiltins = {
   },
 }
 
-/** Builds programs that share lazily loaded chunks, and converts the chunks to CommonJS. */
-async function buildInChunks(options, { hasEsmEntries }) {
+/** Builds programs that share lazily loaded chunks, and converts all files but the `esmEntries` to CommonJS. */
+async function buildInChunks(options, esmEntries) {
   // For a .js file Node would search each parent folder for a package.json.
   const result = await build({ ...common, splitting: true, outExtension: { '.js': '.mjs' }, ...options })
   const files = Object.keys(result.metafile.outputs).filter((file) => file.endsWith('.mjs'))
-  convertChunks(files, (file) => hasEsmEntries && Object.hasOwn(options.entryPoints, basename(file, '.mjs')))
+  convertChunks(files, (file) => esmEntries.includes(basename(file, '.mjs')))
   return result
 }
 
 /** Builds programs on the critical path of a lab's start wholly as CommonJS, which spares them the start of the ES module loader. */
 function buildQuickStart(options) {
-  return buildInChunks({ ...options, chunkNames: 'chunk-node-[hash]', plugins: [usedBuiltins] }, { hasEsmEntries: false })
+  return buildInChunks({ ...options, chunkNames: 'chunk-node-[hash]', plugins: [usedBuiltins] }, [])
 }
 
 /**
  * The first statement of a node process. V8 rejects every code cache, even that of Node's built-in modules, while a flag differs from its
- * default. The heap has already been sized by the flag (see `nodeFlags` in src/drivers/machine/launcher.ts), and keeps its size.
+ * default. If the mode sets the flag (see src/drivers/machine/launcher.ts), the heap has already been sized by it, and keeps its size.
  */
 const RESET_HEAP_FLAG = 'require("node:v8").setFlagsFromString("--max-semi-space-size=0");'
 
 /** Writes the code cache of an installed build. A build works without it, so a failure is only a warning. */
 function writeCodeCache(folder) {
-  const { status } = spawnSync(process.execPath, ['src/build/write-code-cache.mjs', folder], { stdio: 'inherit' })
+  // V8 accepts a cache only under the flags that it was made with, so a process without any flags makes it.
+  const args = ['-e', 'require(process.argv[1]).writeBuiltCache()', resolve(folder, 'chunk-loader.cjs')]
+  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit', env: { ...process.env, NODE_OPTIONS: '' } })
   if (status !== 0) console.warn('The code cache was not written. Splitbrain works without it, but starts more slowly.')
 }
 
@@ -172,7 +173,12 @@ function joinDeclarations(folder) {
 
 const draft = draftFolder('dist')
 const results = await Promise.all([
-  buildInChunks({ entryPoints: programs, outdir: draft, chunkNames: 'chunk-[hash]' }, { hasEsmEntries: true }),
+  // The command line is a chunk, which cli-entry.cjs loads from the code cache.
+  buildInChunks(
+    { entryPoints: { ...programs, 'chunk-cli': 'src/cli/main.ts' }, outdir: draft, chunkNames: 'chunk-[hash]' },
+    Object.keys(programs),
+  ),
+  build({ ...common, entryPoints: ['src/build/chunk-loader.cjs'], outfile: `${draft}/chunk-loader.cjs`, format: 'cjs' }),
   buildQuickStart({ entryPoints: nodePrograms, outdir: draft, banner: { js: RESET_HEAP_FLAG } }),
   buildQuickStart({ entryPoints: { shim: 'src/network/udp/relay-worker.ts' }, outdir: draft }),
   build({
@@ -185,7 +191,7 @@ const results = await Promise.all([
     external: ['term.js', 'pty.js'],
   }),
 ])
-copyFileSync('src/build/chunk-loader.cjs', `${draft}/chunk-loader.cjs`)
+copyFileSync('src/build/cli-entry.cjs', `${draft}/cli.cjs`)
 // Blessed looks for its terminfo files in `../usr`, relative to its code.
 mkdirSync(`${draft}/usr`)
 for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/blessed/usr/${name}`, `${draft}/usr/${name}`)
@@ -199,6 +205,7 @@ const folder = publish({
   entries: [
     ...Object.keys(programs).map((name) => `${name}.mjs`),
     ...Object.keys(nodePrograms).map((name) => `${name}.cjs`),
+    'cli.cjs',
     'shim.cjs',
     'top/top.cjs',
   ],

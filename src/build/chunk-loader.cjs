@@ -1,78 +1,78 @@
-// The `require` of the built chunks, copied into each build. It runs a chunk from V8's code cache, which saves parsing and compiling it.
-// Without a valid cache entry the chunk is compiled from its source, so the cache changes only speed. Only the build writes the cache.
-const { readFileSync } = require('node:fs')
+// The `require` of the built chunks, bundled into each build. It runs a chunk from V8's code cache, which saves parsing and compiling it.
+// Without a valid cache entry the chunk is compiled from its source, so the cache changes only speed.
+const { mkdirSync, readdirSync, readFileSync } = require('node:fs')
 const { pathToFileURL } = require('node:url')
 const { Script } = require('node:vm')
+const { builtCacheFolder, findCacheFolder, openUserCache, readEntry, writeEntry } = require('./code-cache.cjs')
 
-/** V8 checks its own version and flags, but two releases of Node can patch the same V8 version differently. */
-const cacheFolder = `${__dirname}/code-cache/${process.version}-${process.arch}`
 const folderUrl = pathToFileURL(__dirname).href
+const cacheFolder = findCacheFolder(__dirname)
 /** Node applies source maps only to files that its own loader reads. */
 const usesNodeLoader = process.sourceMapsEnabled
-/** A cache entry is a checksum followed by V8's data. */
-const CHECKSUM_BYTES = 4
 
 const loaded = new Map([['./chunk-loader.cjs', load]])
+/** The names of the chunks that this thread has run without a valid cache entry. */
+const uncached = []
 
 function load(path) {
   if (usesNodeLoader || !path.startsWith('./')) return require(path)
-  if (!loaded.has(path)) loaded.set(path, runChunk(path.slice(2)))
+  if (!loaded.has(path)) loaded.set(path, runChunk(readChunk(path.slice(2))))
   return loaded.get(path)
 }
 
-function runChunk(name) {
-  const filename = nameInStackTraces(name)
-  const source = readFileSync(`${__dirname}/${name}`)
+function runChunk(chunk) {
+  const cachedData = cacheFolder === null ? undefined : readEntry(cacheFolder, chunk)
+  if (cachedData === undefined) uncached.push(chunk.name)
   const module = { exports: {} }
-  compile(filename, source, readCachedData(name, filename, source)).runInThisContext()(module, load)
+  compile(chunk, cachedData).runInThisContext()(module, load)
   return module.exports
 }
 
 /**
- * Names a chunk as Node names its program's entry file: by path in a node process, which is CommonJS, and otherwise by URL. The search
- * for a user's frames in a stack trace relies on one form for all of Splitbrain's frames.
+ * Reads a chunk. Its `filename` names it as Node names its program's entry file: by path in a node process, which is CommonJS, and
+ * otherwise by URL. The search for a user's frames in a stack trace relies on one form for all of Splitbrain's frames.
  */
-function nameInStackTraces(name) {
-  return `${name.startsWith('chunk-node-') ? __dirname : folderUrl}/${name}`
+function readChunk(name) {
+  return { name, filename: `${isNodeChunk(name) ? __dirname : folderUrl}/${name}`, source: readFileSync(`${__dirname}/${name}`) }
 }
 
-function compile(filename, source, cachedData) {
+function compile({ filename, source }, cachedData) {
   return new Script(`(function(module,require){${source}\n})`, { filename, cachedData })
 }
 
-function readCachedData(name, filename, source) {
-  try {
-    const entry = readFileSync(`${cacheFolder}/${name}.bin`)
-    const data = entry.subarray(CHECKSUM_BYTES)
-    return entry.readUInt32LE(0) === checksum(filename, source, data) ? data : undefined
-  } catch {
-    return undefined
-  }
+const isNodeChunk = (name) => name.startsWith('chunk-node-')
+const allChunks = () => readdirSync(__dirname).filter((name) => /^chunk-(?!loader).*\.cjs$/.test(name))
+
+/** Writes a cache entry for each of these chunks that has no valid one. */
+function fillCache(folder, names) {
+  for (const chunk of names.map(readChunk)) if (readEntry(folder, chunk) === undefined) writeEntry(folder, chunk, () => compile(chunk))
+}
+
+/** Writes the cache of all chunks into the build's folder. */
+function writeBuiltCache() {
+  const folder = builtCacheFolder(__dirname)
+  mkdirSync(folder, { recursive: true })
+  fillCache(folder, allChunks())
 }
 
 /**
- * V8 compares only the length of the source, and can crash on damaged data, so the checksum covers both. It also covers the chunk's path,
- * which the data holds for stack traces.
+ * Adds the chunks that this process had to compile to the user's cache, and those of the node processes, which are killed and cannot write
+ * their own. This takes up to half a second, and changes a V8 flag meanwhile, so call it only when the process exits.
  */
-function checksum(filename, source, data) {
-  const { crc32 } = require('node:zlib')
-  return crc32(data, crc32(source, crc32(filename)))
-}
-
-/** Returns the content of a chunk's cache entry. `serialise` gets a function that compiles the chunk, and returns V8's data. */
-function createCacheEntry(name, serialise) {
-  const filename = nameInStackTraces(name)
-  const source = readFileSync(`${__dirname}/${name}`)
-  const data = serialise(() => compile(filename, source))
-  const header = Buffer.alloc(CHECKSUM_BYTES)
-  header.writeUInt32LE(checksum(filename, source, data))
-  return Buffer.concat([header, data])
+function updateUserCache() {
+  // V8 accepts an entry only under the flags that it was made with, so an entry made under a user's flags would spoil all other runs.
+  if (uncached.length === 0 || process.execArgv.length > 0 || process.env.NODE_OPTIONS) return
+  try {
+    if (cacheFolder !== builtCacheFolder(__dirname)) fillCache(openUserCache(__dirname), [...allChunks().filter(isNodeChunk), ...uncached])
+  } catch {
+    // A read-only home directory or a full disk only keeps the start slow.
+  }
 }
 
 module.exports = Object.assign(load, {
   // All chunks are in this file's folder, so they resolve paths as this file does.
   import: (specifier) => import(specifier),
   meta: { url: `${folderUrl}/chunk-loader.cjs` },
-  cacheFolder,
-  createCacheEntry,
+  writeBuiltCache,
+  updateUserCache,
 })

@@ -1,6 +1,6 @@
 // Installs a finished build into `dist/` atomically, while other processes run or build. An installed build is immutable:
 //
-//   dist/cli.js: one line, replaced atomically: export * from './build-1f0c…/cli.js'
+//   dist/api.js: one line, replaced atomically: export * from './build-1f0c…/api.mjs'
 //   dist/build-1f0c…/: all files of that build, so a running process can still load its chunks
 //
 // A replaced build is kept for a day, for labs that still run from it.
@@ -18,7 +18,7 @@ export function draftFolder(dist) {
 }
 
 /**
- * Installs the draft and returns the build's folder. `entries` get a pointer file in `dist/` (`cli.js` for `cli.mjs`); `copies` are copied
+ * Installs the draft and returns the build's folder. `entries` get a pointer file in `dist/` (`api.js` for `api.mjs`); `copies` are copied
  * there.
  */
 export function publish({ dist, draft, entries: built, copies = [], nowMs = Date.now(), keptMs = KEPT_MS }) {

@@ -1,15 +1,15 @@
 /** Tests converted chunks, the chunk loader and its code cache on a small build, in real Node processes. */
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buildSync } from 'esbuild'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { convertChunks } from '../../src/build/commonjs-chunks.mjs'
 
 const buildSources = join(import.meta.dirname, '../../src/build')
 const folder = mkdtempSync(join(tmpdir(), 'code cache '))
 const chunk = join(folder, 'chunk-word.cjs')
-const cacheEntry = join(folder, `code-cache/${process.version}-${process.arch}/chunk-word.cjs.bin`)
 
 const SOURCES = {
   'main.mjs': 'import{word,later}from"./chunk-word.mjs";console.log(word(),(await later()).sameWord===word);',
@@ -33,18 +33,25 @@ function node(...args: string[]): string {
 
 const runMain = (...flags: string[]): string => node(...flags, '--require', './report.cjs', 'main.mjs')
 
+let cacheEntry: string
 let validEntry: Buffer
 let validChunk: string
 
 beforeAll(() => {
   for (const [name, source] of Object.entries(SOURCES)) writeFileSync(join(folder, name), source)
   writeFileSync(join(folder, 'report.cjs'), REPORT_CACHE_USE)
-  copyFileSync(join(buildSources, 'chunk-loader.cjs'), join(folder, 'chunk-loader.cjs'))
+  buildSync({
+    entryPoints: [join(buildSources, 'chunk-loader.cjs')],
+    outfile: join(folder, 'chunk-loader.cjs'),
+    bundle: true,
+    platform: 'node',
+  })
   convertChunks(
     Object.keys(SOURCES).map((name) => join(folder, name)),
     (file) => file.endsWith('main.mjs'),
   )
-  node(join(buildSources, 'write-code-cache.mjs'), folder)
+  node('-e', 'require("./chunk-loader.cjs").writeBuiltCache()')
+  cacheEntry = join(folder, 'code-cache', ...readdirSync(join(folder, 'code-cache')), 'chunk-word.cjs.bin')
   validEntry = readFileSync(cacheEntry)
   validChunk = readFileSync(chunk, 'utf8')
 })

@@ -26,6 +26,15 @@ it('npx runs the command, which finds its programs and its labs', async () => {
   expect(stdout).toBe('1 lab parsed, nothing wrong\n')
 })
 
+it('the command writes its code cache into the state folder', async () => {
+  const state = freshFolder()
+  const env = { XDG_STATE_HOME: state, NODE_OPTIONS: '' }
+  await run(process.execPath, ['node_modules/splitbrain/bin/splitbrain.js', '--version'], { cwd: project, env })
+  expect(readdirSync(join(state, 'splitbrain', 'code-cache'), { recursive: true })).toContainEqual(
+    expect.stringMatching(/chunk-cli\.cjs\.bin$/),
+  )
+})
+
 it('contains exactly one build', () => {
   const installed = readdirSync(join(project, 'node_modules', 'splitbrain', 'dist'))
   expect(installed.filter((name) => name.startsWith('build-'))).toHaveLength(1)

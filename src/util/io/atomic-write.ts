@@ -2,11 +2,11 @@
 import { randomBytes } from 'node:crypto'
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
 
-export function writeFileAtomically(file: string, text: string, mode = 0o666): void {
+export function writeFileAtomically(file: string, content: string | Uint8Array, mode = 0o666): void {
   // Use a random suffix, not the pid: containers that share the folder can have equal pids.
   const temporary = `${file}.${randomBytes(4).toString('hex')}.part`
   try {
-    writeFileSync(temporary, text, { mode })
+    writeFileSync(temporary, content, { mode })
     renameSync(temporary, file)
   } catch (error) {
     remove(temporary)

@@ -1,4 +1,4 @@
-/** Locates the per-user state folder, which holds the prompt history and lesson progress. */
+/** Locates the per-user state folder, which holds the prompt history, lesson progress and the code cache. */
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 
