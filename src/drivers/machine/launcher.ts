@@ -180,14 +180,13 @@ export class Launcher implements NodeLauncher<NodeProcess> {
   }
 }
 
-/**
- * V8 flags for a node process. A small young-generation heap saves 19–26 MB on a busy Raft leader at no cost in speed. A mode may ask for a
- * larger one.
- */
+/** The V8 flags that give a process the young-generation heap of the mode's nodes. */
 export function nodeFlags({ semiSpaceMb: youngMb = 1 }: Pick<Mode, 'semiSpaceMb'>): readonly string[] {
   return [`--max-semi-space-size=${youngMb}`]
 }
 
 function defaultCommand(mode: Mode): readonly string[] {
-  return [process.execPath, ...nodeFlags(mode), bundlePath(`node-${usesProtocolApi(mode) ? 'custom' : mode.name}.cjs`)]
+  // A node with the default heap size limits the heap itself, which starts faster (see runtime/process/young-generation.ts).
+  const flags = mode.semiSpaceMb === undefined ? [] : nodeFlags(mode)
+  return [process.execPath, ...flags, bundlePath(`node-${usesProtocolApi(mode) ? 'custom' : mode.name}.cjs`)]
 }

@@ -3,9 +3,11 @@ import { withClockBugs } from '../../protocol/add-clock-bugs-to-mode.ts'
 import { type MachineMode, usesProtocolApi } from '../../protocol/machine-mode.ts'
 import type { NodeConfig } from './ipc-messages.ts'
 import { NodeProgram, type OpenHostTasks } from './node-program.ts'
+import { freezeYoungGeneration } from './young-generation.ts'
 
 export function runNode(mode: MachineMode, openHostTasks?: OpenHostTasks): void {
   const config = readNodeConfig((given) => mode.source !== undefined || given.mode === mode.name)
+  if (mode.semiSpaceMb === undefined) freezeYoungGeneration()
   void new NodeProgram(config, openHostTasks).start(usesProtocolApi(mode) ? mode : withClockBugs(mode))
 }
 

@@ -1,6 +1,6 @@
 /** Identifies a process by pid and start time, since pids are reused. */
-import { createHash } from 'node:crypto'
 import { readlinkSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { hostname } from 'node:os'
 import { processStat, procPath, readProc } from './procfs.ts'
 
@@ -31,6 +31,8 @@ export function processExists(pid: number): boolean {
  * eight characters, to keep socket paths short.
  */
 export function pidNamespaceId(): string {
+  // `node:crypto` is loaded here, because node processes import this file, never call this function, and would pay 4 ms at each start.
+  const { createHash }: typeof import('node:crypto') = createRequire(process.execPath)('node:crypto')
   cachedNamespaceId ??= createHash('sha256').update(describePidNamespace()).digest('hex').slice(0, 8)
   return cachedNamespaceId
 }
