@@ -22,6 +22,7 @@ export const lazyModules: Partial<CliModules> = {
   loadMode: modeFromFlag,
   modes: async () => [...(await import('../modes/registry.ts')).modes.values()],
   openLab: async ({ mode, nodes, seed, settings, baseDir, resume }) => {
+    if (!needsLoading(mode)) await (await import('../lab/run/early-start.ts')).prepareMachineRun()
     const { openLabFor } = await import('../lab/open-lab.ts')
     return openLabFor({
       mode,

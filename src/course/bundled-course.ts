@@ -1,7 +1,7 @@
 /** Packages the bundled lessons and glossary as the `Course` object that is passed to a lab. */
 import type { Course } from '../lab/injected-services.ts'
+import { lessonNames } from '../lab/suites/lesson-index.ts'
 import { COURSE_TERMS } from './glossary/course-terms.ts'
-import { lessonNames } from './lessons/catalogue.ts'
 
 export const bundledCourse: Course = {
   terms: COURSE_TERMS,

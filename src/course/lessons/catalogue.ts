@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
 import { bundledLabName, labsFolder, resolveLabPath } from '../../lab/suites/bundled-labs.ts'
 import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
-import { type CourseWeek, movedLessons, readCourseWeeks, themeTitles } from '../../lab/suites/lesson-index.ts'
+import { type CourseWeek, lessonNames, movedLessons, readCourseWeeks, themeTitles } from '../../lab/suites/lesson-index.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
@@ -75,10 +75,6 @@ export function nextLesson(lessons: readonly LessonInfo[], after: string | null)
 
 export function playLine({ name }: Pick<NextLesson, 'name'>, at: 'prompt' | 'shell'): string {
   return at === 'prompt' ? `play ${name}` : commandHint(`splitbrain play ${name}`)
-}
-
-export function lessonNames(): readonly string[] {
-  return readCourseWeeks().flatMap(({ lessons }) => lessons.map(({ name }) => name))
 }
 
 export function suggestLesson(name: string): string | undefined {

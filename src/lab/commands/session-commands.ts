@@ -16,11 +16,10 @@ import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
 import { helpFor } from '../language/help-text.ts'
-import { type SessionToSave as SavedSession, type SaveResult, saveLab } from '../language/lab-file/session-export.ts'
+import type { SessionToSave as SavedSession, SaveResult } from '../language/lab-file/session-export.ts'
 import { allSettings, checkSetting } from '../language/setting-parser.ts'
 import { mapPaths, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
-import { labContext } from '../suites/lab-loader.ts'
 import { UsageError } from '../usage-error.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused, unknown, value } from './command-outcome.ts'
@@ -85,7 +84,7 @@ function refuseOnUsageError<T>(make: () => T): T {
 export async function executeSave(lab: LabPort, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
   const file = resolve(command.file)
   if (existsSync(file) && !command.force) throw new Refusal(`${command.file} exists; save ${command.file} force overwrites it`)
-  const written = lab.handout === null ? labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
+  const written = lab.handout === null ? await labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
   if (!written.ok) throw new Refusal(written.why)
   try {
     writeFileSync(file, written.text)
@@ -98,9 +97,14 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
 }
 
 /** Returns the session as the text of a lab file. A user's protocol or program is named by its path relative to `file`. */
-function labTextOf(lab: LabPort, file: string): SaveResult {
+async function labTextOf(lab: LabPort, file: string): Promise<SaveResult> {
   const { mode } = lab.run.options
   const session = sessionToSave(lab)
+  // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
+  const [{ saveLab }, { labContext }] = await Promise.all([
+    import('../language/lab-file/session-export.ts'),
+    import('../suites/lab-loader.ts'),
+  ])
   const settings = mapPaths(mode, session.settings, (path) => relative(dirname(file), path))
   if (mode.source === undefined)
     return saveLab({ ...session, settings }, needsLoading(mode.name) ? { ...labContext, protocolAt: () => mode } : labContext)

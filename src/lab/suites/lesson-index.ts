@@ -67,3 +67,7 @@ function indexLines(): readonly string[] {
     return []
   }
 }
+
+export function lessonNames(): readonly string[] {
+  return readCourseWeeks().flatMap(({ lessons }) => lessons.map(({ name }) => name))
+}

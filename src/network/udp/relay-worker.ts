@@ -1,6 +1,6 @@
 /** The relay's worker thread. Serves the lab's requests, and exits on any unexpected error. */
 import { performance } from 'node:perf_hooks'
-import { parentPort, workerData } from 'node:worker_threads'
+import { parentPort } from 'node:worker_threads'
 import { assert, unreachable } from '../../protocol/assert.ts'
 import { StallProbe } from '../../runtime/process/event-loop-stall-probe.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
@@ -11,13 +11,12 @@ const STALL_PROBE_MS = 20
 
 assert(parentPort !== null, 'the relay runs in a worker thread')
 const port = parentPort
-const { seed, startNs } = workerData as ShimWorkerData
 
 /**
  * Creates a clock that gives milliseconds since the run began. It uses `performance.now()`, which is cheaper than the bigint clock but
  * counts from this thread's start. The offset between the two is measured a few times, and the most precise reading is used.
  */
-function createRunClock(): () => number {
+function createRunClock(startNs: bigint): () => number {
   let offsetMs = 0
   let closestMs = Number.POSITIVE_INFINITY
   for (let i = 0; i < 5; i++) {
@@ -31,9 +30,9 @@ function createRunClock(): () => number {
   return () => performance.now() + offsetMs
 }
 
-const nowMs = createRunClock()
-const relay = new Relay(seed, nowMs)
-const stalls = new StallProbe(STALL_PROBE_MS, () => {})
+// The thread's first message sets both, before any request is served.
+let relay: Relay
+let stalls: StallProbe
 
 async function report(): Promise<RelayResponses['report']> {
   const drops = await readKernelDrops(relay.virtualPorts())
@@ -95,4 +94,8 @@ async function serve({ ticket, ask: request }: ToRelayWorker): Promise<void> {
   }
 }
 
-port.on('message', serve)
+port.once('message', ({ seed, startNs }: ShimWorkerData) => {
+  relay = new Relay(seed, createRunClock(startNs))
+  stalls = new StallProbe(STALL_PROBE_MS, () => {})
+  port.on('message', serve)
+})

@@ -37,10 +37,18 @@ interface PendingRequest {
   reject(error: Error): void
 }
 
+let spareThread: RelayThread | null = null
+
+/** Starts the thread for the next `startShim` in advance, because its start takes about 50 ms. It does not keep the process alive. */
+export function startSpareRelayThread(): void {
+  spareThread ??= new RelayThread()
+}
+
 /** Starts the relay thread without waiting for it. Early requests are answered once it is up, or rejected if it fails to start. */
 export function startShim({ seed, startNs }: ShimOptions): Shim {
-  const data: ShimWorkerData = { seed: String(seed), startNs }
-  const thread = new RelayThread(new Worker(bundlePath('shim.cjs'), { workerData: data, name: 'shim', execArgv: [] }))
+  const thread = spareThread ?? new RelayThread()
+  spareThread = null
+  thread.begin({ seed: String(seed), startNs })
   return {
     open: (id) => thread.request<'open'>({ type: 'open', id }),
     attach: async (id, realPort, framing = 'plain') =>
@@ -64,12 +72,20 @@ class RelayThread {
   #lastTicket = 0
   #ended: ShimError | null = null
 
-  constructor(worker: Worker) {
+  constructor() {
+    const worker = new Worker(bundlePath('shim.cjs'), { name: 'shim', execArgv: [] })
     this.#worker = worker
     this.#exited = new Promise((resolve) => worker.once('exit', () => resolve()))
     worker.on('message', (message: FromRelayWorker) => this.#onMessage(message))
     worker.on('error', (error) => this.#fail(error))
     worker.on('exit', (code) => this.#fail(new Error(`it ended with ${code}`)))
+    worker.unref()
+  }
+
+  /** Gives the thread its run. From now on it serves requests, and keeps the process alive. */
+  begin(data: ShimWorkerData): void {
+    this.#worker.ref()
+    this.#worker.postMessage(data)
   }
 
   request<K extends keyof RelayResponses>(ask: Extract<RelayRequest, { type: K }>): Promise<RelayResponses[K]> {

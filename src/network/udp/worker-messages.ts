@@ -4,6 +4,7 @@ import type { DelaySample } from '../delay-sampler.ts'
 import type { FateCounts, Framing, LinkUpdate, ShimReport } from '../types.ts'
 import type { PackedTrace } from './datagram-trace.ts'
 
+/** The first message to the relay's thread, which may have been started before its run. */
 export interface ShimWorkerData {
   readonly seed: string
   /** The value of `process.hrtime.bigint()` when the run began, in nanoseconds. */

@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type LinkRules, OPEN_LINK, type Shim } from '../../../src/network/types.ts'
-import { ShimError, startShim } from '../../../src/network/udp/shim.ts'
+import { ShimError, startShim, startSpareRelayThread } from '../../../src/network/udp/shim.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { openPeer, type Peer, until } from './udp-peer.ts'
 
@@ -33,6 +33,16 @@ async function settled(count: number): Promise<void> {
     return link !== undefined && link.passed + Object.values(link.dropped).reduce((sum, dropped) => sum + dropped, 0) >= count
   }, `${count} datagrams settled`)
 }
+
+it("a thread that was started in advance serves only the next run, on that run's clock", async () => {
+  const HOUR_NS = 3_600e9
+  startSpareRelayThread()
+  const first = startShim({ seed: 1, startNs: process.hrtime.bigint() - BigInt(HOUR_NS) })
+  const second = startShim({ seed: 2, startNs: process.hrtime.bigint() })
+  const timesNs = await Promise.all([first.apply([]), second.apply([])])
+  await Promise.all([first.close(), second.close()])
+  expect(timesNs.map((ns) => Math.floor(ns / HOUR_NS))).toEqual([1, 0])
+})
 
 describe('shutdown', () => {
   it('closes cleanly in the middle of traffic, and closing is idempotent', async () => {
