@@ -18,6 +18,7 @@ const RETRY_AFTER_MS = 1_000
 
 /** A log file, zero-filled and synced like a real node's, with group commit: appends that arrive during an fsync share the next one. */
 class BaselineLog {
+  readonly #socket: RelaySocket
   readonly #fd: number
   readonly #recordBytes: number
   #waiting: ((last: boolean) => void)[] = []
@@ -26,14 +27,19 @@ class BaselineLog {
   #length = 0
   #fileSize = 0
 
-  constructor({ file, put }: BaselineNodeConfig) {
+  constructor({ file, put }: BaselineNodeConfig, socket: RelaySocket) {
+    this.#socket = socket
     this.#recordBytes = put.recordBytes
     this.#fd = openSync(file, 'w')
   }
 
   append(onDurable: (last: boolean) => void): void {
-    this.#waiting.push(onDurable)
-    if (!this.#syncing) setImmediate(() => this.#sync())
+    if (this.#waiting.push(onDurable) === 1) this.#scheduleSync()
+  }
+
+  /** A sync may block, so it runs as a task of the socket, which sends the waiting datagrams first. */
+  #scheduleSync(): void {
+    if (!this.#syncing && this.#waiting.length > 0) this.#socket.schedule(() => this.#sync())
   }
 
   #sync(): void {
@@ -50,8 +56,7 @@ class BaselineLog {
       batch.forEach((onDurable, i) => {
         onDurable(i === batch.length - 1)
       })
-      // The next sync may block, so it waits until the acknowledgements of this one are sent.
-      if (this.#waiting.length > 0) setImmediate(() => this.#sync())
+      this.#scheduleSync()
     })
   }
 }
@@ -60,7 +65,7 @@ async function runNode(config: BaselineNodeConfig): Promise<void> {
   const { put: profile, replicas } = config
   const socket = await RelaySocket.open()
   const batcher = new FrameBatcher(profile, socket, config.port)
-  const log = new BaselineLog(config)
+  const log = new BaselineLog(config, socket)
   const puts = new Map<number, { readonly client: number; readonly id: number; copies: number }>()
   let last = 0
   const countDurableCopy = (putId: number): void => {

@@ -20,6 +20,10 @@ export class DurabilityBarrier {
   readonly #waiting = new Fifo<HeldMessage>()
   #bytes = 0
 
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0
+  }
+
   hold(message: HeldMessage): boolean {
     if (this.#bytes + message.bytes.length > MAX_HELD_BYTES) return false
     this.#waiting.push(message)

@@ -171,6 +171,11 @@ export class NodeCore<Content extends DatagramContent = Uint8Array> {
     if (upTo > before) this.#pushPriorityInput({ kind: 'stored', stream, upTo })
   }
 
+  /** Whether a message, such as an acknowledgement, is held back until this stream is fsynced. */
+  holdsMessagesFor(stream: Stream): boolean {
+    return !this.#barriers[stream].isEmpty
+  }
+
   get pending(): number {
     return this.#priorityInputs.length + this.#inbox.length
   }

@@ -192,7 +192,8 @@ export class NodeProgram {
   #onTurn({ writes, drops, events, hostTasks }: Turn, leaderEvent: string): void {
     for (const task of hostTasks) this.#runHostTask(task)
     for (const drop of drops) this.#disk?.drop(drop)
-    for (const write of writes) this.#disk?.startWrite(write)
+    // Only a node whose reply waits for the sync may block in it. A Raft leader holds back no message, so no disk delays its heartbeats.
+    for (const write of writes) this.#disk?.startWrite(write, this.#core?.holdsMessagesFor(write.stream))
     if (events.length > 0) this.#parent.sendEvents(events)
     // The node replays its log in its first step. After a long log, collect the garbage that the replay left.
     if (this.#replayedBytes > LONG_LOG_BYTES) void import('./gc-after-recovery.ts').then(({ collectGarbage }) => collectGarbage())

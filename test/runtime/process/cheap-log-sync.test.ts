@@ -69,11 +69,11 @@ function start(sync: SyncMode = 'always') {
   const writers = { log: new WalWriter('log', log, crc32), bulk: new WalWriter('bulk', bulk, crc32) }
   const marks = { log: encodeSyncMark(log.length, crc32), bulk: encodeSyncMark(bulk.length, crc32) }
   disk.finishRecovery({ log: log.length, bulk: bulk.length }, marks)
-  const write = (bytes: number, stream: Stream = 'log'): Promise<void> => {
+  const write = (bytes: number, stream: Stream = 'log', mayBlock = true): Promise<void> => {
     stored = deferred()
     writers[stream].append(new Uint8Array(bytes).fill(7))
     const batch = writers[stream].nextWrite()
-    if (batch !== null) disk.startWrite(batch)
+    if (batch !== null) disk.startWrite(batch, mayBlock)
     return stored.promise
   }
   return { disk, log, write }
@@ -165,6 +165,12 @@ describe('a log sync', () => {
     expect(fileSize()).toBeGreaterThan(disk.bytes)
     for (const bytes of [MIN_FILLED_LOG_BYTES, 10]) await write(bytes, 'bulk')
     expect(syncs).toEqual(Array(5).fill('pool'))
+  })
+
+  it('uses the thread pool if no reply waits for it, as in a leader', async () => {
+    const { write } = await startFilled()
+    await write(10, 'log', false)
+    expect(syncs).toEqual(['pool'])
   })
 
   it('blocks once on a disk that turns slow, and again only after many fast syncs', async () => {

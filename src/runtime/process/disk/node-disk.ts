@@ -93,10 +93,13 @@ export class NodeDisk {
     for (const recheck of this.#delayedSyncs) recheck()
   }
 
-  /** Starts writing a batch to the log. The node core never has two writes to the same stream in flight. */
-  startWrite(write: DiskWrite): void {
+  /**
+   * Starts writing a batch to the log. The node core never has two writes to the same stream in flight. `mayBlock` allows a cheap sync to
+   * run on this thread.
+   */
+  startWrite(write: DiskWrite, mayBlock = false): void {
     if (this.#failed) return
-    this.#store(write).catch((error: unknown) => this.#fail(write.stream, error))
+    this.#store(write, mayBlock).catch((error: unknown) => this.#fail(write.stream, error))
   }
 
   drop(drop: SegmentDrop): void {
@@ -124,7 +127,7 @@ export class NodeDisk {
     if (this.#lazySyncTimer !== null) clearInterval(this.#lazySyncTimer)
   }
 
-  async #store(write: DiskWrite): Promise<void> {
+  async #store(write: DiskWrite, mayBlock: boolean): Promise<void> {
     const { stream, upTo, mark } = write
     const lane = this.#streams[stream]
     if (this.#fault.full) throw injectedError('ENOSPC', 'no space left on device, write')
@@ -136,7 +139,7 @@ export class NodeDisk {
     }
     const remainingMs = this.#options.sync === 'batch' ? lane.syncStartedMs + BATCH_MS - performance.now() : 0
     if (remainingMs > 0) await pause(remainingMs)
-    await this.#sync(lane, mark)
+    await this.#sync(lane, mark, mayBlock)
     if (!this.#failed) this.#options.onStored(stream, upTo)
   }
 
@@ -144,13 +147,13 @@ export class NodeDisk {
    * Fsyncs the stream, writes the synced length to the mark file, and only then reports success. The recorded length therefore covers all
    * acknowledged data.
    */
-  async #sync(lane: StreamState, mark: Uint8Array): Promise<void> {
+  async #sync(lane: StreamState, mark: Uint8Array, mayBlock = false): Promise<void> {
     const startMs = performance.now()
     const { length } = lane.file
     lane.syncStartedMs = startMs
     await this.#injectDelay(startMs)
     if (this.#fault.fail) throw injectedError('EIO', 'i/o error, fdatasync')
-    await lane.file.sync()
+    await lane.file.sync(mayBlock)
     if (this.#folderSync !== null) await this.#folderSync
     if (this.#failed) return
     lane.file.writeMark(mark)

@@ -101,9 +101,9 @@ export class StreamFile {
   }
 
   /** Runs fdatasync on every segment that has unsynced data. */
-  async sync(): Promise<void> {
+  async sync(mayBlock: boolean): Promise<void> {
     const open = this.#open
-    for (const { fd } of open) await this.#syncer.sync(fd, this.#isSyncCheap)
+    for (const { fd } of open) await this.#syncer.sync(fd, mayBlock && this.#isSyncCheap)
     // Only the last segment gets appends. The earlier ones are now fully synced, so they can be closed.
     const complete = open.slice(0, -1)
     this.#open = this.#open.filter((segment) => !complete.includes(segment))
