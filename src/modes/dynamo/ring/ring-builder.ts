@@ -33,7 +33,20 @@ interface Token {
   readonly name: string
 }
 
+const MAX_CACHED_RINGS = 8
+/** The most recently built rings. The clients of one thread, and all nodes of a simulated cluster, ask for the same few rings. */
+const cachedRings = new Map<string, PartitionedRing>()
+
 export function buildRing(history: readonly RingChange[], options: RingOptions, { distinct }: RingBuildOptions): PartitionedRing {
+  const { strategy, partitions, tokens, n, racks } = options
+  const cacheKey = JSON.stringify([history, strategy, partitions, tokens, n, [...racks], distinct])
+  const ring = cachedRings.get(cacheKey) ?? computeRing(history, options, distinct)
+  cachedRings.set(cacheKey, ring)
+  if (cachedRings.size > MAX_CACHED_RINGS) cachedRings.delete(cachedRings.keys().next().value ?? '')
+  return ring
+}
+
+function computeRing(history: readonly RingChange[], options: RingOptions, distinct: boolean): PartitionedRing {
   const members = ringMembersOf(history)
   const partitioning = partitioningOf(history, members, options)
   const { n, racks } = options

@@ -4,9 +4,9 @@
  */
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
+import { buildRing, type RingOptions } from '../ring/ring-builder.ts'
 import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence-criteria.ts'
 import type { DynamoStatus, KeyPeekSummary, MerkleRootsPage } from '../view/inspect-reply-types.ts'
-import type { RingCache } from './ring-cache.ts'
 import { requireDynamoStatus } from './status-line.ts'
 
 interface NodeSnapshot {
@@ -14,14 +14,14 @@ interface NodeSnapshot {
   readonly status: DynamoStatus
 }
 
-export function whyNotConverged(truths: readonly SimNodeView[], keys: readonly string[], rings: RingCache): string | null {
+export function whyNotConverged(truths: readonly SimNodeView[], keys: readonly string[], options: RingOptions): string | null {
   const down = truths.find(({ state }) => state !== 'up')
   if (down !== undefined) return `${down.id} is ${down.state}`
   const nodes = truths.map((truth) => ({ truth, status: requireDynamoStatus(truth.status) }))
   return (
     labelled('maps', checkSameMap(nodes)) ??
     labelled('rest', checkNoPendingWork(nodes)) ??
-    labelled('placement', checkPlacement(nodes, keys, rings))
+    labelled('placement', checkPlacement(nodes, keys, options))
   )
 }
 
@@ -52,8 +52,8 @@ function checkNoPendingWork(nodes: readonly NodeSnapshot[]): string | null {
 }
 
 /** Checks that each key has equal copies on exactly its replicas, and that their Merkle trees are equal too. */
-function checkPlacement(nodes: readonly NodeSnapshot[], keys: readonly string[], rings: RingCache): string | null {
-  const ring = rings.get(parseMembershipHistory(nodes[0]?.status.history ?? ''))
+function checkPlacement(nodes: readonly NodeSnapshot[], keys: readonly string[], options: RingOptions): string | null {
+  const ring = buildRing(parseMembershipHistory(nodes[0]?.status.history ?? ''), options, { distinct: true })
   const copies = new Map(nodes.map(({ truth }) => [truth.id, copiesOf(truth, keys)]))
   const misplaced = findMisplacedCopies(ring, copies, String) ?? findUnequalCopies(ring, copies, String)
   if (misplaced !== null) return misplaced

@@ -6,13 +6,13 @@ import type { EndpointId, Input, InspectQuery, OperationResult, Stream } from '.
 import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { DynamoRecord } from '../core/node-context.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
+import { buildRing } from '../ring/ring-builder.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 import type { DynamoStatus } from '../view/inspect-reply-types.ts'
 import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
 import { whyNotConverged } from './convergence-check.ts'
 import { decodeTrustedRecord, NodeDiskModel, writeIdsOf } from './disk-model.ts'
-import { RingCache } from './ring-cache.ts'
 import { formatDynamoStatusLine, requireDynamoStatus } from './status-line.ts'
 import { SuspicionTracker } from './suspicion-tracker.ts'
 import { ClockInvariants } from './vector-clock-invariants.ts'
@@ -31,7 +31,6 @@ export class DynamoInvariantChecker implements InvariantChecker {
   readonly #graph: CausalityGraph
   readonly #keys: readonly string[]
   readonly #options: DynamoOptions
-  readonly #rings: RingCache
   readonly #nodes: ReadonlyMap<EndpointId, NodeDiskModel>
   readonly #losses: WriteLossChecker
   readonly #clocks: ClockInvariants
@@ -49,8 +48,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
     this.#keys = keys
     this.#options = options
     this.#nodes = new Map([...nodes, ...spares].map((id) => [id, new NodeDiskModel(id)]))
-    this.#rings = new RingCache(options)
-    this.#losses = new WriteLossChecker(this.#nodes, options, graph, this.#rings)
+    this.#losses = new WriteLossChecker(this.#nodes, options, graph)
     this.#clocks = new ClockInvariants(options.versions)
   }
 
@@ -122,7 +120,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
   }
 
   unsettledReason(nodes: readonly SimNodeView[]): string | null {
-    return whyNotConverged(nodes, [...new Set([...this.#keys, ...this.#graph.keys()])], this.#rings)
+    return whyNotConverged(nodes, [...new Set([...this.#keys, ...this.#graph.keys()])], this.#options)
   }
 
   recordMembershipChange(what: 'join' | 'leave', outcome: OperationResult['outcome']): void {
@@ -163,8 +161,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
   #onStart(node: NodeDiskModel, { log, bulk, lostDisk }: Extract<Input, { kind: 'start' }>): void {
     node.start('log', log, lostDisk)
     node.start('bulk', bulk, lostDisk)
-    const status = requireDynamoStatus(this.#inspect(node.node, { what: 'status' }))
-    this.#checkHintsRecovered(node, status)
+    if (node.written.hints.size > 0) this.#checkHintsRecovered(node, requireDynamoStatus(this.#inspect(node.node, { what: 'status' })))
   }
 
   /** Checks that a restarted node knows of all the hints on its disk. Otherwise the intended replicas would never get them. */
@@ -221,7 +218,8 @@ export class DynamoInvariantChecker implements InvariantChecker {
   #checkReplicasHadTombstone(node: EndpointId, key: string, tombstone: KeyCopy): void {
     // Skip the check if the ring may have changed since the replicas agreed to the purge.
     if (this.#mapsMayDiffer) return
-    const ring = this.#rings.get(parseMembershipHistory(requireDynamoStatus(this.#inspect(node, { what: 'status' })).history))
+    const { history } = requireDynamoStatus(this.#inspect(node, { what: 'status' }))
+    const ring = buildRing(parseMembershipHistory(history), this.#options, { distinct: true })
     for (const replica of ring.replicasOf(ring.partitionOf(key)))
       for (const op of writeIdsOf(tombstone))
         if (!this.#tombstones.has(`${replica} ${op}`))

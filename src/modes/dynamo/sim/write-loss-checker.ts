@@ -2,13 +2,13 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SECOND } from '../../../protocol/time.ts'
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
+import { buildRing } from '../ring/ring-builder.ts'
 import type { Ring } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
 import { type NodeDiskModel, writeIdsOf } from './disk-model.ts'
 import { ClusterDisks } from './durable-write-tracker.ts'
-import type { RingCache } from './ring-cache.ts'
 import { RunningTimeTracker } from './running-time-tracker.ts'
 
 /**
@@ -50,17 +50,15 @@ export class WriteLossChecker {
   /** The writes that each node held as durable hints and has delivered, by node and key. */
   readonly #deliveredHints = new Map<string, Set<string>>()
   readonly #lostWithDisk = new Map<EndpointId, Set<string>>()
-  readonly #rings: RingCache
   readonly #runningTime = new RunningTimeTracker()
   #era = 0
   /** The checker's logical time (`era`) at the last disk loss or crash. */
   #lossEra = 0
 
-  constructor(nodes: ReadonlyMap<EndpointId, NodeDiskModel>, options: DynamoOptions, graph: CausalityGraph, rings: RingCache) {
+  constructor(nodes: ReadonlyMap<EndpointId, NodeDiskModel>, options: DynamoOptions, graph: CausalityGraph) {
     this.#nodes = nodes
     this.#options = options
     this.#graph = graph
-    this.#rings = rings
     this.#disks = new ClusterDisks([...nodes.values()], graph)
   }
 
@@ -251,6 +249,6 @@ export class WriteLossChecker {
   /** Returns the ring of the node's last membership record, or null if it has written none. */
   #ringOf(node: NodeDiskModel): Ring | null {
     const { history } = node
-    return history === null ? null : this.#rings.get(history)
+    return history === null ? null : buildRing(history, this.#options, { distinct: true })
   }
 }

@@ -203,3 +203,19 @@ describe('lookups', () => {
     }
   })
 })
+
+describe('the cache of rings', () => {
+  it('returns the same ring only for the same history and options', () => {
+    const first = ring(founders(4))
+    expect(ring(founders(4))).toBe(first)
+    const changed: Partial<RingOptions>[] = [
+      { strategy: 2 },
+      { partitions: 16 },
+      { tokens: 5 },
+      { n: 2 },
+      { racks: new Map([['n2', 'a']]) },
+    ]
+    const others = [...changed.map((options) => ring(founders(4), options)), ring(founders(3)), ring(founders(4), {}, false)]
+    expect(new Set([first, ...others]).size).toBe(others.length + 1)
+  })
+})
