@@ -5,8 +5,9 @@ import { execa } from 'execa'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { freshFolder, ROOT } from './built-cli-runner.ts'
 
+const state = freshFolder()
 /** Runs a command. If it fails, the promise rejects with the command's output. */
-const run = execa({ stripFinalNewline: false })
+const run = execa({ stripFinalNewline: false, env: { XDG_STATE_HOME: state, NODE_OPTIONS: '' } })
 const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
 let project = ''
 
@@ -27,9 +28,7 @@ it('npx runs the command, which finds its programs and its labs', async () => {
 })
 
 it('the command writes its code cache into the state folder', async () => {
-  const state = freshFolder()
-  const env = { XDG_STATE_HOME: state, NODE_OPTIONS: '' }
-  await run(process.execPath, ['node_modules/splitbrain/bin/splitbrain.js', '--version'], { cwd: project, env })
+  await run(process.execPath, ['node_modules/splitbrain/bin/splitbrain.js', '--version'], { cwd: project })
   expect(readdirSync(join(state, 'splitbrain', 'code-cache'), { recursive: true })).toContainEqual(
     expect.stringMatching(/chunk-cli\.cjs\.bin$/),
   )
