@@ -46,8 +46,9 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   relay: (print) => benchTcpRelay(print),
   servers: (print) => benchServers(print),
   explore: (print) => benchExplore(print),
-  sim: (print) => benchSimulator(print),
   transactions: (print) => benchTransactions(print),
+  // The simulator comes last, because it changes V8's flags for the whole process.
+  sim: (print) => benchSimulator(print),
 }
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)

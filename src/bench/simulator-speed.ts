@@ -2,6 +2,7 @@
 import { loadMode } from '../modes/load-mode.ts'
 import { seededRandom } from '../protocol/random.ts'
 import { withSimulation } from '../sim/load-simulation.ts'
+import { tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { simulate } from '../sim/simulate.ts'
 import { Heap } from '../util/heap.ts'
 
@@ -41,6 +42,7 @@ function runBareLoop(count: number): void {
 
 export async function benchSimulator(print: (line: string) => void, { warmUpSeeds, seeds } = DEFAULT_PLAN): Promise<void> {
   print(`sim       processor time per datagram, over ${seeds} seeds after ${warmUpSeeds} to warm up`)
+  tuneV8ForSeeds()
   for (const name of MODES) {
     const mode = await withSimulation(await loadMode(name))
     /** Runs the seeds `first` to `last`, and returns how many datagrams they sent. */

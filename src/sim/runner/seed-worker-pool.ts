@@ -7,6 +7,7 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import type { SimResult } from '../simulate.ts'
 import type { SimOverrides } from '../simulation.ts'
+import { SEED_WORKER_HEAP } from './v8-settings.ts'
 
 export interface SeedRange extends SimOverrides {
   readonly mode: MachineMode
@@ -94,7 +95,7 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
 
 function runWorker(file: string, nextJob: () => SeedJob | null, onResults: (batch: readonly SimResult[]) => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    const worker = new Worker(file)
+    const worker = new Worker(file, { resourceLimits: SEED_WORKER_HEAP })
     const finish = (error: Error | null): void => {
       worker.removeAllListeners()
       worker.terminate().then(() => (error === null ? resolve() : reject(error)), reject)

@@ -5,6 +5,7 @@ import { assert } from '../../protocol/assert.ts'
 import { withSimulation } from '../load-simulation.ts'
 import { simulate } from '../simulate.ts'
 import type { SeedJob } from './seed-worker-pool.ts'
+import { tuneV8ForSeeds } from './v8-settings.ts'
 
 const port = parentPort
 assert(port !== null, 'the simulator worker runs in a worker thread')
@@ -13,7 +14,9 @@ let loaded: ReturnType<typeof withSimulation> | undefined
 /** After a failure the next seed is traced at once: if most seeds fail, running each of them twice would cost more than it saves. */
 let hasLastSeedFailed = false
 port.on('message', async ({ mode: handle, bug, overrides, seeds }: SeedJob) => {
-  loaded ??= loadMode(handle).then((found) => withSimulation(found, overrides))
+  loaded ??= loadMode(handle)
+    .then((found) => withSimulation(found, overrides))
+    .finally(tuneV8ForSeeds)
   const mode = await loaded
   const results = seeds.map((seed) => {
     const result = simulate({ mode, seed, bug, rowsOnDemand: !hasLastSeedFailed })

@@ -1,0 +1,16 @@
+/** V8's settings for running many seeds. They change only speed. */
+import { setFlagsFromString } from 'node:v8'
+
+/** The heap limits of a seed worker. A young generation twice as large as Node 20's means fewer garbage collections. */
+export const SEED_WORKER_HEAP = { maxYoungGenerationSizeMb: 96 }
+
+/**
+ * A seed spreads its time over more than a thousand functions. With less inlining V8 compiles them much sooner, and they run no slower. Few
+ * objects survive a collection, so helper threads for it cost more than they save.
+ */
+const FLAGS = ['--max-inlined-bytecode-size=100', '--max-inlined-bytecode-size-cumulative=150', '--no-parallel-scavenge']
+
+/** Sets the flags for the whole process. Call it once the code is loaded, since V8 rejects its code cache after a flag has changed. */
+export function tuneV8ForSeeds(): void {
+  for (const flag of FLAGS) setFlagsFromString(flag)
+}
