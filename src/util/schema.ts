@@ -55,12 +55,16 @@ export type MessageSchema = Readonly<Record<string, TypePredicate>>
 
 /** Builds a parser that checks a message against the schema for its `type` field, and returns the message, or null if it is invalid. */
 export function messageParser<M>(schemas: Readonly<Record<string, MessageSchema>>): (value: unknown) => M | null {
-  const fields = new Map(Object.entries(schemas).map(([type, schema]) => [type, Object.entries(schema)] as const))
+  const fields = new Map(
+    Object.entries(schemas).map(([type, schema]) => [type, Object.entries(schema).map(([name, isValid]) => ({ name, isValid }))] as const),
+  )
   return (value) => {
     if (typeof value !== 'object' || value === null) return null
     const message = value as Readonly<Record<string, unknown>>
     const validators = typeof message.type === 'string' ? fields.get(message.type) : undefined
-    return validators?.every(([field, isValid]) => isValid(message[field])) === true ? (value as M) : null
+    if (validators === undefined) return null
+    for (const { name, isValid } of validators) if (!isValid(message[name])) return null
+    return value as M
   }
 }
 

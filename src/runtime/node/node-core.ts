@@ -154,7 +154,7 @@ export class NodeCore<Content extends DatagramContent = Uint8Array> {
   receiveObjects(from: EndpointId, { messages, time, length }: ObjectDatagram): void {
     this.#datagramsIn++
     this.#bytesIn += length
-    this.clock.onReceive(from, time)
+    this.clock.onReceiveUnencoded(from, time)
     this.#inbox.addCopies(from, messages)
   }
 

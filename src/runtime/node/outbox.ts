@@ -132,11 +132,12 @@ export class Outbox<Content extends DatagramContent = Uint8Array> {
     const { messages, messageBytes } = queue
     queue.messages = []
     queue.messageBytes = 0
-    const headerBytes = payloadOffset(this.#options.id, to, this.#clock.vector.length)
+    const areCopies = messages.every(isCopy)
+    const headerBytes = payloadOffset(this.#options.id, to, areCopies ? this.#clock.snapshot.length : this.#clock.vector.length)
     const capacity = MAX_DATAGRAM_BYTES - headerBytes
     const together = messageBytes + LENGTH_BYTES * messages.length
     if (together > capacity) return this.#packMany(to, messages.map(bytesOf), capacity)
-    if (messages.every(isCopy)) return [new ObjectDatagram(messages, this.#clock.onSend(), headerBytes + together)]
+    if (areCopies) return [new ObjectDatagram(messages, this.#clock.onSendUnencoded(), headerBytes + together)]
     return [this.#pack(to, messages, together)]
   }
 

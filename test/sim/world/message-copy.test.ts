@@ -58,7 +58,7 @@ test('a change to the original or to a duplicate does not reach the copy', () =>
   const original = create()
   const copy = copyMessage(original)
   if (copy === null) throw new Error('plain data was not copied')
-  const time = { incarnation: 1, count: 1, lamport: 1, wallMs: 0, vector: new Uint8Array() }
+  const time = { incarnation: 1, count: 1, lamport: 1, wallMs: 0, vector: { numbers: [], length: 0 } }
   const duplicate = copyDatagram(new ObjectDatagram([copy], time, 0)).messages[0]?.value as typeof original
   expect(duplicate).toEqual(create())
   for (const { rows } of [original, duplicate]) rows.pop()?.bytes.fill(2)
