@@ -198,7 +198,8 @@ export interface Output {
  * mode-specific query).
  */
 export type InspectQuery =
-  | { readonly what: 'status' }
+  /** With `brief`, a machine may leave out what its invariants do not read. The simulator asks for that after every step. */
+  | { readonly what: 'status'; readonly brief?: true }
   /** Asks for the replicated log's entries from index `from` on, oldest first, as many as fit in a response. */
   | { readonly what: 'log'; readonly from?: number; readonly limit?: number }
   /** Asks for the node's local copy of a key, bypassing the replication protocol. */

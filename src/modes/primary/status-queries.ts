@@ -21,7 +21,8 @@ export interface FollowerStatus {
   readonly copy: { readonly chunks: number; readonly of: number } | null
 }
 
-export interface PrimaryNodeStatus {
+/** The status without its costliest lists, which the simulator's invariants do not read. */
+export interface BriefPrimaryStatus {
   readonly role: PrimaryRole
   readonly epoch: number
   readonly map: RoleMap
@@ -39,18 +40,21 @@ export interface PrimaryNodeStatus {
   readonly leaseMs: number | null
   /** Whether semi-synchronous replication has fallen back to asynchronous. */
   readonly alone: boolean
-  readonly followers: readonly FollowerStatus[]
   /** Number of entries discarded after a failover; `discardedAnswered` counts those that had been acknowledged to clients. */
   readonly discarded: number
   readonly discardedAnswered: number
   readonly answered: number
   readonly reads: number
   readonly digest: string
-  readonly marks: readonly LogChecksum[]
   /** The epochs of the newest log entries, as [epoch, number of entries] pairs, oldest first. */
   readonly tail: readonly (readonly [epoch: number, count: number])[]
   readonly sessionDigest: string
   readonly life: number
+}
+
+export interface PrimaryNodeStatus extends BriefPrimaryStatus {
+  readonly followers: readonly FollowerStatus[]
+  readonly marks: readonly LogChecksum[]
   readonly dropped: Readonly<Record<string, number>>
 }
 
@@ -63,7 +67,7 @@ const MAX_TAIL_ENTRIES = 64
 export function inspect(state: ServerState, query: InspectQuery): unknown {
   switch (query.what) {
     case 'status':
-      return status(state)
+      return query.brief ? briefStatus(state) : status(state)
     case 'log':
       return logLines(state, query.from, query.limit ?? MAX_LINES)
     case 'peek':
@@ -89,6 +93,20 @@ function roleOf({ id, map, replicas }: ServerState): PrimaryRole {
 }
 
 function status(state: ServerState): PrimaryNodeStatus {
+  const { log, primaryState, options, nowUs } = state
+  return Object.assign(briefStatus(state), {
+    followers: [...(primaryState?.followers.values() ?? [])].map(({ id, match, lastAckUs: heardUs, sending }) => ({
+      id,
+      match,
+      isHeard: nowUs - heardUs < options.silenceUs,
+      copy: sending === null ? null : { chunks: sending.window.requested ?? 0, of: sending.window.total },
+    })),
+    marks: log.marks.slice(-16),
+    dropped: state.dropped.size === 0 ? {} : Object.fromEntries(state.dropped),
+  })
+}
+
+function briefStatus(state: ServerState): BriefPrimaryStatus {
   const { map, log, primaryState, options, leaseUntilUs, nowUs, store } = state
   const hasLease = primaryState !== null && Number.isFinite(options.leaseUs)
   return {
@@ -105,22 +123,14 @@ function status(state: ServerState): PrimaryNodeStatus {
     serves: canServe(state, 'answer'),
     leaseMs: hasLease ? Math.max(0, Math.round((leaseUntilUs - nowUs) / 1_000)) || 0 : null,
     alone: primaryState?.isSemiSyncDegraded ?? false,
-    followers: [...(primaryState?.followers.values() ?? [])].map(({ id, match, lastAckUs: heardUs, sending }) => ({
-      id,
-      match,
-      isHeard: nowUs - heardUs < options.silenceUs,
-      copy: sending === null ? null : { chunks: sending.window.requested ?? 0, of: sending.window.total },
-    })),
     discarded: state.discarded,
     discardedAnswered: state.discardedAnswered,
     answered: state.acknowledgedIndex,
     reads: state.reads,
     digest: log.digest,
-    marks: log.marks.slice(-16),
     tail: tailOf(state),
     sessionDigest: store.sessionDigest,
     life: state.incarnation,
-    dropped: state.dropped.size === 0 ? {} : Object.fromEntries(state.dropped),
   }
 }
 

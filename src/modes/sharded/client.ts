@@ -52,6 +52,8 @@ interface ActiveOperation {
   lockWait: LockWait | null
   /** Whether the user has interrupted the operation. It then waits for no lock. */
   isGivenUp: boolean
+  /** The key's position among the shards, kept because hashing it in every step is slow. Null until it is first needed. */
+  position: string | null
 }
 
 export class ShardClient extends DisklessMachine {
@@ -158,14 +160,17 @@ export class ShardClient extends DisklessMachine {
       refusedVersion: -1,
       lockWait: null,
       isGivenUp: false,
+      position: null,
     }
     this.#nextControllerRequestUs = this.nowUs
   }
 
-  #groupFor({ key, via }: Operation): string | null {
+  #groupFor(active: ActiveOperation): string | null {
+    const { key, via } = active.operation
     if (via !== undefined) return groupOf(via, this.#options.replicas)
     if (key === PROBE_KEY) return this.#groups.keys().next().value ?? null
-    return shardAt(this.#map, keyPosition(key, this.#options.placement))?.group ?? null
+    active.position ??= keyPosition(key, this.#options.placement)
+    return shardAt(this.#map, active.position)?.group ?? null
   }
 
   #routeToGroup(active: ActiveOperation): void {
@@ -174,7 +179,7 @@ export class ShardClient extends DisklessMachine {
       return
     }
     active.lockWait = null
-    const group = this.#groupFor(active.operation)
+    const group = this.#groupFor(active)
     // A request sent to a chosen node (option `via`) or a health probe has a fixed target, so a newer map would not help.
     const isPinned = active.operation.via !== undefined || active.operation.key === PROBE_KEY
     const isMapSuspect = active.group !== null && !isPinned && this.nowUs - active.askedUs >= MAP_REFRESH_AFTER_US
@@ -262,7 +267,8 @@ export class ShardClient extends DisklessMachine {
     })
   }
 
-  #onTimeout({ operation, isIndeterminate, group, waitsFor, waitCode, lockWait }: ActiveOperation): void {
+  #onTimeout(active: ActiveOperation): void {
+    const { operation, isIndeterminate, group, waitsFor, waitCode, lockWait } = active
     if (lockWait !== null) this.output.send.push(lockWait.cancel())
     if (isIndeterminate && group === null && operation.f !== 'get') reached(situations.unsureAtTimeout)
     const isUnknown = isIndeterminate || (group !== null && operation.f !== 'get')
@@ -275,7 +281,7 @@ export class ShardClient extends DisklessMachine {
     else if (lockWait !== null) this.#finishWithError(operation, 'fail', 'locked', lockWait.why)
     else if (this.#map.version === 0)
       this.#finishWithError(operation, 'fail', 'no-map', 'this client has no map, and no controller answers')
-    else if (isDirectoryPlacement(this.#options.placement) && this.#groupFor(operation) === null)
+    else if (isDirectoryPlacement(this.#options.placement) && this.#groupFor(active) === null)
       this.#finishWithError(operation, 'fail', 'no-place', 'this client does not know where the key is, and no controller answers')
     else this.#finishWithError(operation, 'fail', 'moving', 'the part of this key is on its way to another group; nothing was written')
   }

@@ -41,8 +41,11 @@ export interface SimNodeView {
 
 /** Observes a simulated run. Every method throws Violation if an invariant is broken. */
 export interface InvariantChecker {
-  /** Whether the checker needs each node's status after each step, which is expensive. Also enables status rows in the trace. */
-  readonly needsStatus: boolean
+  /**
+   * Whether the checker needs each node's status after each step, which is expensive. Also enables status rows in the trace. With `brief`,
+   * `onStep` and `formatStatus` get the machine's brief status, and node views still have the full one.
+   */
+  readonly needsStatus: boolean | 'brief'
   /** Called before the run, with a function that queries any node at any time, and one that reads the simulator's clock. */
   attach?(inspect: (node: EndpointId, query: InspectQuery) => unknown, nowUs: () => number): void
   /**

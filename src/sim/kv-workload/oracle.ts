@@ -34,6 +34,8 @@ type KeyType = 'register' | 'list' | 'counter' | 'other'
 
 export class KvOracle {
   readonly #writes = new Map<string, Write[]>()
+  /** The appends to each list, by their token. */
+  readonly #appends = new Map<string, Map<string, Write>>()
   readonly #types = new Map<string, KeyType>()
   readonly #observations = new Map<string, Observation[]>()
   /** The results that `add` operations have returned so far, each as `key=number`. */
@@ -57,6 +59,9 @@ export class KvOracle {
     const write: Write = { value: writtenValue(invocation), invoked: invocation.order, acked: Number.POSITIVE_INFINITY, failed: false }
     this.#writesOf(invocation.key).push(write)
     this.#inFlight.set(invocation, write)
+    if (type !== 'list') return
+    const byToken = this.#appends.get(invocation.key) ?? new Map<string, Write>()
+    this.#appends.set(invocation.key, byToken.set((write.value ?? '').slice(0, -1), write))
   }
 
   ended(invocation: KvInvocation, result: OperationResult): void {
@@ -115,8 +120,7 @@ export class KvOracle {
   #checkList(invocation: KvInvocation, observed: string, now: number): void {
     const tokens = observed.split(TOKEN_END).filter((token) => token !== '')
     const seen = new Set<string>()
-    const writes = this.#writesOf(invocation.key)
-    const byToken = new Map(writes.map((write) => [(write.value ?? '').slice(0, -1), write]))
+    const byToken = this.#appends.get(invocation.key) ?? new Map<string, Write>()
     for (const token of tokens) {
       if (seen.has(token)) throw new Violation('exactly once', `${invocation.key} holds ${token} twice: one append took effect two times`)
       seen.add(token)

@@ -46,7 +46,7 @@ export function formatLogRow(node: EndpointId, answer: unknown): string {
 
 /** Wraps a mode's invariant checker, and suppresses the status rows that it would write after each step. */
 export class QuietChecker implements InvariantChecker {
-  readonly needsStatus: boolean
+  readonly needsStatus: InvariantChecker['needsStatus']
   readonly #inner: InvariantChecker
 
   constructor(inner: InvariantChecker) {

@@ -1,7 +1,7 @@
 /** The simulated world: one cluster with its clients and network under virtual time, and the event loop that drives them. */
 import { assert } from '../../protocol/assert.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
-import type { EndpointId, Machine, Operation, OperationResult, Stream } from '../../protocol/machine.ts'
+import type { EndpointId, InspectQuery, Machine, Operation, OperationResult, Stream } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { NodeView, SettingSpec } from '../../protocol/mode.ts'
 import { incarnationSeed, type Random, seededRandom } from '../../protocol/random.ts'
@@ -76,7 +76,8 @@ export class World implements SimEnvironment, FaultInjector {
   readonly #sent = new SentMessages()
   readonly #random: Random
   readonly #endpoints = new Map<EndpointId, SimEndpoint>()
-  readonly #statuses = new Map<EndpointId, unknown>()
+  /** The nodes that have taken a step since they last started. */
+  readonly #stepped = new Set<EndpointId>()
   readonly #extraSyncUs = new Map<EndpointId, number>()
   readonly #runId: number
   readonly #nodeIds: ReadonlySet<EndpointId>
@@ -168,7 +169,7 @@ export class World implements SimEnvironment, FaultInjector {
       const lost = node.disk.powerCut()
       this.log(`${node.id} power cut, ${lost} bytes lost`)
     }
-    this.#statuses.delete(node.id)
+    this.#stepped.delete(node.id)
     this.#options.checker.onCrash(node.id)
   }
 
@@ -335,10 +336,11 @@ export class World implements SimEnvironment, FaultInjector {
       if (role === 'helper') return this.#createHelper(id, random)
       // A node that rejoins with an empty disk must not bootstrap a new cluster, so it is not told that it is an initial member.
       const members = this.#rejoinedAsNew.has(id) ? nodes.filter((node) => node !== id) : nodes
+      const query: InspectQuery = checker.needsStatus === 'brief' ? { what: 'status', brief: true } : { what: 'status' }
       return new ObservedMachine(mode.createNode({ id, members, settings, bug, random }), (input, output, machine) => {
-        const status = checker.needsStatus ? machine.inspect({ what: 'status' }) : null
+        const status = checker.needsStatus ? machine.inspect(query) : null
         this.stats.steps++
-        if (checker.needsStatus) this.#statuses.set(id, status)
+        if (input.inputs[0]?.kind === 'start') this.#stepped.add(id)
         this.#traceWriter.logStep(id, status, output.events)
         checker.onStep({ node: id, input, output, status })
       })
@@ -425,9 +427,9 @@ export class World implements SimEnvironment, FaultInjector {
     return endpoint
   }
 
-  /** Returns the status cached after the node's last step, or queries the node if statuses are not cached. */
+  /** Returns the node's status. If the checker follows statuses, a node has none until its first step has recovered its state. */
   #status(node: SimEndpoint): unknown {
-    return this.#options.checker.needsStatus ? (this.#statuses.get(node.id) ?? null) : node.inspect({ what: 'status' })
+    return this.#options.checker.needsStatus && !this.#stepped.has(node.id) ? null : node.inspect({ what: 'status' })
   }
 
   #isNode(id: EndpointId): boolean {

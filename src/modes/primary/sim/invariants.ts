@@ -3,16 +3,16 @@ import type { EndpointId, Input, InspectQuery } from '../../../protocol/machine.
 import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from '../../../sim/invariants/invariant-checker.ts'
 import { MONITOR } from '../failover/monitor-ids.ts'
 import type { MonitorStatus } from '../failover/monitor-status.ts'
-import type { PrimaryNodeStatus } from '../status-queries.ts'
+import type { BriefPrimaryStatus } from '../status-queries.ts'
 import { asMonitorStatus, asPrimaryNodeStatus } from '../view.ts'
 
 export class PrimaryInvariantChecker implements InvariantChecker {
-  readonly needsStatus = true
+  readonly needsStatus = 'brief'
   readonly #servers: readonly EndpointId[]
   readonly #primaries = new Map<number, EndpointId>()
   readonly #logDigests = new Map<string, string>()
   readonly #storeDigests = new Map<string, string>()
-  readonly #statuses = new Map<EndpointId, PrimaryNodeStatus>()
+  readonly #statuses = new Map<EndpointId, BriefPrimaryStatus>()
   #discardCount = 0
   readonly #maps = new Map<number, string>()
   readonly #everDurable = new Map<EndpointId, number>()
@@ -113,7 +113,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   }
 
   /** Each epoch must have exactly one role map, even across a monitor's disk loss. */
-  #checkRoleMap(node: EndpointId, { epoch, map, role }: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
+  #checkRoleMap(node: EndpointId, { epoch, map, role }: BriefPrimaryStatus, before: BriefPrimaryStatus | undefined): void {
     if (before !== undefined && epoch < before.epoch)
       throw new Violation('monotonic epoch', `${node} went from epoch ${before.epoch} to ${epoch}`)
     this.#newestKnownEpoch = Math.max(this.#newestKnownEpoch, epoch)
@@ -125,7 +125,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   }
 
   /** Checks that a serving primary has every acknowledged write, and that no lease is still valid once a later primary serves. */
-  #checkServingPrimary(node: EndpointId, now: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
+  #checkServingPrimary(node: EndpointId, now: BriefPrimaryStatus, before: BriefPrimaryStatus | undefined): void {
     const { epoch, last, leaseMs, map, life } = now
     this.#newestServingEpoch = Math.max(this.#newestServingEpoch, epoch)
     if (now.lost || map.primary !== node || map.life !== life)
@@ -142,13 +142,13 @@ export class PrimaryInvariantChecker implements InvariantChecker {
       )
   }
 
-  #hasAcknowledgedWrites(status: PrimaryNodeStatus): boolean {
+  #hasAcknowledgedWrites(status: BriefPrimaryStatus): boolean {
     if (status.last < this.#acknowledgedIndex || status.lastEpoch < this.#acknowledgedEpoch) return false
     return (epochAt(status, this.#acknowledgedIndex) ?? this.#acknowledgedEpoch) === this.#acknowledgedEpoch
   }
 
   /** Under `replication=sync` an entry may be committed only once the primary and all its backups have synced it. */
-  #checkCommit(node: EndpointId, { settled, map }: PrimaryNodeStatus): void {
+  #checkCommit(node: EndpointId, { settled, map }: BriefPrimaryStatus): void {
     const late = this.#isSync ? [node, ...map.backups].find((id) => (this.#everDurable.get(id) ?? 0) < settled) : undefined
     if (late !== undefined)
       throw new Violation('replicated before answered', `${node} takes entry ${settled} as settled, which ${late} has never synced`)
@@ -157,8 +157,8 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   /** Entries that a server reported as synced must survive a crash. */
   #checkDurability(
     node: EndpointId,
-    { last, durable }: PrimaryNodeStatus,
-    before: PrimaryNodeStatus | undefined,
+    { last, durable }: BriefPrimaryStatus,
+    before: BriefPrimaryStatus | undefined,
     getsSnapshot: boolean,
   ): void {
     this.#everDurable.set(node, Math.max(durable, this.#everDurable.get(node) ?? 0))
@@ -180,7 +180,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   }
 
   /** Checks that logs that end at the same epoch and index are identical, and that the stores built from them are identical too. */
-  #checkLogMatching(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: PrimaryNodeStatus): void {
+  #checkLogMatching(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: BriefPrimaryStatus): void {
     const name = `${lastEpoch} ${last}`
     const firstDigest = this.#logDigests.get(name) ?? digest
     this.#logDigests.set(name, firstDigest)
@@ -217,7 +217,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
 }
 
 /** Whether two statuses agree in every field that the log matching check reads, so that checking one of them covers both. */
-function hasSameLogAndStore(a: PrimaryNodeStatus, b: PrimaryNodeStatus): boolean {
+function hasSameLogAndStore(a: BriefPrimaryStatus, b: BriefPrimaryStatus): boolean {
   return a.last === b.last && a.lastEpoch === b.lastEpoch && a.digest === b.digest && a.sessionDigest === b.sessionDigest
 }
 
@@ -226,7 +226,7 @@ function isSnapshotChunk(input: Input): boolean {
 }
 
 /** Returns the epoch of the entry at `index`, or null if it is older than the log tail that the status includes. */
-function epochAt({ tail, last }: PrimaryNodeStatus, index: number): number | null {
+function epochAt({ tail, last }: BriefPrimaryStatus, index: number): number | null {
   let first = last + 1
   for (const [epoch, count] of tail.toReversed()) {
     first -= count

@@ -23,6 +23,8 @@ export class ServerLog {
   #epochs = new EpochHistory()
   #last = 0
   #digest: Digest = EMPTY_DIGEST
+  /** The digest that was last formatted. The simulator reads it after every step, and most steps do not change it. */
+  #formatted = { digest: EMPTY_DIGEST, text: formatDigest(EMPTY_DIGEST) }
   #marks: LogChecksum[] = []
   durable = 0
 
@@ -44,7 +46,8 @@ export class ServerLog {
   }
 
   get digest(): string {
-    return formatDigest(this.#digest)
+    if (this.#formatted.digest !== this.#digest) this.#formatted = { digest: this.#digest, text: formatDigest(this.#digest) }
+    return this.#formatted.text
   }
 
   get marks(): readonly LogChecksum[] {

@@ -1,17 +1,17 @@
 /** Reads a Raft node's status for the invariants, and formats it for simulator traces. */
 import { Violation } from '../../../sim/invariants/invariant-checker.ts'
-import type { RaftStatus } from '../view/node-queries.ts'
+import type { BriefRaftStatus, RaftStatus } from '../view/node-queries.ts'
 
-export type { RaftStatus }
+export type { BriefRaftStatus, RaftStatus }
 
-export function requireRaftStatus(status: unknown): RaftStatus {
+export function requireRaftStatus(status: unknown): BriefRaftStatus {
   if (typeof status !== 'object' || status === null || !('role' in status)) throw new Violation('message', 'a node gave no status')
-  return status as RaftStatus
+  return status as BriefRaftStatus
 }
 
 const ROLE_LETTERS: Readonly<Record<RaftStatus['role'], string>> = { follower: '.', 'pre-candidate': 'p', candidate: 'C', leader: 'L' }
 
-export function formatRaftTraceRow(node: string, status: RaftStatus): string {
+export function formatRaftTraceRow(node: string, status: BriefRaftStatus): string {
   const { role, term, last, commit, applied, vote, leader, durable } = status
   const indent = ' '.repeat(2 * Math.max(0, Number(node.slice(1)) - 1))
   return (

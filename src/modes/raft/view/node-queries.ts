@@ -18,10 +18,13 @@ export interface SnapshotProgress {
   readonly of: number
 }
 
-export interface RaftPeerStatus {
+interface BriefPeerStatus {
   readonly id: EndpointId
   readonly match: number
   readonly next: number
+}
+
+export interface RaftPeerStatus extends BriefPeerStatus {
   readonly state: 'probe' | 'replicate' | 'snapshot'
   readonly snapshot: SnapshotProgress | null
   readonly inflight: number
@@ -33,12 +36,12 @@ export interface RaftPeerStatus {
   readonly lost: boolean
 }
 
-export interface RaftStatus {
+/** The part of the status that the simulator's invariants read after every step. It is cheap to build. */
+export interface BriefRaftStatus {
   readonly role: RaftRole
   readonly term: number
   readonly vote: EndpointId | null
   readonly leader: EndpointId | null
-  readonly members: number
   /** Index of the first entry in the log. Earlier entries were compacted into a snapshot. */
   readonly first: number
   readonly voters: readonly EndpointId[]
@@ -47,17 +50,27 @@ export interface RaftStatus {
   readonly learners: readonly EndpointId[]
   /** Learners that are not promoted automatically. */
   readonly standbys: readonly EndpointId[]
-  /** This node's role in the membership that it knows; `outsider` if it is not a member. */
-  readonly standing: 'voter' | 'learner' | 'outsider'
   readonly last: number
-  readonly lastTerm: number
   /** Index of the last entry covered by this node's newest snapshot; 0 if there is none. */
   readonly snapshot: number
-  readonly snapshotBytes: number
   readonly commit: number
   readonly applied: number
-  readonly uncommitted: number
   readonly durable: number
+  readonly uncommittedBytes: number
+  readonly leaseReads: number
+  /** Hash chain over every update of the session table. Equal on nodes with the same `applied` index. */
+  readonly sessionDigest: string
+  readonly lostDisk: boolean
+  readonly peers: readonly BriefPeerStatus[]
+}
+
+export interface RaftStatus extends BriefRaftStatus {
+  readonly members: number
+  /** This node's role in the membership that it knows; `outsider` if it is not a member. */
+  readonly standing: 'voter' | 'learner' | 'outsider'
+  readonly lastTerm: number
+  readonly snapshotBytes: number
+  readonly uncommitted: number
   /** Hash chain over the whole log; `commitDigest` covers only the committed prefix. */
   readonly digest: string
   readonly commitDigest: string
@@ -70,12 +83,7 @@ export interface RaftStatus {
   readonly peers: readonly RaftPeerStatus[]
   readonly electionsStarted: number
   readonly electionsWon: number
-  readonly uncommittedBytes: number
-  readonly leaseReads: number
   readonly sessions: number
-  /** Hash chain over every update of the session table. Equal on nodes with the same `applied` index. */
-  readonly sessionDigest: string
-  readonly lostDisk: boolean
   /** This node's incarnation: how many times it has started. */
   readonly life: number
   readonly dropped: Readonly<Record<string, number>>
@@ -125,10 +133,10 @@ const MAX_LOG_BYTES = 48_000
 export function inspectRaft(
   raft: RaftState,
   query: InspectQuery,
-): RaftStatus | RaftLogPage | RaftPeekResult | StoreDigest | ResultFacts | null {
+): BriefRaftStatus | RaftLogPage | RaftPeekResult | StoreDigest | ResultFacts | null {
   switch (query.what) {
     case 'status':
-      return statusOf(raft)
+      return query.brief ? briefStatusOf(raft) : statusOf(raft)
     case 'log':
       return logLines(raft, query.from, query.limit ?? MAX_LINES)
     case 'peek':
@@ -157,43 +165,52 @@ function digestOf(raft: RaftState): StoreDigest {
   return { applied: raft.applied, digest: formatDigest(digest) }
 }
 
-function statusOf(raft: RaftState): RaftStatus {
-  const { log, membership, snapshots } = raft
-  const digest = log.digestAt(log.last)
+function briefStatusOf(raft: RaftState): BriefRaftStatus {
+  const { log, membership, leadership } = raft
+  const peers: BriefPeerStatus[] = []
+  if (leadership !== null) for (const { id, match, next } of leadership.progress.values()) peers.push({ id, match, next })
   return {
     role: raft.role,
     term: raft.term,
     vote: raft.vote,
     leader: raft.leader,
-    members: membership.ids.length,
     voters: membership.voters,
     outgoing: membership.outgoing,
     learners: membership.learners,
     standbys: membership.standbys,
-    standing: standingOf(raft),
     first: log.first,
     last: log.last,
-    lastTerm: log.lastTerm,
-    snapshot: snapshots.newest?.about.index ?? 0,
-    snapshotBytes: snapshots.newest?.about.bytes ?? 0,
+    snapshot: raft.snapshots.newest?.about.index ?? 0,
     commit: log.commit,
     applied: raft.applied,
-    uncommitted: log.last - log.commit,
     durable: log.durableIndex,
+    peers,
+    uncommittedBytes: leadership?.uncommittedBytes ?? 0,
+    leaseReads: raft.leaseReads,
+    sessionDigest: raft.store.sessionDigest,
+    lostDisk: raft.lostDisk,
+  }
+}
+
+function statusOf(raft: RaftState): RaftStatus {
+  const { log, membership, snapshots } = raft
+  const digest = log.digestAt(log.last)
+  return Object.assign(briefStatusOf(raft), {
+    members: membership.ids.length,
+    standing: standingOf(raft),
+    lastTerm: log.lastTerm,
+    snapshotBytes: snapshots.newest?.about.bytes ?? 0,
+    uncommitted: log.last - log.commit,
     digest,
     commitDigest: log.commit === log.last ? digest : log.digestAt(log.commit),
     tail: tailOf(log),
     peers: peerStatuses(raft),
     electionsStarted: raft.electionsStarted,
     electionsWon: raft.electionsWon,
-    uncommittedBytes: raft.leadership?.uncommittedBytes ?? 0,
-    leaseReads: raft.leaseReads,
     sessions: raft.store.sessionCount,
-    sessionDigest: raft.store.sessionDigest,
-    lostDisk: raft.lostDisk,
     life: raft.incarnation,
     dropped: raft.dropped.size === 0 ? {} : Object.fromEntries(raft.dropped),
-  }
+  })
 }
 
 /** Maximum number of log entries whose terms a status reports: enough to fill a status row on a wide screen. */

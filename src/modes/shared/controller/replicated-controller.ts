@@ -22,7 +22,7 @@ import { reached } from '../../../protocol/situations.ts'
 import { RaftClient } from '../../raft/client.ts'
 import { RaftNode } from '../../raft/node.ts'
 import { presets } from '../../raft/settings.ts'
-import type { RaftStatus } from '../../raft/view/node-queries.ts'
+import type { BriefRaftStatus } from '../../raft/view/node-queries.ts'
 import type { NodeReply } from '../client/messages.ts'
 import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './controller-interfaces.ts'
 import { parseDiskLossNotice, Rebootstrap } from './rebootstrap.ts'
@@ -163,7 +163,7 @@ export class ReplicatedController implements Machine, ControllerHost {
       this.#nodeInputs.push({ kind: 'tick' })
     }
     if (lostIn !== 0 || !loss.asks) return true
-    const { last, vote } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const { last, vote } = this.#node.inspect({ what: 'status', brief: true }) as BriefRaftStatus
     const message = this.#rebootstrap.replyTo(from, loss, last === 0 && vote === null)
     if (message !== null) this.#output.send.push({ to: from, message })
     return true
@@ -182,7 +182,8 @@ export class ReplicatedController implements Machine, ControllerHost {
     this.#output.compact.push(...compact)
     this.#nodeDeadlineUs = deadlineUs
     for (const { to, message } of send) this.#deliver(to, message)
-    for (const { to, message, stream, upTo } of sendAfter) this.#output.sendAfter.push({ ...this.#wrap(to, message), stream, upTo })
+    for (const { to, message, stream, upTo } of sendAfter)
+      this.#output.sendAfter.push(Object.assign(this.#wrap(to, message), { stream, upTo }))
     this.#trackLeadership()
   }
 
@@ -206,7 +207,7 @@ export class ReplicatedController implements Machine, ControllerHost {
 
   /** Activates this replica once it is the Raft leader and has read the saved state, and deactivates it when that leadership ends. */
   #trackLeadership(): void {
-    const { role, term } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const { role, term } = this.#node.inspect({ what: 'status', brief: true }) as BriefRaftStatus
     const isLeader = role === 'leader'
     if (this.#activeTerm !== null && (!isLeader || this.#activeTerm !== term)) this.#deactivate()
     if (isLeader && this.#activeTerm === null && this.#running === null && this.#queued.length === 0) this.#enqueue('get', null)
@@ -243,7 +244,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     const operation = this.#running
     this.#running = null
     if (operation === null || operation.id !== result.id) return
-    const { role, term } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const { role, term } = this.#node.inspect({ what: 'status', brief: true }) as BriefRaftStatus
     const isLeader = role === 'leader' && (this.#activeTerm === null || this.#activeTerm === term)
     if (result.outcome !== 'ok' || !isLeader) {
       this.#deactivate()

@@ -37,9 +37,9 @@ export class RefusedClients {
    */
   takeOutdated(leader: EndpointId, sinceUs: number, nowUs: number): readonly RefusedClient[] {
     const found: RefusedClient[] = []
-    for (const [client, refused] of this.#clients) {
+    for (const refused of this.#clients.values()) {
       if ((refused.leaderHint === leader && refused.atUs >= sinceUs) || refused.atUs === nowUs) continue
-      this.#clients.delete(client)
+      this.#clients.delete(refused.asked.client)
       if (refused.atUs >= sinceUs) found.push(refused)
     }
     return found

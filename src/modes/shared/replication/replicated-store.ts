@@ -62,6 +62,8 @@ export class ReplicatedStore {
   private readonly sessionByRequest = new Map<string, number>()
   /** A running hash over every update of the session table. Since it depends on the order of updates, it also covers the LRU order. */
   private sessionHash = FNV_OFFSET_BASIS
+  /** The session hash that was last formatted. The simulator reads it after every step, and most steps do not change it. */
+  private formatted = { hash: Number.NaN, text: '' }
   private newestMs = 0
   private readonly maxSessions: number
   /** True under the deliberate bugs `no-sessions` and `volatile-answers`, which apply every copy of a request in the log. */
@@ -82,7 +84,8 @@ export class ReplicatedStore {
 
   /** A hash of the session table, equal for stores that applied the same entries. */
   get sessionDigest(): string {
-    return formatLane(this.sessionHash)
+    if (this.formatted.hash !== this.sessionHash) this.formatted = { hash: this.sessionHash, text: formatLane(this.sessionHash) }
+    return this.formatted.text
   }
 
   /** The store's clock: the newest timestamp of any applied entry, in milliseconds. */

@@ -11,7 +11,7 @@ import { withoutMember, withPromoted } from '../../membership/next-configuration
 import type { RaftMessage } from '../../messages.ts'
 import { situations } from '../../situations.ts'
 import type { DecodedEntry } from '../../storage/wal-records.ts'
-import { formatRaftTraceRow, type RaftStatus, requireRaftStatus } from '../node-status.ts'
+import { type BriefRaftStatus, formatRaftTraceRow, requireRaftStatus } from '../node-status.ts'
 import { ClientReplyInvariants } from './client-reply-invariants.ts'
 import { findRaftDivergence } from './convergence.ts'
 import { RaftGhostState } from './ghost-state.ts'
@@ -39,11 +39,11 @@ interface ObservedNode {
   /** Number of disks that the node has had. With each new disk it counts as a new voter. */
   disks: number
   /** The node's status after its latest step; null until its first step since it started. */
-  status: RaftStatus | null
+  status: BriefRaftStatus | null
 }
 
 export class RaftInvariantChecker implements InvariantChecker {
-  readonly needsStatus = true
+  readonly needsStatus = 'brief'
   readonly #ghost = new RaftGhostState()
   readonly #nodes: ReadonlyMap<EndpointId, ObservedNode>
   readonly #membershipInvariants: MembershipInvariants
@@ -114,7 +114,8 @@ export class RaftInvariantChecker implements InvariantChecker {
       node.logBeforeWipe = null
       this.#checkCommittedOnQuorum(this.#committingConfigurations(), `when ${id} was taken in anew`)
     }
-    this.#ghost.recordSessions(id, after.applied, after.sessionDigest)
+    if (after.applied !== before?.applied || after.sessionDigest !== before.sessionDigest)
+      this.#ghost.recordSessions(id, after.applied, after.sessionDigest)
     if (after.role === 'leader' && this.#ghost.recordLeader(id, node.incarnation, after.term, voterOf(node)))
       this.#ghost.checkLeaderCompleteness(id, records.stored, after.term)
     if (after.role === 'leader') this.#ghost.recordLeaderLog(after.term, records.stored)
@@ -308,7 +309,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     node.logBeforeWipe.copyFrom(node.records.durable)
   }
 
-  #recordStored(node: ObservedNode, bytes: Uint8Array, before: RaftStatus | null, after: RaftStatus): readonly DecodedEntry[] {
+  #recordStored(node: ObservedNode, bytes: Uint8Array, before: BriefRaftStatus | null, after: BriefRaftStatus): readonly DecodedEntry[] {
     const record = decodeRecordOrFail(node.id, bytes)
     const { stored } = node.records
     if (record.kind === 'snapshot') this.#ghost.recordSnapshot(node.id, record.note.about)
@@ -335,7 +336,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     return [record.entry]
   }
 
-  #checkSnapshotInstall({ id, offeredSnapshots }: ObservedNode, after: RaftStatus): void {
+  #checkSnapshotInstall({ id, offeredSnapshots }: ObservedNode, after: BriefRaftStatus): void {
     this.#installed++
     // A node may install a snapshot only if a leader has sent it a chunk since its last restart. A power loss can keep stored chunks but
     // lose the term in which they were sent.
@@ -344,7 +345,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     }
   }
 
-  #checkStatusMatchesWal(node: ObservedNode, after: RaftStatus): void {
+  #checkStatusMatchesWal(node: ObservedNode, after: BriefRaftStatus): void {
     if (after.term !== node.records.stored.term) {
       throw new Violation('records', `${node.id} is in term ${after.term}, but its records say ${node.records.stored.term}`)
     }
@@ -359,7 +360,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     }
   }
 
-  #checkMonotonic(node: ObservedNode, before: RaftStatus | null, after: RaftStatus): void {
+  #checkMonotonic(node: ObservedNode, before: BriefRaftStatus | null, after: BriefRaftStatus): void {
     const { id } = node
     const { first, snapshot, applied, commit, last } = after
     if (applied > commit || commit > last) {
@@ -376,7 +377,7 @@ export class RaftInvariantChecker implements InvariantChecker {
       throw new Violation('monotonic commit', `${id} went back from applied ${before.applied} to ${after.applied}`)
   }
 
-  #checkCommit(node: ObservedNode, configuration: Membership, before: RaftStatus | null, after: RaftStatus): void {
+  #checkCommit(node: ObservedNode, configuration: Membership, before: BriefRaftStatus | null, after: BriefRaftStatus): void {
     if (wasLeaderThroughout({ before, after }) && node.records.stored.termAt(after.commit) !== after.term) {
       throw new Violation(
         'commit only the current term',
@@ -388,11 +389,14 @@ export class RaftInvariantChecker implements InvariantChecker {
   }
 
   /** Checks that each follower has durably stored what the leader believes it has (matchIndex), unless it moved to a newer term. */
-  #checkLeaderProgress(node: ObservedNode, before: RaftStatus | null, after: RaftStatus): void {
+  #checkLeaderProgress(node: ObservedNode, before: BriefRaftStatus | null, after: BriefRaftStatus): void {
     if (after.commit === after.last && after.uncommittedBytes !== 0) {
       throw new Violation('progress', `${node.id} has committed its whole log, but counts ${after.uncommittedBytes} uncommitted bytes`)
     }
+    let position = 0
     for (const { id, match, next } of after.peers) {
+      const previous = before?.peers[position++]
+      if (match < next && previous?.id === id && previous.match === match) continue
       if (match >= next) throw new Violation('progress', `${node.id} sends ${id} entry ${next} next, but holds ${match} for matched`)
       if (match === 0 || before?.peers.find((peer) => peer.id === id)?.match === match) continue
       const {

@@ -6,7 +6,7 @@ import type { EndpointId } from '../../../../protocol/machine.ts'
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
 import { Membership } from '../../membership/membership.ts'
 import { type SnapshotMetadata, snapshotMembershipOf } from '../../snapshot/snapshot-format.ts'
-import type { RaftStatus } from '../node-status.ts'
+import type { BriefRaftStatus } from '../node-status.ts'
 import type { RaftLogModel } from './log-model.ts'
 
 export class MembershipInvariants {
@@ -21,7 +21,7 @@ export class MembershipInvariants {
   }
 
   /** Checks that a node uses the newest configuration in its log, committed or not, even after a truncation (dissertation §4.1). */
-  checkActiveConfiguration(node: EndpointId, log: RaftLogModel, status: RaftStatus): void {
+  checkActiveConfiguration(node: EndpointId, log: RaftLogModel, status: BriefRaftStatus): void {
     const logged = this.configurationOf(log)
     if (logged.has(node) && hasSameMembers(status, logged)) return
     const claimed = new Membership(status)
@@ -74,7 +74,7 @@ export class MembershipInvariants {
   }
 }
 
-function hasSameMembers(status: RaftStatus, { voters, outgoing, learners }: Membership): boolean {
+function hasSameMembers(status: BriefRaftStatus, { voters, outgoing, learners }: Membership): boolean {
   return areEqual(status.voters, voters) && areEqual(status.outgoing, outgoing) && areEqual(status.learners, learners)
 }
 

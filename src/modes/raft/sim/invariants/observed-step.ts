@@ -3,7 +3,7 @@ import type { EndpointId, MachineEvent, Output, StepInput } from '../../../../pr
 import type { Membership } from '../../membership/membership.ts'
 import type { RaftMessage } from '../../messages.ts'
 import type { DecodedEntry } from '../../storage/wal-records.ts'
-import type { RaftStatus } from '../node-status.ts'
+import type { BriefRaftStatus } from '../node-status.ts'
 import type { RaftLogModel } from './log-model.ts'
 
 /** A message and its peer: the sender if it was received, the recipient if it was sent. */
@@ -24,8 +24,8 @@ export interface RaftStep {
   /** Number of entries that the cluster had committed before the step. */
   readonly committed: number
   /** The status before the step; null in the first step of an incarnation. */
-  readonly before: RaftStatus | null
-  readonly after: RaftStatus
+  readonly before: BriefRaftStatus | null
+  readonly after: BriefRaftStatus
   readonly log: RaftLogModel
   /** The configurations in effect before and after the step. An invariant must hold under at least one of them. */
   readonly memberships: readonly Membership[]

@@ -8,7 +8,7 @@ import { asShardControllerStatus } from '../../view.ts'
 export const REPLICAS = 3
 
 export class GroupRaftInvariants implements InvariantChecker {
-  readonly needsStatus = true
+  readonly needsStatus = 'brief'
   readonly #groups: ReadonlyMap<string, RaftInvariantChecker>
   /** Each node's group checker, cached because it is looked up for every step and message. */
   readonly #checkers = new Map<EndpointId, RaftInvariantChecker>()

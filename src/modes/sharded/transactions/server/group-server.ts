@@ -73,7 +73,7 @@ export class GroupServer implements Machine, RaftExtension {
   inspect(query: InspectQuery): unknown {
     if (query.what === 'mode' && query.about === 'transactions') return this.#report()
     const answer = this.#node.inspect(query)
-    return query.what === 'status' ? Object.assign(answer as object, { transactions: this.#counts() }) : answer
+    return query.what === 'status' && !query.brief ? Object.assign(answer as object, { transactions: this.#counts() }) : answer
   }
 
   receive(from: EndpointId, raw: unknown): boolean {
