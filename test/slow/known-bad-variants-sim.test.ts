@@ -136,7 +136,8 @@ const SEEDS = { from: 1, to: 600 }
 
 test.each([raft, dynamo, primary, sharded, jobs])('$name', async (mode) => {
   const caughtBy = { ...CAUGHT_BY[mode.name], ...CLOCK_VARIANTS }
-  const mutants = await runKnownBadVariants({ mode, ...SEEDS })
+  // The other core runs another test file, and a second worker would only repeat V8's warm-up.
+  const mutants = await runKnownBadVariants({ mode, ...SEEDS, jobs: 1 })
   expect(mutants.map(({ name }) => name).sort()).toEqual(Object.keys(caughtBy).sort())
   const wrong = mutants.filter(({ name, caughtBy: rule }) => rule === null || caughtBy[name]?.test(rule) !== true)
   expect(wrong).toEqual([])

@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Worker } from 'node:worker_threads'
 import { build } from 'esbuild'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { parseSeeds, runSimCommand, simExitCode } from '../../src/sim/cli/sim-command.ts'
 import { runSeeds } from '../../src/sim/runner/seed-worker-pool.ts'
 import { simulate } from '../../src/sim/simulate.ts'
@@ -32,6 +33,17 @@ describe('running seeds on worker threads', () => {
     const summary = await runSeeds({ mode: raft, from: 0, to: 99_999, jobs: 2, bug: 'reply-before-sync', maxInvalid: 1, workerFile })
     expect(summary.done).toBeLessThan(100)
     expect(summary.invalid.length).toBeGreaterThan(0)
+  })
+
+  test('a worker that is reused after a known-bad variant gives the results of a fresh run', async () => {
+    const idleWorkers: Worker[] = []
+    onTestFinished(async () => void (await Promise.all(idleWorkers.map((worker) => worker.terminate()))))
+    const range = { mode: raft, from: 1, to: 1, jobs: 1, workerFile, idleWorkers }
+    expect((await runSeeds({ ...range, to: 100, bug: 'reply-before-sync', maxInvalid: 1 })).invalid).toHaveLength(1)
+    const threadIds = idleWorkers.map(({ threadId }) => threadId)
+    const { invalid, totals } = await runSeeds(range)
+    expect([invalid, totals.steps]).toEqual([[], simulate({ mode: raft, seed: 1 }).stats.steps])
+    expect(idleWorkers.map(({ threadId }) => threadId)).toEqual([threadIds[0]])
   })
 
   test('a mode unknown to the workers rejects instead of hanging', async () => {

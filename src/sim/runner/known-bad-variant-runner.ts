@@ -1,5 +1,6 @@
 /** Runs each deliberately broken variant of a mode until a check catches it, using its hand-written scenario, if any, or random seeds. */
 
+import type { Worker } from 'node:worker_threads'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { type SimResult, simulate } from '../simulate.ts'
 import type { SimOverrides, SimulatedMode } from '../simulation.ts'
@@ -33,15 +34,20 @@ const MAX_OTHER_VIOLATIONS = 50
 /** Runs the mode's deliberately broken variants, and returns whether and how each was caught, in the order of `Mode.bugs`. */
 export async function runKnownBadVariants(options: VariantRunOptions): Promise<readonly VariantResult[]> {
   const results: VariantResult[] = []
-  for (const { name } of ciSliceOf(options.mode.bugs, options.shard)) {
-    const result = await runVariant(options, name)
-    results.push(result)
-    options.onVariant?.(result)
+  const idleWorkers: Worker[] = []
+  try {
+    for (const { name } of ciSliceOf(options.mode.bugs, options.shard)) {
+      const result = await runVariant(options, name, idleWorkers)
+      results.push(result)
+      options.onVariant?.(result)
+    }
+  } finally {
+    await Promise.all(idleWorkers.map((worker) => worker.terminate()))
   }
   return results
 }
 
-async function runVariant(options: VariantRunOptions, name: string): Promise<VariantResult> {
+async function runVariant(options: VariantRunOptions, name: string, idleWorkers: Worker[]): Promise<VariantResult> {
   const { mode, from, to, nodes, settings, scenario, jobs, workerFile } = options
   const directed = hasDirectedScenario(mode, name) ? tryDirectedScenario(mode, name) : null
   if (directed !== null) return directed
@@ -60,7 +66,7 @@ async function runVariant(options: VariantRunOptions, name: string): Promise<Var
     if (isCatch(result)) return { name, caughtBy: result.violation?.invariant ?? null, seed: from, seeds: 1, scenario: each }
   }
   const { invalid, done } = await runSeeds({
-    ...{ mode, from, to, nodes, settings, scenario, wantedRule },
+    ...{ mode, from, to, nodes, settings, scenario, wantedRule, idleWorkers },
     bug: name,
     maxInvalid: wantedRule === undefined ? 1 : MAX_OTHER_VIOLATIONS,
     ...(jobs !== undefined && { jobs }),

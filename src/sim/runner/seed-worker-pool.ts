@@ -22,6 +22,11 @@ export interface SeedRange extends SimOverrides {
   /** Stop as soon as a seed violates this rule. */
   readonly wantedRule?: string | undefined
   readonly workerFile?: string
+  /**
+   * Workers that earlier ranges of the same mode and overrides have left. The range takes its workers from here and puts them back, and the
+   * caller terminates them. A new worker needs seconds of CPU time until V8 has optimized the simulator.
+   */
+  readonly idleWorkers?: Worker[]
   /** Called as seeds finish, with the number done and the seeds that have failed so far. */
   onProgress?(done: number, invalid: readonly number[]): void
 }
@@ -73,12 +78,14 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   const started = performance.now()
   const results: SimResult[] = []
   const invalid: number[] = []
+  // A search for the first failure would waste the rest of a batch.
+  const seedsPerJob = maxInvalid === 1 ? 1 : SEEDS_PER_JOB
   let next = from
   let isFound = false
   const nextJob = (): SeedJob | null => {
     if (isFound || next > to || invalid.length >= maxInvalid) return null
     const seeds: number[] = []
-    while (seeds.length < SEEDS_PER_JOB && next <= to) seeds.push(next++)
+    while (seeds.length < seedsPerJob && next <= to) seeds.push(next++)
     return { mode: handleOf(mode), bug, overrides: { nodes, settings, scenario }, seeds }
   }
   const onResults = (batch: readonly SimResult[]): void => {
@@ -89,16 +96,26 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
     }
     range.onProgress?.(results.length, invalid)
   }
-  await Promise.all(Array.from({ length: jobs }, () => runWorker(range.workerFile ?? bundlePath('sim.js'), nextJob, onResults)))
+  await Promise.all(Array.from({ length: jobs }, () => runWorker(range, nextJob, onResults)))
   return summarize(results, (performance.now() - started) / 1000)
 }
 
-function runWorker(file: string, nextJob: () => SeedJob | null, onResults: (batch: readonly SimResult[]) => void): Promise<void> {
+function runWorker(
+  { workerFile, idleWorkers }: SeedRange,
+  nextJob: () => SeedJob | null,
+  onResults: (batch: readonly SimResult[]) => void,
+): Promise<void> {
   return new Promise((resolve, reject) => {
-    const worker = new Worker(file, { resourceLimits: SEED_WORKER_HEAP })
+    const worker = idleWorkers?.pop() ?? new Worker(workerFile ?? bundlePath('sim.js'), { resourceLimits: SEED_WORKER_HEAP })
+    worker.ref()
     const finish = (error: Error | null): void => {
-      worker.removeAllListeners()
-      worker.terminate().then(() => (error === null ? resolve() : reject(error)), reject)
+      for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event)
+      if (error === null && idleWorkers !== undefined) {
+        // If another worker died, the caller has already left. An idle worker must then not keep the process alive.
+        worker.unref()
+        idleWorkers.push(worker)
+        resolve()
+      } else worker.terminate().then(() => (error === null ? resolve() : reject(error)), reject)
     }
     const feed = (): void => {
       const job = nextJob()
