@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { constantExports } from './test/constant-exports.ts'
+import { isolatedFiles } from './test/isolated-files.ts'
 
 /** Tests of code that starts no lab. They are CPU-bound, and run apart from the tests with real processes. */
 const pure = [
@@ -19,14 +19,7 @@ const pure = [
   'sim',
 ].map((folder) => `test/${folder}/**/*.test.{ts,tsx}`)
 
-/** Calls that change a module or the process for later files of the same worker, or that depend on what earlier files left. */
-const USES_SHARED_STATE = /\bvi\.(mock|doMock|stub\w+|spyOn|useFakeTimers)\(|\bprocess\.(chdir\(|listener|env\S+ = )/
-
-/** Files that get a fresh worker. All others share their worker's imports, which saves about a second a file. */
-const isolated = readdirSync(join(import.meta.dirname, 'test'), { recursive: true, encoding: 'utf8' })
-  .map((file) => `test/${file}`)
-  .filter((file) => /\.test\.tsx?$/.test(file) && !file.startsWith('test/slow/'))
-  .filter((file) => USES_SHARED_STATE.test(readFileSync(join(import.meta.dirname, file), 'utf8')))
+const isolated = isolatedFiles.filter((file) => !file.startsWith('test/slow/'))
 
 export default defineConfig({
   plugins: [constantExports],

@@ -21,6 +21,8 @@ const startedMs = Date.now()
 const steps = []
 const files = []
 
+/** The path of a package's command. Starting it through npx would cost half a second more. */
+const installed = (name) => join('node_modules', '.bin', name)
 const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`
 
 /**
@@ -57,11 +59,12 @@ function vitest(name, args, { prefix = [], live } = {}) {
     return { passed: numPassedTests, failed: numFailedTests }
   })
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${path}`]
-  return step(name, [...prefix, 'npx', 'vitest', 'run', ...reporters, ...args], { count, live })
+  return step(name, [...prefix, installed('vitest'), 'run', ...reporters, ...args], { count, live })
 }
 
+/** Runs the Vitest projects whose names begin with `project`. */
 const slowTests = (project, options) =>
-  vitest(`slow tests (${project})`, ['--config', 'test/slow/vitest.config.ts', '--project', project], options)
+  vitest(`slow tests (${project})`, ['--config', 'test/slow/vitest.config.ts', '--project', `${project}*`], options)
 
 function labs(name, paths) {
   const { path, count } = reportOf(name, ({ suites }) => {
@@ -80,11 +83,12 @@ function allLabs() {
 }
 
 async function staticChecksAndSeeds() {
-  await step('types', [...LOWEST_PRIORITY, 'npx', 'tsc', '--noEmit'])
-  await step('lint', [...LOWEST_PRIORITY, 'npx', 'biome', 'check', '.'])
+  await step('types', [...LOWEST_PRIORITY, installed('tsc'), '--noEmit'])
+  await step('lint', [...LOWEST_PRIORITY, installed('biome'), 'check', '.'])
   for (const mode of Object.keys(SHORT_SEEDS)) {
     const count = round === 'full' ? FULL_SEEDS : SHORT_SEEDS[mode]
-    const args = ['sim', '--mode', mode, '--seeds', `1..${count}`, ...(round === 'full' ? ['--coverage'] : [])]
+    // Both cores are busy with other steps, so a second worker would only repeat V8's warm-up.
+    const args = ['sim', '--mode', mode, '--seeds', `1..${count}`, '--jobs', '1', ...(round === 'full' ? ['--coverage'] : [])]
     await step(`${mode} in the simulator, ${count} seeds`, [...LOWEST_PRIORITY, ...SPLITBRAIN, ...args])
   }
 }

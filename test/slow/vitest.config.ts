@@ -1,16 +1,20 @@
-/** The slow tests, in four projects by what they need from the machine. test/all.mjs decides which projects run side by side. */
+/** The slow tests, in projects by what they need from the machine. test/all.mjs decides which projects run side by side. */
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { constantExports } from '../constant-exports.ts'
+import { isolatedFiles } from '../isolated-files.ts'
 
 const files = (...names: readonly string[]): string[] => names.map((name) => `test/slow/${name}.test.ts`)
 
 /** CPU-bound tests that read no real clock, so they can run at the lowest priority. */
 const compute = files(
   'checker-fuzz',
+  'checker-metamorphic',
+  'custom-simulation',
   'directed-variants',
   'dynamo-digest',
   'dynamo-node-integration',
+  'explore',
   '*-seeds',
   'known-bad-variants-sim',
   'isolation-anomalies',
@@ -18,6 +22,7 @@ const compute = files(
   'maelstrom-broadcast-figures',
   'pbs-checker',
   'power-cuts',
+  'protocol-mutants',
   'report-size',
   'ring-efficiency',
   'seed-coverage',
@@ -39,7 +44,16 @@ const timing = files(
 )
 
 /** The longest test files. They start first in their projects, so that no worker is left with a long file at the end. */
-const LONGEST = files('dynamo-soak', 'raft-soak', 'marking-all-solutions', 'known-bad-variants-real', 'lesson-playthrough')
+const LONGEST = files(
+  'known-bad-variants-sim',
+  'bundled-protocols-seeds',
+  'checker-fuzz',
+  'dynamo-soak',
+  'raft-soak',
+  'marking-all-solutions',
+  'known-bad-variants-real',
+  'lesson-playthrough',
+)
 
 class LongestFirst extends BaseSequencer {
   override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
@@ -51,9 +65,13 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const outsideClusters = [...compute, ...soaks, ...timing]
+const isolated = isolatedFiles.filter((file) => file.startsWith('test/slow/'))
+
 const projects = [
   { name: 'compute', include: compute, maxWorkers: 2, isolate: false },
-  { name: 'clusters', include: files('**/*'), exclude: [...compute, ...soaks, ...timing], maxWorkers: 1 },
+  { name: 'clusters', include: files('**/*'), exclude: [...outsideClusters, ...isolated], maxWorkers: 1, isolate: false },
+  { name: 'clusters-isolated', include: isolated, exclude: outsideClusters, maxWorkers: 1 },
   { name: 'soaks', include: soaks, maxWorkers: 2 },
   { name: 'timing', include: timing, maxWorkers: 1 },
 ]
