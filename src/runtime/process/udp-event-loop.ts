@@ -2,6 +2,7 @@
  * The event loop of a node or client on a UDP socket. It passes received datagrams to the state machine, runs one step (a turn), sends the
  * output, and sleeps until the next deadline.
  */
+import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { DrainPolicy } from '../node/drain-socket-before-timers.ts'
 import type { Datagram, Turn } from '../node/host-interface.ts'
@@ -154,7 +155,7 @@ export class UdpEndpoint {
     if (this.#state === 'stopped') return
     const port = this.#ports.get(to)
     if (port === undefined || this.#virtualPort === null) this.#socket.dropped.add('unmapped')
-    else this.#socket.send(this.#virtualPort, port, bytes)
+    else this.#socket.send(this.#virtualPort, port, bytes, isNode(to))
   }
 
   /**

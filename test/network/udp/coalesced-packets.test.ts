@@ -74,11 +74,28 @@ it('the datagrams of one iteration reach a process in one packet', async () => {
   expect(packets).toEqual([CLIENTS])
 })
 
-it('a burst that the rate limit spreads out arrives whole and in order', async () => {
+async function reopenNodeWithSmallBuffer() {
   await node.close()
   vi.stubEnv('SPLITBRAIN_SOCKET_BUFFER', '212992')
   node = await RelaySocket.open()
   vi.unstubAllEnvs()
+}
+
+it("with small socket buffers, a datagram for a node goes to that node's virtual port", async () => {
+  await reopenNodeWithSmallBuffer()
+  const [own, other] = await Promise.all([openPeer(), openPeer()])
+  node.listen(own.port, null)
+  node.schedule(() => {
+    node.send(own.port, other.port, Buffer.from('for a node'), true)
+    node.send(own.port, ports.l1, Buffer.from('for a client'))
+  })
+  await until(() => own.got.length + other.got.length === 2, 'both packets')
+  await Promise.all([own.close(), other.close()])
+  expect([own.got[0]?.text, other.got[0]?.text]).toEqual([expect.stringMatching(/for a client$/), expect.stringMatching(/for a node$/)])
+})
+
+it('a burst that the rate limit spreads out arrives whole and in order', async () => {
+  await reopenNodeWithSmallBuffer()
   node.listen(ports.n1, null)
   relay.attach('n1', node.port, 'coalesced')
   // The 40 large datagrams exceed the limit on one burst, but fit Linux's default buffer even if this thread stalls.

@@ -6,16 +6,16 @@ import type { RemoteInfo, Socket } from 'node:dgram'
 import { LOOPBACK, openSocket } from '../../../util/io/udp-socket.ts'
 import { NamedCounters } from '../../node/counters.ts'
 import { receiverPaceFor } from '../../node/wire/send-rate-limiter.ts'
-import { PacingQueue } from './pacing-queue.ts'
-import { PacketWriter, readPacket } from './packet.ts'
+import { readPacket } from './packet.ts'
+import { PacketSender } from './packet-sender.ts'
 
 export interface DatagramReceiver {
   receive(fromPort: number, bytes: Uint8Array): void
   fail(error: Error): void
 }
 
-/** Limit on the packets that wait for the rate limit or for room in the kernel's buffer. Further packets are dropped. */
-const MAX_SEND_QUEUE_BYTES = 64 * 1024 * 1024
+/** A smaller socket buffer, such as Linux's default, overflows if it must take a leader's bursts to all its followers. */
+const MIN_SHARED_BUFFER_BYTES = 2 * 1024 * 1024
 
 export class RelaySocket {
   /** Counts what was dropped, by reason: `unknown-sender`, `unmapped`, `malformed`, `send-queue`, or a system error code. */
@@ -23,12 +23,12 @@ export class RelaySocket {
   readonly #socket: Socket
   /** The receiver for each virtual port that this socket serves or has served; null once the receiver has left. */
   readonly #receivers = new Map<number, DatagramReceiver | null>()
-  readonly #writer = new PacketWriter()
-  readonly #backlog: PacingQueue<Uint8Array>
-  #backlogBytes = 0
-  #backlogTimer: NodeJS.Timeout | null = null
-  /** The relay's socket that gets all packets. With several, a later datagram could overtake an earlier one on the same link. */
-  #relayPort = 0
+  /** The size of this socket's receive buffer. The relay's sockets are under the same system limit, and so have the same size. */
+  readonly #bufferBytes: number
+  /** The senders by relay port. A link always uses the same one, or a later datagram could overtake an earlier one. */
+  readonly #senders = new Map<number, PacketSender>()
+  /** The first virtual port that this socket served. Packets go to it by default. */
+  #ownPort = 0
   #tasks: (() => void)[] = []
   #isClosed = false
 
@@ -38,8 +38,7 @@ export class RelaySocket {
 
   private constructor(socket: Socket) {
     this.#socket = socket
-    // The relay's sockets run under the same system limit, so their buffers have the size of this one.
-    this.#backlog = new PacingQueue(receiverPaceFor(socket.getRecvBufferSize()))
+    this.#bufferBytes = socket.getRecvBufferSize()
     socket.on('message', (packet, remote) => this.#onPacket(packet, remote))
     socket.on('error', (error) => {
       for (const receiver of this.#receivers.values()) receiver?.fail(error)
@@ -53,7 +52,7 @@ export class RelaySocket {
   /** Delivers the datagrams for a virtual port to `receiver`, or drops them if it is null. Call it before sending from that port. */
   listen(virtualPort: number, receiver: DatagramReceiver | null): void {
     this.#receivers.set(virtualPort, receiver)
-    this.#relayPort ||= virtualPort
+    this.#ownPort ||= virtualPort
   }
 
   /** Runs a task after this event-loop iteration's socket reads. What the iteration's tasks send leaves together, right after the last. */
@@ -61,17 +60,22 @@ export class RelaySocket {
     if (this.#tasks.push(task) === 1) setImmediate(this.#runTasks)
   }
 
-  /** Adds a datagram to the next packet. Call it from a scheduled task. */
-  send(fromPort: number, toPort: number, bytes: Uint8Array): void {
-    if (!this.#writer.fits(bytes.length)) this.#flush()
-    this.#writer.add(fromPort, toPort, bytes)
+  /**
+   * Adds a datagram to the next packet. Call it from a scheduled task. If socket buffers are small, the datagrams for each node go in packets
+   * of their own, to that node's virtual port.
+   */
+  send(fromPort: number, toPort: number, bytes: Uint8Array, isForNode = false): void {
+    if (this.#isClosed) return
+    const relayPort = isForNode && this.#bufferBytes < MIN_SHARED_BUFFER_BYTES ? toPort : this.#ownPort
+    this.#senderTo(relayPort).add(fromPort, toPort, bytes)
   }
 
   /** Closes the socket. Nothing is sent or read after this call. */
   close(): Promise<void> {
     if (this.#isClosed) return Promise.resolve()
     this.#isClosed = true
-    if (this.#backlogTimer !== null) clearTimeout(this.#backlogTimer)
+    for (const sender of this.#senders.values()) sender.stop()
+    this.#senders.clear()
     return new Promise((resolve) => this.#socket.close(resolve))
   }
 
@@ -79,7 +83,7 @@ export class RelaySocket {
     const tasks = this.#tasks
     this.#tasks = []
     for (const task of tasks) task()
-    this.#flush()
+    for (const sender of this.#senders.values()) sender.flush()
   }
 
   #onPacket(packet: Uint8Array, remote: RemoteInfo): void {
@@ -93,40 +97,12 @@ export class RelaySocket {
     else receiver.receive(fromPort, bytes)
   }
 
-  #flush(): void {
-    if (this.#writer.length === 0) return
-    const packet = this.#writer.take()
-    if (this.#isClosed) return
-    if (this.#backlogBytes + this.#socket.getSendQueueSize() > MAX_SEND_QUEUE_BYTES) this.dropped.add('send-queue')
-    else if (this.#backlog.tryPass(packet.length, performance.now())) this.#transmit(packet)
-    else if (this.#backlog.enqueue(packet)) {
-      this.#backlogBytes += packet.length
-      this.#sendBacklog()
-    } else this.dropped.add('send-queue')
-  }
-
-  #sendBacklog(): void {
-    const nowMs = performance.now()
-    for (let packet = this.#backlog.next(nowMs); packet !== undefined; packet = this.#backlog.next(nowMs)) {
-      this.#backlogBytes -= packet.length
-      this.#transmit(packet)
+  #senderTo(relayPort: number): PacketSender {
+    let sender = this.#senders.get(relayPort)
+    if (sender === undefined) {
+      sender = new PacketSender(this.#socket, relayPort, receiverPaceFor(this.#bufferBytes), this.dropped)
+      this.#senders.set(relayPort, sender)
     }
-    if (this.#backlogBytes === 0) return
-    this.#backlogTimer ??= setTimeout(
-      () => {
-        this.#backlogTimer = null
-        this.#sendBacklog()
-      },
-      Math.ceil(this.#backlog.nextMs - nowMs),
-    )
-  }
-
-  #transmit(packet: Uint8Array): void {
-    this.#socket.send(packet, this.#relayPort, LOOPBACK, this.#onSent)
-  }
-
-  /** Counts a failed send (EMSGSIZE, ENOBUFS) as a loss, which every protocol tolerates. */
-  readonly #onSent = (error: Error | null): void => {
-    if (error !== null) this.dropped.add('code' in error ? String(error.code) : error.message)
+    return sender
   }
 }
