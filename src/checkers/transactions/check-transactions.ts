@@ -5,6 +5,7 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
+import { NONE } from '../int-column.ts'
 import {
   ANOMALIES_BY_SEVERITY,
   ASSUMPTIONS,
@@ -21,7 +22,6 @@ import { type Finding, Findings } from './findings.ts'
 import { findCycles } from './graph/cycle-search.ts'
 import { addDataEdges, addProcessEdges, addRealTimeEdges, type VersionOrder } from './graph/dependencies.ts'
 import { Digraph } from './graph/digraph.ts'
-import { NONE } from './int-column.ts'
 import { inferListOrder } from './list-order.ts'
 import { findReadAnomalies } from './read-anomalies.ts'
 import { inferRegisterOrder, TooManyVersionPairs } from './register-order.ts'

@@ -1,11 +1,11 @@
 /** Explains each edge of a dependency cycle with its key and values. */
 import type { DependencyCycle } from '../checker.ts'
+import { NONE } from '../int-column.ts'
 import { everydayNameOf } from './consistency-models.ts'
 import type { Finding } from './findings.ts'
 import type { Hop } from './graph/cycle-search.ts'
 import type { VersionOrder } from './graph/dependencies.ts'
 import { PROCESS, REALTIME, WR, WW } from './graph/digraph.ts'
-import { NONE } from './int-column.ts'
 import type { TransactionTable } from './transaction-table.ts'
 import { keyText, nameOf, readClause, resultText, stepsOf, stepText, valueText, wroteVerb } from './transaction-text.ts'
 

@@ -1,8 +1,9 @@
 /** Infers the order of each list's versions from its longest read, and finds the anomalies that show in the elements of a list. */
+
+import { IntColumn, NONE } from '../int-column.ts'
 import type { Findings } from './findings.ts'
 import type { VersionOrder } from './graph/dependencies.ts'
 import { Digraph, WW } from './graph/digraph.ts'
-import { IntColumn, NONE } from './int-column.ts'
 import { checkOrigin, reportRead } from './read-anomalies.ts'
 import { FAIL, OK, READ, type TransactionTable } from './transaction-table.ts'
 import { nameOf, resultText, valueText } from './transaction-text.ts'

@@ -1,6 +1,7 @@
 /** Finds the anomalies that need no dependency graph: those of a single read, and lost updates. */
+
+import { IntColumn, NONE } from '../int-column.ts'
 import type { Findings } from './findings.ts'
-import { IntColumn, NONE } from './int-column.ts'
 import { FAIL, INTERMEDIATE_WRITE, READ, type TransactionTable } from './transaction-table.ts'
 import { nameOf, readClause, resultText, valueText, wroteVerb } from './transaction-text.ts'
 

@@ -1,9 +1,10 @@
 /** Infers a partial order of each register's versions. A register does not show its past, so most of the order rests on assumptions. */
+
+import { IntColumn, NONE } from '../int-column.ts'
 import type { Assumption } from './consistency-models.ts'
 import type { Findings } from './findings.ts'
 import type { VersionOrder } from './graph/dependencies.ts'
 import { ALL_KINDS, CycleFinder, Digraph, WW } from './graph/digraph.ts'
-import { IntColumn, NONE } from './int-column.ts'
 import { FINAL_WRITE, OK, READ, type TransactionTable } from './transaction-table.ts'
 import { keyText, nameOf, stepsOf, valueText } from './transaction-text.ts'
 

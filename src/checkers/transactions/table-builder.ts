@@ -2,7 +2,7 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { Literal } from '../../history/formats/syntax/edn-values.ts'
-import { IntColumn, NONE } from './int-column.ts'
+import { IntColumn, NONE } from '../int-column.ts'
 import { FINAL_WRITE, INFO, INTERMEDIATE_WRITE, OK, OUTCOMES, READ, TransactionTable } from './transaction-table.ts'
 import { keyText, shortText, valueText } from './transaction-text.ts'
 import type { TransactionKind } from './types.ts'

@@ -1,5 +1,5 @@
 /** A history of transactions, stored in columns of integers. Transactions are numbered in the order of their invocations. */
-import { IntColumn, NONE } from './int-column.ts'
+import { IntColumn, NONE } from '../int-column.ts'
 import type { TransactionKind } from './types.ts'
 import { VersionTable } from './version-table.ts'
 

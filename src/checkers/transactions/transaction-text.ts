@@ -1,7 +1,7 @@
 /** Turns the integers of a TransactionTable back into text for explanations, and into events for witnesses. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { canonicalText, toPlainJson } from '../../history/formats/syntax/edn-values.ts'
-import { NONE } from './int-column.ts'
+import { NONE } from '../int-column.ts'
 import { OK, OUTCOMES, READ, type TransactionTable } from './transaction-table.ts'
 
 const MAX_VALUE_CHARS = 60

@@ -1,6 +1,6 @@
 /** Interns the keys, written values and read lists of a history as small integers. */
 import { CANONICAL_MARKER, canonicalText } from '../../history/formats/syntax/edn-values.ts'
-import { IntColumn, NONE } from './int-column.ts'
+import { IntColumn, NONE } from '../int-column.ts'
 
 /**
  * A version is a key with one value: a register's content, or a list's last element. Each key has an initial version, whose value is null.

@@ -1,7 +1,8 @@
 /** Decides by strongly connected components whether a dependency graph has a forbidden cycle, and finds short examples. */
+
+import { type IntColumn, NONE } from '../../int-column.ts'
 import { CYCLE_CLASSES, CYCLE_SUFFIXES, type CycleClass } from '../consistency-models.ts'
 import { MAX_EXAMPLES } from '../findings.ts'
-import { type IntColumn, NONE } from '../int-column.ts'
 import { ALL_KINDS, CycleFinder, Digraph, ONWARD, PROCESS, REALTIME, RW, WR, WW } from './digraph.ts'
 
 /** One dependency between two transactions, without the junctions on its way. */

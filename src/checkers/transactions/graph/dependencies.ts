@@ -1,5 +1,5 @@
 /** Adds the edges that lists and registers have in common to a graph whose first vertices are the transactions. */
-import { IntColumn, NONE } from '../int-column.ts'
+import { IntColumn, NONE } from '../../int-column.ts'
 import { FAIL, OK, type TransactionTable } from '../transaction-table.ts'
 import { type Digraph, ONWARD, PROCESS, REALTIME, RW, WR, WW } from './digraph.ts'
 

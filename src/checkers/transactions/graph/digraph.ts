@@ -1,5 +1,5 @@
 /** A directed graph in columns of integers, with its strongly connected components and shortest paths. Nothing here recurses. */
-import { IntColumn, NONE } from '../int-column.ts'
+import { IntColumn, NONE } from '../../int-column.ts'
 
 /** The kinds of edges, as bits, so that a set of kinds is a mask. */
 export const [WW, WR, RW, PROCESS, REALTIME] = [1, 2, 4, 8, 16]

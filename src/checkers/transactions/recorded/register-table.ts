@@ -1,9 +1,9 @@
 /** Builds the table of the transactions on ordinary keys, in which each version has a number, and orders each key's versions. */
 import { addToGroup } from '../../../util/group-by.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
+import { NONE } from '../../int-column.ts'
 import type { VersionOrder } from '../graph/dependencies.ts'
 import { Digraph, WW } from '../graph/digraph.ts'
-import { NONE } from '../int-column.ts'
 import { FINAL_WRITE, READ, type TransactionTable } from '../transaction-table.ts'
 import { valueText } from '../transaction-text.ts'
 import { indexVersions, type KeyVersion, type KeyVersions, mayBeEqual } from './key-versions.ts'
