@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest'
 import type { Checker } from '../../src/checkers/checker.ts'
 import { findOverwrite } from '../../src/checkers/explain/stale-read-evidence.ts'
 import { linearizabilityChecker } from '../../src/checkers/linearizability/checker.ts'
-import { BUILT_IN_KV, type KvOperation, stepsByKey } from '../../src/checkers/linearizability/register-model.ts'
 import { searchLinearization } from '../../src/checkers/linearizability/search.ts'
 import { SearchBudget } from '../../src/checkers/linearizability/search-budget.ts'
+import type { Rows, StepTable } from '../../src/checkers/linearizability/step-table.ts'
 import { dropUnobservedWrites } from '../../src/checkers/linearizability/unobserved-writes.ts'
 import { checkZones } from '../../src/checkers/linearizability/zone-test.ts'
 import { locksChecker } from '../../src/checkers/locks.ts'
@@ -14,6 +14,7 @@ import { stalenessChecker } from '../../src/checkers/staleness/staleness-report.
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { pairOperations } from '../../src/history/operation-pairing.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
+import { tableOf } from '../checkers/linearizability/differential-harness.ts'
 import { type RandomHistoryOptions, randomHistory } from '../checkers/linearizability/random-history.ts'
 import { lineageScript } from '../checkers/versions/lineage-history-dsl.ts'
 
@@ -26,8 +27,23 @@ const BUSY: RandomHistoryOptions = {
   spoilt: 0,
 }
 
-function stepsOf(options: RandomHistoryOptions): readonly KvOperation[] {
-  return dropUnobservedWrites(stepsByKey(pairOperations(randomHistory(seededRandom('cost'), options)), BUILT_IN_KV).get('x') ?? [])
+function stepsOf(options: RandomHistoryOptions): { table: StepTable; rows: Rows } {
+  const { table, rows } = tableOf(randomHistory(seededRandom('cost'), options))
+  return { table, rows: dropUnobservedWrites(table, rows) }
+}
+
+/** Counts how often the zone test reads the table. Unlike elapsed time, this does not depend on machine load. */
+function tableReadsOf({ table, rows }: ReturnType<typeof stepsOf>): number {
+  let reads = 0
+  const watched = new Proxy(table, {
+    get: (target, field) => {
+      reads += 1
+      const member = Reflect.get(target, field)
+      return typeof member === 'function' ? member.bind(target) : member
+    },
+  })
+  checkZones(watched, rows)
+  return reads
 }
 
 /** Counts how often a checker reads a field of an operation. Unlike elapsed time, this does not depend on machine load. */
@@ -47,13 +63,13 @@ function looksOf<T extends object>(judge: (steps: readonly T[]) => unknown, step
 }
 
 /** Counts the search's clock reads. That measures the configurations visited, since it reads the clock once per fixed number of them. */
-function askedOf(steps: readonly KvOperation[]): number {
+function askedOf({ table, rows }: ReturnType<typeof stepsOf>): number {
   let asked = 0
   const deadline = new SearchBudget({ timeMs: 1, configurations: 4_000_000 }, () => {
     asked += 1
     return 0
   })
-  expect(searchLinearization(steps, null, deadline).verdict).toBe('valid')
+  expect(searchLinearization(table, rows, deadline).verdict).toBe('valid')
   return asked
 }
 
@@ -123,7 +139,7 @@ describe('a ten times longer history costs about ten times the work', () => {
   )
 
   test('the zone check', () => {
-    const [small = 0, large = 0] = sizes.map((operations) => looksOf((steps) => checkZones(steps, null), stepsOf({ ...BUSY, operations })))
+    const [small = 0, large = 0] = sizes.map((operations) => tableReadsOf(stepsOf({ ...BUSY, operations })))
     expect(small).toBeGreaterThan(2_000)
     expect(large / small).toBeLessThan(13)
   })
@@ -144,10 +160,35 @@ describe('a ten times longer history costs about ten times the work', () => {
         { ...event, type: 'ok' },
       ]
     })
-    const steps = stepsByKey(pairOperations(history), BUILT_IN_KV).get('x') ?? []
+    const { table, rows } = tableOf(history)
     // If each cas scanned all earlier operations, this would take over 30 s and exceed the test's timeout.
-    expect(findOverwrite('V', history.length, steps, null)?.by.begin).toBe(2)
+    expect(findOverwrite(table, rows, table.values.find('V'), history.length)?.by).toBe(1)
   }, 10_000)
+})
+
+describe('a long history with repeated values needs few search states at a time', () => {
+  const limits = { timeMs: 60_000, configurations: 60_000 }
+  const history = randomHistory(seededRandom('long'), { ...BUSY, operations: 60_000, clients: 5, values: 5, unknown: 0 })
+
+  test('if it is valid', () => {
+    expect(linearizabilityChecker.check(history, limits).verdict).toBe('valid')
+  })
+
+  test('if it ends with a stale read', () => {
+    const ending = (['put 1', 'put 2', 'get 1'] as const).flatMap((command, at): HistoryEvent[] => {
+      const [f = '', value] = command.split(' ')
+      const event = { process: 100, f, key: 'x', time: 1e12 + at * 1e9 }
+      return [
+        { ...event, type: 'invoke', value: f === 'get' ? null : value },
+        { ...event, type: 'ok', value },
+      ]
+    })
+    expect(linearizabilityChecker.check([...history, ...ending], limits)).toMatchObject({
+      verdict: 'invalid',
+      why: expect.stringMatching(/^Stale read of x: process 100 read 1 .* replaced it with 2/),
+      witness: ending,
+    })
+  })
 })
 
 describe('limits', () => {

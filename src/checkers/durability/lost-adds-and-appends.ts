@@ -2,8 +2,7 @@ import Big from 'big.js'
 import { parseDecimal } from '../../util/decimal.ts'
 import { plural } from '../../util/plural.ts'
 import { describeOperation, describeResult, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
-import type { KvOperation } from '../linearizability/register-model.ts'
-import type { KeyViolation } from '../linearizability/write-read-groups.ts'
+import type { KeyViolation, KvOperation } from '../linearizability/register-model.ts'
 
 /** Finds an acknowledged append or add that the final read lacks. Null if another write may have replaced the value. */
 export function findLostIncrement(

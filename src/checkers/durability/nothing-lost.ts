@@ -9,11 +9,11 @@ import {
   BUILT_IN_KV,
   eventsOfSteps,
   isMutation,
+  type KeyViolation,
   type KvOperation,
   type RegisterValue,
   stepsByKey,
 } from '../linearizability/register-model.ts'
-import type { KeyViolation } from '../linearizability/write-read-groups.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { hasLineage } from '../versions/version-graph.ts'
 import { checkVersions } from '../versions/versions-checker.ts'

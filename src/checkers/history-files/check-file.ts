@@ -1,13 +1,14 @@
 /** Checks a history file or stream against a named model. */
 import type { Readable } from 'node:stream'
 import { BadHistory } from '../../history/bad-history-error.ts'
-import { importHistory, importUnlessDecided } from '../../history/formats/history-importer.ts'
+import { importHistory, importPacked } from '../../history/formats/history-importer.ts'
 import { readHistoryBytes } from '../../history/history-loader.ts'
 import type { CheckLimits, Verdict } from '../checker.ts'
+import { checkSteps } from '../linearizability/checker.ts'
 import { checkTransactionBytes } from '../transactions/check-transaction-file.ts'
 import { historyFileModels, historyModelNames } from './checkers-by-model.ts'
 import { type ModelOptions, transactionKindOf, validateModelOptions } from './model-options.ts'
-import { StreamingRegisterCheck } from './streaming-register-check.ts'
+import { StepTableReader } from './step-table-reader.ts'
 import { rejectUnsupportedOperations } from './supported-operations.ts'
 import { normalizeValues } from './value-normalization.ts'
 
@@ -47,8 +48,8 @@ export async function checkHistoryBytes(
   const { semantics } = checker
   const history = await (semantics === undefined
     ? importHistory(bytes, file)
-    : importUnlessDecided(bytes, file, () => new StreamingRegisterCheck(semantics)))
-  if ('result' in history) return withNotes(history.result, history.notes)
+    : importPacked(bytes, file, (eventAt) => new StepTableReader(semantics, eventAt)))
+  if ('result' in history) return withNotes(checkSteps(history.result.table, history.result.counts, limits), history.notes)
   const { events: drafts, faults, lines, notes: parseNotes } = history
   try {
     const { events, notes: valueNotes, asWritten } = normalizeValues(drafts, checker.values ?? 'fixed')

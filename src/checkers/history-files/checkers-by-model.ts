@@ -20,7 +20,7 @@ import { versionsChecker } from '../versions/versions-checker.ts'
 import { checkInferredKv } from './kv-semantics-inference.ts'
 
 export interface HistoryFileModel extends Checker {
-  /** If set, a history of reads, writes and cas that is linearizable under these semantics is valid, and `check` can be skipped. */
+  /** If set, `check` judges a history of reads, writes, deletes and cas by its linearizability under these semantics. */
   readonly semantics?: KvSemantics
 }
 

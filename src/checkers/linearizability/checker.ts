@@ -1,13 +1,13 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
-import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
 import { explainNonLinearizable } from '../explain/linearizability-violation.ts'
 import { dataOperations } from '../operation-helpers.ts'
-import { BUILT_IN_KV, eventsOfSteps, type KvOperation, type KvSemantics, stepsByKey } from './register-model.ts'
+import { BUILT_IN_KV, eventsOfSteps, type KvSemantics } from './register-model.ts'
 import { SearchBudget } from './search-budget.ts'
-import { checkKey, checkKeyWithoutSearch, type KeyVerdict } from './single-key.ts'
+import { checkKeyWithoutSearch, type InvalidKey, type KeyVerdict, searchKey } from './single-key.ts'
+import { type Rows, StepTable, selectRows } from './step-table.ts'
 
 export const linearizabilityChecker: Checker = {
   name: 'linearizable',
@@ -16,52 +16,48 @@ export const linearizabilityChecker: Checker = {
   check: (history, limits) => checkLinearizable(history, limits, BUILT_IN_KV),
 }
 
-/**
- * Checks each key separately, which suffices because linearizability is a local property. Keys that are cheap to check come first. Throws
- * BadHistory.
- */
+/** Throws BadHistory. */
 export function checkLinearizable(history: readonly HistoryEvent[], limits: CheckLimits, semantics: KvSemantics): Verdict {
   const { operations, counts } = dataOperations(history)
-  if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked, so nothing can be judged', witness: [], ...counts }
-  const keys = stepsByKey(operations, semantics)
+  return checkSteps(StepTable.of(operations, semantics), counts, limits)
+}
+
+/** Checks each key separately, which suffices because linearizability is a local property. Keys that are cheap to check come first. */
+export function checkSteps(table: StepTable, counts: Pick<Verdict, 'operations' | 'open'>, limits: CheckLimits): Verdict {
+  if (table.isEmpty) return { verdict: 'unknown', why: 'nothing was asked, so nothing can be judged', witness: [], ...counts }
+  const keys = table.rowsByKey()
   const budget = new SearchBudget(limits)
-  const needSearch: { readonly key: string; readonly steps: readonly KvOperation[] }[] = []
-  for (const [key, steps] of keys) {
-    const quick = checkKeyWithoutSearch(steps, semantics.initial)
-    if (quick === undefined) needSearch.push({ key, steps })
-    else if (quick.verdict === 'invalid') return { ...counts, ...invalidVerdict(key, operations, semantics, quick) }
+  const needSearch: { readonly rows: Rows; readonly steps: number }[] = []
+  for (const rows of keys) {
+    const quick = checkKeyWithoutSearch(table, rows)
+    if (quick === undefined) needSearch.push({ rows, steps: rows.reduce((sum, row) => sum + (table.kind(row) === 'none' ? 0 : 1), 0) })
+    else if (quick.verdict === 'invalid') return { ...counts, ...invalidVerdict(table, rows, quick) }
   }
-  needSearch.sort((a, b) => a.steps.length - b.steps.length)
+  needSearch.sort((a, b) => a.steps - b.steps)
   let unknown: Verdict | null = null
-  for (const { key, steps } of needSearch) {
-    const result = checkKey(steps, semantics.initial, budget)
-    if (result.verdict === 'invalid') return { ...counts, ...invalidVerdict(key, operations, semantics, result) }
-    if (result.verdict === 'unknown') unknown ??= { ...counts, ...unknownVerdict(key, result) }
+  for (const { rows } of needSearch) {
+    const result = searchKey(table, rows, budget)
+    if (result.verdict === 'invalid') return { ...counts, ...invalidVerdict(table, rows, result) }
+    if (result.verdict === 'unknown') unknown ??= { ...counts, ...unknownVerdict(keyOf(table, rows), result) }
   }
-  return unknown ?? validVerdict(counts, keys.size)
+  return unknown ?? { verdict: 'valid', why: summary(counts, keys.length), witness: [], ...counts }
 }
 
-export function validVerdict(counts: Pick<Verdict, 'operations' | 'open'>, keys: number): Verdict {
-  return { verdict: 'valid', why: summary(counts, keys), witness: [], ...counts }
+function keyOf(table: StepTable, rows: Rows): string {
+  return table.operation(rows[0] as number).key ?? ''
 }
 
-function invalidVerdict(
-  key: string,
-  operations: readonly HistoryOperation[],
-  semantics: KvSemantics,
-  { witness, stuckAt }: KeyVerdict & { readonly verdict: 'invalid' },
-): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {
-  const keyOperations = operations.filter((operation) => (operation.key ?? '') === key)
-  const explanation = explainNonLinearizable(key, keyOperations, semantics, stuckAt) ?? {
+function invalidVerdict(table: StepTable, rows: Rows, result: InvalidKey): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {
+  const key = keyOf(table, rows)
+  const { why, witness } = explainNonLinearizable(key, table, rows, result) ?? {
     why: `${key === '' ? '' : `${key}: `}these operations fit no order`,
-    witness,
+    witness: [...new Set(result.witness)].map((row) => table.describe(row)),
   }
-  return {
-    verdict: 'invalid',
-    why: `${explanation.why}${explainDuplicateWrite(explanation.witness, keyOperations)}`,
-    witness: eventsOfSteps(explanation.witness),
-    key,
-  }
+  const unsequenced = Array.from(
+    selectRows(rows, (row) => table.isUnsequenced(row)),
+    (row) => table.operation(row),
+  )
+  return { verdict: 'invalid', why: `${why}${explainDuplicateWrite(witness, unsequenced)}`, witness: eventsOfSteps(witness), key }
 }
 
 function unknownVerdict(

@@ -1,61 +1,82 @@
-import { IntegerColumn } from './integer-column.ts'
+import { IntColumn, NONE } from '../int-column.ts'
 import type { RegisterValue } from './register-model.ts'
+
+/** The id of null, the value of an absent key. */
+export const ABSENT = 0
 
 /** Longer values go into a Map, whose overhead matters less for them. */
 const MAX_COMPACT_CHARS = 64
-const INITIAL_SLOTS = 64
+const INITIAL_SLOTS = 16
 const FNV_PRIME = 0x01000193
 
 /**
- * Numbers the distinct pairs of a key's index and a value, from 0. It is a hash table with linear probing in typed arrays, because a Map
- * of a million short strings takes twice the memory, and the garbage collector would have to move every string.
+ * Numbers distinct values consecutively. It is a hash table with linear probing in typed arrays, because a Map of a million short strings
+ * takes twice the memory, and the garbage collector would have to move every string.
  */
 export class CompactValueTable {
-  /** Each slot holds an id plus 1, or 0 if it is free. At most half of the slots are used. */
+  /** Each slot holds an id, or 0 if it is free. At most half of the slots are used. */
   #slots = new Int32Array(INITIAL_SLOTS)
-  readonly #hashes = new IntegerColumn(0)
-  /** The value with id i is in `#words`, from `#offsets[i]` on: a header, then two UTF-16 code units in each word. */
-  readonly #offsets = new IntegerColumn(-1)
-  readonly #words = new IntegerColumn(0)
-  /** The ids of null and of long values. */
-  readonly #others = new Map<string, number>()
-  #wordCount = 0
-  #size = 0
+  readonly #hashes = new IntColumn(1)
+  /** A short value is in `#words`, from its offset on: its length, then two UTF-16 code units in each word. Others have the offset NONE. */
+  readonly #offsets = new IntColumn(1)
+  readonly #words = new IntColumn()
+  readonly #longIds = new Map<string, number>()
+  readonly #longValues = new Map<number, string>()
 
-  /** `keyIndex` must be below 2^25, so that it shares a word with the value's length. */
-  intern(keyIndex: number, value: RegisterValue): number {
-    if (value === null || value.length > MAX_COMPACT_CHARS)
-      return this.#internOther(value === null ? `${keyIndex}` : `${keyIndex} ${value}`)
-    const header = (keyIndex << 7) | value.length
-    const hash = hashOf(header, value)
+  get size(): number {
+    return this.#offsets.length
+  }
+
+  /** Returns the value's id, or NONE if it has none yet. */
+  find(value: RegisterValue): number {
+    if (value === null) return ABSENT
+    if (value.length > MAX_COMPACT_CHARS) return this.#longIds.get(value) ?? NONE
+    return this.#slots[this.#slotOf(value, hashOf(value))] || NONE
+  }
+
+  intern(value: RegisterValue): number {
+    if (value === null) return ABSENT
+    if (value.length > MAX_COMPACT_CHARS) return this.#longIds.get(value) ?? this.#addLong(value)
+    const hash = hashOf(value)
+    const slot = this.#slotOf(value, hash)
+    if (this.#slots[slot] !== 0) return this.#slots[slot] as number
+    const id = this.#hashes.push(hash)
+    this.#slots[slot] = id
+    this.#offsets.push(this.#words.push(value.length))
+    for (let at = 0; at < value.length; at += 2) this.#words.push(wordAt(value, at))
+    if (2 * this.size > this.#slots.length) this.#grow()
+    return id
+  }
+
+  valueAt(id: number): RegisterValue {
+    const offset = this.#offsets.get(id)
+    if (offset === NONE) return this.#longValues.get(id) ?? null
+    let value = ''
+    for (let at = 0; at < this.#words.get(offset); at++)
+      value += String.fromCharCode(this.#words.get(offset + 1 + (at >> 1)) >>> (16 * (at & 1)))
+    return value
+  }
+
+  #addLong(value: string): number {
+    const id = this.#hashes.push(0)
+    this.#offsets.push(NONE)
+    this.#longIds.set(value, id)
+    this.#longValues.set(id, value)
+    return id
+  }
+
+  /** Returns the slot that holds the value's id, or else the free slot where it belongs. */
+  #slotOf(value: string, hash: number): number {
     const mask = this.#slots.length - 1
-    let slot = hash & mask
-    for (; this.#slots[slot] !== 0; slot = (slot + 1) & mask) {
-      const id = (this.#slots[slot] as number) - 1
-      if (this.#hashes.get(id) === hash && this.#matches(id, header, value)) return id
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const id = this.#slots[slot] as number
+      if (id === 0 || (this.#hashes.get(id) === hash && this.#matches(id, value))) return slot
     }
-    const id = this.#size++
-    this.#slots[slot] = id + 1
-    this.#hashes.set(id, hash)
-    this.#offsets.set(id, this.#wordCount)
-    this.#words.set(this.#wordCount++, header)
-    for (let at = 0; at < value.length; at += 2) this.#words.set(this.#wordCount++, wordAt(value, at))
-    if (2 * this.#size > this.#slots.length) this.#grow()
-    return id
   }
 
-  #internOther(text: string): number {
-    let id = this.#others.get(text)
-    if (id === undefined) {
-      id = this.#size++
-      this.#others.set(text, id)
-    }
-    return id
-  }
-
-  #matches(id: number, header: number, value: string): boolean {
+  #matches(id: number, value: string): boolean {
     let offset = this.#offsets.get(id)
-    if (this.#words.get(offset) !== header) return false
+    if (this.#words.get(offset) !== value.length) return false
     for (let at = 0; at < value.length; at += 2) if (this.#words.get(++offset) !== wordAt(value, at)) return false
     return true
   }
@@ -63,11 +84,11 @@ export class CompactValueTable {
   #grow(): void {
     const slots = new Int32Array(2 * this.#slots.length)
     const mask = slots.length - 1
-    for (let id = 0; id < this.#size; id++) {
-      if (this.#offsets.get(id) === -1) continue
+    for (let id = 0; id < this.size; id++) {
+      if (this.#offsets.get(id) === NONE) continue
       let slot = this.#hashes.get(id) & mask
       while (slots[slot] !== 0) slot = (slot + 1) & mask
-      slots[slot] = id + 1
+      slots[slot] = id
     }
     this.#slots = slots
   }
@@ -78,8 +99,8 @@ function wordAt(value: string, at: number): number {
 }
 
 /** A multiplicative hash in the manner of FNV-1a. The shifts mix the high bits into the low ones, which choose the slot. */
-function hashOf(header: number, value: string): number {
-  let hash = Math.imul(header, FNV_PRIME)
+function hashOf(value: string): number {
+  let hash = Math.imul(value.length, FNV_PRIME)
   for (let at = 0; at < value.length; at++) hash = Math.imul(hash ^ (hash >>> 15) ^ value.charCodeAt(at), FNV_PRIME)
   return hash ^ (hash >>> 15)
 }

@@ -33,6 +33,11 @@ export interface KvOperation {
   readonly end: number
 }
 
+export interface KeyViolation {
+  readonly why: string
+  readonly witness: readonly KvOperation[]
+}
+
 export interface KvSemantics {
   /** The value of a key initially and after a delete. Null in a history stands for this value. */
   readonly initial: RegisterValue
@@ -54,12 +59,13 @@ export function stepsByKey(operations: readonly HistoryOperation[], semantics: K
   for (const operation of operations) {
     const step = stepOf(operation, semantics)
     if (step === null) continue
-    const key = operation.key ?? ''
-    const open = operation.outcome === 'info'
-    const entry = { operation, step, open, begin: operation.begin, end: operation.end }
-    addToGroup(keys, key, entry)
+    addToGroup(keys, operation.key ?? '', kvOperationOf(operation, step))
   }
   return keys
+}
+
+export function kvOperationOf(operation: HistoryOperation, step: RegisterStep): KvOperation {
+  return { operation, step, open: operation.outcome === 'info', begin: operation.begin, end: operation.end }
 }
 
 /** Returns null for an operation that constrains nothing. Throws BadHistory. */

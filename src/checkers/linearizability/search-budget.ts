@@ -12,6 +12,12 @@ export class SearchBudget {
     this.#endMs = nowMs() + limits.timeMs
   }
 
+  /** Returns a budget with the same deadline and at most this many search states. */
+  limitedTo(configurations: number): SearchBudget {
+    const timeMs = this.#endMs - this.#nowMs()
+    return new SearchBudget({ timeMs, configurations: Math.min(configurations, this.#limits.configurations) }, this.#nowMs)
+  }
+
   exceeded(configurations = 0): string | null {
     if (configurations > this.#limits.configurations) return `more than ${this.#limits.configurations} configurations to consider`
     if (this.#nowMs() >= this.#endMs) return `no answer within ${this.#limits.timeMs} ms`

@@ -1,5 +1,19 @@
+import type { SearchAction } from './search-problem.ts'
+
 /** Bits per word of a bit set. Thirty bits fit the fast small-integer representation of every JavaScript engine. */
 export const WORD_BITS = 30
+
+/** The moment just before an operation returns, with the search states that were visited there. */
+export interface SearchLevel {
+  /** The number of operations that have returned before. */
+  readonly at: number
+  readonly returning: SearchAction
+  /** The completed operations in progress, including `returning`, in the order of their invocations. */
+  readonly pending: readonly SearchAction[]
+  readonly visited: ConfigurationCache
+  /** Null until the search gets there. */
+  next: SearchLevel | null
+}
 
 /**
  * A state of the linearizability search, just before an operation returns. `state` is the register's value, `done` the pending operations
@@ -7,8 +21,7 @@ export const WORD_BITS = 30
  * operations with unknown outcome, per group with the same effect.
  */
 export interface SearchConfiguration {
-  /** Index of the next operation to complete, in the order of completion. */
-  readonly at: number
+  readonly level: SearchLevel
   readonly state: number
   readonly done: readonly number[]
   readonly hidden: readonly number[]
@@ -19,63 +32,39 @@ export interface SearchConfiguration {
    * time.
    */
   readonly promise: number
-  /**
-   * The writer of the current value, used in explanations. It is the index of a completed operation, -1 for the initial value, or `-2 - i`
-   * for the i-th group of operations with unknown outcome.
-   */
+  /** The row that wrote the current value, used in explanations. NONE for the initial value. */
   readonly writer: number
+  /** The configuration that was visited before this one at the same level, with the same hash. */
+  older: SearchConfiguration | undefined
 }
-
-type CacheEntry = Pick<SearchConfiguration, 'hidden' | 'used' | 'promise'>
 
 /** Maximum number of visited states that a new state is compared with. A longer scan would cost more than it saves. */
 const MAX_COMPARED = 128
+const HASH_MULTIPLIER = 0x9e3779b1
 
 /**
- * The search states already visited, grouped by the next operation to complete. A state dominates (makes redundant) another if it has the
- * same value and `done` set, a superset of its `hidden` writes, and has used no more operations with unknown outcome.
+ * The search states already visited at one level. A state dominates (makes redundant) another if it has the same value and `done` set, a
+ * superset of its `hidden` writes, and has used no more operations with unknown outcome.
  */
 export class ConfigurationCache {
-  readonly #byReturn = new Map<number, Map<string, CacheEntry[]>>()
-  readonly #sizes = new Map<number, number>()
-  #floor = 0
-  #size = 0
-
-  get size(): number {
-    return this.#size
-  }
+  readonly #newestByHash = new Map<number, SearchConfiguration>()
+  size = 0
 
   /** Records a search state. Returns false if the search has already visited it, or a state that makes it redundant. */
   add(configuration: SearchConfiguration): boolean {
-    const { at, state, done, hidden, used, promise } = configuration
-    let atReturn = this.#byReturn.get(at)
-    if (atReturn === undefined) {
-      atReturn = new Map()
-      this.#byReturn.set(at, atReturn)
+    const { state, done, hidden, used, promise } = configuration
+    let hash = state
+    for (const word of done) hash = Math.imul(hash, HASH_MULTIPLIER) ^ word
+    hash &= (1 << WORD_BITS) - 1
+    const newest = this.#newestByHash.get(hash)
+    for (let other = newest, compared = 0; other !== undefined && compared < MAX_COMPARED; other = other.older, compared++) {
+      if (other.state !== state || other.promise > promise || !sameWords(other.done, done)) continue
+      if (isSuperset(other.hidden, hidden) && (other.used === used || isPointwiseAtMost(other.used, used))) return false
     }
-    const key = `${state}/${done.join('.')}`
-    const seen = atReturn.get(key)
-    if (seen === undefined) atReturn.set(key, [{ hidden, used, promise }])
-    else {
-      for (let i = Math.max(0, seen.length - MAX_COMPARED); i < seen.length; i++) {
-        const other = seen[i]
-        if (other !== undefined && other.promise <= promise && isSuperset(other.hidden, hidden) && isPointwiseAtMost(other.used, used))
-          return false
-      }
-      seen.push({ hidden, used, promise })
-    }
-    this.#size += 1
-    this.#sizes.set(at, (this.#sizes.get(at) ?? 0) + 1)
+    configuration.older = newest
+    this.#newestByHash.set(hash, configuration)
+    this.size += 1
     return true
-  }
-
-  /** Frees the states that precede completion number `at`, which the search will not visit again. */
-  forgetBefore(at: number): void {
-    for (; this.#floor < at; this.#floor++) {
-      this.#size -= this.#sizes.get(this.#floor) ?? 0
-      this.#sizes.delete(this.#floor)
-      this.#byReturn.delete(this.#floor)
-    }
   }
 }
 
@@ -113,5 +102,6 @@ export function withoutBit(words: readonly number[], slot: number): readonly num
 }
 
 export function sameWords(a: readonly number[], b: readonly number[]): boolean {
-  return a.every((word, at) => word === b[at])
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
+  return true
 }

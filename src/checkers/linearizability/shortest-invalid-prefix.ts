@@ -1,49 +1,47 @@
 /** Finds the shortest prefix of a history that is already invalid. */
-import { isFinalRead } from '../../history/final-reads.ts'
-import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import type { InvalidKey } from './single-key.ts'
+import { type Rows, type StepTable, selectRows, sortedEnds } from './step-table.ts'
 
 /** Returns true if the operations violate the model, false if they do not, and null if the search budget ran out. */
-type InvalidityTest = (operations: readonly HistoryOperation[]) => boolean | null
+type InvalidityTest = (rows: Rows) => boolean | null
 
 export interface InvalidPrefix {
-  /** The operations invoked within the prefix. Those still pending at its end are indeterminate. */
-  readonly operations: readonly HistoryOperation[]
-  readonly last: HistoryOperation
+  /** The operations invoked within the prefix, without those that constrain nothing. Those still pending at its end are indeterminate. */
+  readonly rows: Rows
+  /** The row whose completion ends the prefix. */
+  readonly last: number
 }
 
 /**
  * Finds the shortest invalid prefix of the history. Bisection works because every extension of an invalid prefix is invalid. The lab's
- * final reads are dropped if the violation shows without them. `guess` is the position of the completion most likely to cause the
- * violation: it is tried first, and is used if the test is inconclusive.
+ * final reads are dropped if the violation shows without them. The last completion in the verdict's witness most likely causes the
+ * violation, so it is tried first. If the test is inconclusive, the completion at which a search got stuck is used.
  */
 export function shortestInvalidPrefix(
-  operations: readonly HistoryOperation[],
+  table: StepTable,
+  rows: Rows,
   isInvalid: InvalidityTest,
-  guess?: number,
+  { witness, stuckAt }: InvalidKey,
 ): InvalidPrefix | null {
-  const withoutFinalReads = operations.filter(({ invoke }) => !isFinalRead(invoke))
-  const checked = withoutFinalReads.length < operations.length && isInvalid(withoutFinalReads) === true ? withoutFinalReads : operations
-  const completed = checked.filter(({ end }) => Number.isFinite(end)).sort((a, b) => a.end - b.end)
-  const guessed = guess === undefined ? -1 : completed.findLastIndex(({ end }) => end <= guess)
-  const found = bisect(completed, guessed, (last) => isInvalid(prefixUpTo(checked, last.end))) ?? guessed
-  const last = completed[found]
-  return last === undefined ? null : { operations: prefixUpTo(checked, last.end), last }
+  const withoutFinalReads = selectRows(rows, (row) => !table.isFinalRead(row))
+  const checked = withoutFinalReads.length < rows.length && isInvalid(withoutFinalReads) === true ? withoutFinalReads : rows
+  const ends = sortedEnds(table, checked)
+  const guess = stuckAt ?? witness.reduce((latest, row) => (table.isOpen(row) ? latest : Math.max(latest, table.end(row))), -1)
+  const guessed = ends.findLastIndex((end) => end <= guess)
+  const found = bisect(ends, guessed, (end) => isInvalid(prefixUpTo(table, checked, end))) ?? (stuckAt === undefined ? -1 : guessed)
+  const last = checked.find((row) => table.end(row) === ends[found])
+  return last === undefined ? null : { rows: prefixUpTo(table, checked, table.end(last)), last }
 }
 
 /** Returns the index of the first completion that makes the prefix invalid, or null if inconclusive. Starts near `guess`. */
-function bisect(
-  completed: readonly HistoryOperation[],
-  guess: number,
-  isInvalid: (last: HistoryOperation) => boolean | null,
-): number | null {
+function bisect(ends: Int32Array, guess: number, isInvalid: (end: number) => boolean | null): number | null {
   let low = 0
-  let high = completed.length - 1
+  let high = ends.length - 1
   const next = [guess - 1, guess].filter((at) => at >= 0)
   while (low < high) {
     const middle = next.pop() ?? (low + high) >>> 1
-    const last = completed[middle]
-    if (last === undefined || middle < low || middle >= high) continue
-    const found = isInvalid(last)
+    if (middle < low || middle >= high) continue
+    const found = isInvalid(ends[middle] as number)
     if (found === null) return null
     if (found) high = middle
     else low = middle + 1
@@ -51,10 +49,13 @@ function bisect(
   return high
 }
 
-function prefixUpTo(operations: readonly HistoryOperation[], position: number): HistoryOperation[] {
-  return operations.flatMap((operation): HistoryOperation[] => {
-    if (operation.begin > position) return []
-    if (operation.end <= position) return [operation]
-    return [{ ...operation, outcome: 'info', completion: null, end: Number.POSITIVE_INFINITY }]
-  })
+function prefixUpTo(table: StepTable, rows: Rows, position: number): Rows {
+  const prefix = new Int32Array(rows.length)
+  let count = 0
+  for (const row of rows) {
+    if (table.begin(row) > position) break
+    const kept = table.end(row) <= position || table.isOpen(row) ? row : table.withoutAnswer(row)
+    if (table.kind(kept) !== 'none') prefix[count++] = kept
+  }
+  return prefix.subarray(0, count)
 }

@@ -1,42 +1,46 @@
-import type { KvOperation, RegisterValue } from './register-model.ts'
+import { NONE } from '../int-column.ts'
+import { type Rows, type StepTable, selectRows } from './step-table.ts'
+import { ValueMap } from './value-map.ts'
 
 /**
  * Drops writes with unknown outcome whose value was never observed, since each one doubles the search space. This cannot change the
  * verdict, because nothing saw that value, even with text appended. Nothing is dropped if the history has a failed cas, an add or a mul,
  * since those can observe any value.
  */
-export function dropUnobservedWrites(operations: readonly KvOperation[]): readonly KvOperation[] {
-  if (!operations.some(({ open }) => open)) return operations
+export function dropUnobservedWrites(table: StepTable, rows: Rows): Rows {
+  if (!rows.some((row) => table.isOpen(row) && table.isMutation(row))) return rows
   let appends = false
-  for (const { step } of operations) {
-    if (step.kind === 'see-not' || step.kind === 'see-many' || step.kind === 'absurd') return operations
-    if (step.kind === 'change') {
-      if (step.by !== 'append') return operations
+  for (const row of rows) {
+    const kind = table.kind(row)
+    if (kind === 'see-not' || kind === 'see-many' || kind === 'absurd') return rows
+    if (kind === 'change') {
+      if (table.update(row) !== 'append') return rows
       appends = true
     }
   }
-  const observed = observedValues(operations)
-  const isObserved = appends ? substringTest(observed) : (value: RegisterValue) => observed.has(value)
-  return operations.filter(({ open, step }) => {
-    if (!open) return true
-    if (step.kind === 'write') return isObserved(step.value)
-    return step.kind !== 'change' || isObserved(step.operand)
+  const isObserved = appends ? substringTest(table, rows) : equalityTest(table, rows)
+  return selectRows(rows, (row) => {
+    if (!table.isOpen(row)) return true
+    if (table.kind(row) === 'write') return isObserved(table.after(row))
+    return table.kind(row) !== 'change' || isObserved(table.argument(row))
   })
 }
 
-function observedValues(operations: readonly KvOperation[]): Set<RegisterValue> {
-  const seen = new Set<RegisterValue>()
-  for (const { step } of operations) {
-    if (step.kind === 'see') seen.add(step.value)
-    else if (step.kind === 'swap') seen.add(step.from)
-    else if (step.kind === 'change' && step.result !== undefined) seen.add(step.result)
-  }
-  return seen
+function observedBy(table: StepTable, row: number): number {
+  return table.kind(row) === 'change' ? table.after(row) : table.required(row)
+}
+
+function equalityTest(table: StepTable, rows: Rows): (value: number) => boolean {
+  const observers = new ValueMap(table, rows)
+  for (const row of rows) if (observedBy(table, row) !== NONE) observers.set(observedBy(table, row), row)
+  return (value) => observers.has(value)
 }
 
 /** Returns a test of whether a value was observed, either alone or as part of a longer value made by appends. Null and '' always pass. */
-function substringTest(observed: ReadonlySet<RegisterValue>): (value: RegisterValue) => boolean {
+function substringTest(table: StepTable, rows: Rows): (value: number) => boolean {
+  const observed = new Set<number>()
+  for (const row of rows) if (observedBy(table, row) !== NONE) observed.add(observedBy(table, row))
   // Join all observed values, so that one substring search suffices. A false match only keeps an operation that could have been dropped.
-  const all = [...observed].filter((value) => value !== null).join('\u0000')
-  return (value) => value === null || value === '' || all.includes(value)
+  const all = [...observed].flatMap((value) => table.values.valueAt(value) ?? []).join('\u0000')
+  return (value) => all.includes(table.values.valueAt(value) ?? '')
 }

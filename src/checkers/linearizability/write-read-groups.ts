@@ -1,34 +1,16 @@
 /** Groups each write of a unique value with the reads of that value, for Gibbons and Korach's linearizability (zone) test. */
-import type { KvOperation, RegisterValue } from './register-model.ts'
-
-/** A write of a unique value and all operations that observed it. Positions are indices into the history. */
-export interface WriteCluster {
-  readonly value: RegisterValue
-  /** The write that produced the value; null for the key's initial value. */
-  readonly writer: KvOperation | null
-  /** The earliest completion among the write and its reads: the value had been written by then. -1 for the initial value. */
-  firstEnd: number
-  firstEnded: KvOperation | null
-  /** The latest invocation among the write and its reads: the value had not yet been overwritten then. */
-  lastBegin: number
-  lastBegun: KvOperation | null
-  /** The write groups before and after this one in a chain of cas operations, each of which replaces the previous value. */
-  previous: WriteCluster | null
-  next: WriteCluster | null
-  /** The first observer of the value, which proves that an indeterminate write took effect. */
-  seenBy: KvOperation | null
-}
-
-export interface KeyViolation {
-  readonly why: string
-  readonly witness: readonly KvOperation[]
-}
+import { IntColumn, NONE } from '../int-column.ts'
+import { ABSENT } from './compact-value-table.ts'
+import type { Rows, StepTable } from './step-table.ts'
+import { ValueMap } from './value-map.ts'
 
 export interface UniqueWrites {
-  readonly writers: ReadonlyMap<RegisterValue, KvOperation>
-  readonly observations: readonly KvOperation[]
+  /** The row that wrote each value. */
+  readonly writerOf: ValueMap
+  /** The number of writes, including the deletes. */
+  readonly count: number
   /** Deletes that no read observed. Each is treated as the write of a distinct value. */
-  readonly deletes: readonly KvOperation[]
+  readonly deletes: readonly number[]
 }
 
 /**
@@ -36,94 +18,108 @@ export interface UniqueWrites {
  * failed cas reports the value it found. Deletes all write the same value (absent), so they are allowed only if no operation found the key
  * absent.
  */
-export function findUniqueWrites(operations: readonly KvOperation[], initial: RegisterValue): UniqueWrites | null {
-  const writers = new Map<RegisterValue, KvOperation>()
-  const observations: KvOperation[] = []
-  const deletes: KvOperation[] = []
+export function findUniqueWrites(table: StepTable, rows: Rows): UniqueWrites | null {
+  const writerOf = new ValueMap(table, rows)
+  const deletes: number[] = []
+  let count = 0
+  let hasDelete = false
   let absenceSeen = false
-  for (const operation of operations) {
-    const { step } = operation
-    switch (step.kind) {
-      case 'see':
-        observations.push(operation)
-        absenceSeen ||= step.value === null
-        break
-      case 'write':
-      case 'swap': {
-        const value = step.kind === 'write' ? step.value : step.to
-        if (step.kind === 'swap') absenceSeen ||= step.from === null
-        if (step.kind === 'write' && value === null) {
-          if (!operation.open) deletes.push(operation)
-          break
-        }
-        if (value === null || value === initial || writers.has(value)) return null
-        writers.set(value, operation)
-        break
-      }
-      default:
-        return null
-    }
+  for (const row of rows) {
+    const kind = table.kind(row)
+    if (kind === 'none') continue
+    if (kind !== 'see' && kind !== 'write' && kind !== 'swap') return null
+    absenceSeen ||= table.required(row) === ABSENT
+    if (kind === 'see') continue
+    count += 1
+    const value = table.after(row)
+    if (kind === 'write' && value === ABSENT) {
+      hasDelete = true
+      if (!table.isOpen(row)) deletes.push(row)
+    } else if (value === ABSENT || value === table.initial || writerOf.has(value)) return null
+    else writerOf.set(value, row)
   }
-  const openDelete = operations.some(({ open, step }) => open && step.kind === 'write' && step.value === null)
-  if (absenceSeen && (deletes.length > 0 || openDelete)) return null
-  return { writers, observations, deletes }
+  return absenceSeen && hasDelete ? null : { writerOf, count, deletes }
 }
 
 /**
- * Returns the writes that took effect. A write with unknown outcome counts only if its value was read, or was replaced by a cas that took
- * effect.
+ * A cluster is a write of a unique value and all operations that observed it. It is an index into these columns, and cluster 0 is that of
+ * the key's initial value. A missing row or cluster is NONE.
  */
-export function effectiveWrites({ writers, observations }: UniqueWrites): Iterable<KvOperation> {
-  const all = [...writers.values()]
-  if (!all.some(({ open }) => open)) return all
-  const effective = new Set<KvOperation>()
-  const needed: RegisterValue[] = []
-  const markEffective = (operation: KvOperation | undefined) => {
-    if (operation === undefined || effective.has(operation)) return
-    effective.add(operation)
-    if (operation.step.kind === 'swap') needed.push(operation.step.from)
-  }
-  for (const { step } of observations) if (step.kind === 'see') needed.push(step.value)
-  for (const operation of all) if (!operation.open) markEffective(operation)
-  for (let value = needed.pop(); value !== undefined; value = needed.pop()) markEffective(writers.get(value))
-  return effective
-}
+export class WriteClusters {
+  /** The write that produced the value. */
+  readonly writer: IntColumn
+  /** The row with the earliest completion among the write and its reads: the value had been written by then. */
+  readonly firstEnded: IntColumn
+  /** The row with the latest invocation among the write and its reads: the value had not yet been overwritten then. */
+  readonly lastBegun: IntColumn
+  /** The next cluster in a chain of cas operations, each of which replaces the previous value. */
+  readonly next: IntColumn
+  /** The first observer of the value, which proves that a write with unknown outcome took effect. */
+  readonly seenBy: IntColumn
+  /** The clusters below this number have a value. Those from here to `count` are deletes. */
+  readonly valueCount: number
+  count = 1
+  readonly #table: StepTable
+  readonly #byValue: ValueMap
 
-export function createWriteCluster(value: RegisterValue, writer: KvOperation | null): WriteCluster {
-  return {
-    value,
-    writer,
-    firstEnd: writer?.end ?? -1,
-    firstEnded: writer,
-    lastBegin: writer?.begin ?? -1,
-    lastBegun: writer,
-    previous: null,
-    next: null,
-    seenBy: null,
+  /** Creates a cluster for each write that took effect, without its reads. */
+  constructor(table: StepTable, rows: Rows, { writerOf, count, deletes }: UniqueWrites) {
+    this.writer = new IntColumn(count + 1)
+    this.firstEnded = new IntColumn(count + 1)
+    this.lastBegun = new IntColumn(count + 1)
+    this.next = new IntColumn(count + 1)
+    this.seenBy = new IntColumn(count + 1)
+    this.#table = table
+    this.#byValue = new ValueMap(table, rows)
+    this.#byValue.set(table.initial, 0)
+    for (const row of rows) {
+      if (table.isMutation(row) && !table.isOpen(row) && table.after(row) !== ABSENT) this.#byValue.set(table.after(row), this.#add(row))
+    }
+    if (this.count + deletes.length <= count) this.#addObservedOpenWrites(rows, writerOf)
+    this.valueCount = this.count
+    for (const row of deletes) this.#add(row)
   }
-}
 
-export function addObservation(cluster: WriteCluster, observation: KvOperation): void {
-  cluster.seenBy ??= observation
-  if (observation.end < cluster.firstEnd) {
-    cluster.firstEnd = observation.end
-    cluster.firstEnded = observation
+  of(value: number): number {
+    return this.#byValue.get(value)
   }
-  if (observation.begin > cluster.lastBegin) {
-    cluster.lastBegin = observation.begin
-    cluster.lastBegun = observation
-  }
-}
 
-/** Extends a violation's evidence: for each write with unknown outcome, adds an operation that saw it and so proves it took effect. */
-export function withEvidence(clusters: ReadonlyMap<RegisterValue, WriteCluster>, witness: readonly KvOperation[]): KvOperation[] {
-  const all = new Set(witness)
-  for (const operation of all) {
-    const { step, open } = operation
-    if (!open || (step.kind !== 'write' && step.kind !== 'swap')) continue
-    const cluster = clusters.get(step.kind === 'write' ? step.value : step.to)
-    const proof = cluster?.seenBy ?? cluster?.next?.writer
-    if (proof != null) all.add(proof)
+  /** The position of the completion of `firstEnded`; -1 for the initial value. */
+  firstEnd(cluster: number): number {
+    return this.#table.end(this.firstEnded.get(cluster))
   }
-  return [...all]
+
+  /** The position of the invocation of `lastBegun`; -1 for an initial value that nobody read. */
+  lastBegin(cluster: number): number {
+    return this.#table.begin(this.lastBegun.get(cluster))
+  }
+
+  addObservation(cluster: number, row: number): void {
+    if (this.seenBy.get(cluster) === NONE) this.seenBy.set(cluster, row)
+    if (this.#table.end(row) < this.firstEnd(cluster)) this.firstEnded.set(cluster, row)
+    if (this.#table.begin(row) > this.lastBegin(cluster)) this.lastBegun.set(cluster, row)
+  }
+
+  /** A write with unknown outcome took effect only if its value was read, or was replaced by a cas that took effect. */
+  #addObservedOpenWrites(rows: Rows, writerOf: ValueMap): void {
+    const table = this.#table
+    for (const kind of ['swap', 'see'] as const) {
+      for (let at = rows.length - 1; at >= 0; at--) {
+        const row = rows[at] as number
+        if (table.kind(row) !== kind || table.isOpen(row)) continue
+        for (let value = table.required(row); value !== NONE && this.of(value) === NONE && writerOf.has(value); ) {
+          const writer = writerOf.get(value)
+          this.#byValue.set(value, this.#add(writer))
+          value = table.required(writer)
+        }
+      }
+    }
+  }
+
+  #add(writer: number): number {
+    this.writer.set(this.count, writer)
+    this.firstEnded.set(this.count, writer)
+    this.lastBegun.set(this.count, writer)
+    return this.count++
+  }
 }

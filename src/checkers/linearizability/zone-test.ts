@@ -1,26 +1,12 @@
 import { partitionPoint } from '../../util/binary-search.ts'
-import type { KvOperation, RegisterValue } from './register-model.ts'
-import {
-  addObservation,
-  createWriteCluster,
-  effectiveWrites,
-  findUniqueWrites,
-  type UniqueWrites,
-  type WriteCluster,
-  withEvidence,
-} from './write-read-groups.ts'
+import { IntColumn, NONE } from '../int-column.ts'
+import type { Rows, StepTable } from './step-table.ts'
+import { findUniqueWrites, WriteClusters } from './write-read-groups.ts'
 
-type ZoneWitness = readonly KvOperation[]
+/** Rows, in no particular order. */
+type ZoneWitness = readonly number[]
 
-/**
- * A sequence of write clusters (each a write and its reads) in which a cas replaced each value with the next. Without cas, it has one
- * cluster.
- */
-interface CasChain {
-  /** The write group that contains the chain's earliest completion. `last` is the group with its latest invocation. */
-  readonly first: WriteCluster
-  readonly last: WriteCluster
-}
+const MAX_CYCLE_WITNESS = 6
 
 /**
  * The zone test of Gibbons and Korach (1997, section 4), for a key whose written values are unique. Each write forms a cluster with its
@@ -30,156 +16,164 @@ interface CasChain {
  *
  * Returns a small witness, null if the history is linearizable, or undefined if the test does not apply.
  */
-export function checkZones(operations: readonly KvOperation[], initial: RegisterValue): ZoneWitness | null | undefined {
-  const unique = findUniqueWrites(operations, initial)
-  if (unique === null) return undefined
-  const clusters = new Map<RegisterValue, WriteCluster>([[initial, createWriteCluster(initial, null)]])
-  const conflict = findViolation(clusters, unique)
-  return conflict === null ? null : withEvidence(clusters, conflict)
-}
-
-function findViolation(clusters: Map<RegisterValue, WriteCluster>, unique: UniqueWrites): ZoneWitness | null {
-  const conflict = buildClusters(clusters, unique) ?? linkCasChains(clusters)
-  if (conflict !== null) return conflict
-  const blocks: CasChain[] = unique.deletes.map((writer) => {
-    const alone = createWriteCluster(null, writer)
-    return { first: alone, last: alone }
-  })
-  let linked = 0
-  for (const root of clusters.values()) {
-    if (root.previous !== null) continue
-    const walked = walkChain(root)
-    if (!('block' in walked)) return walked
-    linked += walked.size
-    blocks.push(walked.block)
-  }
-  if (linked < clusters.size) return casCycleWitness(clusters)
-  return findZoneConflict(blocks)
-}
-
-function buildClusters(clusters: Map<RegisterValue, WriteCluster>, unique: UniqueWrites): ZoneWitness | null {
-  for (const writer of effectiveWrites(unique)) {
-    const { step } = writer
-    const value = step.kind === 'write' ? step.value : step.kind === 'swap' ? step.to : null
-    clusters.set(value, createWriteCluster(value, writer))
-  }
-  for (const observation of unique.observations) {
-    if (observation.step.kind !== 'see') continue
-    const cluster = clusters.get(observation.step.value)
-    // The value was never written, or written only after the read.
-    if (cluster === undefined) return [observation]
-    const { writer } = cluster
-    if (writer !== null && observation.end < writer.begin) return [observation, writer]
-    addObservation(cluster, observation)
-  }
-  return null
-}
-
-function linkCasChains(clusters: Map<RegisterValue, WriteCluster>): ZoneWitness | null {
-  for (const cluster of clusters.values()) {
-    const { writer } = cluster
-    if (writer?.step.kind !== 'swap') continue
-    const from = clusters.get(writer.step.from)
-    if (from === undefined) return [writer]
-    // Two cas operations succeeded from a value that was written once.
-    if (from.next?.writer != null) return [...(from.writer === null ? [] : [from.writer]), from.next.writer, writer]
-    from.next = cluster
-    cluster.previous = from
-  }
-  return null
-}
-
-/** Checks that real-time order within a chain agrees with the order of its cas operations. */
-function walkChain(root: WriteCluster): { readonly block: CasChain; readonly size: number } | ZoneWitness {
-  let first = root
-  let last = root
-  let size = 1
-  for (let cluster = root.next; cluster !== null; cluster = cluster.next) {
-    if (cluster.firstEnd < last.lastBegin) return chainOrderWitness(last, cluster)
-    if (cluster.firstEnd < first.firstEnd) first = cluster
-    if (cluster.lastBegin > last.lastBegin) last = cluster
-    size += 1
-  }
-  return { block: { first, last }, size }
-}
-
-function chainOrderWitness(earlier: WriteCluster, later: WriteCluster): ZoneWitness {
-  const { lastBegun } = earlier
-  const { firstEnded } = later
-  if (lastBegun === null || firstEnded === null) throw new RangeError('a chain cannot contradict what was there before it')
-  return [...chainBetween(earlier, later), lastBegun, firstEnded]
-}
-
-function casCycleWitness(clusters: ReadonlyMap<RegisterValue, WriteCluster>): ZoneWitness {
-  const rooted = new Set<WriteCluster>()
-  for (const root of clusters.values()) {
-    if (root.previous === null) for (let at: WriteCluster | null = root; at !== null; at = at.next) rooted.add(at)
-  }
-  const witness: KvOperation[] = []
-  const start = [...clusters.values()].find((cluster) => !rooted.has(cluster))
-  for (let at = start; at?.writer != null && !witness.includes(at.writer) && witness.length < 6; at = at.next ?? undefined)
-    witness.push(at.writer)
-  return witness
+export function checkZones(table: StepTable, rows: Rows): ZoneWitness | null | undefined {
+  const unique = findUniqueWrites(table, rows)
+  return unique === null ? undefined : new ZoneTest(table, rows, new WriteClusters(table, rows, unique)).run()
 }
 
 /**
- * Finds two cas chains that must each come before the other. In Gibbons and Korach's terms, two forward zones overlap, or a backward zone
- * lies inside a forward zone.
+ * A chain is a sequence of clusters in which a cas replaced each value with the next; without cas, it has one cluster. It is named by the
+ * cluster that contains its earliest completion.
  */
-function findZoneConflict(blocks: readonly CasChain[]): ZoneWitness | null {
-  const forward = blocks.filter(isForward).sort((a, b) => firstEnd(a) - firstEnd(b))
-  for (const [at, zone] of forward.entries()) {
-    const next = forward[at + 1]
-    if (next !== undefined && firstEnd(next) < lastBegin(zone)) return conflict(zone, next)
+class ZoneTest {
+  readonly #table: StepTable
+  readonly #rows: Rows
+  readonly #clusters: WriteClusters
+  /** For each chain, the cluster that contains its latest invocation. */
+  readonly #last: IntColumn
+
+  constructor(table: StepTable, rows: Rows, clusters: WriteClusters) {
+    this.#table = table
+    this.#rows = rows
+    this.#clusters = clusters
+    this.#last = new IntColumn(clusters.count)
   }
-  for (const block of blocks) {
-    if (isForward(block)) continue
-    const zone = lastBefore(forward, lastBegin(block))
-    if (zone !== undefined && firstEnd(block) < lastBegin(zone)) return conflict(zone, block)
+
+  run(): ZoneWitness | null {
+    const witness = this.#addReads() ?? this.#linkCasChains() ?? this.#checkChains()
+    return witness === null ? null : this.#withEvidence(witness.filter((row) => row !== NONE))
   }
-  return null
-}
 
-/**
- * Returns the last of the `forward` zones (spans in which a value must be current) to start before `position`. They must be disjoint and
- * sorted.
- */
-function lastBefore(forward: readonly CasChain[], position: number): CasChain | undefined {
-  return forward[partitionPoint(forward.length, (index) => firstEnd(forward[index] as CasChain) < position) - 1]
-}
+  #addReads(): ZoneWitness | null {
+    const [table, clusters] = [this.#table, this.#clusters]
+    for (const row of this.#rows) {
+      if (table.kind(row) !== 'see') continue
+      const cluster = clusters.of(table.required(row))
+      const writer = clusters.writer.get(cluster)
+      // The value was never written, or written only after the read.
+      if (cluster === NONE || table.end(row) < table.begin(writer)) return [row, writer]
+      clusters.addObservation(cluster, row)
+    }
+    return null
+  }
 
-function firstEnd(block: CasChain): number {
-  return block.first.firstEnd
-}
+  #linkCasChains(): ZoneWitness | null {
+    const clusters = this.#clusters
+    const { writer, next } = clusters
+    for (let cluster = 0; cluster < clusters.valueCount; cluster++) {
+      if (this.#isRoot(cluster)) continue
+      const from = clusters.of(this.#table.required(writer.get(cluster)))
+      if (from === NONE) return [writer.get(cluster)]
+      // Two cas operations succeeded from a value that was written once.
+      if (next.get(from) !== NONE) return [writer.get(from), writer.get(next.get(from)), writer.get(cluster)]
+      next.set(from, cluster)
+    }
+    return null
+  }
 
-function lastBegin(block: CasChain): number {
-  return block.last.lastBegin
-}
+  /** Whether the cluster starts a chain, because no cas wrote its value. */
+  #isRoot(cluster: number): boolean {
+    return cluster === 0 || this.#table.kind(this.#clusters.writer.get(cluster)) !== 'swap'
+  }
 
-function isForward(block: CasChain): boolean {
-  return firstEnd(block) < lastBegin(block)
-}
+  /** Checks that real-time order within each chain agrees with the order of its cas operations, and then compares the chains. */
+  #checkChains(): ZoneWitness | null {
+    const clusters = this.#clusters
+    const chains = new Int32Array(clusters.count)
+    const isChained = new Uint8Array(clusters.valueCount)
+    let count = 0
+    for (let deletion = clusters.valueCount; deletion < clusters.count; deletion++) {
+      chains[count++] = deletion
+      this.#last.set(deletion, deletion)
+    }
+    for (let root = 0; root < clusters.valueCount; root++) {
+      if (!this.#isRoot(root)) continue
+      let first = root
+      let last = root
+      isChained[root] = 1
+      for (let cluster = clusters.next.get(root); cluster !== NONE; cluster = clusters.next.get(cluster)) {
+        if (clusters.firstEnd(cluster) < clusters.lastBegin(last))
+          return [...this.#writersBetween(last, cluster), clusters.lastBegun.get(last), clusters.firstEnded.get(cluster)]
+        if (clusters.firstEnd(cluster) < clusters.firstEnd(first)) first = cluster
+        if (clusters.lastBegin(cluster) > clusters.lastBegin(last)) last = cluster
+        isChained[cluster] = 1
+      }
+      chains[count++] = first
+      this.#last.set(first, last)
+    }
+    const inCycle = isChained.indexOf(0)
+    return inCycle === -1 ? this.#findZoneConflict(chains.subarray(0, count)) : this.#casCycleWitness(inCycle)
+  }
 
-function conflict(a: CasChain, b: CasChain): ZoneWitness {
-  const [old, fresh] = b.first.firstEnded !== null && (a.first.firstEnded === null || lastBegin(a) > lastBegin(b)) ? [a, b] : [b, a]
-  const late = old.last.lastBegun
-  const proof = fresh.first.firstEnded
-  const lastInvoked = fresh.last.lastBegun
-  if (late === null || proof === null || lastInvoked === null) throw new RangeError('what was there before the history cannot come late')
-  const firstCompleted = old.first.firstEnded
-  const operations = [...chainBetween(old.first, old.last), ...chainBetween(fresh.first, fresh.last), late, proof]
-  return firstCompleted === null ? operations : [...operations, firstCompleted, lastInvoked]
-}
+  #casCycleWitness(start: number): ZoneWitness {
+    const { writer, next } = this.#clusters
+    const witness = [writer.get(start)]
+    for (let at = next.get(start); at !== start && witness.length < MAX_CYCLE_WITNESS; at = next.get(at)) witness.push(writer.get(at))
+    return witness
+  }
 
-/** Returns the writes along a chain between two clusters, including both ends. */
-function chainBetween(a: WriteCluster, b: WriteCluster): KvOperation[] {
-  const [start, end] = precedes(a, b) ? [a, b] : [b, a]
-  const writers: KvOperation[] = []
-  for (let at: WriteCluster | null = start; at !== null; at = at === end ? null : at.next) if (at.writer !== null) writers.push(at.writer)
-  return writers
-}
+  /**
+   * Finds two chains that must each come before the other. In Gibbons and Korach's terms, two forward zones (spans in which a value must be
+   * current) overlap, or a backward zone lies inside a forward zone.
+   */
+  #findZoneConflict(chains: Int32Array): ZoneWitness | null {
+    const clusters = this.#clusters
+    const isForward = (chain: number): boolean => clusters.firstEnd(chain) < this.#lastBegin(chain)
+    // One number holds a forward zone's start and its chain, because sorting with a comparison function would copy the array to the heap.
+    const sortKeys = new Float64Array(chains.length)
+    let count = 0
+    for (const chain of chains) if (isForward(chain)) sortKeys[count++] = (clusters.firstEnd(chain) + 1) * clusters.count + chain
+    sortKeys.subarray(0, count).sort()
+    // The remainder is computed by hand, because `%` is slow on numbers beyond 32 bits.
+    const forward = (at: number): number =>
+      (sortKeys[at] as number) - Math.floor((sortKeys[at] as number) / clusters.count) * clusters.count
+    for (let at = 1; at < count; at++) {
+      if (clusters.firstEnd(forward(at)) < this.#lastBegin(forward(at - 1))) return this.#conflict(forward(at - 1), forward(at))
+    }
+    for (const chain of chains) {
+      if (isForward(chain)) continue
+      const sortKey = (this.#lastBegin(chain) + 1) * clusters.count
+      const zone = partitionPoint(count, (at) => (sortKeys[at] as number) < sortKey) - 1
+      if (zone >= 0 && clusters.firstEnd(chain) < this.#lastBegin(forward(zone))) return this.#conflict(forward(zone), chain)
+    }
+    return null
+  }
 
-function precedes(a: WriteCluster, b: WriteCluster): boolean {
-  for (let at: WriteCluster | null = a; at !== null; at = at.next) if (at === b) return true
-  return false
+  #lastBegin(chain: number): number {
+    return this.#clusters.lastBegin(this.#last.get(chain))
+  }
+
+  #conflict(a: number, b: number): ZoneWitness {
+    const { firstEnded, lastBegun } = this.#clusters
+    const isAOlder = firstEnded.get(b) !== NONE && (firstEnded.get(a) === NONE || this.#lastBegin(a) > this.#lastBegin(b))
+    const [old, fresh] = isAOlder ? [a, b] : [b, a]
+    const writers = [old, fresh].flatMap((chain) => this.#writersBetween(chain, this.#last.get(chain)))
+    const rows = [...writers, lastBegun.get(this.#last.get(old)), firstEnded.get(fresh)]
+    return firstEnded.get(old) === NONE ? rows : [...rows, firstEnded.get(old), lastBegun.get(this.#last.get(fresh))]
+  }
+
+  /** Returns the writes along a chain between two clusters, including both ends. */
+  #writersBetween(a: number, b: number): number[] {
+    const { writer, next } = this.#clusters
+    const writers: number[] = []
+    for (let at = a; at !== NONE; at = next.get(at)) {
+      writers.push(writer.get(at))
+      if (at === b) return writers
+    }
+    return this.#writersBetween(b, a)
+  }
+
+  /** Extends a violation's evidence: for each write with unknown outcome, adds an operation that saw it and so proves it took effect. */
+  #withEvidence(witness: ZoneWitness): ZoneWitness {
+    const [table, clusters] = [this.#table, this.#clusters]
+    const all = new Set(witness)
+    for (const row of all) {
+      if (!table.isOpen(row)) continue
+      const cluster = clusters.of(table.after(row))
+      const reader = clusters.seenBy.get(cluster)
+      const proof = reader === NONE ? clusters.writer.get(clusters.next.get(cluster)) : reader
+      if (proof !== NONE) all.add(proof)
+    }
+    return [...all]
+  }
 }

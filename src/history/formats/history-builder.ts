@@ -5,7 +5,7 @@ import { defaultTimeOfLine, type LoadedHistory } from '../history-loader.ts'
 import { processLabel } from '../process-label.ts'
 import { type DraftEvent, looksConcatenated, orderByTime } from './normalization/event-order.ts'
 import { copyKeysToCompletions, extractIndependentKeys } from './normalization/independent-keys.ts'
-import { assignKeyNames, keyId } from './normalization/key-names.ts'
+import { assignKeyNames, keyId, keyNamesOf } from './normalization/key-names.ts'
 import { expandDrains } from './normalization/queue-drain-expansion.ts'
 import { TimestampParser } from './normalization/timestamps.ts'
 import { copyWriteValuesToInvokes } from './normalization/write-values-from-completions.ts'
@@ -45,6 +45,7 @@ export class HistoryBuilder {
   #eventCount = 0
   #hasTimes = false
   #maxProcess = -1
+  #earliestFaultTime = 0
   #readsWithoutValue = 0
   /** The line number of a cut-off entry that may have been an invocation; null if there is none. */
   #truncatedInvokeLine: number | null = null
@@ -67,6 +68,7 @@ export class HistoryBuilder {
     const type = this.#normalizeKeyword(fields.type)
     if (type === 'fault') {
       this.#faults.push(parseFaultEvent(fields, time ?? defaultTimeOfLine(line)))
+      this.#earliestFaultTime = Math.min(this.#earliestFaultTime, time ?? 0)
       this.countSkipped('fault', 'faults', 1)
       return
     }
@@ -118,6 +120,21 @@ export class HistoryBuilder {
   /** Replaces the temporary number of a named process with its final one, which is known once all entries are added. */
   finalProcess(process: number): number {
     return process < NAMED_PROCESS_BASE ? process : process + this.#maxProcess + 1 - NAMED_PROCESS_BASE
+  }
+
+  /**
+   * Returns a function that copies an event which a sink has kept, with the process number, key name and time that `finish` would give it.
+   * `first` is the earliest event, and `keyIds` are the keys of all events.
+   */
+  finalizer(first: DraftEvent, keyIds: ReadonlySet<string>): (event: DraftEvent) => DraftEvent {
+    const names = keyNamesOf(keyIds)
+    const origin = this.#times.isRebased ? Math.min(0, first.time, this.#earliestFaultTime) : 0
+    return (event) => ({
+      ...event,
+      process: this.finalProcess(event.process),
+      key: event.key === null ? null : (names.get(event.key) ?? event.key),
+      time: event.time - origin,
+    })
   }
 
   /** `allEvents` is needed only for a note. Pass it if a sink has kept the events. */

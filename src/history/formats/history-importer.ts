@@ -33,45 +33,55 @@ export async function streamHistory(bytes: AsyncIterable<Buffer | string>, file:
 }
 
 /**
- * A check that may decide a history from one pass over its events. It sees them as they are written, before `HistoryBuilder.finish`, so
- * it must give up on values of the form `[key, value]`, on writes that are invoked without a value, and on drains.
+ * Collects what a checker needs in one pass over the events. It sees them as they are written, before `HistoryBuilder.finish`, so it must
+ * give up on values of the form `[key, value]`, on writes that are invoked without a value, and on drains.
  */
-export interface StreamingCheck<Result> {
+export interface EventReader<Result> {
   /** Returns false to give up. Must not change the event. */
   add(event: DraftEvent): boolean
   /** Returns null to give up. */
   finish(): Result | null
 }
 
-export interface DecidedHistory<Result> extends Pick<ImportedHistory, 'notes'> {
+export interface PackedHistory<Result> extends Pick<ImportedHistory, 'notes'> {
   readonly result: Result
 }
 
 /**
- * Returns the result of the check, or what `importHistory` returns if the check gives up or the lines are not in order of time. Until then
- * the events are held packed, which takes a tenth of the memory. They cannot be read again instead, because the input may be a pipe.
+ * Passes the events to a reader and holds them packed, which takes a tenth of the memory. They cannot be read again instead, because the
+ * input may be a pipe. After the import, `eventAt` unpacks an event as `importHistory` would return it, except that a completion may lack
+ * its key. If the reader gives up, or the times are out of order or only on some lines, the result is that of `importHistory`.
  */
-export async function importUnlessDecided<Result>(
+export async function importPacked<Result>(
   bytes: AsyncIterable<Buffer | string>,
   file: string,
-  createCheck: () => StreamingCheck<Result>,
-): Promise<DecidedHistory<Result> | ImportedHistory> {
-  let attempt = { check: createCheck(), packed: new PackedEvents() } as { check: StreamingCheck<Result>; packed: PackedEvents } | null
+  createReader: (eventAt: (position: number) => DraftEvent) => EventReader<Result>,
+): Promise<PackedHistory<Result> | ImportedHistory> {
+  let packed = new PackedEvents()
+  let finalize: ((event: DraftEvent) => DraftEvent) | undefined
+  let reader: EventReader<Result> | null = createReader((position) => {
+    finalize ??= builder.finalizer(packed.at(0), keys)
+    return finalize(packed.at(position))
+  })
+  const keys = new Set<string>()
   let latestTime = Number.NEGATIVE_INFINITY
+  let hasTimes: boolean | undefined
   const giveUp = (): void => {
-    const packed = attempt?.packed ?? []
-    attempt = null
+    reader = null
     for (const { event, line, hasTime } of packed) builder.keep(event, line, hasTime)
+    packed = new PackedEvents()
   }
   const builder: HistoryBuilder = new HistoryBuilder(file, (event, line, hasTime) => {
-    if (attempt !== null && ((hasTime && event.time < latestTime) || !attempt.check.add(event))) giveUp()
-    if (hasTime) latestTime = event.time
-    if (attempt === null) builder.keep(event, line, hasTime)
-    else attempt.packed.push(event, line, hasTime)
+    hasTimes ??= hasTime
+    if (reader !== null && (hasTime !== hasTimes || event.time < latestTime || !reader.add(event))) giveUp()
+    if (reader === null) return builder.keep(event, line, hasTime)
+    latestTime = event.time
+    if (event.key !== null && event.type === 'invoke') keys.add(event.key)
+    packed.push(event, line, hasTime)
   })
   await parseInto(builder, bytes, file)
-  const result = attempt?.check.finish() ?? null
-  if (attempt !== null && result !== null) return { result, notes: builder.finish(eventsOf(attempt.packed)).notes }
+  const result = reader?.finish() ?? null
+  if (result !== null) return { result, notes: builder.finish(eventsOf(packed)).notes }
   giveUp()
   return builder.finish()
 }

@@ -1,7 +1,11 @@
-/** Holds the events of a history file as bytes, about 12 for a small event, until a checker needs them as objects. */
+/** Holds the events of a history file as compressed bytes, until a checker needs them as objects. */
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
 import type { DraftEvent } from './normalization/event-order.ts'
 
-const BLOCK_BYTES = 65_536
+/** Events are compressed and unpacked in pages of this many. */
+const PAGE_EVENTS = 1024
+const MAX_CACHED_PAGES = 8
+const FAST_COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 0 } }
 /** Longer strings are kept by reference, because copying them would save nothing. */
 const MAX_PACKED_CHARS = 256
 /** `parseEventFields` gives every event these first properties: process, type, f, key, value and time. */
@@ -18,16 +22,21 @@ export interface EventAtLine {
 
 /** An append-only list of events. Iteration yields exact copies, with their properties in the same order. */
 export class PackedEvents implements Iterable<EventAtLine> {
-  readonly #blocks: Uint8Array[] = []
+  readonly #compressedPages: Uint8Array[] = []
   /** Values that are not packed. The bytes hold their indices. Index 0 stands for null. */
   readonly #references: unknown[] = [null]
   readonly #nameIndices = new Map<string, number>()
-  #block = new Uint8Array(0)
+  readonly #cachedPages = new Map<number, readonly EventAtLine[]>()
+  /** The bytes of the last page, which is not yet full. */
+  #bytes = new Uint8Array(PAGE_EVENTS)
+  #previousLine = 0
   #offset = 0
   #length = 0
 
+  /** `line` must not be less than that of the previous event. */
   push(event: DraftEvent, line: number, hasTime: boolean): void {
-    this.#integer(2 * line + (hasTime ? 1 : 0))
+    this.#integer(2 * (line - this.#previousLine) + (hasTime ? 1 : 0))
+    this.#previousLine = line
     this.#integer(event.process)
     this.#name(event.type)
     this.#name(event.f)
@@ -35,12 +44,33 @@ export class PackedEvents implements Iterable<EventAtLine> {
     this.#value(event.value)
     this.#value(event.time)
     this.#fields(event, FIXED_FIELDS)
-    this.#length += 1
+    if (++this.#length % PAGE_EVENTS !== 0) return
+    // The copy frees the rest of zlib's output buffer.
+    this.#compressedPages.push(new Uint8Array(brotliCompressSync(this.#bytes.subarray(0, this.#offset), FAST_COMPRESSION)))
+    this.#offset = 0
+    this.#previousLine = 0
+  }
+
+  /** Call it only after the last `push`. The caller must not change the event, which later calls may return again. */
+  at(position: number): DraftEvent {
+    const index = Math.floor(position / PAGE_EVENTS)
+    let page = this.#cachedPages.get(index)
+    if (page === undefined) {
+      page = this.#unpack(index)
+      if (this.#cachedPages.size === MAX_CACHED_PAGES) this.#cachedPages.clear()
+      this.#cachedPages.set(index, page)
+    }
+    return (page[position % PAGE_EVENTS] as EventAtLine).event
   }
 
   *[Symbol.iterator](): Generator<EventAtLine, void> {
-    const reader = new PackedEventReader(this.#blocks, this.#references)
-    for (let at = 0; at < this.#length; at++) yield reader.next()
+    for (let index = 0; index <= this.#compressedPages.length; index++) yield* this.#unpack(index)
+  }
+
+  #unpack(index: number): EventAtLine[] {
+    const compressed = this.#compressedPages[index]
+    const reader = new PackedEventReader(compressed === undefined ? this.#bytes : brotliDecompressSync(compressed), this.#references)
+    return Array.from({ length: Math.min(PAGE_EVENTS, this.#length - index * PAGE_EVENTS) }, () => reader.next())
   }
 
   #value(value: unknown): void {
@@ -98,12 +128,12 @@ export class PackedEvents implements Iterable<EventAtLine> {
   }
 
   #byte(byte: number): void {
-    if (this.#offset === this.#block.length) {
-      this.#block = new Uint8Array(BLOCK_BYTES)
-      this.#blocks.push(this.#block)
-      this.#offset = 0
+    if (this.#offset === this.#bytes.length) {
+      const larger = new Uint8Array(2 * this.#offset)
+      larger.set(this.#bytes)
+      this.#bytes = larger
     }
-    this.#block[this.#offset++] = byte
+    this.#bytes[this.#offset++] = byte
   }
 }
 
@@ -115,18 +145,19 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
 }
 
 class PackedEventReader {
-  readonly #blocks: readonly Uint8Array[]
+  readonly #bytes: Uint8Array
   readonly #references: readonly unknown[]
-  #blockIndex = 0
   #offset = 0
+  #line = 0
 
-  constructor(blocks: readonly Uint8Array[], references: readonly unknown[]) {
-    this.#blocks = blocks
+  constructor(bytes: Uint8Array, references: readonly unknown[]) {
+    this.#bytes = bytes
     this.#references = references
   }
 
   next(): EventAtLine {
     const place = this.#integer()
+    this.#line += Math.floor(place / 2)
     const event = {
       process: this.#integer(),
       type: this.#reference(),
@@ -135,7 +166,7 @@ class PackedEventReader {
       value: this.#value(),
       time: this.#value(),
     }
-    return { event: this.#addFields(event) as DraftEvent, line: Math.floor(place / 2), hasTime: place % 2 === 1 }
+    return { event: this.#addFields(event) as DraftEvent, line: this.#line, hasTime: place % 2 === 1 }
   }
 
   #value(): unknown {
@@ -181,10 +212,6 @@ class PackedEventReader {
   }
 
   #byte(): number {
-    if (this.#offset === BLOCK_BYTES) {
-      this.#blockIndex += 1
-      this.#offset = 0
-    }
-    return this.#blocks[this.#blockIndex]?.[this.#offset++] ?? 0
+    return this.#bytes[this.#offset++] ?? 0
   }
 }

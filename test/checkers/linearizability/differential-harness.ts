@@ -9,6 +9,7 @@ import {
 import { searchLinearization } from '../../../src/checkers/linearizability/search.ts'
 import { SearchBudget } from '../../../src/checkers/linearizability/search-budget.ts'
 import { checkKey } from '../../../src/checkers/linearizability/single-key.ts'
+import { StepTable } from '../../../src/checkers/linearizability/step-table.ts'
 import { dropUnobservedWrites } from '../../../src/checkers/linearizability/unobserved-writes.ts'
 import { checkZones } from '../../../src/checkers/linearizability/zone-test.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
@@ -34,7 +35,7 @@ export interface FuzzCounts {
 }
 
 /**
- * Checks that the zone algorithm, the search with and without pruning, and the exhaustive search agree on small random histories, and that
+ * Checks that the zone algorithm, the search with and without pruning or a window, and the exhaustive search agree on small random histories, and that
  * each zone witness is a violation on its own. Throws with the offending history otherwise.
  */
 export function compareJudges(count: number, seed: string): FuzzCounts {
@@ -58,22 +59,29 @@ export function compareJudges(count: number, seed: string): FuzzCounts {
 }
 
 function compareOne(history: readonly HistoryEvent[], semantics: KvSemantics, counts: FuzzCounts): string | null {
-  const all = steps(history, semantics)
-  const pruned = dropUnobservedWrites(all)
-  const truth = exhaustive(all, null)
+  const { table, rows } = tableOf(history, semantics)
+  const pruned = dropUnobservedWrites(table, rows)
+  const truth = exhaustive(steps(history, semantics), null)
   if (truth) counts.valid += 1
   else counts.invalid += 1
-  for (const [name, some] of [['search', all] as const, ['search after pruning', pruned] as const]) {
-    const { verdict } = searchLinearization(some, null, new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 }))
-    if (verdict !== (truth ? 'valid' : 'invalid')) return `${name} says ${verdict}, the truth is ${truth}`
+  const results = {
+    search: searchLinearization(table, rows, budget()),
+    'search after pruning': searchLinearization(table, pruned, budget()),
+    'search with a window': searchLinearization(table, rows, budget(), 0),
   }
+  for (const [name, result] of Object.entries(results)) {
+    if (result.verdict !== (truth ? 'valid' : 'invalid')) return `${name} says ${result.verdict}, the truth is ${truth}`
+  }
+  const { search: whole, 'search with a window': windowed } = results
+  if ('stuck' in whole && 'stuck' in windowed && whole.stuck !== windowed.stuck) return 'the search with a window blames another operation'
   const told = truth ? null : storyComplaint(history, semantics)
   if (told !== null) return told
-  const clash = checkZones(pruned, null)
+  const clash = checkZones(table, pruned)
   if (clash === undefined) return null
   counts.byZones += 1
   if ((clash === null) !== truth) return `zones says ${clash === null}, the truth is ${truth}`
-  if (clash !== null && exhaustive(steps(eventsOfSteps(clash), semantics), null)) return 'the witness of zones alone is no violation'
+  if (clash !== null && exhaustive(steps(eventsOfSteps(clash.map((row) => table.describe(row))), semantics), null))
+    return 'the witness of zones alone is no violation'
   return null
 }
 
@@ -82,8 +90,9 @@ function compareOne(history: readonly HistoryEvent[], semantics: KvSemantics, co
  * null.
  */
 function storyComplaint(history: readonly HistoryEvent[], semantics: KvSemantics): string | null {
-  const judged = checkKey(steps(history, semantics), null, new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 }))
-  const story = explainNonLinearizable('x', pairOperations(history), semantics, judged.verdict === 'invalid' ? judged.stuckAt : undefined)
+  const { table, rows } = tableOf(history, semantics)
+  const judged = checkKey(table, rows, budget())
+  const story = judged.verdict === 'invalid' ? explainNonLinearizable('x', table, rows, judged) : null
   if (story === null) return 'there is no story'
   const lines = eventsOfSteps(story.witness)
   const last = lines.reduce((latest, { time }) => Math.max(latest, time), 0)
@@ -108,6 +117,16 @@ function storyComplaint(history: readonly HistoryEvent[], semantics: KvSemantics
   )
     return `it was wrong before the end of the story: ${story.why}`
   return exhaustive(steps(lines, semantics), null) ? `the witness alone is no violation: ${story.why}` : null
+}
+
+function budget(): SearchBudget {
+  return new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 })
+}
+
+/** Returns the table of a history that has one key, and all its rows. */
+export function tableOf(history: readonly HistoryEvent[], semantics = BUILT_IN_KV): { table: StepTable; rows: Int32Array } {
+  const operations = pairOperations(history)
+  return { table: StepTable.of(operations, semantics), rows: Int32Array.from(operations.keys()) }
 }
 
 function steps(history: readonly HistoryEvent[], semantics: KvSemantics): KvOperation[] {

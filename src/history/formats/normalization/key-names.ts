@@ -12,11 +12,17 @@ export function formatKeyId(id: string | null): string {
   return String(id).replace(CANONICAL_MARKER, '')
 }
 
-/** Replaces key ids with names. A string key is quoted only if its name would collide with another key's. */
+/** Replaces key ids with names. */
 export function assignKeyNames(events: readonly DraftEvent[]): void {
   if (!events.some(({ key }) => key?.startsWith(CANONICAL_MARKER))) return
   const ids = new Set<string>()
   for (const { key } of events) if (key !== null) ids.add(key)
+  const names = keyNamesOf(ids)
+  for (const event of events) if (event.key !== null) event.key = names.get(event.key) ?? event.key
+}
+
+/** Returns the names that differ from their ids. A string key is quoted only if its name would collide with another key's. */
+export function keyNamesOf(ids: ReadonlySet<string>): ReadonlyMap<string, string> {
   const names = new Map([...ids].filter((id) => id.startsWith(CANONICAL_MARKER)).map((id) => [id, formatKeyId(id)]))
   const taken = new Set(names.values())
   for (const id of ids) {
@@ -26,5 +32,5 @@ export function assignKeyNames(events: readonly DraftEvent[]): void {
     taken.add(name)
     names.set(id, name)
   }
-  for (const event of events) if (event.key !== null) event.key = names.get(event.key) ?? event.key
+  return names
 }

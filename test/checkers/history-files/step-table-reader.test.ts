@@ -3,10 +3,12 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
 import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
-import { StreamingRegisterCheck } from '../../../src/checkers/history-files/streaming-register-check.ts'
+import { StepTableReader } from '../../../src/checkers/history-files/step-table-reader.ts'
 import { CompactValueTable } from '../../../src/checkers/linearizability/compact-value-table.ts'
 import { BUILT_IN_KV } from '../../../src/checkers/linearizability/register-model.ts'
-import { importHistory, importUnlessDecided } from '../../../src/history/formats/history-importer.ts'
+import type { HistoryEvent } from '../../../src/history/event-types.ts'
+import { importHistory, importPacked } from '../../../src/history/formats/history-importer.ts'
+import type { DraftEvent } from '../../../src/history/formats/normalization/event-order.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { randomHistory } from '../linearizability/random-history.ts'
 
@@ -23,38 +25,40 @@ function operation(process: number, f: string, argument: unknown, result = argum
   ]
 }
 
-describe('the streaming check of a register', () => {
-  it('decides exactly the valid histories with unique values, and gives the verdict of the full checker', () => {
-    const seen = { valid: 0, invalid: 0 }
-    for (let seed = 1; seed <= 400; seed++) {
+function importSteps(entries: readonly object[]) {
+  return importPacked(fileOf(entries), 'h', (eventAt) => new StepTableReader(BUILT_IN_KV, eventAt))
+}
+
+describe('a register history that is read into a table', () => {
+  it('gets the same verdict and witness as one that is held as objects', async () => {
+    const seen = { valid: 0, invalid: 0, unknown: 0 }
+    for (let seed = 1; seed <= 90; seed++) {
       const random = seededRandom(seed)
-      const history = ['x', 'y'].slice(0, 1 + (seed % 2)).flatMap((key, nth) =>
+      const events = [1, '1'].slice(0, random.between(1, 2)).flatMap((key) =>
         randomHistory(random, {
-          operations: random.between(1, 12),
+          operations: random.between(1, 20),
           clients: random.between(1, 4),
-          mix: ['get', 'put', 'cas', 'cas'],
-          values: 'unique',
-          unknown: 0.2,
-          spoilt: 0.15,
-          key,
-        }).map((event) => ({ ...event, process: 2 * event.process + nth })),
+          mix: ['get', 'get', 'put', 'cas', 'cas', 'del'].slice(0, random.between(3, 6)),
+          values: random.pick(['unique', 3] as const),
+          unknown: 0.15,
+          spoilt: 0.2,
+        }).map((event) => ({ ...event, process: `${typeof key}-${event.process}`, key: event.type === 'invoke' ? key : null })),
       )
-      for (const name of ['kv', 'cas-register']) {
-        const model = historyFileModels.get(name)
-        if (model?.semantics === undefined) throw new Error(`${name} has no streaming check`)
-        const check = new StreamingRegisterCheck(model.semantics)
-        const streamed = history.every((event) => check.add(event)) ? check.finish() : null
-        const full = model.check(history, LIMITS)
-        expect(JSON.stringify(streamed), `seed ${seed}, ${name}`).toBe(JSON.stringify(full.verdict === 'valid' ? full : null))
-        seen[streamed === null ? 'invalid' : 'valid'] += 1
-      }
+      const timeAt = (at: number) => [undefined, at, `${10n ** 18n + BigInt(at)}`][seed % 3]
+      const entries = [...events.map((event, at) => ({ ...event, time: timeAt(at) })), { type: 'fault', time: timeAt(-5) }]
+      expect(await importSteps(entries)).toHaveProperty('result')
+      const model = random.pick(['kv', 'cas-register', 'cas-register-strict'])
+      const { notes: _, ...verdict } = await checkHistoryBytes(fileOf(entries), 'h', model, LIMITS)
+      const objects = (await importHistory(fileOf(entries), 'h')).events as readonly HistoryEvent[]
+      expect(JSON.stringify(verdict), `seed ${seed}`).toBe(JSON.stringify(historyFileModels.get(model)?.check(objects, LIMITS)))
+      seen[verdict.verdict] += 1
     }
-    expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(100)
+    expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(15)
   })
 
   it.each([
-    ['a value that is written twice', [...operation(0, 'write', 1), ...operation(0, 'write', 1)]],
-    ['a cycle of cas operations', [...operation(0, 'cas', [1, 2]), ...operation(0, 'cas', [2, 1])]],
+    ['a read of the empty string', operation(0, 'read', null, '')],
+    ['times on only some lines', operation(0, 'write', 1).map((entry, at) => (at === 0 ? entry : { ...entry, time: 5 }))],
     ['a number that is read as text', [...operation(0, 'write', 1), ...operation(0, 'read', null, '1')]],
     ['a write without a value', operation(0, 'write', null, 1)],
     ['a cas without a pair', operation(0, 'cas', 1)],
@@ -66,10 +70,8 @@ describe('the streaming check of a register', () => {
       'lines out of the order of time',
       [...operation(0, 'write', 1), ...operation(1, 'read', null, 1)].map((entry, at) => ({ ...entry, time: [3, 4, 1, 2][at] })),
     ],
-    ['an empty file', []],
-  ])('leaves %s to the full checker', async (_, entries) => {
-    const imported = await importUnlessDecided(fileOf(entries), 'h', () => new StreamingRegisterCheck(BUILT_IN_KV))
-    expect(imported).toEqual(await importHistory(fileOf(entries), 'h'))
+  ])('is imported as objects if it has %s', async (_, entries) => {
+    expect(await importSteps(entries)).toEqual(await importHistory(fileOf(entries), 'h'))
   })
 
   it('keeps the notes on how the file was read', async () => {
@@ -82,9 +84,14 @@ describe('the streaming check of a register', () => {
 
 describe('packed events', () => {
   async function expectSameImport(entries: readonly object[]): Promise<void> {
-    const unpacked = await importUnlessDecided(fileOf(entries), 'h', () => ({ add: () => true, finish: () => null }))
+    const unpacked = await importPacked(fileOf(entries), 'h', () => ({ add: () => true, finish: () => null }))
     const direct = await importHistory(fileOf(entries), 'h')
     expect(JSON.stringify(unpacked)).toBe(JSON.stringify(direct))
+    const packed = await importPacked(fileOf(entries), 'h', (eventAt) => ({ add: () => true, finish: () => eventAt }))
+    if (!('result' in packed)) throw new Error('the events were unpacked')
+    // Only `importHistory` copies keys to completions.
+    const withoutKey = (event: DraftEvent) => JSON.stringify({ ...event, key: event.type === 'invoke' && event.key })
+    expect(direct.events.map((_, at) => withoutKey(packed.result(at)))).toEqual(direct.events.map(withoutKey))
   }
 
   it('unpack to the same events, with properties in the same order', async () => {
@@ -104,17 +111,19 @@ describe('packed events', () => {
     await fc.assert(fc.asyncProperty(fc.array(entry, { maxLength: 6 }), expectSameImport), { seed: 1, numRuns: 25 })
   })
 
-  it('span several blocks', () =>
+  it('span several pages', () =>
     expectSameImport(
-      Array.from({ length: 1000 }, (_, at) => ({ process: 0, type: 'ok', f: 'put', value: 'é'.repeat(at % 300), time: at })),
+      Array.from({ length: 2100 }, (_, at) => ({ process: 0, type: 'ok', f: 'put', value: 'é'.repeat(at % 300), time: at })),
     ))
 })
 
-it('the compact value table gives one id to each pair of a key and a value', () => {
+it('the compact value table gives one id to each value, and returns the value of an id', () => {
   const values = [null, '', 'null', '\0', '\0\0', '\uffff\uffff', ...Array.from({ length: 6000 }, (_, at) => `${at}`.padEnd(at % 70, 'x'))]
   const table = new CompactValueTable()
-  const internAll = (): number[] => [0, 1, 2].flatMap((key) => values.map((value) => table.intern(key, value)))
+  const internAll = (): number[] => values.map((value) => table.intern(value))
   const ids = internAll()
   expect(ids.every((id, at) => id === at)).toBe(true)
   expect(internAll().join()).toBe(ids.join())
+  expect(ids.map((id) => table.valueAt(id))).toEqual(values)
+  expect([table.find('null'), table.find('missing')]).toEqual([2, -1])
 })
