@@ -258,9 +258,9 @@ function explainLostOrDuplicated({ key, table, steps, last, others, isLinearizab
   // Try the operations known to have been retransmitted first.
   const sends = (row: number): number => unsequencedSendsOf(table.operation(row))
   const suspects = [last, ...tried.toReversed()].toSorted((a, b) => sends(b) - sends(a))
-  const twice = suspects.find(
-    (row) => table.kind(row) === 'change' && isLinearizable(Int32Array.from([...steps, table.withoutAnswer(row)])),
-  )
+  const withDuplicate = (row: number): Int32Array =>
+    Int32Array.from([...steps].toSpliced(steps.indexOf(row) + 1, 0, table.withoutAnswer(row)))
+  const twice = suspects.find((row) => table.kind(row) === 'change' && isLinearizable(withDuplicate(row)))
   return twice === undefined ? null : violation('twice', twice, 'happened twice')
 }
 

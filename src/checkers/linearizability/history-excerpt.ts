@@ -21,7 +21,7 @@ export function* excerptsEndingAt(table: StepTable, rows: Rows, last: number): G
 /**
  * In any linearization, the key holds a known value just after `first`, so `first` becomes a write of that value and what precedes it is
  * left out. An operation that overlaps `first` or the completion of `last` may fall outside the excerpt: if it is a read, it is dropped,
- * and otherwise its outcome becomes unknown. Only a write at the start can stay as it is, because `first` may overwrite it.
+ * and otherwise it becomes optional. Only a write at the start can stay as it is, because `first` may overwrite it.
  */
 function excerptBetween(table: StepTable, rows: Rows, first: number, last: number): Rows {
   const excerpt: number[] = []
@@ -31,7 +31,7 @@ function excerptBetween(table: StepTable, rows: Rows, first: number, last: numbe
     const isInside = table.end(row) <= table.end(last) && (table.begin(row) > table.end(first) || table.kind(row) === 'write')
     if (row === first) excerpt.push(table.withStep(row, { kind: 'write', value: table.values.valueAt(table.after(row)) }))
     else if (isInside || table.isOpen(row)) excerpt.push(row)
-    else if (table.isMutation(row)) excerpt.push(table.withoutAnswer(row))
+    else if (table.isMutation(row)) excerpt.push(table.asOptional(row))
   }
   return Int32Array.from(excerpt)
 }

@@ -127,8 +127,13 @@ export class StepTable {
 
   /** Adds a row for the same operation as if it had got no answer. */
   withoutAnswer(row: number): number {
-    const operation: HistoryOperation = { ...this.operation(row), outcome: 'info', completion: null, end: Number.POSITIVE_INFINITY }
+    const operation = this.#unanswered(row)
     return this.#addVariant(operation, stepOf(operation, this.semantics))
+  }
+
+  /** Adds a row whose operation may take effect at any later time, or never. If it does, it has its recorded result. */
+  asOptional(row: number): number {
+    return this.#addVariant(this.#unanswered(row), this.describe(row).step)
   }
 
   operation(row: number): HistoryOperation {
@@ -197,6 +202,10 @@ export class StepTable {
   /** Whether the operation is a write that was sent without a sequence number. */
   isUnsequenced(row: number): boolean {
     return (this.#flags.get(row) & UNSEQUENCED) !== 0
+  }
+
+  #unanswered(row: number): HistoryOperation {
+    return { ...this.operation(row), outcome: 'info', completion: null, end: Number.POSITIVE_INFINITY }
   }
 
   #addRow(): number {
