@@ -61,7 +61,7 @@ export function simulate(options: SimOptions): SimResult {
   if (first.violation === undefined) return first
   const result = isTraced ? first : runSeed(options, true)
   const { violation } = result
-  // Only nondeterministic code passes the second time, and its failure must still be reported.
+  // A second run passes only if the code is nondeterministic or tells copied messages from decoded ones. The failure still counts.
   if (violation === undefined) return first
   const lacksSteps = options.mode.simulation.showsSteps === true && options.onRow === undefined && options.recorded === undefined
   return lacksSteps ? { ...result, violation: { ...violation, tail: rowsUpTo(options, violation.atUs, STEP_TAIL_ROWS).rows } } : result

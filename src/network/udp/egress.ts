@@ -49,12 +49,13 @@ export class Egress {
     return 'passed'
   }
 
-  /** Sends the queued datagrams that pacing now allows. Drops those whose link was blocked meanwhile. */
+  /** Sends the queued datagrams that pacing now allows. Drops those whose link was blocked or whose process exited meanwhile. */
   flush(nowMs: number): void {
     for (const receiver of this.#backlogged) {
       const { pacingQueue } = receiver
       for (let next = pacingQueue.next(nowMs); next !== undefined; next = pacingQueue.next(nowMs)) {
         if (next.wire.link.rules.cut) this.#drop(next.wire, next.passage, 'cut', nowMs)
+        else if (next.wire.to?.processSocket !== receiver) this.#drop(next.wire, next.passage, 'unmapped', nowMs)
         else this.#send(next, nowMs)
       }
       if (pacingQueue.nextMs === Number.POSITIVE_INFINITY) this.#backlogged.delete(receiver)

@@ -37,6 +37,7 @@ export class UdpEndpoint {
   readonly #ids = new Map<number, EndpointId>()
   readonly #receiver: DatagramReceiver = {
     receive: (fromPort, bytes) => this.#receive(fromPort, bytes),
+    knows: (port) => this.#ids.has(port),
     fail: (error) => this.#fail(error),
   }
   /** This endpoint's own virtual port; null until an address table names it. */
@@ -93,7 +94,7 @@ export class UdpEndpoint {
     this.#schedule()
   }
 
-  /** Stops the endpoint, and closes the socket unless it is shared. The endpoint sends and reads nothing after this call. */
+  /** Stops the endpoint, and closes the socket unless it is shared. The endpoint takes no turn after this call. */
   async close(): Promise<void> {
     if (this.#state === 'stopped') return
     this.#state = 'stopped'

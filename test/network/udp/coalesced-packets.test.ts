@@ -26,6 +26,7 @@ beforeEach(async () => {
     relay.attach(id, socketOf(id).port, 'coalesced')
     socketOf(id).listen(ports[id], {
       receive: (from, bytes) => received.push(`${idOf(from)}>${id} ${Buffer.from(bytes).toString().trim()}`),
+      knows: (port) => idOf(port) !== undefined,
       fail: (error) => received.push(error.message),
     })
   }
@@ -119,6 +120,31 @@ it('detaching one endpoint leaves the others on its socket attached', async () =
   await until(() => received.length > 0, 'the datagram for l2')
   expect(received).toEqual(['n1>l2 kept'])
   expect(relay.counters()['n1>l1']).toMatchObject({ dropped: { unmapped: 1 } })
+})
+
+it('a datagram for a closed client that had the same real port does not cost the others in its packet', async () => {
+  relay.attach('l1', node.port, 'coalesced')
+  send('l2', 'l1', 'late')
+  send('l2', 'n1', 'kept')
+  await until(() => received.length > 0, 'the datagram for n1')
+  expect([received, node.dropped.record]).toEqual([['l2>n1 kept'], { unmapped: 1 }])
+})
+
+it('datagrams that are paced for an exited process do not reach its successor, where newer ones could overtake them', async () => {
+  relay.apply([{ from: 'l1', to: 'n1', rules: { ...OPEN_LINK, hold: true } }])
+  // Each round waits for the relay, so that its socket buffer cannot overflow. Pacing lets only a few of the 400 leave at once.
+  for (let round = 1; round <= 20; round++) {
+    for (let i = 0; i < 20; i++) send('l1', 'n1', 'held'.padEnd(7_000))
+    send('l1', 'l2', 'sent')
+    await until(() => received.length === round, 'the round')
+  }
+  const successor = await openPeer()
+  relay.release()
+  relay.attach('n1', successor.port, 'coalesced')
+  const settled = ({ passed, dropped }) => passed + (dropped.unmapped ?? 0)
+  await until(() => settled(relay.counters()['l1>n1']) === 400, 'every held datagram')
+  await successor.close()
+  expect(successor.got).toEqual([])
 })
 
 it('a process drops and counts a packet that did not come from the relay', async () => {

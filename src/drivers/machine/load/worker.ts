@@ -1,6 +1,6 @@
 /**
- * The load generator's worker thread. It runs all load clients on one socket, so that rendering and checking on the main thread cannot
- * slow them.
+ * The load generator's worker thread. It runs all load clients, so that rendering and checking on the main thread cannot slow them.
+ * They share one socket.
  */
 
 import { parentPort, workerData } from 'node:worker_threads'

@@ -11,6 +11,8 @@ import { PacketSender } from './packet-sender.ts'
 
 export interface DatagramReceiver {
   receive(fromPort: number, bytes: Uint8Array): void
+  /** Whether the port is another endpoint's virtual address. */
+  knows?(port: number): boolean
   fail(error: Error): void
 }
 
@@ -18,7 +20,7 @@ export interface DatagramReceiver {
 const MIN_SHARED_BUFFER_BYTES = 2 * 1024 * 1024
 
 export class RelaySocket {
-  /** Counts what was dropped, by reason: `unknown-sender`, `unmapped`, `malformed`, `send-queue`, or a system error code. */
+  /** Counts dropped datagrams (`unmapped`) and packets (`malformed-packet`, `send-queue`, a system error code), or either (`unknown-sender`). */
   readonly dropped = new NamedCounters()
   readonly #socket: Socket
   /** The receiver for each virtual port that this socket serves or has served; null once the receiver has left. */
@@ -87,8 +89,13 @@ export class RelaySocket {
   }
 
   #onPacket(packet: Uint8Array, remote: RemoteInfo): void {
-    if (remote.address !== LOOPBACK || !this.#receivers.has(remote.port)) this.dropped.add('unknown-sender')
-    else if (!readPacket(packet, this.#deliver)) this.dropped.add('malformed')
+    if (remote.address !== LOOPBACK || !this.#isRelayPort(remote.port)) this.dropped.add('unknown-sender')
+    else if (!readPacket(packet, this.#deliver)) this.dropped.add('malformed-packet')
+  }
+
+  /** A packet comes from another endpoint's virtual port if it begins with a datagram for a closed client that once had this real port. */
+  #isRelayPort(port: number): boolean {
+    return this.#receivers.has(port) || [...this.#receivers.values()].some((receiver) => receiver?.knows?.(port))
   }
 
   readonly #deliver = (fromPort: number, toPort: number, bytes: Uint8Array): void => {
