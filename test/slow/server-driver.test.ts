@@ -169,7 +169,7 @@ describe.runIf(process.platform === 'linux')('the server driver', () => {
       const outfile = join(runDir, 'lab.mjs')
       const entry = fileURLToPath(new URL('../drivers/servers/toy-lab-program.ts', import.meta.url))
       // Define `require`, as the product's bundles do, because execa's dependencies are CommonJS.
-      const banner = { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" }
+      const banner = { js: "import{createRequire as makeRequire}from'node:module';const require=makeRequire(import.meta.url);" }
       await build({ entryPoints: [entry], outfile, bundle: true, platform: 'node', format: 'esm', banner, logLevel: 'error' })
       const lab = start(process.execPath, [outfile, runDir], { stdio: ['ignore', 'pipe', 'inherit'] })
       onTestFinished(() => void lab.kill('SIGKILL'))

@@ -15,7 +15,7 @@ export async function bundleLab(): Promise<string> {
   const file = join(scratchDir(), 'lab.mjs')
   const entry = fileURLToPath(new URL('../fixtures/lab-program.ts', import.meta.url))
   // Define `require`, as the product's bundles do, because execa's dependencies are CommonJS.
-  const banner = { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" }
+  const banner = { js: "import{createRequire as makeRequire}from'node:module';const require=makeRequire(import.meta.url);" }
   await build({ entryPoints: [entry], outfile: file, bundle: true, platform: 'node', format: 'esm', banner, logLevel: 'error' })
   return file
 }

@@ -10,7 +10,7 @@ export async function bundlePrograms(entryPoints: readonly string[], outdir: str
     platform: 'node',
     format: 'esm',
     // Define `require`, as the product's bundles do, because some dependencies of execa are CommonJS.
-    banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
+    banner: { js: "import{createRequire as makeRequire}from'node:module';const require=makeRequire(import.meta.url);" },
     target: 'node20',
   })
 }
