@@ -24,8 +24,7 @@ export function jsonLinesParser(builder: HistoryBuilder, file: string): ChunkPar
 }
 
 function needsExactReader(text: string, value: unknown): boolean {
-  if (text.length <= 2 * MAX_NESTING_DEPTH) return mayHoldLongNumber(text)
-  // Scanning a long line's text is slow. Without a fraction or a negative exponent, only a huge number is rounded, which the value shows.
+  // Scanning the text for numbers is slow. Without a fraction or a negative exponent, only a huge number is rounded, which the value shows.
   return isTooDeepOrHuge(value, MAX_NESTING_DEPTH) || ((text.includes('.') || text.includes('-')) && mayHoldLongNumber(text))
 }
 
@@ -34,9 +33,13 @@ function isTooDeepOrHuge(value: unknown, levels: number): boolean {
   if (levels < 0) return true
   if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER
   if (typeof value !== 'object' || value === null) return false
-  const items = Array.isArray(value) ? value : Object.values(value)
-  for (let at = 0; at < items.length; at++) {
-    const item: unknown = items[at]
+  if (!Array.isArray(value)) {
+    // A for-in loop allocates nothing, unlike Object.values.
+    for (const name in value) if (isTooDeepOrHuge((value as Record<string, unknown>)[name], levels - 1)) return true
+    return false
+  }
+  for (let at = 0; at < value.length; at++) {
+    const item: unknown = value[at]
     const isSmallInteger = typeof item === 'number' && (item | 0) === item
     if ((levels === 0 || !isSmallInteger) && isTooDeepOrHuge(item, levels - 1)) return true
   }
