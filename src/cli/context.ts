@@ -80,8 +80,11 @@ export function printLines(output: TextOutput, lines: readonly string[]): void {
  */
 export async function untilInterrupt(context: CliContext, work: () => Promise<number>): Promise<number> {
   let unsubscribe = (): void => {}
+  let isInterrupted = false
   const interrupted = new Promise<number>((resolve) => {
     unsubscribe = context.onInterrupt(() => {
+      if (isInterrupted) return context.exit(exit.interrupted)
+      isInterrupted = true
       printLine(context.stderr, 'stopped; what is printed above stands')
       resolve(exit.interrupted)
     })
@@ -89,7 +92,8 @@ export async function untilInterrupt(context: CliContext, work: () => Promise<nu
   try {
     return await Promise.race([work(), interrupted])
   } finally {
-    unsubscribe()
+    // Without a listener, a second SIGINT would kill the process before its exit handlers have removed temporary folders.
+    if (!isInterrupted) unsubscribe()
   }
 }
 

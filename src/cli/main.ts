@@ -140,8 +140,7 @@ export function launch(argv: readonly string[]): void {
   }
   const end = (code: number): void => {
     const open = [...(stdoutClosed.signal.aborted || stdout.destroyed ? [] : [stdout]), ...(stderr.isTTY ? [stderr] : [])]
-    // Exit only after the output is flushed, however long a paused terminal takes. A signal still ends the wait, because no signal handlers
-    // remain.
+    // Exit only after the output is flushed, however long a paused terminal takes. A signal still ends the wait.
     whenFlushed(open, () => process.exit(code))
   }
   process.on('uncaughtException', (error) => {

@@ -222,7 +222,7 @@ function addVerificationCommands(program: Command, { context, done, mode }: Prog
   program
     .command('bench')
     .description(
-      'measure: start, failover, shim, floor, raft, dynamo, sharded, jobs, nodes, screen, maelstrom, relay, explore, transactions',
+      'measure: start, failover, shim, floor, raft, dynamo, sharded, jobs, nodes, screen, maelstrom, relay, servers, explore, transactions, sim',
     )
     .argument('[names...]')
     .action(async (names: readonly string[]) => {

@@ -280,6 +280,10 @@ describe('ctrl-c', () => {
     })
     expect(await ended).toBe(130)
     expect(test.stderr).toBe('stopped; what is printed above stands\n')
+    // A second signal must leave through `exit`, whose handlers remove temporary folders.
+    expect(test.exits).toEqual([])
+    test.interrupt()
+    expect(test.exits).toEqual([130])
   })
 })
 

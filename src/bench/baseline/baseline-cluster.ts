@@ -29,8 +29,14 @@ export async function openBaselineCluster(run: Run, put: PutProfile, clients: nu
   const folder = createScratchFolder()
   const processes: StartedProcess[] = []
   const thread = new Worker(bundlePath('bare.js'), { name: 'bare-clients', execArgv: [] })
-  const close = async (): Promise<void> => {
+  const kill = (): void => {
     for (const child of processes) child.kill('SIGKILL')
+  }
+  // An interrupt skips `close`. A node that is still starting must be killed before its folder is removed.
+  process.prependListener('exit', kill)
+  const close = async (): Promise<void> => {
+    process.off('exit', kill)
+    kill()
     await thread.terminate()
     folder.remove()
   }
