@@ -5,7 +5,7 @@ import { findMode } from '../../modes/registry.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
-import type { Addresses } from '../../runtime/process/udp-event-loop.ts'
+import type { Addresses } from '../../runtime/process/udp/udp-event-loop.ts'
 import { runClosedLoop } from '../measurement/closed-loop.ts'
 import type { BenchOperation, FromKvClients, KvClientsData, ToKvClients } from './worker-messages.ts'
 

@@ -1,7 +1,7 @@
 /** Messages between the benchmark's main thread and its client worker. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
-import type { Addresses } from '../../runtime/process/udp-event-loop.ts'
+import type { Addresses } from '../../runtime/process/udp/udp-event-loop.ts'
 import type { ClosedLoopResult } from '../measurement/closed-loop.ts'
 
 export type BenchOperation = 'put' | 'get'

@@ -1,6 +1,6 @@
 /** Sends the address table to all nodes and clients whenever an endpoint joins or leaves. */
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { Addresses } from '../../runtime/process/udp-event-loop.ts'
+import type { Addresses } from '../../runtime/process/udp/udp-event-loop.ts'
 import type { NodeProcess } from './node-process.ts'
 import type { AddressBook } from './virtual-port-table.ts'
 

@@ -21,7 +21,7 @@ import { toWatchedKey } from './key-value-preview.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
 import { SkewedClock } from './skewed-clock.ts'
-import { type Addresses, UdpEndpoint } from './udp-event-loop.ts'
+import { type Addresses, UdpEndpoint } from './udp/udp-event-loop.ts'
 
 /** The log size above which replay is followed by a forced garbage collection. A shorter log leaves too little garbage. */
 const LONG_LOG_BYTES = 1_048_576

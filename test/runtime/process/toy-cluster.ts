@@ -15,7 +15,7 @@ import {
   type ToChild,
 } from '../../../src/runtime/process/ipc-messages.ts'
 import { SkewedClock } from '../../../src/runtime/process/skewed-clock.ts'
-import { UdpEndpoint } from '../../../src/runtime/process/udp-event-loop.ts'
+import { UdpEndpoint } from '../../../src/runtime/process/udp/udp-event-loop.ts'
 import { type Started, start } from '../../start.ts'
 import { makeCore, NO_STREAMS, RUN, Scripted } from '../node/support.ts'
 import { bundlePrograms } from './bundle-programs.ts'

@@ -2,7 +2,7 @@
 import type { ModeHandle } from '../../../modes/load-mode.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { EventOrigin, Settings } from '../../../protocol/mode.ts'
-import type { Addresses } from '../../../runtime/process/udp-event-loop.ts'
+import type { Addresses } from '../../../runtime/process/udp/udp-event-loop.ts'
 import type { LoadPlan, LoadReport } from '../../../workload/types.ts'
 
 export interface LoadWorkerData {

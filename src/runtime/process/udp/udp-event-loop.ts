@@ -2,13 +2,13 @@
  * The event loop of a node or client on a UDP socket. It passes received datagrams to the state machine, runs one step (a turn), sends the
  * output, and sleeps until the next deadline.
  */
-import { isNode } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
-import { DrainPolicy } from '../node/drain-socket-before-timers.ts'
-import type { Datagram, Turn } from '../node/host-interface.ts'
-import type { NodeCore } from '../node/node-core.ts'
-import type { HostClock } from './skewed-clock.ts'
-import { type DatagramReceiver, RelaySocket } from './udp/relay-socket.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { DrainPolicy } from '../../node/drain-socket-before-timers.ts'
+import type { Datagram, Turn } from '../../node/host-interface.ts'
+import type { NodeCore } from '../../node/node-core.ts'
+import type { HostClock } from '../skewed-clock.ts'
+import { type DatagramReceiver, RelaySocket } from './relay-socket.ts'
 
 /** Each endpoint's virtual address: the port on 127.0.0.1 at which the network relay accepts datagrams for it. */
 export type Addresses = Readonly<Record<EndpointId, number>>
