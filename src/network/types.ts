@@ -79,6 +79,7 @@ export interface TraceRecord {
 export interface ShimReport {
   /** Counters by link, keyed `from>to`. */
   readonly links: Readonly<Record<string, LinkCounters>>
+  /** Number of datagrams dropped because their sender or receiver is unknown, or their packet is malformed. */
   readonly strangers: number
   /** Number of errors on the relay's sockets, except send errors, which are counted per link. */
   readonly socketErrors: number

@@ -26,7 +26,7 @@ beforeEach(async () => {
     relay.attach(id, socketOf(id).port, 'coalesced')
     socketOf(id).listen(ports[id], {
       receive: (from, bytes) => received.push(`${idOf(from)}>${id} ${Buffer.from(bytes).toString().trim()}`),
-      knows: (port) => idOf(port) !== undefined,
+      isVirtualPort: (port) => idOf(port) !== undefined,
       fail: (error) => received.push(error.message),
     })
   }

@@ -12,7 +12,7 @@ import { PacketSender } from './packet-sender.ts'
 export interface DatagramReceiver {
   receive(fromPort: number, bytes: Uint8Array): void
   /** Whether the port is another endpoint's virtual address. */
-  knows?(port: number): boolean
+  isVirtualPort?(port: number): boolean
   fail(error: Error): void
 }
 
@@ -93,9 +93,12 @@ export class RelaySocket {
     else if (!readPacket(packet, this.#deliver)) this.dropped.add('malformed-packet')
   }
 
-  /** A packet comes from another endpoint's virtual port if it begins with a datagram for a closed client that once had this real port. */
+  /**
+   * The relay sends a packet from the virtual port of its first datagram's receiver. That is usually one of this socket's endpoints, but it
+   * can be a closed client whose real port the system has since given to this socket.
+   */
   #isRelayPort(port: number): boolean {
-    return this.#receivers.has(port) || [...this.#receivers.values()].some((receiver) => receiver?.knows?.(port))
+    return this.#receivers.has(port) || [...this.#receivers.values()].some((receiver) => receiver?.isVirtualPort?.(port))
   }
 
   readonly #deliver = (fromPort: number, toPort: number, bytes: Uint8Array): void => {

@@ -37,7 +37,7 @@ export class UdpEndpoint {
   readonly #ids = new Map<number, EndpointId>()
   readonly #receiver: DatagramReceiver = {
     receive: (fromPort, bytes) => this.#receive(fromPort, bytes),
-    knows: (port) => this.#ids.has(port),
+    isVirtualPort: (port) => this.#ids.has(port),
     fail: (error) => this.#fail(error),
   }
   /** This endpoint's own virtual port; null until an address table names it. */
