@@ -20,6 +20,8 @@ const LOWEST_PRIORITY = ['nice', '-n', '19']
 
 const round = process.argv.includes('--full') ? 'full' : 'short'
 process.env.SPLITBRAIN_ROUND = round
+// No test uses TLS. With this variable Node 20 loads all certificates at startup, which triples the cost of each of thousands of starts.
+delete process.env.NODE_EXTRA_CA_CERTS
 const scratch = mkdtempSync(join(tmpdir(), 'splitbrain-test-'))
 const startedMs = Date.now()
 const steps = []
