@@ -18,9 +18,11 @@ class FakeCluster {
   readonly asked: { readonly node: string; readonly key: string }[] = []
   readonly isImpaired = false
   concern: HealthConcern = { kind: 'none' }
+  /** Null while the nodes read their logs. */
+  status: object | null = {}
 
   views(): NodeView[] {
-    return this.ids.map((id) => ({ id, state: 'live', status: null, statusAgeMs: 0 }))
+    return this.ids.map((id) => ({ id, state: 'live', status: this.status, statusAgeMs: 0 }))
   }
 
   helperViews(): NodeView[] {
@@ -109,6 +111,21 @@ test('no answer through any node is unhealthy regardless of node status, and a f
   cluster.silent.clear()
   await until('an unclear return is not taken for health', () => health.observed.state === 'degraded')
   expect(health.observed.why).toBe('nobody says')
+})
+
+test('an outage is a finding only after the nodes have read their logs', async () => {
+  const [recovering, control] = [new FakeCluster(), new FakeCluster()]
+  const { health, events } = await watched(recovering)
+  const ofControl = await watched(control)
+  const isFinding = ({ type }: HealthEvent): boolean => type === 'finding'
+  recovering.status = null
+  recovering.mute = true
+  await until('unhealthy', () => health.observed.state === 'unhealthy')
+  control.mute = true
+  await until('a later outage is found', () => ofControl.events.some(isFinding))
+  expect(events.filter(isFinding)).toEqual([])
+  recovering.status = {}
+  await until('it is found', () => events.some(isFinding))
 })
 
 test('an outage from startup is reported once if faults explain it; a slow start is not reported', async () => {
