@@ -7,7 +7,15 @@ export interface ChallengeRun {
   readonly limits?: FigureLimits
 }
 
-export interface Challenge {
+/** The size of each run of a challenge. */
+interface ChallengeSize {
+  readonly nodes: number
+  readonly timeLimitS: number
+  /** Requests a second. */
+  readonly rate: number
+}
+
+export interface Challenge extends ChallengeSize {
   readonly title: string
   /** The challenge is passed if every run is valid and within its limits. */
   readonly runs: readonly ChallengeRun[]
@@ -17,40 +25,39 @@ export interface Challenge {
 
 const PARTITION = '--nemesis partition'
 const TOTAL = '--availability total'
-const LARGE_BROADCAST = '-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100'
+const KAFKA = '-w kafka --concurrency 2n'
+const UNCOMMITTED = '-w txn-rw-register --concurrency 2n --consistency-models read-uncommitted'
+const COMMITTED = '-w txn-rw-register --concurrency 2n --consistency-models read-committed'
 
-const broadcast = (nodes: number): string => `-w broadcast --node-count ${nodes} --time-limit 20 --rate 10`
-const kafka = (nodes: number): string => `-w kafka --node-count ${nodes} --concurrency 2n --time-limit 20 --rate 1000`
-const transactions = (nodes: number, model: string): string =>
-  `-w txn-rw-register --node-count ${nodes} --concurrency 2n --time-limit 20 --rate 1000 --consistency-models ${model}`
+const size = (nodes: number, rate: number, timeLimitS = 20): ChallengeSize => ({ nodes, rate, timeLimitS })
 
-function challenge(title: string, ...flags: readonly string[]): Challenge {
-  return { title, runs: flags.map((line) => ({ flags: line })) }
+function challenge(title: string, { nodes, timeLimitS, rate }: ChallengeSize, ...flags: readonly string[]): Challenge {
+  const runs = flags.map((own) => ({ flags: `${own} --node-count ${nodes} --time-limit ${timeLimitS} --rate ${rate}` }))
+  return { title, nodes, timeLimitS, rate, runs }
 }
 
 /** The figures are judged without faults. A second run shows that the same node also survives partitions. */
 function efficientBroadcast(title: string, limits: FigureLimits): Challenge {
-  return { title, runs: [{ flags: LARGE_BROADCAST, limits }, { flags: `${LARGE_BROADCAST} ${PARTITION}` }] }
+  const flags = '-w broadcast --latency 100'
+  const { runs, ...rest } = challenge(title, size(25, 100), flags, `${flags} ${PARTITION}`)
+  return { ...rest, runs: runs.map((run, index) => (index === 0 ? { ...run, limits } : run)) }
 }
 
 export const challenges: ReadonlyMap<string, Challenge> = new Map([
-  ['1', challenge('echo', '-w echo --node-count 1 --time-limit 10')],
-  ['2', challenge('unique ids', `-w unique-ids --node-count 3 --time-limit 30 --rate 1000 ${TOTAL} ${PARTITION}`)],
-  ['3a', challenge('broadcast on one node', broadcast(1))],
-  ['3b', challenge('broadcast on five nodes', broadcast(5))],
-  ['3c', challenge('broadcast with partitions', `${broadcast(5)} ${PARTITION}`)],
+  ['1', challenge('echo', size(1, 5, 10), '-w echo')],
+  ['2', challenge('unique ids', size(3, 1000, 30), `-w unique-ids ${TOTAL} ${PARTITION}`)],
+  ['3a', challenge('broadcast on one node', size(1, 10), '-w broadcast')],
+  ['3b', challenge('broadcast on five nodes', size(5, 10), '-w broadcast')],
+  ['3c', challenge('broadcast with partitions', size(5, 10), `-w broadcast ${PARTITION}`)],
   ['3d', efficientBroadcast('broadcast with low latency', { messagesPerOperation: 30, medianLatencyMs: 400, maxLatencyMs: 600 })],
   ['3e', efficientBroadcast('broadcast with few messages', { messagesPerOperation: 20, medianLatencyMs: 1000, maxLatencyMs: 2000 })],
-  ['4', challenge('grow-only counter', `-w g-counter --node-count 3 --time-limit 20 --rate 100 ${PARTITION}`)],
-  ['5a', challenge('log on one node', kafka(1))],
-  ['5b', challenge('log on two nodes', kafka(2))],
-  ['5c', { ...challenge('log with fewer messages', kafka(2)), improvesOn: '5b' }],
-  ['6a', challenge('transactions on one node', `${transactions(1, 'read-uncommitted')} ${TOTAL}`)],
-  [
-    '6b',
-    challenge('read uncommitted', transactions(2, 'read-uncommitted'), `${transactions(2, 'read-uncommitted')} ${TOTAL} ${PARTITION}`),
-  ],
-  ['6c', challenge('read committed', `${transactions(2, 'read-committed')} ${TOTAL} ${PARTITION}`)],
+  ['4', challenge('grow-only counter', size(3, 100), `-w g-counter ${PARTITION}`)],
+  ['5a', challenge('log on one node', size(1, 1000), KAFKA)],
+  ['5b', challenge('log on two nodes', size(2, 1000), KAFKA)],
+  ['5c', { ...challenge('log with fewer messages', size(2, 1000), KAFKA), improvesOn: '5b' }],
+  ['6a', challenge('transactions on one node', size(1, 1000), `${UNCOMMITTED} ${TOTAL}`)],
+  ['6b', challenge('read uncommitted', size(2, 1000), UNCOMMITTED, `${UNCOMMITTED} ${TOTAL} ${PARTITION}`)],
+  ['6c', challenge('read committed', size(2, 1000), `${COMMITTED} ${TOTAL} ${PARTITION}`)],
 ])
 
 /** What a run measured. The latencies are null if no message became stable. */

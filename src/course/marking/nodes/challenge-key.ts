@@ -15,10 +15,6 @@ export interface KeyChallenge extends Challenge {
   readonly seed: number
   /** The words of `maelstrom test` that select the challenge, its seed and the key's options. */
   readonly words: readonly string[]
-  readonly nodes: number
-  readonly timeLimitS: number
-  /** Requests a second. */
-  readonly rate: number
   readonly defaults: NodeCommands
 }
 
@@ -57,11 +53,10 @@ function readChallenge(id: string, field: Field, keySeed: number, defaults: Node
   const fields = field.isText ? new Map([['points', field]]) : field.map('its points, such as 2 or { points: 2, hidden: true }', known)
   const challenge = challenges.get(id) as Challenge
   const flags = challenge.runs.map((run) => run.flags).join(' ')
-  const ownTimeLimitS = Number(/--time-limit (\d+)/.exec(flags)?.[1])
   const timeLimit = fields.get('time-limit')
   if (challenge.runs.some(({ limits }) => limits !== undefined))
     for (const name of ['time-limit', 'rate'])
-      fields.get(name)?.fail(`the limits of ${id} hold for a run of ${ownTimeLimitS} s at its own rate. Remove its ${name}`)
+      fields.get(name)?.fail(`the limits of ${id} hold for a run of ${challenge.timeLimitS} s at its own rate. Remove its ${name}`)
   const rate = wholeNumber(fields.get('rate'), MIN_RATE, MAX_RATE)
   const needsLongPartition = flags.includes('--availability') && flags.includes('--nemesis')
   const timeLimitS = wholeNumber(timeLimit, needsLongPartition ? MIN_AVAILABILITY_TIME_LIMIT_S : MIN_TIME_LIMIT_S, MAX_SECONDS)
@@ -81,9 +76,8 @@ function readChallenge(id: string, field: Field, keySeed: number, defaults: Node
       ...(topology === undefined ? [] : ['--topology', topology]),
       ...(isOn('strict') ? ['--strict'] : []),
     ],
-    nodes: Number(/--node-count (\d+)/.exec(flags)?.[1]),
-    timeLimitS: timeLimitS ?? ownTimeLimitS,
-    rate: rate ?? Number(/--rate (\d+)/.exec(flags)?.[1] ?? MIN_RATE),
+    timeLimitS: timeLimitS ?? challenge.timeLimitS,
+    rate: rate ?? challenge.rate,
     defaults: { ...defaults, ...commandsIn(fields) },
   }
 }
