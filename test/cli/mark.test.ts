@@ -114,10 +114,22 @@ it('--blank prints only the handout', async () => {
 })
 
 it.each([
+  ['key.md', /^warning: --memory has no effect/],
+  ['paxos', /^(?!.*warning)/s],
+])('--memory warns only if the key is a lab (%s)', async (key, stderr) => {
+  expect(await cli(['a.md', '--key', key, '--csv', '-', '--memory', '256'])).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(stderr),
+  })
+})
+
+it.each([
   [[], 'whose solutions?'],
   [['a.md', '--csv', '-'], '--key LAB.md names the'],
   [['a.md', '--key', 'k'], '--csv FILE says where'],
   [['a.md', '--blank', 'k'], '--blank KEY writes a handout'],
+  [['--blank', 'paxos'], 'splitbrain new --exercise paxos handout'],
+  [['--blank', 'gossip-glomers'], 'splitbrain new --exercise gossip-glomers handout'],
   [['a.md', '--key', 'k', '--csv', '-', '--seed-from', 'file'], "option '--seed-from <what>' argument 'file' is invalid"],
 ])('%j is rejected', async (argv, why) => {
   const { code, stderr, stdout, asked } = await cli(argv)

@@ -23,6 +23,8 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (solutions.length === 0) throw new UsageError(`whose solutions? ${commandHint('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
   if (key === undefined)
     throw new UsageError('--key LAB.md names the lab that checks the solutions. It may also name an exercise, or a list of challenges')
+  if (flags.memory !== undefined && isLabKey(key))
+    printLines(baseContext.stderr, ['warning: --memory has no effect here. It limits programs, and the solutions of a lab are commands'])
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
   if (flags.timeLimit !== undefined) throw new UsageError('--time-limit is for --gradescope and --classroom50')
@@ -70,13 +72,17 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   return combineExitCodes([result.code, marks.finish(result.rows.map(({ student }) => student))])
 }
 
+function isLabKey(key: string): boolean {
+  return findChallengeKey(key) === null && findExercise(key) === null
+}
+
 function csvDialectOf({ env }: CliContext, { excel = false, separator }: MarkFlags): CsvDialect {
   return { excel, separator: separator !== undefined ? SEPARATORS[separator] : excel ? localeCsvSeparator(env) : ',' }
 }
 
 function printHandout(context: CliContext, key: string, solutions: readonly string[]): number {
   if (solutions.length > 0) throw new UsageError('--blank KEY writes a handout, and takes no solutions')
-  if (findChallengeKey(key) !== null || findExercise(key) !== null)
+  if (!isLabKey(key))
     throw new UsageError(`--blank is for a lab. This key's handout: ${commandHint(`splitbrain new --exercise ${shellQuote(key)} handout`)}`)
   context.stdout.write(makeHandout(readAnswerKey(key).source.text))
   return exit.passed
