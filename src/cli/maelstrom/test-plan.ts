@@ -91,7 +91,8 @@ function optionsOf(flags: MaelstromFlags, args: readonly string[], seed: number)
 
 function programOf({ bin, run }: MaelstromFlags, args: readonly string[]): Pick<TestOptions, 'bin' | 'args'> {
   if (run !== undefined) return shellProgram(process.cwd(), [run, ...args.map(shellQuote)].join(' '))
-  if (bin === undefined) throw new UsageError('--bin FILE is missing: name the executable file that each node runs')
+  if (bin === undefined)
+    throw new UsageError('--bin FILE is missing: name the executable file that each node runs, or give a shell command with --run')
   return { bin, args }
 }
 

@@ -8,6 +8,7 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import { finalChecksOf } from '../../protocol/mode-checks.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { SECOND } from '../../protocol/time.ts'
+import { plural } from '../../util/plural.ts'
 import { checkPredictionUnderPartitions, mustServe, progressAsPredicted } from '../invariants/health-prediction-check.ts'
 import { checkSimHistory, type HistoryCheckResult } from '../invariants/history-checks.ts'
 import { type InvariantChecker, Violation } from '../invariants/invariant-checker.ts'
@@ -70,7 +71,8 @@ class KvSimTest implements SimTest, Workload {
 
   get description(): string {
     const { nodes, spares, clients, preset } = this.scenario
-    return `${nodes.length}${spares.length > 0 ? `+${spares.length}` : ''} nodes, ${clients.length} clients, ${preset}`
+    const size = spares.length > 0 ? `${nodes.length}+${spares.length} nodes` : plural(nodes.length, 'node')
+    return `${size}, ${plural(clients.length, 'client')}, ${preset}`
   }
 
   next(client: EndpointId, random: Random): ClientRequest {

@@ -12,6 +12,7 @@ import { Violation } from '../../../sim/invariants/invariant-checker.ts'
 import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
 import type { ScenarioChanges } from '../../../sim/runner/scenario.ts'
 import type { ClientRequest, RecoveryPhase, SimTest, Workload } from '../../../sim/sim-test.ts'
+import { plural } from '../../../util/plural.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
 import { convergenceBoundUs } from '../view/convergence-criteria.ts'
 import { CausalityGraph, type GraphWrite } from './causality-graph.ts'
@@ -74,7 +75,8 @@ export class DynamoSimTest implements SimTest, Workload {
 
   get description(): string {
     const { nodes, spares, clients, preset, profile } = this.scenario
-    return `${nodes.length}${spares.length > 0 ? `+${spares.length}` : ''} nodes, ${clients.length} clients, ${preset}, ${profile}`
+    const size = spares.length > 0 ? `${nodes.length}+${spares.length} nodes` : plural(nodes.length, 'node')
+    return `${size}, ${plural(clients.length, 'client')}, ${preset}, ${profile}`
   }
 
   next(client: EndpointId, random: Random): ClientRequest {
