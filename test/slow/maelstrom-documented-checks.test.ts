@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path'
 import { describe, test } from 'vitest'
+import { readChallengeKey } from '../../src/course/marking/nodes/challenge-key.ts'
 import { type Ran, ROOT, runBuilt } from '../e2e/built-cli-runner.ts'
 
 const TWO = '--node-count 2 --time-limit 2 --rate 100'
@@ -23,6 +24,16 @@ function run(line: string): Promise<Ran> {
 }
 
 describe.concurrent('maelstrom test', () => {
+  test.for([
+    ['4', 'counter maximum-of-totals', /g-counter: invalid/],
+    ['2', 'unique-ids counter-only', /unique-ids: invalid/],
+    ['5b', 'kafka never-stored', /kafka: invalid: lost-write/],
+    ['6c', 'txn-rw-register abort-after-writing', /txn-rw-register: invalid: .*G1a/],
+  ] as const)('fails challenge %s of the shipped key, which is shorter and slower, for %s', async ([id, node, explanation], { expect }) => {
+    const challenge = readChallengeKey(join(ROOT, 'exercises/gossip-glomers/challenges.yaml')).challenges.find((one) => one.id === id)
+    expect(await run(`${node} ${challenge?.words.join(' ')}`)).toMatchObject({ code: 1, out: expect.stringMatching(explanation) })
+  })
+
   test.for([
     ['broadcast --challenge 3c no-retry', /broadcast: invalid: .* is missing from the last read.*Challenge 3c .* is not passed/s],
     [`g-set -w g-set ${TWO} no-forwarding`, /g-set: invalid: .* is missing from the last read/],
