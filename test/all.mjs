@@ -35,7 +35,7 @@ const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`
  * Runs a command and records its result. Its output is printed in one piece when it ends, unless it is `live`.
  * `count` returns the passed and failed tests of the command; without it, the command is one check.
  */
-async function step(name, [program, ...args], { count, live = false } = {}) {
+async function step(name, [program, ...args], { count, live = process.env.SPLITBRAIN_LIVE === '1' } = {}) {
   const atMs = Date.now()
   console.log(`── ${name}: started`)
   const { exitCode, cause, all } = await execa(program, args, {
@@ -82,10 +82,11 @@ function labs(name, paths) {
   return step(name, [...SPLITBRAIN, 'run', ...paths, '--json', path, '--jobs', '2'], { count })
 }
 
-/** The soak labs come first, because they take longest. */
+/** The soak labs come first, because they take longest. `soak/long` is left out: it repeats `soak/short` for five minutes. */
 function allLabs() {
-  const themes = new Set(['soak', ...readdirSync('labs').filter((name) => name !== 'README.md')])
-  return [...themes].map((name) => join('labs', name))
+  const soaks = readdirSync('labs/soak').filter((name) => name !== 'long.md')
+  const others = readdirSync('labs').filter((name) => name !== 'README.md' && name !== 'soak')
+  return [...soaks.map((name) => join('labs/soak', name)), ...others.map((name) => join('labs', name))]
 }
 
 function seedStep(mode) {
@@ -110,13 +111,14 @@ async function staticChecksAndSeeds() {
 }
 
 async function slowClusterTests() {
+  // `timing` leaves about one core idle, so it runs while `compute` still has work for that core.
+  await slowTests('timing')
   // Two steps run at once. The labs meet only `clusters`: beside `parallel` or `soaks` they would fail from stalls.
   const queue = [() => labs('all labs', allLabs()), ...['clusters', 'parallel', 'soaks'].map((project) => () => slowTests(project))]
   const work = async () => {
     while (queue.length > 0) await queue.shift()()
   }
   await Promise.all([work(), work()])
-  await slowTests('timing')
 }
 
 async function tests() {

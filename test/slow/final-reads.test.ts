@@ -25,7 +25,7 @@ function service(keys: string, ...commands: string[]): Promise<string> {
   return session(['--mode', './mine.yaml'], commands, dir)
 }
 
-describe.runIf(process.platform === 'linux')('the final reads of a service', () => {
+describe.runIf(process.platform === 'linux').concurrent('the final reads of a service', () => {
   it('ask a node that no client has read', async () => {
     const out = await service('', PUT, 'get city via=n1', 'check linearizable')
     expect(out).toMatch(/linearizable: invalid$/m)
@@ -85,7 +85,7 @@ describe.runIf(process.platform === 'linux')('the final reads of a service', () 
   })
 })
 
-describe('the final reads of a built-in mode', () => {
+describe.concurrent('the final reads of a built-in mode', () => {
   const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
   const BEHIND = ['hold primary -> n3', ...KEYS.map((key) => `put ${key} 1 timeout=30s`)]
   const PRIMARY = ['--mode', 'primary', '--nodes', '3', '--replicas', '1', '--reads', 'any']
@@ -108,7 +108,7 @@ describe('the final reads of a built-in mode', () => {
   })
 })
 
-describe("the final reads of a user's protocol", () => {
+describe.concurrent("the final reads of a user's protocol", () => {
   function check(request: string, roles: string): Promise<string> {
     const dir = freshFolder()
     const source = `import { applyOp, protocol } from 'splitbrain/protocol'

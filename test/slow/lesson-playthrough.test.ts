@@ -1,5 +1,5 @@
 /**
- * Plays lessons to the end on a real terminal as a student who first answers wrongly. By default it plays one lesson per theme, in the
+ * Plays lessons to the end on a real terminal as a student who first answers wrongly. By default it plays one lesson per mode, in the
  * two sizes by turns. `LESSONS=.` plays all in both sizes, which takes an hour, and `LESSONS=election/ SIZE=80x24` a subset.
  * `SCREENS=FOLDER` saves the screens, one file per lesson and size. `READS=20` pauses 20 seconds before each step.
  */
@@ -23,10 +23,11 @@ const { LESSONS, SCREENS, READS = '0' } = process.env
 const KEPT_AFTER_MS = 500
 /** Skip the exercises, which the marking tests cover, and the `soak` labs, which only run for a long time. */
 const all = lessonNames().filter((name) => !/^(?:exercises|soak)\//.test(name))
-const themeOf = (name: string): string => name.slice(0, name.indexOf('/'))
-const names = all.filter((name, i) =>
-  LESSONS === undefined ? all.findIndex((other) => themeOf(other) === themeOf(name)) === i : new RegExp(LESSONS).test(name),
-)
+const load = async (name: string) => (await loadLabs({ paths: [name], stdin: null, tags: [] }))[0]
+/** The lessons with an application have their own screen, so they count as one more mode. */
+const modeOf = async (name: string) => (name.startsWith('applications/') ? 'applications' : (await load(name))?.lab.runs[0]?.mode)
+const modes = await Promise.all(all.map(modeOf))
+const names = all.filter((name, i) => (LESSONS === undefined ? modes.indexOf(modes[i]) === i : new RegExp(LESSONS).test(name)))
 const cases = SIZES.flatMap((size, turn) =>
   names.filter((_, at) => LESSONS !== undefined || at % SIZES.length === turn).map((name) => [name, size] as const),
 )
@@ -42,7 +43,7 @@ describe.skipIf(spawner === null)('lesson playthrough', () => {
 async function play(name: string, size: string): Promise<void> {
   if (spawner === null) return
   const [columns = 80, rows = 24] = size.split('x').map(Number)
-  const [source] = await loadLabs({ paths: [name], stdin: null, tags: [] })
+  const source = await load(name)
   if (source === undefined) throw new Error(`no lab ${name}`)
   const folder = freshFolder()
   const session = openSession(spawner, folder, ['play', name, '--patience', '4'], { columns, rows })

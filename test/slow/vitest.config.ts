@@ -30,8 +30,8 @@ const compute = files(
   'sharded-transaction-client',
   'sim-runner',
 )
-/** Tests that each keep more than a core busy with several real processes or clusters at once. */
-const parallel = files('autograder-solutions', 'bugs-real', 'lesson-playthrough', 'marking-all-solutions')
+/** Long tests that each run several clusters at once. */
+const parallel = files('autograder-solutions', 'bugs-real', 'lesson-playthrough', 'marking-all-solutions', 'start-screen-suggestions')
 /** Tests that run for a fixed number of minutes on any machine. */
 const soaks = files('*soak', 'raft-bounded-growth')
 /** Tests that assert on wall-clock time or saturate the machine. They run one at a time, with no other cluster beside them. */
