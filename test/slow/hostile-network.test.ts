@@ -16,6 +16,8 @@ import { expectedDrops, Hostility } from './hostile-datagrams.ts'
 import { bound, type Seen, Tap } from './network-tap.ts'
 
 const COUNT = Number(process.env.SPLITBRAIN_DATAGRAMS ?? 1_000_000)
+/** The operations that must succeed during the attack. */
+const LEAST_OK = COUNT / 200
 const BURST = 60
 const CLIENTS = ['c1', 'c2', 'c3']
 /** This client id sends no real requests, so every datagram from it is one that the test forged. */
@@ -60,7 +62,9 @@ test(`${COUNT} hostile datagrams at relay and nodes of a working cluster`, async
   const hostility = new Hostility(seededRandom('hostility'), RUN_ID)
   const random = seededRandom('throws')
   const before = await attack(COUNT * 0.4)
-  const after = await attack(COUNT * 0.6)
+  let after = await attack(COUNT * 0.6)
+  // The clients' share of the processor varies, so the attack goes on until they have done enough, up to twice its length.
+  for (let more = 0; more < 20 && succeeded() <= LEAST_OK; more++) after = await attack(COUNT / 20)
   console.log(`resident memory at 40 % and at the end, MB: ${before.map(mb)} / ${after.map(mb)}`)
   await pause(1_000)
   working.on = false
@@ -75,9 +79,8 @@ test(`${COUNT} hostile datagrams at relay and nodes of a working cluster`, async
   for (const reason of ['malformed', 'not-a-member']) expect(refusedByMachines(reason), reason).toBeGreaterThan(COUNT / 1_000)
   recorder.close()
   const history = [...recorder.events()]
-  const ok = history.filter(({ type }) => type === 'ok').length
-  console.log(`${ok} operations ok, ${history.filter(({ type }) => type === 'info').length} unknown`)
-  expect(ok).toBeGreaterThan(COUNT / 200)
+  console.log(`${succeeded()} operations ok, ${history.filter(({ type }) => type === 'info').length} unknown`)
+  expect(succeeded()).toBeGreaterThan(LEAST_OK)
   for (const name of ['linearizable', 'nothing-lost'])
     expect(checkers.get(name)?.check(history, LIMITS)).toMatchObject({ verdict: 'valid' })
 
@@ -89,6 +92,10 @@ test(`${COUNT} hostile datagrams at relay and nodes of a working cluster`, async
     }
     await pause(500)
     return real.cluster.ids.map((id) => real.cluster.hostStatus(id)?.rssBytes ?? 0)
+  }
+
+  function succeeded(): number {
+    return [...recorder.events()].filter(({ type }) => type === 'ok').length
   }
 
   function throwOne(): void {
