@@ -40,9 +40,9 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
     const near = reachable(me).filter(serves)
     return near.length > 0 ? near : me.nodes.filter(serves)
   }
-  const nextNode = (me: Client): Id => {
+  const nextNode = (me: Client, skipped = 0): Id => {
     const nodes = candidates(me)
-    return nodes[(nodes.indexOf(me.memory.target) + 1) % nodes.length] ?? ''
+    return nodes[(nodes.indexOf(me.memory.target) + 1 + (skipped % Math.max(1, nodes.length - 1))) % nodes.length] ?? ''
   }
   const firstNode = (me: Client, op: Op): Id => {
     if (route !== undefined) {
@@ -67,7 +67,8 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
       if (memory.id !== op.id) Object.assign(memory, { target: firstNode(me, op), id: op.id, attempt: 0, inDoubt: false })
       else if (!memory.isUnasked && (delivery === 'at-least-once' || (isRead(op.f) && route === undefined))) {
         const silent = memory.target
-        memory.target = nextNode(me)
+        // The node after a silent leader may be its follower in a minority, and redirect the client back each time.
+        memory.target = nextNode(me, memory.attempt > MAX_PROMPT_REDIRECTS ? memory.attempt : 0)
         memory.inDoubt ||= !isRead(op.f) && op.via === undefined && memory.target !== silent
       }
       memory.isUnasked = false

@@ -61,6 +61,19 @@ describe('the default client', () => {
     expect(startMachines({ roles: { n: refuses }, client: { delivery: 'at-least-once' } }).run('put', 'k', 'a')?.code).toBe('busy')
   })
 
+  it.each(['put', 'get'])('takes a %s past a silent leader whose follower redirects to it', (f) => {
+    const silent = p.role({}, { request() {} })
+    const follower = p.role({}, { request: (me, op) => me.redirect(op, 'n1') })
+    const leader = p.role({}, { request: (me, op) => me.reply(op, { ok: true }) })
+    const lab = startMachines({ roles: { n1: silent, n2: follower, n3: leader }, client: { delivery: 'at-least-once' } })
+    lab.control({ type: 'invoke', operation: { id: 1, f, key: 'k', value: null, timeoutUs: 60_000_000 } })
+    for (let i = 0; i < 100 && lab.results.length === 0; i++) {
+      lab.advance(200)
+      lab.settle()
+    }
+    expect(lab.results).toMatchObject([{ outcome: 'ok', node: 'n3' }])
+  })
+
   it('contacts only reachable nodes, and gives up on request', () => {
     const lab = startMachines(store)
     lab.control({ type: 'reach', nodes: ['n3'] })
