@@ -123,6 +123,11 @@ it.each([
   })
 })
 
+it('--memory does not warn on a platform, whose script always passes it', async () => {
+  const results = join(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')), 'results.json')
+  expect(await cli(['a.md', '--key', 'key.md', '--gradescope', results, '--memory', '512'])).toMatchObject({ code: 0, stderr: '' })
+})
+
 it.each([
   [[], 'whose solutions?'],
   [['a.md', '--csv', '-'], '--key LAB.md names the'],

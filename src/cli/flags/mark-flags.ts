@@ -31,7 +31,7 @@ export function addMarkFlags(command: Command): void {
     .option('--time-limit <seconds>', 'for a platform: what is unfinished then is not marked; 540 by default', integerParser(1, 86_400))
     .option(
       '--memory <mb>',
-      "the memory limit of a student's program (a lab has none); 1024 by default, 512 for nodes or Gradescope",
+      "the memory limit of a student's program, not for labs; 1024 by default, 512 for nodes or Gradescope",
       integerParser(128, 65_536),
     )
     .option('--excel', 'write the marks so that Excel opens them as they are')
