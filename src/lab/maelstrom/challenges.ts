@@ -29,9 +29,12 @@ const KAFKA = '-w kafka --concurrency 2n'
 const UNCOMMITTED = '-w txn-rw-register --concurrency 2n --consistency-models read-uncommitted'
 const COMMITTED = '-w txn-rw-register --concurrency 2n --consistency-models read-committed'
 
-const size = (nodes: number, rate: number, timeLimitS = 20): ChallengeSize => ({ nodes, rate, timeLimitS })
-
-function challenge(title: string, { nodes, timeLimitS, rate }: ChallengeSize, ...flags: readonly string[]): Challenge {
+function challenge(
+  title: string,
+  size: Omit<ChallengeSize, 'timeLimitS'> & Partial<ChallengeSize>,
+  ...flags: readonly string[]
+): Challenge {
+  const { nodes, rate, timeLimitS = 20 } = size
   const runs = flags.map((own) => ({ flags: `${own} --node-count ${nodes} --time-limit ${timeLimitS} --rate ${rate}` }))
   return { title, nodes, timeLimitS, rate, runs }
 }
@@ -39,25 +42,25 @@ function challenge(title: string, { nodes, timeLimitS, rate }: ChallengeSize, ..
 /** The figures are judged without faults. A second run shows that the same node also survives partitions. */
 function efficientBroadcast(title: string, limits: FigureLimits): Challenge {
   const flags = '-w broadcast --latency 100'
-  const { runs, ...rest } = challenge(title, size(25, 100), flags, `${flags} ${PARTITION}`)
+  const { runs, ...rest } = challenge(title, { nodes: 25, rate: 100 }, flags, `${flags} ${PARTITION}`)
   return { ...rest, runs: runs.map((run, index) => (index === 0 ? { ...run, limits } : run)) }
 }
 
 export const challenges: ReadonlyMap<string, Challenge> = new Map([
-  ['1', challenge('echo', size(1, 5, 10), '-w echo')],
-  ['2', challenge('unique ids', size(3, 1000, 30), `-w unique-ids ${TOTAL} ${PARTITION}`)],
-  ['3a', challenge('broadcast on one node', size(1, 10), '-w broadcast')],
-  ['3b', challenge('broadcast on five nodes', size(5, 10), '-w broadcast')],
-  ['3c', challenge('broadcast with partitions', size(5, 10), `-w broadcast ${PARTITION}`)],
+  ['1', challenge('echo', { nodes: 1, rate: 5, timeLimitS: 10 }, '-w echo')],
+  ['2', challenge('unique ids', { nodes: 3, rate: 1000, timeLimitS: 30 }, `-w unique-ids ${TOTAL} ${PARTITION}`)],
+  ['3a', challenge('broadcast on one node', { nodes: 1, rate: 10 }, '-w broadcast')],
+  ['3b', challenge('broadcast on five nodes', { nodes: 5, rate: 10 }, '-w broadcast')],
+  ['3c', challenge('broadcast with partitions', { nodes: 5, rate: 10 }, `-w broadcast ${PARTITION}`)],
   ['3d', efficientBroadcast('broadcast with low latency', { messagesPerOperation: 30, medianLatencyMs: 400, maxLatencyMs: 600 })],
   ['3e', efficientBroadcast('broadcast with few messages', { messagesPerOperation: 20, medianLatencyMs: 1000, maxLatencyMs: 2000 })],
-  ['4', challenge('grow-only counter', size(3, 100), `-w g-counter ${PARTITION}`)],
-  ['5a', challenge('log on one node', size(1, 1000), KAFKA)],
-  ['5b', challenge('log on two nodes', size(2, 1000), KAFKA)],
-  ['5c', { ...challenge('log with fewer messages', size(2, 1000), KAFKA), improvesOn: '5b' }],
-  ['6a', challenge('transactions on one node', size(1, 1000), `${UNCOMMITTED} ${TOTAL}`)],
-  ['6b', challenge('read uncommitted', size(2, 1000), UNCOMMITTED, `${UNCOMMITTED} ${TOTAL} ${PARTITION}`)],
-  ['6c', challenge('read committed', size(2, 1000), `${COMMITTED} ${TOTAL} ${PARTITION}`)],
+  ['4', challenge('grow-only counter', { nodes: 3, rate: 100 }, `-w g-counter ${PARTITION}`)],
+  ['5a', challenge('log on one node', { nodes: 1, rate: 1000 }, KAFKA)],
+  ['5b', challenge('log on two nodes', { nodes: 2, rate: 1000 }, KAFKA)],
+  ['5c', { ...challenge('log with fewer messages', { nodes: 2, rate: 1000 }, KAFKA), improvesOn: '5b' }],
+  ['6a', challenge('transactions on one node', { nodes: 1, rate: 1000 }, `${UNCOMMITTED} ${TOTAL}`)],
+  ['6b', challenge('read uncommitted', { nodes: 2, rate: 1000 }, UNCOMMITTED, `${UNCOMMITTED} ${TOTAL} ${PARTITION}`)],
+  ['6c', challenge('read committed', { nodes: 2, rate: 1000 }, `${COMMITTED} ${TOTAL} ${PARTITION}`)],
 ])
 
 /** What a run measured. The latencies are null if no message became stable. */
