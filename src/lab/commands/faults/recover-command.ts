@@ -37,8 +37,8 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   const actions = [...stoppedSources, ...describeRepairs({ ...faults, dead }, inState(run, 'dead')), ...operatorActions]
   const summary = (end: string): string => (actions.length === 0 ? end : `${actions.join(', ')}; ${end}`)
   // A process that has just restarted may not have reported yet whether it can vote, and a monitor's last report may precede a `promote`.
-  const advisers = run.mode.health.findDeadEnd === undefined ? [] : run.cluster.helperViews().map(({ id }) => id)
-  await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) || advisers.includes(id) ? run.cluster.refresh(id) : null)))
+  const helpers = run.mode.health.findDeadEnd === undefined ? [] : run.cluster.helperViews().map(({ id }) => id)
+  await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) || helpers.includes(id) ? run.cluster.refresh(id) : null)))
   const timeoutMs = (outageExcuseOf(run) === null ? RECOVER_TIMEOUT_MS : EXCUSED_TIMEOUT_MS) * session.patience
   const endNs = run.clock.nowNs() + timeoutMs * 1e6
   // A node that lost its disk stays out only if the mode cannot re-admit it. If the mode can, keep waiting for full health.
