@@ -83,7 +83,7 @@ function labs(name, paths) {
 }
 
 /** The soak labs come first, because they take longest. `soak/long` is left out: it repeats `soak/short` for five minutes. */
-function allLabs() {
+function fullRoundLabs() {
   const soaks = readdirSync('labs/soak').filter((name) => name !== 'long.md')
   const others = readdirSync('labs').filter((name) => name !== 'README.md' && name !== 'soak')
   return [...soaks.map((name) => join('labs/soak', name)), ...others.map((name) => join('labs', name))]
@@ -114,7 +114,7 @@ async function slowClusterTests() {
   // `timing` leaves about one core idle, so it runs while `compute` still has work for that core.
   await slowTests('timing')
   // Two steps run at once. The labs meet only `clusters`: beside `parallel` or `soaks` they would fail from stalls.
-  const queue = [() => labs('all labs', allLabs()), ...['clusters', 'parallel', 'soaks'].map((project) => () => slowTests(project))]
+  const queue = [() => labs('labs', fullRoundLabs()), ...['clusters', 'parallel', 'soaks'].map((project) => () => slowTests(project))]
   const work = async () => {
     while (queue.length > 0) await queue.shift()()
   }

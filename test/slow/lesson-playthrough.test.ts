@@ -24,7 +24,7 @@ const KEPT_AFTER_MS = 500
 /** Skip the exercises, which the marking tests cover, and the `soak` labs, which only run for a long time. */
 const all = lessonNames().filter((name) => !/^(?:exercises|soak)\//.test(name))
 const load = async (name: string) => (await loadLabs({ paths: [name], stdin: null, tags: [] }))[0]
-/** The lessons with an application have their own screen, so they count as one more mode. */
+/** The lessons with an application also show its processes and output, so they count as one more mode. */
 const modeOf = async (name: string) => (name.startsWith('applications/') ? 'applications' : (await load(name))?.lab.runs[0]?.mode)
 const modes = await Promise.all(all.map(modeOf))
 const names = all.filter((name, i) => (LESSONS === undefined ? modes.indexOf(modes[i]) === i : new RegExp(LESSONS).test(name)))

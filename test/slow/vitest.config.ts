@@ -32,7 +32,7 @@ const compute = files(
 )
 /** Long tests that each run several clusters at once. */
 const parallel = files('autograder-solutions', 'bugs-real', 'lesson-playthrough', 'marking-all-solutions', 'start-screen-suggestions')
-/** Tests that run for a fixed number of minutes on any machine. */
+/** Tests that run for at least a set number of minutes on any machine. */
 const soaks = files('*soak', 'raft-bounded-growth')
 /** Tests that assert on wall-clock time or saturate the machine. They run one at a time, with no other cluster beside them. */
 const timing = files(
