@@ -35,7 +35,8 @@ test(`${MINUTES} minutes with everything on: linearizable, nothing lost, memory 
   const settings = { preset: 'fast', 'snapshot-after': String(SNAPSHOT_AFTER), 'keep-tail': String(KEEP_TAIL) }
   const lab = await openBuilt({ nodes: 5, seed: 11, settings })
   const seen = watchEvents(lab)
-  await must(lab, 'load start clients=4 keys=40 rate=600/s mix=put:50,get:30,cas:10,add:10')
+  // A client waits for each answer, so fewer clients would stay far below the rate while links are slow or the machine is busy.
+  await must(lab, 'load start clients=20 keys=40 rate=600/s mix=put:50,get:30,cas:10,add:10')
   const end = Date.now() + MINUTES * 60_000
   const rounds: Held[] = []
   while (Date.now() < end || acknowledged(lab) <= LEAST_ACKNOWLEDGED) {
