@@ -1,25 +1,16 @@
 /** Runs the labs of the Raft exercise on real processes, through `run --mode`. */
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { test } from 'vitest'
+import { ROOT, runBuilt } from '../e2e/built-cli-runner.ts'
 
-const root = join(import.meta.dirname, '../..')
-const exercise = join(root, 'exercises/raft')
+const exercise = join(ROOT, 'exercises/raft')
+const run = (lab: string) => runBuilt(['run', lab, '--mode', join(exercise, 'solution.ts')])
 
-function run(...args: readonly string[]) {
-  const cwd = mkdtempSync(join(tmpdir(), 'raft-exercise-'))
-  return spawnSync(process.execPath, [join(root, 'bin/splitbrain.js'), 'run', ...args], { cwd, encoding: 'utf8' })
-}
-
-test.each(['1-election', '2-replication', '3-persistence'])('the solution passes the lab %s', (lab) => {
-  const { status, stdout, stderr } = run(join(exercise, `labs/${lab}.md`), '--mode', join(exercise, 'solution.ts'))
-  expect(status, stdout + stderr).toBe(0)
+test.concurrent.for(['1-election', '2-replication', '3-persistence'])('the solution passes the lab %s', async (lab, { expect }) => {
+  const { code, out, err } = await run(join(exercise, `labs/${lab}.md`))
+  expect(code, out + err).toBe(0)
 })
 
-test('--mode is refused for a lab of a built-in mode', () => {
-  const { status, stderr } = run('smoke', '--mode', join(exercise, 'solution.ts'))
-  expect(status).toBe(2)
-  expect(stderr).toContain('Leave out --mode')
+test('--mode is refused for a lab of a built-in mode', async ({ expect }) => {
+  expect(await run('smoke')).toMatchObject({ code: 2, err: expect.stringContaining('Leave out --mode') })
 })
