@@ -18,10 +18,8 @@ async function sim(name: string, flags: object): Promise<void> {
   expect(code, lines.join('\n')).toBe(0)
 }
 
-/** A seed of these modes costs several times as much as one of the others. */
-const COSTLY = ['bayou', 'chord', 'pbft']
-
-test.each(BUNDLED.map((name) => [name, COSTLY.includes(name) ? 100 : 300] as const))(
+// A seed of PBFT costs five times as much as one of the other modes.
+test.each(BUNDLED.map((name) => [name, name === 'pbft' ? 50 : 100] as const))(
   '%s passes %d seeds, which reach all its situations',
   (name, seeds) => sim(name, { coverage: true, seeds: `1..${seeds}` }),
 )

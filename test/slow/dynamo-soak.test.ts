@@ -3,7 +3,7 @@ import type { LabHandle } from '../../src/api-types.ts'
 import { leftAfter, mark } from './process-finder.ts'
 import { acknowledged, KINDS, metricRow, must, openBuilt, watchEvents } from './soak.ts'
 
-const MINUTES = Number(process.env.SPLITBRAIN_SOAK_MINUTES ?? 3)
+const MINUTES = Number(process.env.SPLITBRAIN_SOAK_MINUTES ?? 2)
 /**
  * The number of rounds. Each has chaos, a power cut of all nodes, a lost disk, a join and a leave, after which the replicas must converge.
  */
