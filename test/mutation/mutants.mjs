@@ -4,7 +4,26 @@ import { Instrumenter } from '@stryker-mutator/instrumenter'
 import { excludedPart } from './excluded-code.mjs'
 
 const instrumenter = new Instrumenter({ debug() {}, info() {}, warn: console.warn, isDebugEnabled: () => false })
-const OPTIONS = { plugins: null, excludedMutations: [], ignorers: [] }
+
+/**
+ * Makes the parentheses around each type cast a node of the syntax tree. Babel's printer otherwise
+ * drops some that are needed, as in `(counts[i] as number)++`. This ignores nothing: an ignorer is
+ * the only hook to which the instrumenter passes the tree.
+ */
+const keepCastParentheses = {
+  shouldIgnore(path) {
+    if (!path.isProgram()) return
+    const casts = []
+    path.traverse({ 'TSAsExpression|TSSatisfiesExpression|TSTypeAssertion': (cast) => void casts.push(cast) })
+    for (const { node, container, key } of casts) {
+      const { extra, start, end, loc } = node
+      if (!extra?.parenthesized) continue
+      // Babel's `replaceWith` refuses this node on the left of an assignment.
+      container[key] = { type: 'ParenthesizedExpression', expression: node, start, end, loc }
+    }
+  },
+}
+const OPTIONS = { plugins: null, excludedMutations: [], ignorers: [keepCastParentheses] }
 
 const keyOf = ({ fileName, location, replacement }) => JSON.stringify([fileName, location, replacement])
 const oneLine = (code) => code.replace(/\s+/g, ' ')
@@ -12,7 +31,7 @@ const oneLine = (code) => code.replace(/\s+/g, ' ')
 /** Returns the mutants of one file, outside its excluded code. Lines count from 1. */
 export async function listMutants(name, content) {
   const excluded = []
-  const ignorers = [{ shouldIgnore: ({ node }) => void excluded.push(excludedPart(node) ?? []) }]
+  const ignorers = [keepCastParentheses, { shouldIgnore: ({ node }) => void excluded.push(excludedPart(node) ?? []) }]
   // With every kind of mutation excluded, the instrumenter lists the mutants and spends no time on placing them.
   const options = { ...OPTIONS, ignorers, excludedMutations: { includes: () => true } }
   const { mutants } = await instrumenter.instrument([{ name, content, mutate: true }], options)
