@@ -149,3 +149,12 @@ describe('counter', () => {
     expect(judge('counter', text, script).verdict).toBe(verdict)
   })
 })
+
+test('an unanswered put may have removed an element of a set, but an unanswered append may not', () => {
+  const history = (f: string): string => `c1 append ,a -> ,a = c1.1 @ 0-10
+    c2 ${f} ,b @ 20-
+    c3 append ,c -> ,b,c = c3.1 over c2.1 @ 30-35
+    c3 get -> ,b,c = c3.1 @ 40-50`
+  expect(judge('set', history('put')).verdict).toBe('valid')
+  expect(judge('set', history('append')).verdict).toBe('invalid')
+})

@@ -159,3 +159,9 @@ test.each(['value', 'key', 'error', 'other'])('JSON nested too deeply in %s is r
   const deep = `{"process":0,"type":"invoke","f":"put","${field}":${'['.repeat(50_000)}${']'.repeat(50_000)}}\n`
   await expect(checkText(history('json', [['put', '1']]) + deep, 'kv')).rejects.toThrow(':3: values stand more than 200 deep')
 })
+
+test('a list of written values is read as siblings, even if the values are lists', async () => {
+  const readAfterPuts = (value: string): Promise<Verdict> => check('json', 'nothing-lost', ['put', '[1]'], ['put', '[2]'], ['get', value])
+  expect((await readAfterPuts('[[1], [2]]')).verdict).toBe('unknown')
+  expect((await readAfterPuts('[[1], [3]]')).verdict).toBe('invalid')
+})

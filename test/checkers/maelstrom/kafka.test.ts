@@ -30,6 +30,10 @@ describe('the kafka checker', () => {
     expect(check(...three)).toMatchObject({ verdict: { verdict: 'valid' }, gaps: [] })
   })
 
+  test('lets a client stop short of the end of a log before the final phase', () => {
+    expect(check(...three, assign(1, 'k'), poll(1, [0, 1])).gaps).toEqual([])
+  })
+
   test('tells apart offsets that differ only beyond 2^53', () => {
     const [a, b] = [{ $number: '9007199254740992' }, { $number: '9007199254740993' }]
     expect(check(send(0, a, 1), send(0, b, 2), poll(1, [a, 1], [b, 2])).verdict.verdict).toBe('valid')

@@ -213,6 +213,11 @@ describe('the checkers of single keys on a history with transactions', () => {
     expect(verdicts(history, BOTH)).toEqual(['unknown', 'unknown'])
   })
 
+  it('finds a wrong result of an add from before an unanswered transfer', () => {
+    const history = accounts().run('c2', 'add', 'a', '1', { value: '7' }).run('c1', 'pay', null, PAYMENT, LOST_ANSWER)
+    expect(check('linearizable', history).verdict).toBe('invalid')
+  })
+
   it('judges the balances after an unanswered transfer that reported what it read', () => {
     const facts = { 'balance:a': 100, 'balance:b': 100, 'version:a': 'v', 'version:b': 'v', version: 'c1' }
     const finalBalance = (a: string) =>

@@ -23,6 +23,17 @@ describe('primary selection', () => {
     expect(watched.map).toMatchObject({ primary: 'n1', backups: ['n2', 'n3'] })
   })
 
+  test('no primary is appointed while a candidate has been silent for half of the timeout', () => {
+    const watched = new Watched(3, { silence: '1s' })
+    watched.ping(['n1', 'n2', 'n3'])
+    watched.ping(['n1'])
+    watched.pass(600 * MS, ['n2'])
+    watched.ping(['n3'])
+    expect(watched.map.primary).toBeNull()
+    watched.ping(['n1'])
+    expect(watched.map.primary).toBe('n1')
+  })
+
   test('the role map does not change until the new primary has acknowledged it (wait for primary ACK)', () => {
     const watched = running()
     const before = watched.map.epoch

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { ShardStateMachine } from '../../../src/modes/sharded/group/shard-state-machine.ts'
 import { ReplicatedStore } from '../../../src/modes/shared/replication/replicated-store.ts'
 import { isTooLarge, utf8Length } from '../../../src/protocol/size-limits.ts'
 import { computeDecimal, isDecimal } from '../../../src/util/decimal.ts'
@@ -165,4 +166,13 @@ test('the session hash is compatible with snapshots from earlier versions', () =
   run(store, 2, 'append', 'x'.repeat(70))
   store.apply(5, { kind: 'open', client: 'c3', request: 'c' })
   expect([store.sessionDigest, store.session(2)]).toEqual(['2bf88820', null])
+})
+
+test('a shard applies a write once, even if its retry comes in another session', () => {
+  const store = new ReplicatedStore(8, 'none', (keys) => new ShardStateMachine(keys, 'range', 'none'))
+  const shard = { id: 'p0', from: '', to: null, version: 1 }
+  store.run({ client: 'v0', f: 'part-open', key: shard.id, value: JSON.stringify(shard) })
+  const write = { client: 'c1', f: 'add', key: 'k', value: '1', op: 'c1.x.1' }
+  for (const session of [1, 2]) store.run({ ...write, session })
+  expect(store.read('k')).toBe('1')
 })

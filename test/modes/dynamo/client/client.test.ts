@@ -460,6 +460,7 @@ describe('invalid operations', () => {
     ['constructor', null, {}, 'unsupported', 'dynamo has no operation constructor'],
     ['put', 'v'.repeat(65_537), {}, 'too-large', 'keys take'],
     ['put', null, {}, 'malformed', 'not a value for put'],
+    ['append', null, {}, 'malformed', 'not a value for append'],
     ['put', 'v', { w: '4' }, 'malformed', 'w=4: expected 1 to 3, for n=3'],
     ['put', 'v', { w: '0' }, 'malformed', 'w=0'],
     ['put', 'v', { r: '1' }, 'malformed', 'put takes no option r'],

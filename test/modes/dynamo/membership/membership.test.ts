@@ -33,6 +33,16 @@ describe('join', () => {
     cluster.eventually('one map', () => mapsAgree(cluster), 30 * S)
   })
 
+  it('keeps the earlier rings, whose replicas may hold the only copy of a key', () => {
+    const cluster = new BackgroundCluster(2)
+    for (const id of ['n3', 'n4']) {
+      cluster.start(id, nodeIds(2))
+      answered(cluster, id, { type: 'join', seed: 'n1' })
+    }
+    const rings = cluster.kernel('n4').membership.previousRings()
+    expect(rings.map((ring) => ring.members)).toEqual([nodeIds(2), nodeIds(3)])
+  })
+
   it.each([
     [{ seed: 'n9' }, 'n6', 'seed n9 does not answer'],
     [{ seed: 'n6' }, 'n6', 'n6 cannot be its own seed'],

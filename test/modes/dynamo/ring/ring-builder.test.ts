@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { assignPartitions } from '../../../../src/modes/dynamo/ring/partition-assignment.ts'
 import { buildRing, type RingOptions } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
 import type { RingChange } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import { ringPositionOf } from '../../../../src/modes/shared/ring-hash.ts'
@@ -218,4 +219,14 @@ describe('the cache of rings', () => {
     const others = [...changed.map((options) => ring(founders(4), options)), ring(founders(3)), ring(founders(4), {}, false)]
     expect(new Set([first, ...others]).size).toBe(others.length + 1)
   })
+})
+
+// A node stores only the history. With other owners, stored keys would be on the wrong nodes.
+it('a stored membership history gives the same owners in every version', () => {
+  const changes: RingChange[] = [
+    ...founders(4),
+    { kind: 'join', node: 'n5', at: 1, by: 'n5' },
+    { kind: 'leave', node: 'n2', at: 2, by: 'n2' },
+  ]
+  expect(assignPartitions(changes, 16).join(' ')).toBe('n4 n3 n1 n5 n5 n1 n5 n5 n4 n4 n1 n4 n1 n3 n3 n3')
 })

@@ -1,6 +1,7 @@
 /** Tests which messages the transaction client sends, without servers. The key `a` is in g1 (n1 to n3), and `z` is in g2 (n4 to n6). */
 import { expect, test } from 'vitest'
 import { initialShardMap } from '../../../../src/modes/sharded/shard-map/shard-map.ts'
+import { RequestSender } from '../../../../src/modes/sharded/transactions/client/request-sender.ts'
 import { TransactionClient } from '../../../../src/modes/sharded/transactions/client/transaction-client.ts'
 import type { Control, Input, Operation, Output } from '../../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../../src/protocol/random.ts'
@@ -67,4 +68,29 @@ test.each<[string, Operation['data']]>([
   ['txn', [['append', 1, null]]],
 ])('%s refuses the argument %j', (f, data = null) => {
   expect(warmClient()(0, invoke('abort'), invoke(f, '', { data })).results[1]).toMatchObject({ outcome: 'fail', code: 'malformed' })
+})
+
+test('a get at a timestamp asks for that timestamp', () => {
+  const { send } = warmClient()(0, invoke('abort'), invoke('get', 'a', { options: { at: '7' } }))
+  expect(send).toMatchObject([{ to: 'n2', message: { type: 'txn-read', at: 7 } }])
+})
+
+test('a hold answers an abort only if the commit is already decided', () => {
+  const sender = new RequestSender(3)
+  const id = 'c1.x.1'
+  const abort = sender.send('g1', { type: 'txn-ask', id, action: 'abort' })
+  sender.receive('n2', { type: 'txn-held', id, step: 'prepared' })
+  expect(abort.reply).toBeNull()
+  sender.receive('n2', { type: 'txn-held', id, step: 'decided' })
+  expect(abort.reply).toMatchObject({ step: 'decided' })
+})
+
+test('a select in a snapshot returns the columns of the rows that it scanned', () => {
+  const step = warmClient()
+  step(0, invoke('abort'), invoke('begin', '', { options: { isolation: 'snapshot' } }))
+  const { send } = step(0, invoke('select', 'users', { value: 'show=fname' }))
+  const replies = send.map(({ to, message: read }, index) =>
+    message(to, { ...read, type: 'txn-value', version: 'v', value: index === 0 ? '101 fname=Ann' : '' }),
+  )
+  expect(step(1, ...replies).results).toMatchObject([{ outcome: 'ok', value: expect.stringContaining('Ann') }])
 })
