@@ -55,7 +55,7 @@ export class FinalOperations {
     if (this.#inFlight.length === 0) phase.settle(RECOVERY_US, 'after the last fault')
     else this.#awaitInFlight(phase, HEAD_START_US)
     if (this.#program.definition.recovers === false) {
-      this.#newClientRequests().some((next) => phase.tryRequest(next(), FIRST_TIMEOUT_US).outcome === 'info')
+      for (const next of this.#newClientRequests()) if (phase.tryRequest(next(), FIRST_TIMEOUT_US).outcome === 'info') break
       return null
     }
     const stalled = this.#checkNewClient(phase, this.#newClientRequests()) ?? this.#checkInFlight(phase)
@@ -90,9 +90,12 @@ export class FinalOperations {
   }
 
   /** Reads the keys before anything overwrites them, writes, and reads again. */
-  #newClientRequests(): (() => ClientRequest)[] {
+  *#newClientRequests(): Generator<() => ClientRequest> {
     const reads = this.#readsOfKeysSince(0)
-    return [...reads, () => this.#drawWrite(FRESH_CLIENT), ...reads.slice(0, 1)]
+    yield* reads
+    yield () => this.#drawWrite(FRESH_CLIENT)
+    // If no key was used before, the key to read is known only after the write.
+    yield* (reads.length > 0 ? reads : this.#readsOfKeysSince(0)).slice(0, 1)
   }
 
   #readsOfKeysSince(entry: number): (() => ClientRequest)[] {
@@ -101,7 +104,7 @@ export class FinalOperations {
     return keys.map((key) => () => ({ f: 'get', key, value: null }))
   }
 
-  #checkNewClient(phase: RecoveryPhase, requests: readonly (() => ClientRequest)[]): string | null {
+  #checkNewClient(phase: RecoveryPhase, requests: Iterable<() => ClientRequest>): string | null {
     for (const next of requests) {
       const stalled = this.#retry(phase, next)
       if (stalled !== null) return `${AFTER_FAULTS}, ${stalled}. ${ADVICE}`
