@@ -61,8 +61,10 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   'search-full': (print) => benchSearch(print, FULL_SEARCH),
 }
 
+export const BENCH_NAMES: readonly string[] = Object.keys(BENCHES)
+
 /** The full benchmarks can take hours, so they run only by name. */
-const DEFAULT_BENCHES = Object.keys(BENCHES).filter((name) => !name.endsWith('-full'))
+const DEFAULT_BENCHES = BENCH_NAMES.filter((name) => !name.endsWith('-full'))
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)
 
@@ -71,7 +73,7 @@ export async function runBench(typedNames: readonly string[], print: Print): Pro
   const names = typedNames.map((name) => (name === 'shim' ? 'udp-relay' : name))
   const unknown = names.find((name) => !Object.hasOwn(BENCHES, name))
   if (unknown !== undefined) {
-    throw new UsageError(`there is no bench ${unknown}; there are ${Object.keys(BENCHES).join(', ')}`)
+    throw new UsageError(`there is no bench ${unknown}; there are ${BENCH_NAMES.join(', ')}`)
   }
   for (const name of names.length === 0 ? DEFAULT_BENCHES : names) await BENCHES[name]?.(print)
   return 0

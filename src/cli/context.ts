@@ -68,16 +68,20 @@ export function printLines(output: TextOutput, lines: readonly string[]): void {
 
 /**
  * Runs `work`, but returns exit code 130 at once on ctrl-c. The work must need no cleanup: its threads and nodes simply end when the
- * process exits.
+ * process exits. `describeProgress` tells how far the work has come.
  */
-export async function untilInterrupt(context: CliContext, work: () => Promise<number>): Promise<number> {
+export async function untilInterrupt(
+  context: CliContext,
+  work: () => Promise<number>,
+  describeProgress?: () => string | undefined,
+): Promise<number> {
   let unsubscribe = (): void => {}
   let isInterrupted = false
   const interrupted = new Promise<number>((resolve) => {
     unsubscribe = context.onInterrupt(() => {
       if (isInterrupted) return context.exit(exit.interrupted)
       isInterrupted = true
-      printLine(context.stderr, 'stopped; what is printed above stands')
+      printLine(context.stderr, `stopped; ${describeProgress?.() ?? 'what is printed above stands'}`)
       resolve(exit.interrupted)
     })
   })

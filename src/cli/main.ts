@@ -14,10 +14,10 @@ import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import type { LabStart } from './commands/interactive-lab.ts'
 import { type CliContext, printLine, withWorkflowGuard } from './context.ts'
 import { normaliseDashes } from './flags/dash-normalisation.ts'
-import { addDebugFlags } from './flags/debug-flags.ts'
+import { flagValue } from './flags/flag-value.ts'
 import { modeFromFlag } from './flags/mode-flag.ts'
 import { detectSwallowedFlags } from './flags/npm-swallowed-flags.ts'
-import { addSimFlags, mayNameSettings } from './flags/sim-flags.ts'
+import { excludedSimFlags } from './flags/sim-flags.ts'
 import { lazyModules } from './lazy-modules.ts'
 import { connectToContext } from './output/commander-output.ts'
 import { standardStreams, whenFlushed } from './output/non-blocking-streams.ts'
@@ -25,11 +25,8 @@ import { buildProgram } from './program.ts'
 import { unknownWordMessage } from './spelling-suggestions.ts'
 import { onStopSignal } from './stop-signals.ts'
 
-/** The subcommands that take a mode's settings as flags, each with the function that adds its own flags. */
-const SETTING_FLAG_COMMANDS = new Map([
-  ['sim', addSimFlags],
-  ['debug', addDebugFlags],
-])
+/** The subcommands that take a mode's settings as flags. */
+const SETTING_FLAG_COMMANDS = new Set(['sim', 'debug'])
 
 /** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
 export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
@@ -54,15 +51,14 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   const isSubcommand = first !== '' && !first.startsWith('-')
   if (first === 'help') return dispatch([...argv.slice(1, 2), '--help'], context)
   if (first === 'maelstrom') return (await import('./commands/maelstrom.ts')).maelstromCommand(context, argv.slice(1))
-  const start =
-    !isSubcommand || (SETTING_FLAG_COMMANDS.has(first) && mayNameSettings(argv, SETTING_FLAG_COMMANDS.get(first)))
-      ? await labStartOf(argv)
-      : null
+  const start = isSubcommand ? await subcommandStartOf(first, argv) : await labStartOf(argv)
   let code: number = exit.passed
   const done = (result: number): void => {
     code = result
   }
-  const program = buildProgram({ context, start, done })
+  const asksForHelp = argv.includes('--help') || argv.includes('-h')
+  const benchNames = first === 'bench' && asksForHelp ? (await import('../bench/bench-command.ts')).BENCH_NAMES : []
+  const { program, settingFlags } = buildProgram({ context, start, benchNames, done })
   const subcommands = [...program.commands.map((command) => command.name()), 'help']
   if (isSubcommand && !subcommands.includes(first)) throw new UsageError(unknownCommandMessage(first, subcommands))
   if (!isSubcommand && flagValue('--app', argv) !== null && !program.options.some(({ long }) => long === '--app'))
@@ -72,7 +68,10 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
     if (command !== program) rejectFlagsBeforeCommand(command, program)
     checkWorkingDirectory()
   })
-  await program.parseAsync(argv, { from: 'user' })
+  const excluded = first === 'sim' ? excludedSimFlags(argv) : []
+  const resolved = settingFlags.get(isSubcommand ? first : program.name())?.resolveClashes(argv, excluded)
+  for (const warning of resolved?.warnings ?? []) printLine(context.stderr, `splitbrain: ${warning}`)
+  await program.parseAsync(resolved?.argv ?? argv, { from: 'user' })
   return code
 }
 
@@ -102,18 +101,22 @@ function checkWorkingDirectory(): void {
   }
 }
 
-/** Reads a flag's last value before full parsing. This is needed because the mode determines which other flags exist. */
-function flagValue(flag: string, argv: readonly string[]): string | null {
-  const at = argv.findLastIndex((word) => word === flag || word.startsWith(`${flag}=`))
-  if (at < 0) return null
-  const word = argv[at] ?? ''
-  return word.includes('=') ? word.slice(flag.length + 1) : (argv[at + 1] ?? '')
+/** Loads the mode if the subcommand takes its settings. */
+async function subcommandStartOf(name: string, argv: readonly string[]): Promise<LabStart | null> {
+  if (!SETTING_FLAG_COMMANDS.has(name)) return null
+  try {
+    return { mode: await modeFromFlag(flagValue('--mode', argv) ?? DEFAULT_MODE) }
+  } catch (error) {
+    // A submission may load only beside the files of its exercise. The stage loads it there, and reports its errors.
+    if (flagValue('--stage', argv) !== null) return null
+    throw error
+  }
 }
 
 /** Loads the mode, and looks up the run named by `--resume`, which determines the mode unless `--mode` is given. */
 async function labStartOf(argv: readonly string[]): Promise<LabStart> {
   const [name, run] = [flagValue('--mode', argv), flagValue('--resume', argv)]
-  if (!run || SETTING_FLAG_COMMANDS.has(argv[0] ?? '')) return { mode: await modeFromFlag(name ?? DEFAULT_MODE) }
+  if (!run) return { mode: await modeFromFlag(name ?? DEFAULT_MODE) }
   const { loadRecordedRun, modeToResume } = await import('../lab/resume/recorded-run-loader.ts')
   const recorded = await loadRecordedRun(resolve(flagValue('--folder', argv) ?? '.'), run)
   const resumedNodes = [...recorded.members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds)

@@ -14,7 +14,8 @@ import { addExploreFlags } from './flags/explore-flags.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
 import { addRunFlags } from './flags/run-flags.ts'
 import { addPlayFlags, addReplayFlags, addTopFlags } from './flags/screen-flags.ts'
-import { addSettingFlags, addSimFlags } from './flags/sim-flags.ts'
+import { SettingFlags } from './flags/setting-flags.ts'
+import { addSimFlags } from './flags/sim-flags.ts'
 
 function modeHelp(kind: ModeEntry['kind']): string[] {
   return modeTable.filter((entry) => entry.kind === kind).map(({ name, summary }) => `  splitbrain --mode ${name.padEnd(15)} ${summary}`)
@@ -84,25 +85,34 @@ export interface ProgramOptions {
   readonly context: CliContext
   /** Null for a subcommand that has no flags for a mode's settings. */
   readonly start: LabStart | null
+  /** For the help of `bench`. Other commands leave them out, since the benchmarks are slow to load. */
+  readonly benchNames?: readonly string[]
   done(code: number): void
 }
 
-export function buildProgram(parts: ProgramOptions): Command {
+export interface BuiltProgram {
+  readonly program: Command
+  /** By the name of each command that takes settings. */
+  readonly settingFlags: ReadonlyMap<string, SettingFlags>
+}
+
+export function buildProgram(parts: ProgramOptions): BuiltProgram {
   const { context, start, done } = parts
   const program = new Command('splitbrain').version(packageVersion()).enablePositionalOptions().helpCommand(false)
-  if (start !== null) addLabFlags(program, start.mode)
+  const settingFlags = new Map<string, SettingFlags>()
+  if (start !== null) settingFlags.set(program.name(), addLabFlags(program, start.mode))
   const fullHelp = program.createHelp()
-  program.option('--help-flags', 'every flag of the lab')
   program.configureHelp({ formatHelp: (command, helper) => (command.parent === null ? ROOT_HELP : fullHelp.formatHelp(command, helper)) })
   program.addHelpText('afterAll', invocationNote())
   program.action(async () => {
-    if (start !== null && program.opts().helpFlags !== true) return done(await openLabCommand(context, program, start))
+    const settings = settingFlags.get(program.name())?.values
+    if (start !== null && program.opts().helpFlags !== true) return done(await openLabCommand(context, program, start, settings))
     context.stdout.write(fullHelp.formatHelp(program, fullHelp))
     done(0)
   })
   addLabCommands(program, parts)
-  addVerificationCommands(program, parts)
-  return program
+  addVerificationCommands(program, parts, settingFlags)
+  return { program, settingFlags }
 }
 
 function addLabCommands(program: Command, { context, done }: ProgramOptions): void {
@@ -172,7 +182,11 @@ function addNames(text: string, earlier: readonly string[] = []): readonly strin
   return [...earlier, ...text.split(',').map((name) => name.trim())]
 }
 
-function addVerificationCommands(program: Command, { context, done, start }: ProgramOptions): void {
+function addVerificationCommands(
+  program: Command,
+  { context, done, start, benchNames = [] }: ProgramOptions,
+  settingFlags: Map<string, SettingFlags>,
+): void {
   program
     .command('check')
     .description('judge a recorded history')
@@ -195,13 +209,15 @@ function addVerificationCommands(program: Command, { context, done, start }: Pro
   addSimFlags(sim)
   // The simulation of a core mode chooses the settings itself.
   const takesSettings = start !== null && (usesProtocolApi(start.mode) || !isMachineMode(start.mode))
-  const readSettings = addSettingFlags(sim, takesSettings ? start.mode.settings : [])
-  sim.action(async () => done(await (await import('./commands/sim.ts')).simCommand(context, sim, readSettings())))
+  const simSettings = new SettingFlags(sim, takesSettings ? start.mode.settings : [])
+  settingFlags.set(sim.name(), simSettings)
+  sim.action(async () => done(await (await import('./commands/sim.ts')).simCommand(context, sim, simSettings.values, start?.mode)))
   const debug = program.command('debug').description('step through a simulated run, and make other choices')
   addDebugFlags(debug)
-  const readDebugSettings = addSettingFlags(debug, start?.mode.settings ?? [])
+  const debugSettings = new SettingFlags(debug, start?.mode.settings ?? [])
+  settingFlags.set(debug.name(), debugSettings)
   debug.action(async (saved: string | undefined) =>
-    done(await (await import('./commands/debug.ts')).debugCommand(context, saved, debug.opts(), readDebugSettings())),
+    done(await (await import('./commands/debug.ts')).debugCommand(context, saved, debug.opts(), debugSettings.values, start?.mode)),
   )
   const explore = program.command('explore').description('search every interleaving of your own protocol, within bounds')
   addExploreFlags(explore)
@@ -210,10 +226,8 @@ function addVerificationCommands(program: Command, { context, done, start }: Pro
   program.command('maelstrom').description('test nodes in any language, as Maelstrom does')
   program
     .command('bench')
-    .description(
-      'measure: start, failover, udp-relay, floor, raft, dynamo, sharded, jobs, nodes, screen, maelstrom, relay, servers, explore, shrink, shrink-full, transactions, sim, search, search-full',
-    )
-    .argument('[names...]')
+    .description('measure how fast it is on this machine')
+    .argument('[names...]', benchNames.join(', '))
     .action(async (names: readonly string[]) => {
       const print = (text: string): void => printLine(context.stdout, text)
       done(await untilInterrupt(context, () => context.modules.bench(names, print)))

@@ -95,7 +95,7 @@ describe('help and version', () => {
   it('list every mode and every command', async () => {
     const { stdout } = await cli(['--help'])
     for (const mode of MODE_NAMES) expect(stdout).toContain(mode === 'raft' ? 'Raft' : `--mode ${mode} `)
-    const { commands } = buildProgram({ context: testContext().context, start: null, done: () => {} })
+    const { commands } = buildProgram({ context: testContext().context, start: null, done: () => {} }).program
     for (const command of commands) expect(stdout).toContain(`  splitbrain ${command.name()} `)
   })
 
@@ -264,9 +264,9 @@ it.each(['--all-bugs', '--mutants'])('sim %s runs every deliberate bug', async (
 
 describe('ctrl-c', () => {
   it.each([
-    ['sim', ['sim', '--seeds', '1..1000']],
-    ['bench', ['bench', 'start']],
-  ])('ends %s with exit code 130 and a one-line message', async (_, argv) => {
+    ['sim', ['sim', '--seeds', '1..1000'], 'no seed has ended'],
+    ['bench', ['bench', 'start'], 'what is printed above stands'],
+  ])('ends %s with exit code 130 and a one-line message', async (_, argv, progress) => {
     const never = (): Promise<number> => new Promise(() => {})
     const test = testContext({ simulate: never, bench: never })
     const ended = main(argv, test.context)
@@ -275,7 +275,7 @@ describe('ctrl-c', () => {
       expect(test.stderr).not.toBe('')
     })
     expect(await ended).toBe(130)
-    expect(test.stderr).toBe('stopped; what is printed above stands\n')
+    expect(test.stderr).toBe(`stopped; ${progress}\n`)
     // A second signal must leave through `exit`, whose handlers remove temporary folders.
     expect(test.exits).toEqual([])
     test.interrupt()

@@ -1,5 +1,6 @@
 /** Generates the reference of the command line from the commander program. */
 import { Command, type Option } from 'commander'
+import { BENCH_NAMES } from '../../src/bench/bench-command.ts'
 import type { CliContext } from '../../src/cli/context.ts'
 import { addMaelstromTestFlags } from '../../src/cli/maelstrom/test-flags.ts'
 import { buildProgram } from '../../src/cli/program.ts'
@@ -21,7 +22,7 @@ const EXIT_MEANINGS: Record<keyof typeof exit, string> = {
 
 export function cliReference(defaultMode: Mode): string {
   // Only the actions use the context, and none runs here.
-  const program = buildProgram({ context: {} as CliContext, start: { mode: defaultMode }, done: () => {} })
+  const { program } = buildProgram({ context: {} as CliContext, start: { mode: defaultMode }, benchNames: BENCH_NAMES, done: () => {} })
   // The page of settings lists these flags.
   const settingFlags = defaultMode.settings.map(({ name }) => `--${name}`)
   const labSettingFlags = [...settingFlags, '--sync', '--preset', '--bug', '--bug-on']

@@ -11,7 +11,7 @@ import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import { loadSchedule } from '../../modes/load-schedule.ts'
 import { withSimulation } from '../../modes/load-simulation.ts'
 import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
-import type { Settings } from '../../protocol/mode.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
 import { exit, exitOfError } from '../../report/exit-codes.ts'
 import { overrideProblem } from '../../sim/cli/sim-command.ts'
 import { namesOwnScenario, noScheduleMessage, scheduleOfDirectedScenario } from '../../sim/schedule/directed-schedule.ts'
@@ -30,9 +30,10 @@ export async function debugCommand(
   saved: string | undefined,
   flags: DebugFlags,
   settings?: Settings,
+  loadedMode?: Mode,
 ): Promise<number> {
   const { terminal, env } = context
-  const opened = await open(context, await targetOf(saved, flags, settings), flags.minimise === true)
+  const opened = await open(context, await targetOf(saved, flags, settings, loadedMode), flags.minimise === true)
   if (opened === null) return exit.interrupted
   if (terminal === null || usesScreenReader(env)) return untilInterrupt(context, () => runLines(context, opened))
   const [{ runScreen }, { DebugScreen }] = await Promise.all([
@@ -44,14 +45,19 @@ export async function debugCommand(
   return flushAfterScreen(context, terminal.output, code)
 }
 
-async function targetOf(saved: string | undefined, flags: DebugFlags, settings: Settings | undefined): Promise<DebugTarget> {
+async function targetOf(
+  saved: string | undefined,
+  flags: DebugFlags,
+  settings: Settings | undefined,
+  loadedMode?: Mode,
+): Promise<DebugTarget> {
   const { nodes, scenario, bug = 'none' } = flags
   if (saved !== undefined) {
     const [name] = Object.entries({ seed: flags.seed, nodes, scenario, ...settings }).find(([, value]) => value !== undefined) ?? []
     if (name !== undefined) throw new UsageError(`${saved} has its own cluster; leave out --${name}`)
     return { kind: 'saved', ...(await loadSchedule(saved, flags)) }
   }
-  const given = await modeFromFlag(flags.mode ?? DEFAULT_MODE)
+  const given = loadedMode ?? (await modeFromFlag(flags.mode ?? DEFAULT_MODE))
   if (!isMachineMode(given)) throw new UsageError(needsMachinesMessage(given, 'the debugger'))
   const overrides = { nodes, settings, scenario }
   const mode = await withSimulation(given, overrides)

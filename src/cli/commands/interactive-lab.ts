@@ -5,12 +5,13 @@ import { emptyScene, type Scene } from '../../events/scene/scene.ts'
 import { allSettings, clusterSetupOf } from '../../lab/language/setting-parser.ts'
 import type { LabRequest } from '../../lab/open-lab.ts'
 import { MODE_NAMES } from '../../modes/mode-table.ts'
-import type { Mode } from '../../protocol/mode.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
 import { exit } from '../../report/exit-codes.ts'
 import type { LabPort } from '../../tui/session/lab-interface.ts'
 import { withTheme } from '../../tui/style/theme.ts'
 import { type CliContext, printLine, usesScreenReader } from '../context.ts'
 import { parseNodeCount, parseSeedFlag } from '../flags/number-parsers.ts'
+import { SettingFlags } from '../flags/setting-flags.ts'
 import { addFolderFlag, addThemeFlag, baseDirOption, type FolderFlag, parseNonEmptyPath, type ThemeFlag } from '../flags/shared-flags.ts'
 import { readLines } from '../input-lines.ts'
 import { flushAfterScreen } from '../output/non-blocking-streams.ts'
@@ -28,13 +29,13 @@ interface LabFlags extends FolderFlag, ThemeFlag {
   readonly seed?: string
   readonly plain?: true
   readonly resume?: string
-  readonly [setting: string]: unknown
 }
 
-const BUILT_IN_FLAGS = ['mode', 'nodes', 'seed', 'plain', 'folder', 'resume', 'theme', 'help', 'version']
+/** The general settings that have a flag with a parser of its own. */
+const OWN_FLAG_SETTINGS = ['mode', 'nodes', 'seed']
 
 /** Adds the lab's flags. Every mode setting becomes a flag, so `--pre-vote off` equals `pre-vote: off` in a lab file. */
-export function addLabFlags(program: Command, mode: Mode): void {
+export function addLabFlags(program: Command, mode: Mode): SettingFlags {
   program
     .option(
       '--mode <name>',
@@ -51,31 +52,20 @@ export function addLabFlags(program: Command, mode: Mode): void {
     )
   addFolderFlag(program)
   addThemeFlag(program)
-  for (const { name, kind, choices, defaultValue: fallback, help } of allSettings(mode)) {
-    if (BUILT_IN_FLAGS.includes(name)) continue
-    const values = kind === 'on-off' ? ['on', 'off'] : (choices ?? [])
-    // List a setting's possible values beside its flag only if they are few. A long list would widen the flag column and push all
-    // descriptions off the screen, so it goes in the description.
-    const isShort = values.length > 0 && values.length <= 3
-    const list = isShort || values.length === 0 ? '' : `: ${values.join(', ')}`
-    program.option(`--${name} <${isShort ? values.join('|') : kind}>`, `${help}${list} (${fallback})`)
-  }
+  program.option('--help-flags', 'every flag of the lab')
+  const settings = allSettings(mode).filter(({ name }) => !OWN_FLAG_SETTINGS.includes(name))
+  // Opening the lab checks the values.
+  return new SettingFlags(program, settings, { defersCheck: true })
 }
 
-function toRequest(flags: LabFlags, program: Command): LabRequest {
-  const settings: Record<string, string> = {}
-  for (const option of program.options) {
-    const name = option.name()
-    const value = flags[option.attributeName()]
-    if (!BUILT_IN_FLAGS.includes(name) && typeof value === 'string') settings[name] = value
-  }
+function toRequest(flags: LabFlags, settings: Settings): LabRequest {
   const { mode, nodes, seed, resume } = flags
   return { mode, nodes, seed: seed === undefined ? undefined : Number(seed), settings, resume, ...baseDirOption(flags) }
 }
 
-export async function openLabCommand(context: CliContext, program: Command, start: LabStart): Promise<number> {
+export async function openLabCommand(context: CliContext, program: Command, start: LabStart, settings: Settings = {}): Promise<number> {
   const flags = program.opts<LabFlags>()
-  const request = toRequest(flags, program)
+  const request = toRequest(flags, settings)
   const open = (): Promise<LabPort> => context.modules.openLab(request, start.mode)
   const locals = new Map([['labs', async () => (await import('./list-labs.ts')).bundledLabLines(context)]])
   if (context.terminal !== null && flags.plain !== true && !usesScreenReader(context.env)) {

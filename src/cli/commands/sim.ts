@@ -6,6 +6,7 @@ import type { RunDescription } from '../../events/simulated-run-data.ts'
 import { loadSchedule } from '../../modes/load-schedule.ts'
 import { loadSimulatedMode, withSimulation } from '../../modes/load-simulation.ts'
 import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
 import { exit } from '../../report/exit-codes.ts'
 import { checkOutFolder, saveRun } from '../../report/recording/simulated-run-writer.ts'
 import { runScheduleCommand } from '../../sim/cli/schedule-command.ts'
@@ -19,7 +20,7 @@ import { ProgressLine } from '../output/progress-line.ts'
 const NOT_FOR_SEARCH = ['trace', 'allBugs', 'coverage', 'scenario', 'transcript'] as const
 const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save']
 
-export async function simCommand(context: CliContext, sim: Command, settings?: Readonly<Record<string, string>>): Promise<number> {
+export async function simCommand(context: CliContext, sim: Command, settings?: Settings, loadedMode?: Mode): Promise<number> {
   const flags = sim.opts<SimFlags>()
   const { transcript, bug, nodes, scenario, out, save, json, jobs, shard, trace = false, minimise = false, allBugs = false } = flags
   const print = (text: string): void => printLine(flags.json === '-' ? context.stderr : context.stdout, text)
@@ -64,8 +65,9 @@ export async function simCommand(context: CliContext, sim: Command, settings?: R
     sim.error(`error: --${out === undefined ? 'save' : 'out'} saves one seed; use --bug NAME in place of --all-bugs`)
   checkOutputs()
   const progress = new ProgressLine(context, false)
+  let seedsSoFar = isPlainRange ? 'no seed has ended' : undefined
   const simulate = async (signal?: AbortSignal): Promise<number> => {
-    const mode = await modeFromFlag(modeName)
+    const mode = loadedMode !== undefined && flags.stage === undefined ? loadedMode : await modeFromFlag(modeName)
     if (!isMachineMode(mode)) {
       print(`sim: ${needsMachinesMessage(mode, 'the simulator')}`)
       return exit.usage
@@ -78,6 +80,9 @@ export async function simCommand(context: CliContext, sim: Command, settings?: R
         progress.end()
         print(text)
       },
+      onSeedsDone: (text) => {
+        seedsSoFar = text
+      },
       search: flags.for === undefined ? undefined : { limitMs: flags.for, signal, showProgress: (text) => progress.show(text) },
       minimiseLimits: {
         ...{ limitMs: flags.minimiseTime, signal },
@@ -89,6 +94,6 @@ export async function simCommand(context: CliContext, sim: Command, settings?: R
       onReport: json === undefined ? undefined : (report) => writeOutputOrPrint(context, json, `${JSON.stringify(report, null, 2)}\n`),
     })
   }
-  if (!minimise && flags.for === undefined) return untilInterrupt(context, simulate)
+  if (!minimise && flags.for === undefined) return untilInterrupt(context, simulate, () => seedsSoFar)
   return withStopSignal(progress.context, simulate).finally(() => progress.end())
 }

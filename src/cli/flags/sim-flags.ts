@@ -1,9 +1,10 @@
 /** Flags of `splitbrain sim`. */
-import { Command, InvalidArgumentError, Option } from 'commander'
-import { checkSetting, type Setting } from '../../lab/language/setting-parser.ts'
+import { type Command, Option } from 'commander'
 import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
+import { parseSeedRange } from '../../util/seed-range.ts'
 import { parseTime } from './explore-flags.ts'
+import { flagValue } from './flag-value.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parseSeedRangeFlag } from './number-parsers.ts'
 import { parseSchedulePath } from './shared-flags.ts'
 
@@ -62,26 +63,15 @@ export function addSimFlags(command: Command): void {
     .addOption(new Option('--mutants', 'the earlier name of --all-bugs').implies({ allBugs: true }))
 }
 
-const hasFlag = ({ options }: Command, flag: string): boolean => options.some(({ long }) => long === flag)
-
-/** Whether the arguments have a flag that the command itself lacks. The mode must then be loaded first, since it may be one of its settings. */
-export function mayNameSettings(argv: readonly string[], addFlags = addSimFlags): boolean {
-  const command = new Command()
-  addFlags(command)
-  return argv.some((word) => word.startsWith('--') && !hasFlag(command, word.replace(/=.*/s, '')))
-}
-
-/** Adds a flag for each of a protocol's settings. Returns a function that gives the parsed values, or undefined if there are none. */
-export function addSettingFlags(command: Command, settings: readonly Setting[]): () => Record<string, string> | undefined {
-  let given: Record<string, string> | undefined
-  for (const { name, kind, help } of settings) {
-    if (hasFlag(command, `--${name}`)) continue
-    command.option(`--${name} <${kind}>`, help, (text) => {
-      const checked = checkSetting(settings, name, text)
-      if (!checked.ok) throw new InvalidArgumentError(checked.error.message)
-      given = { ...given, [name]: checked.value }
-      return checked.value
-    })
-  }
-  return () => given
+/** Returns the flags that `sim` would refuse beside the other arguments. If one of them is there, it can only be a setting. */
+export function excludedSimFlags(argv: readonly string[]): string[] {
+  const has = (...flags: string[]): boolean => flags.some((flag) => flagValue(flag, argv) !== null)
+  const [first, last] = parseSeedRange(flagValue('--seeds', argv) ?? '') ?? []
+  const isRange = first !== last
+  const runsAllBugs = has('--all-bugs', '--mutants')
+  const excluded: string[] = []
+  if (runsAllBugs || has('--seeds', '--stage', '--for')) excluded.push('--schedule')
+  if (runsAllBugs || isRange || has('--trace', '--coverage', '--scenario')) excluded.push('--for')
+  if (isRange) excluded.push('--minimise-time')
+  return excluded
 }

@@ -51,7 +51,7 @@ function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): v
   const settings = Object.fromEntries(
     given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value]),
   )
-  const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${value}`)
+  const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${shellQuote(value)}`)
   const nowNs = run.clock.nowNs()
   const events = run.events.recent()
   writeResultFile(run.folder.path, 'session', {

@@ -2,7 +2,7 @@
 
 import { relative } from 'node:path'
 import type { Mode } from '../../protocol/mode.ts'
-import { shellQuote } from '../../util/io/command-hint.ts'
+import { setFlag, shellQuote } from '../../util/io/command-hint.ts'
 import type { SimOverrides } from '../simulation.ts'
 
 export interface SeedChoice extends SimOverrides {
@@ -15,11 +15,13 @@ export function replayCommandLine(
   seed: number,
   command: 'sim' | 'debug' = 'sim',
 ): string {
-  const overrides = Object.entries({ nodes, ...settings, scenario }).map(([name, value]) =>
-    value === undefined ? '' : ` --${name} ${shellQuote(String(value))}`,
-  )
-  const flags = `${overrides.join('')} ${command === 'sim' ? '--seeds' : '--seed'} ${seed}${bug === undefined ? '' : ` --bug ${shellQuote(bug)}`}`
-  return `splitbrain ${command} --mode ${mode.source === undefined ? mode.name : shellQuote(shortPath(mode.source.path))}${flags}`
+  const words = [`splitbrain ${command} --mode`, mode.source === undefined ? mode.name : shellQuote(shortPath(mode.source.path))]
+  if (nodes !== undefined) words.push(`--nodes ${nodes}`)
+  for (const [name, value] of Object.entries(settings ?? {})) words.push(setFlag(name, value))
+  if (scenario !== undefined) words.push(`--scenario ${shellQuote(scenario)}`)
+  words.push(`${command === 'sim' ? '--seeds' : '--seed'} ${seed}`)
+  if (bug !== undefined) words.push(`--bug ${shellQuote(bug)}`)
+  return words.join(' ')
 }
 
 function shortPath(path: string): string {

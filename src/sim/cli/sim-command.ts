@@ -36,6 +36,8 @@ export interface SimCommandArgs extends SaveArgs {
   readonly coverage?: boolean
   readonly shard?: CiSlice | undefined
   readonly onReport?: ((report: SimReport) => void) | undefined
+  /** Receives the counts so far whenever seeds of a range end, for the message after ctrl-c. */
+  readonly onSeedsDone?: (text: string) => void
   readonly workerFile?: string
 }
 
@@ -96,6 +98,8 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     await saveSeed(args, from)
     return code
   }
+  const total = to - from + 1
+  const printProgress = createProgressPrinter(print, total)
   const summary = await runSeeds({
     mode,
     from,
@@ -104,7 +108,10 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     ...(args.bug !== undefined && { bug: args.bug, maxInvalid: 1 }),
     ...(args.jobs !== undefined && { jobs: args.jobs }),
     ...(args.workerFile !== undefined && { workerFile: args.workerFile }),
-    onProgress: createProgressPrinter(print, to - from + 1),
+    onProgress: (done, invalid, valid) => {
+      printProgress(done, invalid)
+      args.onSeedsDone?.(`${done} of ${total} seeds ran: ${valid} valid, ${invalid.length} invalid${formatSeedList(invalid)}`)
+    },
   })
   const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
   args.onReport?.(simReport)
@@ -117,6 +124,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   for (const line of formatSummary(summary)) print(line)
+  if (simExitCode(summary) === UNKNOWN) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
   if (args.shard === undefined) return VIOLATION_FOUND
   print('sim: these are only some of the seeds; splitbrain join adds up the parts, and judges their coverage')
@@ -174,6 +182,12 @@ function printViolation(args: SimCommandArgs, result: SimResult, isFirst: boolea
   print(`again: ${commandHint(`${replayCommand} --trace`)}`)
   print(`smaller: ${commandHint(`${replayCommand} --minimise`)}`)
   print(`step by step: ${commandHint(replayCommandLine(args, seed, 'debug'))}`)
+}
+
+function explainThinSeeds(args: SimCommandArgs, { thin: [first] }: SeedRangeSummary): void {
+  if (first === undefined) return
+  args.print('sim: a thin seed proves nothing, because too few operations succeeded, or no read did')
+  args.print(`see one: ${commandHint(`${replayCommandLine(args, first)} --trace`)}`)
 }
 
 function formatSummary({ done, valid, invalid, thin, unknown, seconds, totals }: SeedRangeSummary): string[] {

@@ -29,7 +29,7 @@ export interface SeedRange extends SimOverrides {
    */
   readonly idleWorkers?: Worker[]
   /** Called as seeds finish, with the number done and the seeds that have failed so far. */
-  onProgress?(done: number, invalid: readonly number[]): void
+  onProgress?(done: number, invalid: readonly number[], valid: number): void
 }
 
 const COUNTS = ['virtualMs', 'steps', 'messages', 'crashes', 'powerCuts', 'opsOk', 'opsFail', 'opsInfo', 'faults'] as const
@@ -74,6 +74,7 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   const invalid: number[] = []
   // A search for the first failure would waste the rest of a batch.
   const seedsPerJob = maxInvalid === 1 ? 1 : SEEDS_PER_JOB
+  let valid = 0
   let next = from
   let isFound = false
   const nextJob = (): SeedJob | null => {
@@ -85,10 +86,11 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   const onResults = (batch: readonly SimResult[]): void => {
     for (const result of batch) {
       results.push(result)
+      if (result.verdict === 'valid') valid++
       if (result.verdict === 'invalid') invalid.push(result.seed)
       if (range.wantedRule !== undefined && result.violation?.invariant === range.wantedRule) isFound = true
     }
-    range.onProgress?.(results.length, invalid)
+    range.onProgress?.(results.length, invalid, valid)
   }
   await Promise.all(Array.from({ length: jobs }, () => runWorker(range, nextJob, onResults)))
   return summarize(results, (performance.now() - started) / 1000)

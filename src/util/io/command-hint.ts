@@ -55,3 +55,8 @@ function programOf({ script, folder, path }: ProcessInvocation): string {
 export function shellQuote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
 }
+
+/** Formats a setting for a command line, in the spelling that no present or future flag can clash with. */
+export function setFlag(name: string, value: string): string {
+  return `--set ${name}=${shellQuote(value)}`
+}
