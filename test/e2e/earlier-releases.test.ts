@@ -1,0 +1,64 @@
+/** Runs the command lines of each earlier release on its programs and stored files. See `fixtures/releases/README.md`. */
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
+import { execa } from 'execa'
+import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { COMMAND, freshFolder, ROOT } from './built-cli-runner.ts'
+
+interface CommandCase {
+  /** A line for the shell. */
+  readonly run: string
+  readonly exit?: number
+  /** Texts that standard output or standard error must contain. */
+  readonly prints?: readonly string[]
+  /** A JSON file of the release. The `out.json` that the command writes must have all its fields, with the same types. */
+  readonly fieldsOf?: string
+}
+
+const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
+/** The items of these lists depend on how busy the machine is, so only the lists themselves are compared. */
+const TIMING_DEPENDENT_ITEM = /\.(events|stalls|ribbon)\[\]/
+const releases = readdirSync(RELEASES, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
+
+/** Copies the files of a release into a project that has today's package installed. */
+function upgradedProject(release: string): string {
+  const folder = freshFolder()
+  cpSync(join(RELEASES, release), folder, { recursive: true })
+  mkdirSync(join(folder, 'node_modules', '.bin'), { recursive: true })
+  symlinkSync(ROOT, join(folder, 'node_modules', 'splitbrain'))
+  symlinkSync(COMMAND, join(folder, 'node_modules', '.bin', 'splitbrain'))
+  return folder
+}
+
+/** Lists the fields of a JSON value, such as `.suites[].seed: string`. A null says nothing about the type. */
+function fieldsIn(value: unknown, path = ''): string[] {
+  if (TIMING_DEPENDENT_ITEM.test(path)) return []
+  if (value === null) return [path]
+  if (Array.isArray(value)) return [path, `${path}: array`, ...value.flatMap((item) => fieldsIn(item, `${path}[]`))]
+  const inner = typeof value === 'object' ? Object.entries(value).flatMap(([name, item]) => fieldsIn(item, `${path}.${name}`)) : []
+  return [path, `${path}: ${typeof value}`, ...inner]
+}
+
+describe.concurrent.each(releases)('release %s', (release) => {
+  const cases: CommandCase[] = parse(readFileSync(join(RELEASES, release, 'commands.yaml'), 'utf8'))
+  for (const { run, exit = 0, prints = [], fieldsOf } of cases)
+    test(run, { concurrent: false }, async () => {
+      const cwd = upgradedProject(release)
+      const PATH = [join(cwd, 'node_modules', '.bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
+      const { exitCode, all } = await execa('sh', ['-c', run], {
+        cwd,
+        env: { PATH },
+        input: '',
+        all: true,
+        reject: false,
+        stripFinalNewline: false,
+      })
+      expect(exitCode, all).toBe(exit)
+      for (const text of prints) expect(all).toContain(text)
+      if (fieldsOf === undefined) return
+      const readFields = (file: string): string[] => fieldsIn(JSON.parse(readFileSync(join(cwd, file), 'utf8')))
+      const today = readFields('out.json')
+      expect(readFields(fieldsOf).filter((field) => !today.includes(field))).toEqual([])
+    })
+})
