@@ -1,52 +1,58 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { constantExports } from './test/constant-exports.ts'
-import { fullRoundFiles } from './test/full-round-files.ts'
-import { isolatedFiles } from './test/isolated-files.ts'
 
-/** Tests of code that starts no lab. They are CPU-bound, and run apart from the tests with real processes. */
-const pure = [
-  'protocol',
-  'models',
-  'modes',
-  'user-protocol',
-  'runtime/node',
-  'history',
-  'checkers',
-  'events',
-  'report',
-  'tui',
-  'lab/language',
-  'course/lessons',
-  'sim',
-].map((folder) => `test/${folder}/**/*.test.{ts,tsx}`)
-
-const leftOut = process.env.SPLITBRAIN_ROUND === 'short' ? fullRoundFiles : []
-const isolated = isolatedFiles.filter((file) => !file.startsWith('test/slow/') && !leftOut.includes(file))
+const MINUTE_MS = 60_000
 
 export default defineConfig({
   plugins: [constantExports],
   resolve: { alias: { 'splitbrain/protocol': join(import.meta.dirname, 'src/protocol/public/index.ts') } },
   test: {
     globalSetup: 'test/scratch.ts',
-    // All projects share one cache of transformed sources, in node_modules. Without it each project transforms them again.
+    setupFiles: 'test/restore-worker.ts',
+    isolate: false,
+    // All projects share one cache of transformed sources, in node_modules.
     experimental: { fsModuleCache: true },
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
-    // Real clusters mostly wait: three at once keep two cores busy.
-    maxWorkers: 3,
+    testTimeout: MINUTE_MS,
+    hookTimeout: 2 * MINUTE_MS,
+    // More concurrent clusters than this stall each other on two cores.
+    maxConcurrency: 2,
+    tags: [{ name: 'deep', description: 'Further cases of a feature, which `npm test` leaves out.', timeout: 10 * MINUTE_MS }],
+    // Each project has its own groupOrder, so that real clusters never run beside CPU-bound tests.
     projects: [
-      { extends: true, test: { name: 'pure', include: pure, exclude: [...isolated, ...leftOut], isolate: false } },
       {
         extends: true,
         test: {
-          name: 'real',
+          // Tests that start no process and open no socket.
+          name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/slow/**', ...pure, ...isolated, ...leftOut],
-          isolate: false,
+          exclude: ['test/e2e/**', 'test/soak/**'],
+          maxWorkers: '100%',
+          sequence: { groupOrder: 1 },
         },
       },
-      { extends: true, test: { name: 'isolated', include: isolated } },
+      {
+        extends: true,
+        test: {
+          // Tests with real processes, sockets, servers or terminals. They mostly wait.
+          name: 'e2e',
+          include: ['test/e2e/**/*.test.{ts,tsx}'],
+          maxWorkers: 3,
+          sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          // Tests that saturate the machine: many seeds, minutes of load, benchmarks.
+          name: 'soak',
+          include: ['test/soak/**/*.test.ts'],
+          isolate: true,
+          maxWorkers: 1,
+          testTimeout: 30 * MINUTE_MS,
+          sequence: { groupOrder: 3 },
+        },
+      },
     ],
   },
 })

@@ -1,149 +1,80 @@
-// The project's test command. `npm test` is the short round (five minutes at most on two cores), `npm run test:full` the long one.
-// Every step runs even if an earlier one failed; the last line counts them all. test/README.md explains the schedule.
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+// Runs the steps of `npm test`, or with `--full [PART…]` those of the deep round, one after the other.
+// Every step runs even if an earlier one failed; the last line counts them all.
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { execa } from 'execa'
 
-/** Random seeds of each mode in the short round. They are the first of the seeds that the full round runs. */
-const SHORT_SEEDS = { raft: 12, dynamo: 6, primary: 10, sharded: 3, jobs: 6 }
-/**
- * Random seeds of each mode in the full round, where --coverage fails if a situation never occurred. The rarest occurs in one seed of 33 in
- * primary mode, and in one of 19 in the others.
- */
-const FULL_SEEDS = { raft: 120, dynamo: 120, primary: 300, sharded: 120, jobs: 120 }
-/** The summary lists the test files that took at least this long. */
-const SLOW_FILE_MS = 10_000
-const SPLITBRAIN = [process.execPath, 'bin/splitbrain.js']
-/** A prefix for CPU-bound commands, so that they take only the time that real clusters leave. */
-const LOWEST_PRIORITY = ['nice', '-n', '19']
-
-const round = process.argv.includes('--full') ? 'full' : 'short'
-process.env.SPLITBRAIN_ROUND = round
-// No test uses TLS. With this variable Node 20 loads all certificates at startup, which triples the cost of each of thousands of starts.
-delete process.env.NODE_EXTRA_CA_CERTS
-const scratch = mkdtempSync(join(tmpdir(), 'splitbrain-test-'))
-const startedMs = Date.now()
+const isDeep = process.argv.includes('--full')
 const steps = []
-const files = []
-
-/** The path of a package's command. Starting it through npx would cost half a second more. */
-const installed = (name) => join('node_modules', '.bin', name)
-const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`
 
 /**
- * Runs a command and records its result. Its output is printed in one piece when it ends, unless it is `live`.
- * `count` returns the passed and failed tests of the command; without it, the command is one check.
+ * Runs a command and records its result. With `count`, the command's last flag takes the path of a JSON report, from which `count`
+ * returns the passed and failed tests. Without it, the command is one check.
  */
-async function step(name, [program, ...args], { count, live = process.env.SPLITBRAIN_LIVE === '1' } = {}) {
-  const atMs = Date.now()
-  console.log(`── ${name}: started`)
-  const { exitCode, cause, all } = await execa(program, args, {
-    reject: false,
-    ...(live ? { stdio: 'inherit' } : { stdin: 'ignore', all: true }),
-  })
-  const counted = count?.() ?? { passed: exitCode === 0 && count === undefined ? 1 : 0, failed: 0 }
+async function step(name, [program, ...args], count) {
+  console.log(`\n── ${name}`)
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-step-'))
+  const report = join(folder, 'report.json')
+  const options = { reject: false, preferLocal: true, stdio: 'inherit' }
+  const { exitCode, cause, durationMs } = await execa(program, count ? [...args, report] : args, options)
+  if (cause !== undefined) console.log(`cannot run ${program}: ${cause.message}`)
+  const counted = existsSync(report)
+    ? count(JSON.parse(readFileSync(report, 'utf8')))
+    : { passed: exitCode === 0 && !count ? 1 : 0, failed: 0 }
+  rmSync(folder, { recursive: true })
   // An error outside any test (an unhandled rejection, a file that does not load) fails the command without failing a test.
   const failed = counted.failed === 0 && (exitCode !== 0 || counted.passed === 0) ? 1 : counted.failed
-  const ms = Date.now() - atMs
-  const outcome = failed === 0 ? 'passed' : 'FAILED'
-  steps.push({ name, atMs, ms, outcome, passed: counted.passed, failed })
-  if (all) console.log(`\n── ${name}\n${all}`)
-  if (cause !== undefined) console.log(`cannot run ${program}: ${cause.message}`)
-  console.log(`── ${name}: ${outcome} in ${seconds(ms)}`)
+  steps.push({ name, durationMs, passed: counted.passed, failed })
 }
 
-/** Returns the path for a step's JSON report, and a `count` that applies `countReport` to it. */
-function reportOf(name, countReport) {
-  const path = join(scratch, `${name}.json`)
-  return { path, count: () => (existsSync(path) ? countReport(JSON.parse(readFileSync(path, 'utf8'))) : undefined) }
+function vitest(name, ...args) {
+  const tags = isDeep ? [] : ['--tags-filter=!deep', '--hideSkippedTests']
+  const command = ['vitest', 'run', ...args, ...tags, '--reporter=default', '--reporter=json', '--outputFile']
+  return step(name, command, (report) => ({ passed: report.numPassedTests, failed: report.numFailedTests }))
 }
 
-function vitest(name, args, { prefix = [], live } = {}) {
-  const { path, count } = reportOf(name, ({ testResults, numPassedTests, numFailedTests }) => {
-    files.push(...testResults.map((file) => ({ name: relative('.', file.name), ms: file.endTime - file.startTime })))
-    return { passed: numPassedTests, failed: numFailedTests }
-  })
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${path}`]
-  return step(name, [...prefix, installed('vitest'), 'run', ...reporters, ...args], { count, live })
+function countLabs({ suites }) {
+  // A lab is skipped as a whole if its server is not installed. SPLITBRAIN_REQUIRE_SERVERS=1 makes that a failure instead.
+  const cases = suites.flatMap((suite) => (suite.status === 'skipped' ? [] : suite.cases))
+  const passed = cases.filter(({ status }) => status === 'passed').length
+  return { passed, failed: cases.length - passed }
 }
 
-/** Runs the Vitest projects whose names begin with `project`. */
-const slowTests = (project, options) =>
-  vitest(`slow tests (${project})`, ['--config', 'test/slow/vitest.config.ts', '--project', `${project}*`], options)
-
-function labs(name, paths) {
-  const { path, count } = reportOf(name, ({ suites }) => {
-    // A lab is skipped as a whole if its server is not installed. SPLITBRAIN_REQUIRE_SERVERS=1 makes that a failure instead.
-    const cases = suites.flatMap((suite) => (suite.status === 'skipped' ? [] : suite.cases))
-    const passed = cases.filter(({ status }) => status === 'passed').length
-    return { passed, failed: cases.length - passed }
-  })
-  return step(name, [...SPLITBRAIN, 'run', ...paths, '--json', path, '--jobs', '2'], { count })
+/** Whether `dist/` is newer than all that it is built from, as it is after `npm ci`. */
+function isBuilt() {
+  const builtMs = statSync('dist/THIRD-PARTY.txt', { throwIfNoEntry: false })?.mtimeMs ?? 0
+  const sources = readdirSync('src', { recursive: true }).map((name) => join('src', name))
+  return ['package.json', 'package-lock.json', ...sources].every((path) => statSync(path).mtimeMs < builtMs)
 }
 
-/** The soak labs come first, because they take longest. `soak/long` is left out: it repeats `soak/short` for five minutes. */
-function fullRoundLabs() {
-  const soaks = readdirSync('labs/soak').filter((name) => name !== 'long.md')
-  const others = readdirSync('labs').filter((name) => name !== 'README.md' && name !== 'soak')
-  return [...soaks.map((name) => join('labs/soak', name)), ...others.map((name) => join('labs', name))]
+const PARTS = {
+  unit: () => vitest('unit', '--project=unit'),
+  e2e: () => vitest('e2e', '--project=e2e'),
+  labs: () => step('labs', [process.execPath, 'bin/splitbrain.js', 'run', 'labs', '--jobs', '2', '--json'], countLabs),
+  ...Object.fromEntries(readdirSync('test/soak').map((name) => [name, () => vitest(name, '--project=soak', `test/soak/${name}/`)])),
 }
 
-function seedStep(mode) {
-  const count = (round === 'full' ? FULL_SEEDS : SHORT_SEEDS)[mode]
-  // Both cores are busy with other steps, so a second worker would only repeat V8's warm-up.
-  const args = ['sim', '--mode', mode, '--seeds', `1..${count}`, '--jobs', '1', ...(round === 'full' ? ['--coverage'] : [])]
-  return [`${mode} in the simulator, ${count} seeds`, [...SPLITBRAIN, ...args]]
+const known = isDeep ? Object.keys(PARTS) : ['unit', 'e2e']
+const named = process.argv.slice(2).filter((word) => word !== '--full')
+const unknown = named.find((name) => !known.includes(name))
+if (unknown !== undefined) {
+  console.error(`unknown part "${unknown}". The parts are ${known.join(', ')}. For one file, use: npx vitest run FILE`)
+  process.exit(2)
 }
 
-/** The CPU-bound steps that have not begun. */
-const waiting = [
-  ['types', [installed('tsc'), '--noEmit']],
-  ['lint', [installed('biome'), 'check', '.']],
-  ...Object.keys(SHORT_SEEDS).map(seedStep),
-]
-
-async function staticChecksAndSeeds() {
-  while (waiting.length > 0) {
-    const [name, command] = waiting.shift()
-    await step(name, [...LOWEST_PRIORITY, ...command])
-  }
+if (isDeep) process.env.SPLITBRAIN_DEEP = '1'
+if (named.length === 0) {
+  await step('types', ['tsc', '--noEmit'])
+  await step('lint', ['biome', 'check', '.'])
 }
+if (!isBuilt()) await step('build', [process.execPath, 'src/build/build.mjs'])
+for (const name of named.length === 0 ? known : named) await PARTS[name]()
 
-async function slowClusterTests() {
-  // `timing` leaves about one core idle, so it runs while `compute` still has work for that core.
-  await slowTests('timing')
-  // Two steps run at once. The labs meet only `clusters`: beside `parallel` or `soaks` they would fail from stalls.
-  const queue = [() => labs('labs', fullRoundLabs()), ...['clusters', 'parallel', 'soaks'].map((project) => () => slowTests(project))]
-  const work = async () => {
-    while (queue.length > 0) await queue.shift()()
-  }
-  await Promise.all([work(), work()])
-}
-
-async function tests() {
-  await vitest('unit and end-to-end tests', [], { live: true })
-  // The labs mostly wait, so a second core is free for the steps that remain.
-  if (round === 'short') await Promise.all([labs('smoke labs', ['labs/smoke.md', 'labs/dynamo/cap.md']), staticChecksAndSeeds()])
-  else await Promise.all([slowClusterTests(), slowTests('compute', { prefix: LOWEST_PRIORITY })])
-}
-
-/** Prints the durations and the totals, and returns the number of failures. */
-function summarize() {
-  const column = (ms) => seconds(ms).padStart(9)
-  console.log('\n     took  file')
-  for (const { name, ms } of files.filter((file) => file.ms >= SLOW_FILE_MS).sort((a, b) => b.ms - a.ms))
-    console.log(`${column(ms)}  ${name}`)
-  console.log('\n    began      took  step')
-  for (const { name, atMs, ms, outcome } of steps.sort((a, b) => a.atMs - b.atMs))
-    console.log(`${column(atMs - startedMs)} ${column(ms)}  ${name}: ${outcome}`)
-  const total = (field) => steps.reduce((sum, each) => sum + each[field], 0)
-  console.log(`\n${round} round in ${((Date.now() - startedMs) / 1000).toFixed(0)} s`)
-  console.log(`${total('passed')} passed, ${total('failed')} failed`)
-  return total('failed')
-}
-
-await step('build', [process.execPath, 'src/build/build.mjs'])
-await Promise.all([tests(), staticChecksAndSeeds()])
-rmSync(scratch, { recursive: true, force: true })
-process.exitCode = summarize() === 0 ? 0 : 1
+const total = (field) => steps.reduce((sum, each) => sum + each[field], 0)
+const seconds = (ms) => `${(ms / 1000).toFixed(0).padStart(6)} s`
+console.log()
+for (const { name, durationMs, failed } of steps) console.log(`${seconds(durationMs)}  ${name}: ${failed === 0 ? 'passed' : 'FAILED'}`)
+console.log(`${seconds(total('durationMs'))}  in total`)
+console.log(`${total('passed')} passed, ${total('failed')} failed`)
+process.exitCode = total('failed') === 0 ? 0 : 1

@@ -13,6 +13,8 @@ const SERVERS = {
 
 export type ServerName = keyof typeof SERVERS
 
+export const isServerName = (name: string): name is ServerName => name in SERVERS
+
 const DEBIAN_POSTGRES = '/usr/lib/postgresql'
 
 export function isInstalled(server: ServerName): boolean {

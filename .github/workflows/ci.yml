@@ -1,9 +1,20 @@
 name: ci
-on: [push, pull_request]
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     strategy:
       matrix:
         node: [20, 22, 24]
@@ -13,9 +24,16 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: bash .ci/run
-  full:
+  deep:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 80
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [unit, e2e, labs, bench, course, growth, load, seeds]
+    env:
+      SPLITBRAIN_REQUIRE_SERVERS: 1
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -23,4 +41,12 @@ jobs:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/install-mongodb > "$RUNNER_TEMP/mongodb-folder"
-      - run: bash .ci/install-servers --full && npm ci && PATH="$PATH:$(cat "$RUNNER_TEMP/mongodb-folder")" SPLITBRAIN_REQUIRE_SERVERS=1 npm run test:full
+      - run: bash .ci/install-servers --full && npm ci
+      - run: PATH="$PATH:$(cat "$RUNNER_TEMP/mongodb-folder")" npm run test:full -- ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: runs-${{ matrix.part }}
+          path: .splitbrain/runs
+          include-hidden-files: true
+          if-no-files-found: ignore

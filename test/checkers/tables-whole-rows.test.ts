@@ -1,8 +1,10 @@
 /** Tests the `tables` checker on explicit histories, each with a final stored state that the test chooses. */
+
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { RowWriteHistory } from '../../src/models/tables/row-write-history.ts'
 import type { RecordedOperation } from '../../src/protocol/mode-specific-store.ts'
+import { repetitions } from '../depth.ts'
 import { Groups } from '../modes/sharded/tables/in-memory-groups.ts'
 import { TableHistory } from '../modes/sharded/tables/table-history.ts'
 
@@ -112,6 +114,6 @@ test('the greedy search for an order agrees with exhaustive search', () => {
       const wanted = new Map(Object.entries(last))
       return written.canProduce(wanted, { begin: 20, end: 21 }) === canEndAs(first, updates, wanted)
     }),
-    { seed: 5, numRuns: 3_000 },
+    { seed: 5, numRuns: repetitions(300, 3_000) },
   )
 })

@@ -1,4 +1,4 @@
-/** Tests that the stages of the primary-backup and Paxos exercises reject shortcuts. test/slow/exercise-seeds.test.ts runs all seeds. */
+/** Tests that the stages of the primary-backup and Paxos exercises reject shortcuts. test/soak/seeds/exercise-seeds.test.ts runs all seeds. */
 import { describe, expect, test } from 'vitest'
 import * as paxos from '../../exercises/paxos/rules.ts'
 import paxosSolution from '../../exercises/paxos/solution.ts'

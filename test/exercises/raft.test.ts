@@ -1,4 +1,4 @@
-/** Tests that the stages of the Raft exercise reject shortcuts. test/slow/raft-exercise-seeds.test.ts runs all their seeds. */
+/** Tests that the stages of the Raft exercise reject shortcuts. test/soak/seeds/raft-exercise-seeds.test.ts runs all their seeds. */
 import { expect, test } from 'vitest'
 import { stages } from '../../exercises/raft/rules.ts'
 import skeleton from '../../exercises/raft/skeleton.ts'

@@ -5,6 +5,7 @@ import { toPlainJson } from '../../../src/history/formats/syntax/edn-values.ts'
 import { EntryStream } from '../../../src/history/formats/syntax/entry-stream.ts'
 import { parseExactNumber } from '../../../src/history/formats/syntax/exact-number.ts'
 import { BadForm, type HistoryDialect, JsonEdnReader, Unfinished } from '../../../src/history/formats/syntax/json-edn-reader.ts'
+import { repetitions } from '../../depth.ts'
 import { edn } from './format-writers.ts'
 
 const RUNS = { seed: 7, numRuns: 300 }
@@ -58,7 +59,7 @@ describe('values', () => {
           expect(error instanceof Unfinished || error instanceof BadForm).toBe(true)
         }
       }),
-      { seed: 7, numRuns: 3000 },
+      { seed: 7, numRuns: repetitions(300, 3000) },
     )
   })
 

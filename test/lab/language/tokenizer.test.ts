@@ -4,6 +4,7 @@ import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { tryParse } from '../../../src/lab/language/parser/parse-errors.ts'
 import { quote, quoteIfNeeded, type Token, tokenize } from '../../../src/lab/language/parser/tokenizer.ts'
 import { codePoint } from '../../code-point.ts'
+import { repetitions } from '../../depth.ts'
 import { five, inDynamo } from './mode-syntax-fixtures.ts'
 
 function brief(token: Token): string {
@@ -125,7 +126,7 @@ describe('tokenizing a line', () => {
           expect(result.error.column).toBeLessThanOrEqual(line.length + 1)
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: repetitions(300, 2000) },
     )
   })
 })

@@ -4,6 +4,7 @@ import { guarantees } from '../../../src/modes/chord/guarantees.ts'
 import { between, type Config, idealPointers, keyProblem, settingsProblem } from '../../../src/modes/chord/identifiers.ts'
 import { allMembers, invariantProblem } from '../../../src/modes/chord/inspection.ts'
 import type { Run, World } from '../../../src/protocol/public/types.ts'
+import { repetitions } from '../../depth.ts'
 
 const SETTINGS: Config = {
   bits: 3,
@@ -59,7 +60,7 @@ describe("Zave's invariant", () => {
       const holds = lists.every(([, list]) => list.some((to) => members.includes(to))) && members.filter((x) => !isSkipped(x)).length > r
       expect(invariantProblem(allMembers(worldOf(Object.fromEntries(lists))), r) === null).toBe(holds)
     })
-    fc.assert(property, { seed: 1, numRuns: 1000 })
+    fc.assert(property, { seed: 1, numRuns: repetitions(300, 1000) })
   })
 })
 

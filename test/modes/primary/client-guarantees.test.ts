@@ -351,7 +351,7 @@ const ELSEWHERE = [
   ],
   [
     'the five searches through all orders of messages',
-    'slow/seed-coverage.test.ts',
+    'soak/seeds/seed-coverage.test.ts',
     '%s, %i seeds: no violation, and more than %i runs are non-vacuous',
   ],
   [

@@ -1,4 +1,4 @@
-/** Generated protocols give the same answer in `sim` and `explore` as on plain objects. `test/slow/` adds real processes. */
+/** Generated protocols give the same answer in `sim` and `explore` as on plain objects. `test/e2e/` adds real processes. */
 import { expect, it } from 'vitest'
 import { enginesFor } from './engines.ts'
 import { generateProtocol } from './generated-protocols.ts'

@@ -11,7 +11,7 @@ describe('the shipped Raft', () => {
   })
 })
 
-describe('deliberate bugs are caught quickly; test/slow/bugs-sim.test.ts covers all of them', () => {
+describe('deliberate bugs are caught quickly; test/soak/seeds/bugs-sim.test.ts covers all of them', () => {
   test.each([
     ['commit-old-term', /commit only the current term|leader completeness|committed immutable/],
     ['reply-before-sync', /durable before reply|committed on a quorum of disks/],

@@ -1,16 +1,18 @@
 /** Tests clients that update one row concurrently, under a scheduler that reorders, loses and delays their reads and writes. */
+
 import { expect, test } from 'vitest'
 import { parseFragmentScan } from '../../../../src/models/tables/table-row.ts'
 import type { TableOperation } from '../../../../src/models/tables/table-schema.ts'
 import type { FragmentRequest, StatementResult } from '../../../../src/modes/sharded/tables/statements/statement-steps.ts'
 import { type Random, seededRandom } from '../../../../src/protocol/random.ts'
+import { repetitions } from '../../../depth.ts'
 import { Groups } from './in-memory-groups.ts'
 import { TableHistory } from './table-history.ts'
 
 const COLUMNS = ['fname', 'lname', 'city', 'country'] as const
 const ACCOUNTS = ['Normal', 'Premium', 'null']
 const UPDATES_PER_CLIENT = 4
-const SEEDS = Array.from({ length: 200 }, (_, seed) => seed)
+const SEEDS = Array.from({ length: repetitions(60, 200) }, (_, seed) => seed)
 
 class Race {
   readonly random: Random

@@ -1,4 +1,4 @@
-/** A short run of the trials in test/slow/tables-seeds.test.ts. */
+/** A short run of the trials in test/soak/seeds/tables-seeds.test.ts. */
 import { expect, test } from 'vitest'
 import { MS } from '../../../../src/protocol/time.ts'
 import { ClusterTrial } from './table-sim-test.ts'

@@ -1,4 +1,5 @@
 /** Tests user-defined tables, from parsing the definition in the setting to storing rows in two groups. */
+
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseTableDefinitions } from '../../../../src/models/tables/definition-parser.ts'
@@ -6,6 +7,7 @@ import { decodePrimaryKey, encodePrimaryKey } from '../../../../src/models/table
 import { buildTable, fragmentAccepts, type TableDefinition } from '../../../../src/models/tables/table-schema.ts'
 import { sharded } from '../../../../src/modes/sharded/mode.ts'
 import { PLACEMENTS } from '../../../../src/modes/sharded/shard-map/placement.ts'
+import { repetitions } from '../../../depth.ts'
 import { Groups } from './in-memory-groups.ts'
 
 const ORDERS = 'orders: region number=number customer total=number, key region number, rows region: Europe "Middle East" | Asia'
@@ -94,7 +96,7 @@ test('any input parses to a table or to a one-line error', () => {
         else for (const table of read) expect(parseTableDefinitions(table.told)).toEqual([table])
       },
     ),
-    { seed: 2, numRuns: 1_000 },
+    { seed: 2, numRuns: repetitions(300, 1_000) },
   )
 })
 

@@ -1,4 +1,0 @@
-import { test } from 'vitest'
-import { findsNewcomers } from './node-discovery-scenario.ts'
-
-test('a Raft client discovers nodes that were added after it started', () => findsNewcomers('raft', ['n1'], ['n2', 'n3']))
