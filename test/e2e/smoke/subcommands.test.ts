@@ -1,0 +1,196 @@
+/** Runs each subcommand through the built command. One that gives a verdict also gets an input that it must fail. */
+import { chmodSync, mkdtempSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { buildProgram } from '../../../src/cli/program.ts'
+import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { start } from '../../start.ts'
+import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { loadPty, openSession } from '../pseudo-terminal.ts'
+
+const labReading = (city) => keyText(fence('lab', '> put city Oslo timeout=20s', '> get city timeout=20s', city))
+const exerciseWriting = (city) =>
+  keyText(fence('lab todo city', `> put city ${city} timeout=20s`) + fence('lab check city', '> get city timeout=20s', 'Oslo'))
+
+const historyReading = (value) =>
+  JSON.stringify([
+    { process: 0, type: 'invoke', f: 'write', value: 1 },
+    { process: 0, type: 'ok', f: 'write', value: 1 },
+    { process: 1, type: 'invoke', f: 'read', value: null },
+    { process: 1, type: 'ok', f: 'read', value },
+  ])
+
+const registerIn = (place) => `import { applyOp, protocol } from 'splitbrain/protocol'
+const p = protocol()
+const n1 = p.role({ ${place}: { values: {} } }, { request: (me, op) => me.reply(op, applyOp(me.${place}.values, op)) })
+export default p.define({ roles: { n1 } })`
+
+const nodeFixture = (name) => readFileSync(join(ROOT, 'test/fixtures/maelstrom-nodes', name), 'utf8')
+const echoNode = (student, bug = '') => ({
+  [`nodes/${student}/node.yaml`]: `run: node echo.mjs ${bug}`,
+  [`nodes/${student}/echo.mjs`]: nodeFixture('echo.mjs'),
+  [`nodes/${student}/node.mjs`]: nodeFixture('node.mjs'),
+})
+
+const folder = papers({
+  'right.md': labReading('Oslo'),
+  'wrong.md': labReading('Bergen'),
+  'right.json': historyReading(1),
+  'wrong.json': historyReading(2),
+  'key.md': exerciseWriting('Oslo'),
+  'labs/right.md': exerciseWriting('Oslo'),
+  'labs/wrong.md': exerciseWriting('Bergen'),
+  'key/rules.ts': "export const stages = [{ name: 'crashes', points: 1, seeds: 8, rules: {} }]",
+  'programs/right.ts': registerIn('disk'),
+  'programs/wrong.ts': registerIn('memory'),
+  'key.yaml': 'challenges:\n  1: { points: 1, time-limit: 5 }',
+  ...echoNode('right'),
+  ...echoNode('wrong', 'changed-text'),
+})
+
+/** Runs a command line, asserts its exit code, and returns its output. */
+async function exits(code, line, { input = '', cwd = folder } = {}) {
+  const ran = await runBuilt(line.split(' '), input, cwd, { ...process.env, XDG_STATE_HOME: cwd })
+  expect(ran.code, ran.out + ran.err).toBe(code)
+  return ran.out
+}
+
+/** Returns a new folder whose latest run has one write. */
+async function recordedRun() {
+  const cwd = freshFolder()
+  await exits(0, '--nodes 1', { input: 'put city Oslo timeout=20s', cwd })
+  return cwd
+}
+
+async function onTerminal(cwd, ...args) {
+  const session = openSession(await loadPty(), cwd, args, { columns: 120, rows: 36 })
+  onTestFinished(() => session.end())
+  return session
+}
+
+const SUITES = {
+  run() {
+    test('passes a lab with every kind of fault', async () => expect(await exits(0, 'run smoke --patience 4')).toContain('linearizable'))
+    test('fails a lab with a wrong answer', async () => expect(await exits(1, 'run wrong.md')).toContain('Bergen'))
+  },
+  play() {
+    test.each([
+      ['right.md', /✓ get city/],
+      ['wrong.md', /✗ get city/],
+    ])('judges the step of %s', async (file, verdict) => {
+      const session = await onTerminal(folder, 'play', file)
+      await session.sees(/Enter runs this step/)
+      session.type('\r')
+      await session.sees(verdict)
+      session.type('\x04')
+      await session.sees(/left \d/)
+    })
+  },
+  learn() {
+    test('lists the lessons of a topic', async () => expect(await exits(0, 'learn elections')).toContain('election/first-leader'))
+  },
+  labs() {
+    test('lists the bundled labs', async () => expect(await exits(0, 'labs')).toContain('smoke'))
+  },
+  new() {
+    test('writes a protocol whose deliberate bug is found', async () => {
+      await exits(0, 'new --protocol mine.ts')
+      expect(await exits(1, 'sim --mode ./mine.ts --bug answer-early --seeds 1..10 --jobs 1')).toContain('linearizable')
+    })
+  },
+  report() {
+    test('writes the page of a run', async () => {
+      const cwd = await recordedRun()
+      await exits(0, 'report --out page.html', { cwd })
+      expect(readFileSync(join(cwd, 'page.html'), 'utf8')).toContain('put city Oslo')
+    })
+  },
+  join() {
+    test.each([
+      ['right', 0],
+      ['wrong', 1],
+    ])('gives the verdict of %s.md', async (name, code) => {
+      await exits(code, `run ${name}.md --json ${name}-result.json`)
+      expect(await exits(code, `join ${name}-result.json`)).toContain(name)
+    })
+  },
+  replay() {
+    test('draws a recorded run', async () => {
+      expect(await exits(0, 'replay --once --at end --size 120x36', { cwd: await recordedRun() })).toContain('put city Oslo')
+    })
+  },
+  clocks() {
+    test('orders two events', async () => {
+      expect(await exits(0, 'clocks latest n1:1 n1:2', { cwd: await recordedRun() })).toContain('n1:1 happened before n1:2')
+    })
+  },
+  top() {
+    test('shows a running lab and its faults', async () => {
+      // The folder holds a Unix socket, whose path must be short.
+      const cwd = mkdtempSync(join(tmpdir(), 'sb-'))
+      const env = { ...process.env, XDG_STATE_HOME: cwd }
+      const lab = start(process.execPath, [COMMAND, '--nodes', '1'], { cwd, env, stdio: ['pipe', 'ignore', 'ignore'] })
+      onTestFinished(async () => {
+        lab.stdin.end()
+        await lab
+      })
+      const session = await onTerminal(cwd, 'top', '--wait')
+      await session.sees(/● healthy/)
+      lab.stdin.write('kill n1\n')
+      await session.sees(/n1 dead/)
+    })
+  },
+  mark() {
+    test.each([
+      ['labs', 'key.md'],
+      ['programs', 'key'],
+      ['nodes', 'key.yaml'],
+    ])('gives the point only to the right one of two %s', async (submissions, key) => {
+      const table = await exits(0, `mark ${submissions} --key ${key} --csv -`)
+      expect(table).toMatch(/^right,[^,]+,1,1,/m)
+      expect(table).toMatch(/^wrong,[^,]+,0,1,/m)
+    })
+  },
+  check() {
+    test('accepts a linearizable history', async () => expect(await exits(0, 'check right.json --model register')).toMatch(/\bvalid/))
+    test('rejects a value that nobody wrote', async () => expect(await exits(1, 'check wrong.json --model register')).toContain('invalid'))
+  },
+  sim() {
+    test('passes a durable register', async () => expect(await exits(0, 'sim --mode programs/right.ts --seeds 1..4')).toContain('4 seeds'))
+    test('finds a lost write by search', async () => {
+      expect(await exits(1, 'sim --mode programs/wrong.ts --for 50s --jobs 1 --minimise-time 1s')).toContain('linearizable')
+    })
+  },
+  debug() {
+    test('steps through a correct run', async () => {
+      expect(await exits(0, 'debug --mode programs/right.ts', { input: 'put a 1\nnext 3\nget a\nnext 3\nrules' })).toMatch(
+        /^holds +linearizable/m,
+      )
+    })
+    test('opens a failing seed at its violation', async () => {
+      expect(await exits(1, 'debug --mode programs/wrong.ts --seed 1')).toContain('VIOLATED linearizable')
+    })
+  },
+  explore() {
+    test('passes a durable register', async () => expect(await exits(0, 'explore --mode programs/right.ts')).toContain('states'))
+    test('finds a lost write', async () => expect(await exits(1, 'explore --mode programs/wrong.ts')).toContain('linearizable'))
+  },
+  maelstrom() {
+    chmodSync(join(folder, 'nodes/right/echo.mjs'), 0o755)
+    const echo = 'maelstrom test -w echo --node-count 1 --time-limit 1 --rate 50 --bin nodes/right/echo.mjs'
+    test('passes a right node', async () => expect(await exits(0, echo)).toContain('Everything looks good'))
+    test('fails a wrong node', async () => expect(await exits(1, `${echo} changed-text`)).toContain('invalid'))
+  },
+  bench() {
+    test('measures the start', async () => expect(await exits(0, 'bench start')).toMatch(/\d ms/))
+  },
+}
+
+// Only the actions of the program use the context, and none runs in this process.
+const { commands } = buildProgram({ context: {}, start: null, done: () => {} })
+
+describe.each(commands.map((command) => command.name()))('splitbrain %s', (name) => {
+  if (name in SUITES) SUITES[name]()
+  else test('has a smoke test', () => expect.fail(`add ${name} to SUITES`))
+})
