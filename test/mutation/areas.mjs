@@ -61,7 +61,7 @@ export const AREAS = {
       ...under('src/network', 'fault-plan.ts', 'link-blocking-faults.ts', 'link-impairments.ts', 'partition-topologies.ts'),
       ...under('src/network', 'link-model.ts', 'link-scheduler.ts', 'delay-sampler.ts', 'udp/egress.ts', 'udp/relay.ts'),
     ],
-    tests: ['test/network'],
+    tests: ['test/network', 'test/e2e/network'],
     // These tests reach the code through a worker thread, where coverage is not recorded.
     thread: { entry: 'src/network/udp/relay-worker.ts', output: 'dist/relay.cjs', tests: /relay-thread/ },
   },

@@ -81,9 +81,9 @@ async function main() {
   const read = (file) => readFileSync(join(root, file), 'utf8')
   const { simulation, thread } = area
   const sources = filesIn(root, area.sources, '.ts').filter((file) => !area.except?.test(file))
-  const groups = [...filesIn(root, area.tests, '.test.ts'), ...(simulation ? ['simulation'] : [])].filter((group) =>
-    group.includes(options.tests ?? ''),
-  )
+  // Deep tests are too slow to repeat for each mutant.
+  const tests = filesIn(root, area.tests, '.test.ts').filter((file) => !read(file).includes('@module-tag deep'))
+  const groups = [...tests, ...(simulation ? ['simulation'] : [])].filter((group) => group.includes(options.tests ?? ''))
   if (groups.length === 0) throw new Error(`${areaName} has no test file whose path contains ${options.tests}`)
   const { files, mutants } = await instrument(await selectMutants(sources, read), read)
   for (const { name, content } of files) writeFileSync(join(root, name), content)
