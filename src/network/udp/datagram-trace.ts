@@ -72,22 +72,24 @@ export class TraceRing {
     const start = ((this.#pushed - count) % TRACE_RECORDS) * FIELDS
     this.#taken = this.#pushed
     this.#wholeBytes = 0
-    const numbers = new Float64Array(count * FIELDS)
-    const beforeWrap = this.#numbers.subarray(start, start + numbers.length)
-    numbers.set(beforeWrap)
-    numbers.set(this.#numbers.subarray(0, numbers.length - beforeWrap.length), beforeWrap.length)
-    const heads = new Uint8Array(Math.min(HEADS_BYTES, this.#headsEnd))
-    let end = 0
+    const numbers = copyFromRing(this.#numbers, start, new Float64Array(count * FIELDS))
+    const headsStart = Math.max(numbers[FIELD.headAt] ?? this.#headsEnd, this.#headsEnd - HEADS_BYTES)
+    const heads = copyFromRing(this.#heads, headsStart % HEADS_BYTES, new Uint8Array(this.#headsEnd - headsStart))
     for (let at = 0; at < numbers.length; at += FIELDS) {
-      const headAt = numbers[at + FIELD.headAt] ?? 0
-      const length = this.#headsEnd - headAt <= HEADS_BYTES ? (numbers[at + FIELD.headBytes] ?? 0) : 0
-      heads.set(this.#heads.subarray(headAt % HEADS_BYTES, (headAt % HEADS_BYTES) + length), end)
-      numbers[at + FIELD.headAt] = end
-      numbers[at + FIELD.headBytes] = length
-      end += length
+      const headAt = (numbers[at + FIELD.headAt] ?? 0) - headsStart
+      numbers[at + FIELD.headAt] = Math.max(0, headAt)
+      if (headAt < 0) numbers[at + FIELD.headBytes] = 0
     }
-    return { names: [...this.#names], numbers, heads: heads.slice(0, end), lost }
+    return { names: [...this.#names], numbers, heads, lost }
   }
+}
+
+/** Fills `copy` with the ring's items from `start` on, and returns it. */
+function copyFromRing<Items extends Float64Array | Uint8Array>(ring: Items, start: number, copy: Items): Items {
+  const beforeWrap = ring.subarray(start, start + copy.length)
+  copy.set(beforeWrap)
+  copy.set(ring.subarray(0, copy.length - beforeWrap.length), beforeWrap.length)
+  return copy
 }
 
 export function unpackTrace({ names, numbers, heads, lost }: PackedTrace): { records: TraceRecord[]; lost: number } {
