@@ -2,7 +2,7 @@
 import { messageKind } from '../../events/causality/message-kind.ts'
 import type { MessageRecord } from '../../events/event-types.ts'
 import type { Network, TraceRecord } from '../../network/types.ts'
-import { isNode, isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
+import { isClient, isNode, isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { describeDatagram } from '../../runtime/node/wire/datagram-summary.ts'
 import type { EventStream } from '../run/recording/event-stream.ts'
@@ -11,6 +11,11 @@ import { type RecordDetail, toMessageRecord } from './message-record.ts'
 const POLL_MS = 250
 /** A poll with at most this many messages is recorded whole, as long as the credit lasts. */
 export const MAX_WHOLE_RECORDS = 600
+/**
+ * A poll with more messages from or to the load's clients is sampled, because decoding its bodies would slow the load down. The default
+ * load of 200 operations a second has 100.
+ */
+export const MAX_LOAD_RECORDS = 125
 /** The credit of a token bucket, in messages. It limits the cost under a steady load, and lets a quiet run keep its bursts. */
 export const MAX_CREDIT = 4_000
 export const CREDIT_PER_POLL = 150
@@ -75,7 +80,8 @@ export class MessageSampler {
     const hasUser = traced.some(isOfUser)
     this.#credit = Math.min(MAX_CREDIT, this.#credit + CREDIT_PER_POLL)
     // Half of the credit is reserved for the user's operations.
-    const isWhole = traced.length <= Math.min(MAX_WHOLE_RECORDS, this.#credit - (hasUser ? 0 : MAX_CREDIT / 2))
+    const hasCredit = traced.length <= Math.min(MAX_WHOLE_RECORDS, this.#credit - (hasUser ? 0 : MAX_CREDIT / 2))
+    const isWhole = hasCredit && (hasUser || traced.filter(isOfClient).length <= MAX_LOAD_RECORDS)
     const hasBodies = (isWhole || hasUser) && this.#bodyChars < (hasUser ? MAX_BODY_CHARS : MAX_BODY_CHARS / 4)
     const detail = { mode: this.#mode, hasBodies }
     if (isWhole) this.#credit -= traced.length
@@ -149,6 +155,10 @@ export function sampleMessages(
 
 function isNotOfProbe({ from, to }: TraceRecord): boolean {
   return from !== PROBE && to !== PROBE
+}
+
+function isOfClient({ from, to }: TraceRecord): boolean {
+  return isClient(from) || isClient(to)
 }
 
 function isOfUser({ from, to }: TraceRecord): boolean {
