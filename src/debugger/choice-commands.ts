@@ -47,7 +47,7 @@ const CHOICES: readonly ChoiceCommand[] = [
       const timer = timers.find((candidate) => candidate.name === name)
       if (name !== '' && timer === undefined)
         throw new UsageError(`${id} has no timer ${name}; it has ${timers.map((other) => other.name).join(', ') || 'none'}`)
-      return { does: 'timer', node: id, ...(timer !== undefined && timer !== timers[0] && { atUs: timer.dueUs }) }
+      return { does: 'timer', node: id, ...(timer !== undefined && timer !== timers[0] && { name, atUs: timer.dueUs }) }
     },
   },
   { names: ['crash', 'kill'], help: [['crash NODE', 'it loses its memory, and the writes that are not synced']], parse: onNode('kill') },

@@ -72,7 +72,7 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
     run({ session }, rest) {
       const message = rest === '' ? session.moment.steps[0]?.message : findMessage(session.moment, rest)
       if (message === undefined) throw new UsageError('this step receives no message; sender N takes the number of a pending one')
-      return goTo(session, message.sentIn)
+      return goTo(session, message.heldSince ?? message.sentIn)
     },
   },
 ]

@@ -1,4 +1,6 @@
 /** Opens a session on a seed, a saved schedule or a fresh cluster. */
+import { replaySaved, type SavedRun } from '../sim/schedule/regression-test.ts'
+import { MAX_OUTCOMES } from '../sim/schedule/saved-schedule.ts'
 import type { Schedule } from '../sim/schedule/schedule.ts'
 import { scheduleOfSeed } from '../sim/schedule/seed-schedule.ts'
 import type { SimOverrides, SimulatedMode } from '../sim/simulation.ts'
@@ -15,7 +17,13 @@ export type DebugTarget = { readonly mode: SimulatedMode; readonly bug?: string 
   | { readonly kind: 'fresh'; readonly overrides: SimOverrides }
   | { readonly kind: 'seed'; readonly seed: number }
   /** `violates` is the rule that the schedule violated when it was saved. */
-  | { readonly kind: 'saved'; readonly file: string; readonly schedule: Schedule; readonly violates: string | null | undefined }
+  | {
+      readonly kind: 'saved'
+      readonly file: string
+      readonly schedule: Schedule
+      readonly violates: string | null | undefined
+      readonly outcomes?: SavedRun['outcomes']
+    }
 )
 
 export interface OpenedSession {
@@ -45,7 +53,13 @@ export async function openSession(target: DebugTarget, signal: AbortSignal): Pro
 
 function scheduleOf(target: DebugTarget): { schedule: Schedule; origin: string; expected?: string | null | undefined } {
   const { mode, bug = 'none' } = target
-  if (target.kind === 'saved') return { schedule: target.schedule, origin: target.file, expected: target.violates }
+  if (target.kind === 'saved') {
+    const { schedule, outcomes = [], violates = null } = target
+    // These replays cannot be interrupted, so a long schedule opens as it is written.
+    const isLong = schedule.choices.length > MAX_OUTCOMES
+    const { choices } = isLong ? schedule : replaySaved({ mode, bug, schedule, outcomes, violates })
+    return { schedule: { ...schedule, choices }, origin: target.file, expected: violates }
+  }
   if (target.kind === 'fresh')
     return { schedule: { seed: FRESH_SEED, changes: freshCluster(mode, target.overrides), choices: [] }, origin: 'a fresh cluster' }
   const { schedule, violation } = scheduleOfSeed({ mode, bug, seed: target.seed })

@@ -43,8 +43,13 @@ export function stepDetails(
   // The sentence may have more words than its handler's cause, such as the message's body.
   const named = handlers.findIndex(({ cause }) => cause.split(' ').every((word) => text.includes(word)))
   const others = kind === 'start' ? [] : handlers.filter(({ cause }, at) => at !== named && cause !== SYNC_CAUSE)
-  const sends = [...groupBy(sent, formatNamedMessage)].map(
-    ([message, copies]) => `sends ${message} to ${copies.map((copy) => (arrives(copy) ? copy.to : `(${copy.to})`)).join(' ')}`,
+  // A sync runs no handler that a held message could be mistaken to come from.
+  const sends = [...groupBy(sent, ({ heldSince }) => (kind === 'sync' ? undefined : heldSince))].flatMap(([heldSince, messages]) =>
+    [...groupBy(messages, formatNamedMessage)].map(([message, copies]) => {
+      const receivers = copies.map((copy) => (arrives(copy) ? copy.to : `(${copy.to})`)).join(' ')
+      if (heldSince === undefined) return `sends ${message} to ${receivers}`
+      return `has synced, so ${message} from ${heldSince === 0 ? 'its start' : `step ${heldSince}`} leaves for ${receivers}`
+    }),
   )
   return [...others.map(({ cause }) => `also ${cause}`), ...formatChanges(changes), ...notes, ...sends]
 }

@@ -16,6 +16,8 @@ export interface StepMessage extends MessageName {
   readonly body: Json
   /** The number of the step that sent it; 0 if a process sent it at its first start. */
   readonly sentIn: number
+  /** The earlier step whose handler sent it, if it then waited for the disk until `sentIn`. */
+  readonly heldSince?: number
   /** Whether it is a heartbeat, gossip or the like. */
   readonly isRoutine?: true
 }

@@ -14,7 +14,7 @@ const MAX_UNDELIVERED_PER_STEP = 8
 
 const message = fields<StepMessage>({
   ...{ from: text, to: text, type: text, nth: number },
-  ...{ body: anything, sentIn: number, isRoutine: optional(boolean) },
+  ...{ body: anything, sentIn: number, heldSince: optional(number), isRoutine: optional(boolean) },
 })
 const step = fields<Omit<Step, 'timers' | 'isDuplicate' | 'state'>>({
   ...{ number, atUs: number, process: nullable(text), text, message: optional(message), sent: list(message), notes: list(text) },

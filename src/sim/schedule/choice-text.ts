@@ -29,8 +29,11 @@ export function describeChoice(choice: Choice, { message, isDuplicate = false, h
     case 'drop':
     case 'duplicate':
       return `the network ${choice.does}s ${choice.type} from ${choice.from} to ${choice.to}`
-    case 'timer':
-      return `${choice.node} ${handlers[0]?.cause ?? 'fires its timer'}`
+    case 'timer': {
+      const named = choice.name === undefined ? null : `fires the timer ${choice.name}`
+      const handler = handlers.find(({ cause }) => cause === named) ?? handlers[0]
+      return `${choice.node} ${handler?.cause ?? 'fires its timer'}`
+    }
     case 'sync':
       return `${choice.node} has synced its disk`
     case 'invoke': {

@@ -2,7 +2,7 @@
 
 import { stateChanges } from '../../events/state-changes.ts'
 import type { HandlerCall, PendingTimer, RuleStatus, StateChange, Step, StepMessage } from '../../events/step-types.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import { type EndpointId, STREAMS } from '../../protocol/machine.ts'
 import { isRoutineMessage, readableBody } from '../../protocol/message-display.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { formatNamedMessage } from '../../user-protocol/step-text.ts'
@@ -11,6 +11,7 @@ import { isObject } from '../../util/schema.ts'
 import type { ProcessViews } from '../sim-test.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { describeChoice, kindOf } from './choice-text.ts'
+import { HeldMessages } from './held-messages.ts'
 import type { SentMessage } from './message-log.ts'
 import { ObservedMachines, UNNAMED_TIMER } from './observed-machines.ts'
 import { ruleStatuses } from './rule-statuses.ts'
@@ -39,6 +40,7 @@ export class DescribedRun {
   /** The last state of each crashed process, with which its restart is compared. */
   readonly #beforeCrash = new Map<EndpointId, Json>()
   readonly #messages = new WeakMap<SentMessage, StepMessage>()
+  readonly #held = new HeldMessages()
   #handlers: { readonly id: EndpointId; readonly call: HandlerCall }[] = []
   #notes: { readonly id: EndpointId; readonly note: string }[] = []
 
@@ -56,14 +58,15 @@ export class DescribedRun {
     this.#views = machines ?? this.run.test
     this.starts = this.run.world.processes.flatMap(({ id, state }): Step[] => {
       if (state === 'down') return []
-      const sent = this.run.messages.all.filter(({ from }) => from === id).map((message) => this.messageOf(message))
+      const own = this.run.messages.all.filter(({ from }) => from === id)
+      const sent = this.#describeSent(id, own)
       const start = { number: 0, atUs: 0, kind: 'start', process: id, text: `${id} starts`, changes: [] } as const
       return [
         {
           ...start,
           handlers: this.#handlersOf(id),
           sent,
-          notes: this.#notesOf(id),
+          notes: [...this.#notesOf(id), ...(this.#isWriting(id) ? this.#unsentOf(id, false) : [])],
           state: this.#updateState(id),
           timers: this.timersOf(id),
         },
@@ -88,7 +91,7 @@ export class DescribedRun {
     const kind = kindOf(choice)
     const changes = process === null || kind === 'network' ? [] : this.#readChanges(process, kind)
     const handlers = process === null ? [] : this.#handlersOf(process)
-    const sent = run.messages.all.slice(sentBefore).map((each) => this.messageOf(each))
+    const sent = this.#describeSent(process, run.messages.all.slice(sentBefore))
     const wasStopped = run.violation !== null && sent.length === 0
     const hasUnsent = process !== null && handlers.length > 0 && (wasStopped || 'unsynced' in choice)
     const step: Step = {
@@ -135,6 +138,32 @@ export class DescribedRun {
   rules(): RuleStatus[] {
     const names = this.#mode.simulation.rulesOf?.(this.run.test.scenario, this.#mode)
     return ruleStatuses(this.run, names ?? { always: [], atEnd: [], history: [] })
+  }
+
+  /** Describes the messages that left a process in this step, and notes those that it still holds. */
+  #describeSent(id: EndpointId | null, left: readonly SentMessage[]): StepMessage[] {
+    const process = id === null ? undefined : this.run.world.process(id)
+    if (process === undefined) return left.map((sent) => this.messageOf(sent))
+    const step = this.run.choices.length
+    const isWriting = this.#isWriting(process.id)
+    const outgoing = isWriting && this.#handlers.length > 0 ? this.#views.outgoingOf?.(process) : []
+    for (const { to, message, isHeld } of outgoing ?? []) {
+      if (!isHeld) continue
+      const body = toShownData(readableBody(this.#mode, message))
+      this.#held.hold(process.id, { to, type: message.type, body }, step)
+    }
+    for (const sent of left) {
+      const message = this.messageOf(sent)
+      const heldSince = this.#held.release(message) ?? step
+      if (heldSince < step) this.#messages.set(sent, { ...message, heldSince })
+    }
+    // After a batched sync, the messages leave only in the process's next turn.
+    if (process.state === 'down' || !(isWriting || process.hasInput)) this.#held.forget(process.id)
+    return left.map((sent) => this.messageOf(sent))
+  }
+
+  #isWriting(id: EndpointId): boolean {
+    return STREAMS.some((stream) => this.run.world.process(id)?.disk.isWriting(stream))
   }
 
   /** Returns a note for each message of the last turn that has not left. With `wasStopped`, a violation has stopped them all. */

@@ -11,7 +11,7 @@ import { printable } from '../../util/text-width.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import { drawSimTest, type SimulatedMode } from '../simulation.ts'
 import { DescribedRun } from './described-run.ts'
-import type { Schedule } from './schedule.ts'
+import type { Choice, Schedule } from './schedule.ts'
 import {
   formatScheduleFile,
   MAX_CHOICES,
@@ -20,6 +20,7 @@ import {
   parseScheduleFile,
   ScheduleFileError,
 } from './schedule-file.ts'
+import type { ScheduleRun } from './schedule-run.ts'
 
 /** Only the first steps of a longer schedule are saved with their outcome, which costs far more time and space than a choice. */
 export const MAX_OUTCOMES = 2_000
@@ -66,17 +67,51 @@ export function causeOfBug({ bugs }: SimulatedMode, bug: string): Pick<SavedStep
 
 /** Returns the lines by which a changed run is recognised. Log lines are left out, since adding one changes no behaviour. */
 export function outcomeOf(step: Step): string[] {
-  const details = step.kind === 'recover' ? [] : stepDetails({ ...step, notes: step.notes.filter((note) => !note.startsWith('prints ')) })
-  return [step.text, ...details].map((line) => printable(line).replace(/\s+/g, ' ').replaceAll('→', '->').trim())
+  const notes = step.notes.filter((note) => !note.startsWith('prints '))
+  // An outcome names no other step, since step numbers change when the file is edited.
+  const sent = step.sent.map(({ heldSince: _, ...message }) => message)
+  const details = step.kind === 'recover' ? [] : stepDetails({ ...step, notes, sent })
+  return [step.text, ...details].map(outcomeLine)
+}
+
+export function outcomeLine(text: string): string {
+  return printable(text).replace(/\s+/g, ' ').replaceAll('→', '->').trim()
+}
+
+/** Gives each `timer` choice the name of its timer. The caller makes each choice before it takes the next. */
+function* withTimerNames(run: ScheduleRun, choices: readonly Choice[]): Generator<Choice> {
+  for (const choice of choices) {
+    if (choice.does !== 'timer') {
+      yield choice
+      continue
+    }
+    const { name: given, ...unnamed } = choice
+    const timers = run.namedTimers(choice.node)
+    const deadlineUs = run.world.process(choice.node)?.deadlineUs ?? 0
+    const timer = timers.find(({ name }) => name === given) ?? timers.find(({ dueUs }) => dueUs <= deadlineUs)
+    yield timer === undefined ? unnamed : { ...unnamed, name: timer.name }
+  }
+}
+
+/** Files from before the option `name` have a timer's name only in the outcome, in these words. */
+const OLD_TIMER_OUTCOME = /^\w+ fires the timer (.+)$/
+
+function migrateTimers({ schedule, outcomes }: ParsedScheduleFile): Schedule {
+  const choices = schedule.choices.map((choice, at): Choice => {
+    if (choice.does !== 'timer') return choice
+    const name = choice.name ?? OLD_TIMER_OUTCOME.exec(outcomes[at]?.[0] ?? '')?.[1]
+    return name === undefined ? choice : { ...choice, name }
+  })
+  return { ...schedule, choices }
 }
 
 /** Returns the text of the schedule's file, for a file in `folder`. Null if it is too long to be read again. */
 export function scheduleFileText({ mode, bug = 'none', schedule }: ScheduleInMode, folder: string): string | null {
   if (schedule.choices.length > MAX_CHOICES) return null
   const described = new DescribedRun({ mode, bug, ...schedule })
-  for (const choice of schedule.choices.slice(0, MAX_OUTCOMES)) described.step(choice)
   const { run } = described
-  run.apply(schedule.choices.slice(MAX_OUTCOMES))
+  for (const choice of withTimerNames(run, schedule.choices.slice(0, MAX_OUTCOMES))) described.step(choice)
+  run.apply(withTimerNames(run, schedule.choices.slice(MAX_OUTCOMES)))
   const { nodes, spares, clients, settings, directed } = drawSimTest(mode, schedule.seed, schedule.changes).scenario
   const changes = { nodes, ...(spares.length > 0 && { spares }), clients, settings, ...(directed !== undefined && { directed }) }
   const text = formatScheduleFile({
@@ -109,7 +144,8 @@ export function readScheduleFile(fileOrFolder: string): ParsedScheduleFile & { r
   const file = isFolder(fileOrFolder) ? join(fileOrFolder, FOLDER_SCHEDULE) : fileOrFolder
   if (file !== fileOrFolder && !existsSync(file))
     throw new ScheduleFileError(`${fileOrFolder} has no ${FOLDER_SCHEDULE}. Name a folder that sim --out or explore --out wrote`)
-  return { ...parseScheduleFile(readText(file), file), file, folder: dirname(file) }
+  const parsed = parseScheduleFile(readText(file), file)
+  return { ...parsed, schedule: migrateTimers(parsed), file, folder: dirname(file) }
 }
 
 function readText(file: string): string {

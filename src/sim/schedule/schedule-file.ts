@@ -84,7 +84,7 @@ const CHOICE_SYNTAX: Readonly<Record<Choice['does'], readonly [values: readonly 
   deliver: [MESSAGE, TURN],
   drop: [MESSAGE],
   duplicate: [MESSAGE],
-  timer: [['node'], TURN],
+  timer: [['node'], ['name', ...TURN]],
   sync: [['node', 'stream'], TURN],
   invoke: [['client', 'request', 'timeoutUs'], TURN],
   restart: [['node'], TURN],

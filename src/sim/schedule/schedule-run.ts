@@ -1,4 +1,5 @@
 /** Replays a schedule one choice at a time, on the same world, workload and checks as a seed. */
+import type { PendingTimer } from '../../events/step-types.ts'
 import { unreachable } from '../../protocol/assert.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { type EndpointId, STREAMS } from '../../protocol/machine.ts'
@@ -104,8 +105,23 @@ export class ScheduleRun {
     return Math.max(this.nowUs, choice.atUs ?? this.nowUs + STEP_US, this.#dueUs(choice))
   }
 
+  /** Returns the timers of a process, earliest first. Empty unless the protocol uses the public API. */
+  namedTimers(id: EndpointId): PendingTimer[] {
+    const process = this.world.process(id)
+    if (process === undefined || !Number.isFinite(process.deadlineUs)) return []
+    return (this.test.timersOf?.(process) ?? [])
+      .filter(({ atUs }) => Number.isFinite(atUs))
+      .map(({ name, atUs }) => ({ name, dueUs: process.clock.trueUs(atUs) }))
+      .sort((a, b) => a.dueUs - b.dueUs)
+  }
+
   #dueUs(choice: Choice): number {
-    return choice.does === 'timer' && !this.#process(choice.node).hasInput ? this.#process(choice.node).deadlineUs : 0
+    if (choice.does !== 'timer') return 0
+    const { hasInput, deadlineUs } = this.#process(choice.node)
+    if (hasInput) return 0
+    if (choice.name === undefined) return deadlineUs
+    const named = this.namedTimers(choice.node).find(({ name }) => name === choice.name)
+    return Math.max(deadlineUs, named?.dueUs ?? 0)
   }
 
   /**

@@ -13,8 +13,11 @@ import type { Recovery, WorldInput } from '../world/world.ts'
 /** A choice that gives a process an input, and then lets it take a turn. In its turn, a process also fires the timers that are due. */
 export type InputChoice = (
   | ({ readonly does: 'deliver' } & MessageName)
-  /** Advances the time to the process's next deadline, unless it has batched inputs to handle. */
-  | { readonly does: 'timer'; readonly node: EndpointId }
+  /**
+   * Advances the time to the timer `name` of a user's protocol, or else to the process's next
+   * deadline. The time stays if the process has batched inputs to handle.
+   */
+  | { readonly does: 'timer'; readonly node: EndpointId; readonly name?: string }
   /** Completes the disk write that an `unsynced` choice left in flight. */
   | { readonly does: 'sync'; readonly node: EndpointId; readonly stream: Stream }
   | { readonly does: 'invoke'; readonly client: EndpointId; readonly request: ClientRequest; readonly timeoutUs: number }
@@ -56,6 +59,10 @@ export interface Schedule {
 export function processOf(choice: Choice): EndpointId | null {
   if (choice.does === 'recover') return null
   return 'to' in choice ? choice.to : 'client' in choice ? choice.client : choice.node
+}
+
+export function keyOf({ from, to, type, nth }: MessageName): string {
+  return `${from} ${to} ${type} ${nth}`
 }
 
 export function nameOf({ from, to, type, nth }: MessageName): MessageName {
