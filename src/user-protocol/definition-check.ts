@@ -237,7 +237,7 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   history: rules,
   workload: synchronous,
   faults: fields({ crash: flag, pause: flag, partition: flag, loss: flag, duplicate: flag, clock: flag, wipe: flag, liars: synchronous }),
-  recovers: flag,
+  recovers: (value, keys) => (isPlainObject(value) ? fields({ oldClients: flag }) : flag)(value, keys),
   progress: fields({ quorum, partialPartitions: flag }, 'quorum'),
   probe: (value, keys) => (value === false ? undefined : request(value, keys)),
   view: synchronous,

@@ -99,8 +99,11 @@ export interface Definition<M extends Message = Message> {
   /** Generates a client's next request in `sim`, `explore` and `load`. `unique` is a text that no other request has. */
   workload?(context: WorkloadContext): Request & { readonly via?: Id }
   readonly faults?: Faults
-  /** Whether operations must succeed again once all faults have ended. Default true. */
-  readonly recovers?: boolean
+  /**
+   * Whether operations must succeed again once all faults have ended. Default true. With
+   * `oldClients: false`, a client that lived through the faults may be refused for good.
+   */
+  readonly recovers?: boolean | { readonly oldClients?: boolean }
   /** How many nodes are enough for operations to succeed, while the others stay faulty. Default: all. */
   readonly progress?: Progress
   /** The request used to test whether the system works, or false for none. It must change nothing. Default: `get`, if supported. */

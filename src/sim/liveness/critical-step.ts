@@ -6,8 +6,9 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { plural } from '../../util/plural.ts'
 import type { SentMessage } from '../schedule/message-log.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
-import { type Choice, nameOf } from '../schedule/schedule.ts'
+import { type Choice, keyOf, nameOf } from '../schedule/schedule.ts'
 import { ScheduleRun } from '../schedule/schedule-run.ts'
+import { type WaitingClient, waitingClients } from './waiting-clients.ts'
 
 /** The futures of one prefix. In the first all messages in flight arrive, and in the second none. The others are random. */
 export const FUTURES = 4
@@ -26,9 +27,19 @@ export type CriticalStep =
 class OutOfTime extends Error {}
 
 /** The schedule must end with `recover`, and violate liveness there. `endMs` is a `performance.now()` time. */
-export function findCriticalStep(stuck: ScheduleInMode, endMs: number): CriticalStep {
-  const futures = new Futures(stuck, endMs)
-  let [after, upTo] = [0, stuck.schedule.choices.length - 1]
+export function findCriticalStep(
+  stuck: ScheduleInMode,
+  waiting: readonly WaitingClient[],
+  endMs: number,
+): CriticalStep & { readonly alsoStuck: readonly WaitingClient['client'][] } {
+  const futures = new Futures(stuck, waiting, endMs)
+  const critical = bisect(futures, stuck.schedule.choices.length - 1)
+  return { ...critical, alsoStuck: [...futures.alsoStuck].sort() }
+}
+
+function bisect(futures: Futures, steps: number): CriticalStep {
+  let after = 0
+  let upTo = steps
   try {
     if (upTo === 0 || !futures.someRecovers(0, true)) return { kind: futures.someRecovers(0, true) ? 'none' : 'start' }
     if (futures.someRecovers(upTo, false)) return { kind: 'none' }
@@ -47,13 +58,17 @@ export function findCriticalStep(stuck: ScheduleInMode, endMs: number): Critical
 }
 
 class Futures {
+  /** The other clients that were stuck in futures which served the waiting ones. */
+  readonly alsoStuck = new Set<WaitingClient['client']>()
+  readonly #waiting: readonly WaitingClient[]
   readonly #stuck: ScheduleInMode
   readonly #endMs: number
   /** For each message that the schedule delivers, the last step that does so. */
   readonly #arrivals: ReadonlyMap<string, number>
   readonly #known = new Map<string, boolean>()
 
-  constructor(stuck: ScheduleInMode, endMs: number) {
+  constructor(stuck: ScheduleInMode, waiting: readonly WaitingClient[], endMs: number) {
+    this.#waiting = waiting
     this.#stuck = stuck
     this.#endMs = endMs
     this.#arrivals = new Map(stuck.schedule.choices.flatMap((choice, at) => (choice.does === 'deliver' ? [[keyOf(choice), at + 1]] : [])))
@@ -82,9 +97,19 @@ class Futures {
     const deliveries = run.messages.all.filter(isInFlight).map((message): Choice => ({ does: 'deliver', ...nameOf(message) }))
     const random = seededRandom(`${step}/${future}/future`)
     run.apply(future === 0 ? deliveries : future === 1 ? [] : randomSteps(run, deliveries, random))
+    const earlierEvents = run.run.history.length
     run.apply(this.#stuck.schedule.choices.slice(-1))
     const violation = run.judge()
-    return run.isOver && violation === null
+    if (violation === null) return run.isOver
+    if (violation.isStall !== true || this.#waiting.length === 0) return false
+    // A step that blocks only another client is not the cause of this violation.
+    const { history } = run.run
+    const stuck = waitingClients(history, violation.atUs).map(({ client }) => client)
+    const served = history.slice(earlierEvents).flatMap(({ type, client }) => (type === 'ok' ? [client] : []))
+    const isServed = this.#waiting.every(({ client }) => served.includes(client) && !stuck.includes(client))
+    if (!isServed) return false
+    for (const client of stuck) this.alsoStuck.add(client)
+    return stuck.length > 0
   }
 
   #replay(steps: number): ScheduleRun {
@@ -102,8 +127,4 @@ function* randomSteps(run: ScheduleRun, deliveries: readonly Choice[], random: R
     if (first !== undefined && (delivery === null || random.chance(0.2))) yield { does: 'timer', node: first.id }
     if (delivery !== null && (run.test.scenario.lossless === true || random.chance(0.7))) yield delivery
   }
-}
-
-function keyOf({ from, to, type, nth }: Parameters<typeof nameOf>[0]): string {
-  return `${from} ${to} ${type} ${nth}`
 }

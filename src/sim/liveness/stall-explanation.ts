@@ -1,9 +1,6 @@
 /** Explains a violation of liveness: which operation waits, what each process repeats, and the step after which no future recovers. */
 import type { StallExplanation } from '../../events/saved-steps.ts'
-import type { HistoryEvent } from '../../history/event-types.ts'
-import { MS, SECOND } from '../../protocol/time.ts'
-import { formatValue } from '../../user-protocol/step-text.ts'
-import { groupBy } from '../../util/group-by.ts'
+import { SECOND } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
@@ -11,9 +8,11 @@ import { ScheduleRun } from '../schedule/schedule-run.ts'
 import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
 import { type CriticalStep, FUTURES, findCriticalStep } from './critical-step.ts'
 import { describeRepetitions, WINDOW_US } from './repetitions.ts'
+import { waitingClients } from './waiting-clients.ts'
 
 /** How long the search for the critical step may take. */
 const LIMIT_MS = 10_000
+const NOBODY_WAITS = 'no operation; the nodes do not reach the state that the rule asks for'
 
 /** Returns null unless the schedule ends with `recover`, and violates liveness there. */
 export function explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): StallExplanation | null {
@@ -25,11 +24,16 @@ export function explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): StallEx
   if (violation?.isStall !== true || run.choices.at(-1)?.does !== 'recover') return null
   const stuck = { mode, bug, schedule: { ...given.schedule, choices: run.choices } }
   const repeats = describeRepetitions(stuck, violation.atUs)
-  const critical = findCriticalStep(stuck, performance.now() + limitMs)
+  const waiting = waitingClients(run.run.history, violation.atUs)
+  const critical = findCriticalStep(stuck, waiting, performance.now() + limitMs)
+  const others =
+    critical.alsoStuck.length === 0
+      ? ''
+      : `. Futures that are stuck only for another client (${critical.alsoStuck.join(' ')}) count as recovered`
   return {
-    waits: describeWaits(run.run.history, violation.atUs),
+    waits: waiting.length > 0 ? waiting.map(({ text }) => text) : [NOBODY_WAITS],
     repeats: [`in the last ${WINDOW_US / SECOND} s:`, ...repeats],
-    cause: describeCause(stuck, critical),
+    cause: describeCause(stuck, critical) + others,
     ...(critical.kind === 'step' && { step: critical.step }),
   }
 }
@@ -42,26 +46,6 @@ export function explainStuckSeed({
 }: Omit<ScheduleInMode, 'schedule'> & { readonly seed: number }): StallExplanation | null {
   const { schedule, repeats } = scheduleOfSeed({ mode, seed, ...(bug !== undefined && { bug }) })
   return repeats ? explainStall({ mode, bug, schedule }) : null
-}
-
-/** Names each client whose operations have not succeeded in the last seconds before `endUs`, though it tried. */
-function describeWaits(history: readonly HistoryEvent[], endUs: number): string[] {
-  const usOf = ({ time }: HistoryEvent): number => (time ?? 0) / 1000
-  const earlier = history.filter((event) => usOf(event) < endUs || (usOf(event) === endUs && event.type !== 'invoke'))
-  const lines = [...groupBy(earlier, ({ client }) => client)].flatMap(([client, events]) => {
-    const since = events.slice(events.findLastIndex(({ type }) => type === 'ok') + 1)
-    const tries = since.filter(({ type }) => type === 'invoke')
-    const [first, newest, last] = [tries[0], tries.at(-1), since.at(-1)]
-    if (first === undefined || newest === undefined || last === undefined) return []
-    if (last.type !== 'invoke' && usOf(last) < endUs - WINDOW_US) return []
-    const operation = [newest.f, newest.key, newest.value === null ? '' : formatValue(newest.value)].filter(Boolean).join(' ')
-    const end = last.type === 'fail' ? `fails with ${last.error}` : 'gets no answer'
-    const from = `${Math.round(usOf(first) / MS)} ms`
-    return [
-      `${client}: ${operation} ${end}${tries.length === 1 ? ` since ${from}` : `. None of its ${tries.length} operations since ${from} has succeeded`}`,
-    ]
-  })
-  return lines.length > 0 ? lines : ['no operation; the nodes do not reach the state that the rule asks for']
 }
 
 function describeCause({ mode, bug, schedule }: ScheduleInMode, critical: CriticalStep): string {

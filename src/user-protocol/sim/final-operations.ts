@@ -141,12 +141,14 @@ export class FinalOperations {
   }
 
   #checkOldClients(phase: RecoveryPhase): string | null {
+    const { recovers } = this.#program.definition
+    if (typeof recovers === 'object' && recovers.oldClients === false) return null
     const later = this.#workload.entries.slice(this.#earlierEntries)
     const served = new Set(later.filter(({ f, outcome }) => outcome === 'ok' && this.#isWrite(f)).map(({ client }) => client))
     for (const client of phase.oldClients) {
       const stalled = served.has(client) ? null : this.#retry(phase, () => this.#drawWrite(client), { client })
       if (stalled !== null)
-        return `${AFTER_FAULTS}, ${client}'s ${stalled}, though a new client is served. Look at what the nodes remember of ${client}, and ${client} of them`
+        return `${AFTER_FAULTS}, ${client}'s ${stalled}, though a new client is served. Look at what the nodes remember of ${client}, and ${client} of them. If this is intended, set recovers: { oldClients: false }`
     }
     return null
   }
