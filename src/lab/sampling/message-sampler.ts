@@ -16,6 +16,8 @@ export const MAX_WHOLE_RECORDS = 600
  * load of 200 operations a second has 100.
  */
 export const MAX_LOAD_RECORDS = 125
+/** A poll with more load clients is sampled too. They saturate a slow machine before they reach MAX_LOAD_RECORDS. */
+export const MAX_LOAD_CLIENTS = 16
 /** The credit of a token bucket, in messages. It limits the cost under a steady load, and lets a quiet run keep its bursts. */
 export const MAX_CREDIT = 4_000
 export const CREDIT_PER_POLL = 150
@@ -81,7 +83,7 @@ export class MessageSampler {
     this.#credit = Math.min(MAX_CREDIT, this.#credit + CREDIT_PER_POLL)
     // Half of the credit is reserved for the user's operations.
     const hasCredit = traced.length <= Math.min(MAX_WHOLE_RECORDS, this.#credit - (hasUser ? 0 : MAX_CREDIT / 2))
-    const isWhole = hasCredit && (hasUser || traced.filter(isOfClient).length <= MAX_LOAD_RECORDS)
+    const isWhole = hasCredit && (hasUser || !hasHeavyLoad(traced))
     const hasBodies = (isWhole || hasUser) && this.#bodyChars < (hasUser ? MAX_BODY_CHARS : MAX_BODY_CHARS / 4)
     const detail = { mode: this.#mode, hasBodies }
     if (isWhole) this.#credit -= traced.length
@@ -157,8 +159,9 @@ function isNotOfProbe({ from, to }: TraceRecord): boolean {
   return from !== PROBE && to !== PROBE
 }
 
-function isOfClient({ from, to }: TraceRecord): boolean {
-  return isClient(from) || isClient(to)
+function hasHeavyLoad(trace: readonly TraceRecord[]): boolean {
+  const clients = trace.map(({ from, to }) => (isClient(from) ? from : to)).filter(isClient)
+  return clients.length > MAX_LOAD_RECORDS || new Set(clients).size > MAX_LOAD_CLIENTS
 }
 
 function isOfUser({ from, to }: TraceRecord): boolean {

@@ -5,6 +5,7 @@ import {
   MAX_COMMON,
   MAX_CREDIT,
   MAX_DROPPED,
+  MAX_LOAD_CLIENTS,
   MAX_LOAD_RECORDS,
   MAX_PER_TYPE,
   MAX_RECORDS,
@@ -141,16 +142,17 @@ it("keeps a burst whole, samples a steady load, and still keeps every message ar
   expect(polls.at(-1)?.left).toBe(0)
 })
 
-it("samples a fast load from its start, but keeps its stalls and a user's operation whole", async () => {
+it("samples a heavy load from its start, but keeps its stalls and a user's operation whole", async () => {
   const light = many(MAX_LOAD_RECORDS, 0, 'write', { from: 'l1' })
   const fast = [...light, record(200, 'write', { to: 'l1' })]
-  const traces = [fast, light, many(MAX_WHOLE_RECORDS, 0, 'vote'), [...fast, record(201, 'write', { from: 'c0' })]]
+  const wide = Array.from({ length: MAX_LOAD_CLIENTS + 1 }, (_, i) => record(i, 'write', { from: `l${i + 1}` }))
+  const traces = [fast, wide, light, many(MAX_WHOLE_RECORDS, 0, 'vote'), [...fast, record(201, 'write', { from: 'c0' })]]
   const omitted: number[] = []
   const emit = (_type: string, _text?: string, fields?: object): void => void omitted.push((fields as { left: number }).left)
   const sampler = new MessageSampler({ trace: async () => ({ records: traces.shift() ?? [], lost: 0 }) }, { emit })
   sampler.close()
   while (traces.length > 0) await sampler.poll()
-  expect(omitted).toEqual([fast.length - MAX_PER_TYPE, 0, 0, 0])
+  expect(omitted).toEqual([fast.length - MAX_PER_TYPE, wide.length - MAX_PER_TYPE, 0, 0, 0])
 })
 
 it('marks the routine messages of a datagram that also has others', () => {
