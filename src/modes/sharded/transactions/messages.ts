@@ -172,7 +172,7 @@ export const ABORT_EXPLANATIONS: Readonly<Record<AbortReason, string>> = {
 /** Timestamps stay below this bound (the year 2112), so that counting up from one is always exact. */
 export const MAX_TIMESTAMP = 2 ** 52
 
-const timestampField: TypePredicate = (value) => isCount(value) && value < MAX_TIMESTAMP
+export const isTimestamp = (value: unknown): value is number => isCount(value) && value < MAX_TIMESTAMP
 const groupField: TypePredicate = (value) => typeof value === 'string' && /^g[1-9]\d{0,3}$/.test(value)
 export const idField: TypePredicate = (value) => nameField(value) && /^[^.]+\..+\.\d{1,15}$/.test(String(value))
 export const outcomeField: TypePredicate = (value) => isCount(value) || oneOf(...ABORT_REASONS)(value)
@@ -190,7 +190,7 @@ const REQUEST_SCHEMAS: Readonly<Record<TransactionRequest['type'], MessageSchema
     txn: refField,
     key: textField,
     lock: optional(oneOf('shared', 'exclusive')),
-    at: optional(timestampField),
+    at: optional(isTimestamp),
     chosen: optional(boolean),
   },
   'txn-prepare': {
@@ -198,7 +198,7 @@ const REQUEST_SCHEMAS: Readonly<Record<TransactionRequest['type'], MessageSchema
     plan: planField,
     locked: list(textField),
     writes: list(tuple(textField, nullable(textField))),
-    snapshot: optional(timestampField),
+    snapshot: optional(isTimestamp),
   },
   'txn-ask': { id: idField, action: optional(oneOf('go', 'abort')) },
   'txn-release': { id: idField },
@@ -215,7 +215,7 @@ const REPLY_SCHEMAS: Readonly<Record<TransactionReply['type'], MessageSchema>> =
   'txn-outcome': { id: idField, outcome: outcomeField },
   'txn-held': { id: idField, step: oneOf(...COMMIT_STOPS) },
   'txn-released': { id: idField },
-  'txn-floor': { id: idField, floor: timestampField },
+  'txn-floor': { id: idField, floor: isTimestamp },
   'txn-waiting': { id: idField, why: textField },
   'txn-not-leader': { id: idField, leader: nullable(nameField), term: isCount },
 }

@@ -34,3 +34,19 @@ test('a total succeeds although the version at the true time was collected', () 
   session.world.nodes[0]?.clock.jumpWall(-1_200_000)
   expect(session.ask('c1 total alice zoe')).toMatchObject({ outcome: 'ok', value: '201', attempts: 2 })
 })
+
+test.each([
+  ['put alice 7', '7'],
+  ['append alice 7', '1017'],
+  ['add alice 7', '108'],
+  ['get alice', '101'],
+])("a snapshot includes the client's earlier plain %s", (operation, value) => {
+  const session = afterJump().play(`c1 ${operation}; c1 begin`)
+  expect(session.ask('c1 get alice').value).toBe(value)
+  expect(session.play('c1 put alice 3').ask('c1 commit').outcome).toBe('ok')
+})
+
+test("a snapshot includes the client's earlier commit, which met no conflict", () => {
+  const session = afterJump().play('c1 begin; c1 put adam 7; c1 commit; c1 begin')
+  expect(session.ask('c1 get adam').value).toBe('7')
+})

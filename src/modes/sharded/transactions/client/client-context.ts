@@ -35,7 +35,7 @@ export class ClientContext {
   #token: string | null = null
   #lastAttempt = 0
   #lastRequest = 0
-  /** The highest timestamp that a snapshot of this client has been too early for. */
+  /** The highest timestamp that a group has reported. Later snapshots must not be below it. */
   #snapshotFloor = 0
 
   constructor(client: ClientMachineOptions) {
@@ -57,11 +57,6 @@ export class ClientContext {
   /** `TT.now().latest`, the timestamp of a snapshot that begins now (Spanner §4.2.2). */
   get latestTimestamp(): number {
     return trueTime(this.wallMs, this.options.uncertaintyUs).latest
-  }
-
-  /** Whether a group is known to have timestamps that this client's clock has not reached. */
-  get isBehindGroups(): boolean {
-    return this.#snapshotFloor > this.latestTimestamp
   }
 
   /** A `strict` snapshot stays at `TT.now().latest`, since a later one could show a write whose commit wait is not over. */

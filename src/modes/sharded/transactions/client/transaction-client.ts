@@ -4,7 +4,7 @@ import type { ClientMachineOptions } from '../../../../protocol/mode.ts'
 import { MAX_QUEUED } from '../../../shared/client/mode-parameters.ts'
 import { parseControllerReply } from '../../messages.ts'
 import { TableClient } from '../../tables/table-client.ts'
-import { parseTransactionReply } from '../messages.ts'
+import { isTimestamp, parseTransactionReply } from '../messages.ts'
 import { ClientContext } from './client-context.ts'
 import { Session } from './session.ts'
 import { failure, type Result, type Steps } from './steps.ts'
@@ -47,8 +47,12 @@ export class TransactionClient implements Machine {
     if (input.kind === 'start') this.#context.incarnation = input.incarnation
     if (input.kind === 'control') return this.#control(input.control)
     if (input.kind !== 'message') return false
-    // The answer to a plain operation is the most frequent message, and is passed on without being parsed here.
-    if ((input.message as { readonly type?: unknown } | null)?.type === 'reply') return false
+    // The answer to a plain operation is the most frequent message, so only its floor is parsed here.
+    const message = input.message as { readonly type?: unknown; readonly floor?: unknown } | null
+    if (message?.type === 'reply') {
+      if (isTimestamp(message.floor)) this.#context.raiseSnapshots(message.floor)
+      return false
+    }
     const reply = parseTransactionReply(input.message)
     if (reply?.type === 'txn-floor') this.#context.raiseSnapshots(reply.floor)
     else if (reply !== null) this.#context.requests.receive(input.from, reply)

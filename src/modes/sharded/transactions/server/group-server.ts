@@ -71,7 +71,23 @@ export class GroupServer implements Machine, RaftExtension {
     // During a leadership transfer the leader's timers do not advance, so their deadline would stay in the past.
     if (this.#term !== null && !isTransferring(this.#raft)) output.deadlineUs = Math.min(output.deadlineUs, this.#term.leader.deadlineUs)
     this.#delayedReplies.filter(output)
+    this.#addFloorToReplies(output)
     return output
+  }
+
+  /**
+   * A client's next snapshot must include what its plain operations wrote or read, even if the
+   * group's timestamps are ahead of its clock. A separate `txn-floor` message could be lost.
+   */
+  #addFloorToReplies({ send: sends }: Output): void {
+    const { floor } = this.#state
+    if (floor === 0) return
+    for (const [index, send] of sends.entries()) {
+      const message = send.message as { readonly type: string }
+      if (message.type !== 'reply') continue
+      const reply = { ...message, floor }
+      sends[index] = { ...send, message: reply }
+    }
   }
 
   shownState(): object {
