@@ -34,7 +34,59 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
       return command.change.kind === 'ok' ? 'undone' : 'fault'
     case 'link':
       return command.change.kind === 'clear' || clearsImpairment(command.change.bend) ? 'undone' : 'fault'
-    default:
+    // There is no default, so that a new command does not compile until it is classified.
+    case 'put':
+    case 'append':
+    case 'get':
+    case 'del':
+    case 'cas':
+    case 'add':
+    case 'mul':
+    case 'resolve':
+    case 'mode-data':
+    case 'transaction':
+    case 'join':
+    case 'leave':
+    case 'remove':
+    case 'promote':
+    case 'transfer':
+    case 'chaos':
+    case 'load':
+    case 'reset':
+    case 'wait':
+    case 'at':
+    case 'after':
+    case 'every':
+    case 'every-stop':
+    case 'speed':
+    case 'await':
+    case 'status':
+    case 'nodes':
+    case 'links':
+    case 'ops':
+    case 'events':
+    case 'metrics':
+    case 'report':
+    case 'log':
+    case 'stderr':
+    case 'peek':
+    case 'before':
+    case 'offset':
+    case 'check':
+    case 'let':
+    case 'expect':
+    case 'always':
+    case 'mark':
+    case 'set':
+    case 'help':
+    case 'save':
+    case 'run':
+    case 'learn':
+    case 'play':
+    case 'quit':
+    case 'nothing':
+    case 'mode-command':
+    case 'exec':
       return null
   }
 }
