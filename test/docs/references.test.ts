@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
+import { modes } from '../../src/modes/core-modes.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../src/modes/mode-table.ts'
+import { bugsReference } from './bugs-reference.ts'
 import { cliReference } from './cli-reference.ts'
 import { commandsReference } from './commands-reference.ts'
 import { settingsReference } from './settings-reference.ts'
@@ -16,6 +18,7 @@ const others = await load(['dynamo', 'primary', 'sharded', 'jobs', 'maelstrom', 
 const paperModes = await load(['nfs', 'memcache', 'bayou', 'borg', 'gfs', 'chord', 'pbft', 'bitcoin'])
 
 test.each([
+  ['bugs', bugsReference([...modes.values()])],
   ['cli', cliReference(raft)],
   ['commands', commandsReference([raft, ...others], paperModes)],
   ['settings', settingsReference(raft, others, paperModes)],

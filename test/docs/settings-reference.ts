@@ -9,7 +9,7 @@ const LISTED_ELSEWHERE: Readonly<Record<string, string>> = { mode: '../../README
 export function settingsReference(raft: Mode, others: readonly Mode[], paperModes: readonly Mode[]): string {
   const raftRows = raft.settings.map(rowOf)
   const sections = [raft, ...others].flatMap((mode) => {
-    const rows = mode.settings.map(rowOf)
+    const rows = mode.settings.filter((setting) => !isAppSetting(setting)).map(rowOf)
     const extendsRaft = mode !== raft && raftRows.every((row) => rows.includes(row))
     const presets = Object.entries(mode.presets).flatMap(([name, values]) => {
       const meaning = Object.entries(values).map(([setting, value]) => `${setting}=${value}`)
@@ -18,6 +18,7 @@ export function settingsReference(raft: Mode, others: readonly Mode[], paperMode
     return [
       `## ${capitalised(mode.name)} mode`,
       extendsRaft ? 'All settings of [Raft mode](#raft-mode), and:' : '',
+      mode.settings.some(isAppSetting) ? 'The settings of [an application](#an-application), and:' : '',
       list([...rows.filter((row) => !extendsRaft || !raftRows.includes(row)), ...presets]),
     ]
   })
@@ -29,7 +30,20 @@ export function settingsReference(raft: Mode, others: readonly Mode[], paperMode
   const ownSettings = paperModes.map(
     ({ name, settings }) => `[${name}](../modes/${name}.md#commands): ${settings.map((setting) => code(setting.name)).join(' ')}`,
   )
-  return paragraphs(['## In every mode', list(general), ...sections, '## Systems from the papers', list(ownSettings)])
+  const appRows = new Set(others.flatMap(({ settings }) => settings.filter(isAppSetting).map(rowOf)))
+  return paragraphs([
+    '## In every mode',
+    list(general),
+    ...sections,
+    '## An application',
+    list([...appRows]),
+    '## Systems from the papers',
+    list(ownSettings),
+  ])
+}
+
+function isAppSetting({ name }: Setting): boolean {
+  return name === 'app' || name.startsWith('app-')
 }
 
 function rowOf({ name, defaultValue, live, help, choices = [] }: Setting): string {
