@@ -35,8 +35,10 @@ export class ClientContext {
   #token: string | null = null
   #lastAttempt = 0
   #lastRequest = 0
-  /** The highest timestamp that a group has reported. Later snapshots must not be below it. */
+  /** The highest timestamp that a snapshot of this client has been too early for. */
   #snapshotFloor = 0
+  /** An upper bound on the timestamps of this client's finished operations. */
+  #ownTimestamp = 0
 
   constructor(client: ClientMachineOptions) {
     this.client = client
@@ -59,9 +61,20 @@ export class ClientContext {
     return trueTime(this.wallMs, this.options.uncertaintyUs).latest
   }
 
+  /** Whether a group is known to have timestamps that this client's clock has not reached. */
+  get isBehindGroups(): boolean {
+    return this.#snapshotFloor > this.latestTimestamp
+  }
+
   /** A `strict` snapshot stays at `TT.now().latest`, since a later one could show a write whose commit wait is not over. */
   snapshotTimestamp(isolation: IsolationLevel): number {
+    if (isolation === 'snapshot') return Math.max(this.latestTimestamp, this.#snapshotFloor, this.#ownTimestamp)
     return Math.max(this.latestTimestamp, isolation === 'strict' ? 0 : this.#snapshotFloor)
+  }
+
+  /** At `snapshot` isolation, a transaction that missed its client's earlier write would conflict with it. */
+  noteOwnOperation(timestamp: number): void {
+    this.#ownTimestamp = Math.max(this.#ownTimestamp, timestamp)
   }
 
   raiseSnapshots(timestamp: number): void {

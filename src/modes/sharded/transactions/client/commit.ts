@@ -134,6 +134,7 @@ function resultOf(context: ClientContext, { transaction, plan }: Commit, reply: 
   const { outcome } = reply
   if (typeof outcome === 'string') return failure(outcome === 'moved' ? 'conflict' : outcome, ABORT_EXPLANATIONS[outcome])
   // Otherwise the client's next snapshot would be too early for this very commit.
-  context.raiseSnapshots(outcome)
+  if (context.isBehindGroups) context.raiseSnapshots(outcome)
+  context.noteOwnOperation(outcome)
   return { outcome: 'ok', facts: { ...version, timestamp: outcome } }
 }

@@ -50,7 +50,7 @@ export class TransactionClient implements Machine {
     // The answer to a plain operation is the most frequent message, so only its floor is parsed here.
     const message = input.message as { readonly type?: unknown; readonly floor?: unknown } | null
     if (message?.type === 'reply') {
-      if (isTimestamp(message.floor)) this.#context.raiseSnapshots(message.floor)
+      if (isTimestamp(message.floor)) this.#context.noteOwnOperation(message.floor)
       return false
     }
     const reply = parseTransactionReply(input.message)
