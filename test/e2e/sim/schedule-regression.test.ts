@@ -1,5 +1,4 @@
 /** Tests the life of a schedule file through the commands: `sim` or `explore` saves it, and `run` judges it as the protocol changes. */
-// @module-tag deep
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -122,7 +122,10 @@ const SUITES = {
   },
   clocks() {
     test('orders two events', async () => {
-      expect(await exits(0, 'clocks latest n1:1 n1:2', { cwd: await recordedRun() })).toContain('n1:1 happened before n1:2')
+      const cwd = freshFolder()
+      const input = ['a', 'b'].map((name) => `put ${name} 1 as=c1 timeout=20s\nlet ${name} = sent(c1)\n`).join('')
+      const [first, second] = (await exits(0, '--nodes 1', { input, cwd })).match(/c1:\d+/g)
+      expect(await exits(0, `clocks latest ${first} ${second}`, { cwd })).toContain(`${first} happened before ${second}`)
     })
   },
   top() {
@@ -188,7 +191,7 @@ const SUITES = {
 }
 
 // Only the actions of the program use the context, and none runs in this process.
-const { commands } = buildProgram({ context: {}, start: null, done: () => {} })
+const { commands } = buildProgram({ context: {}, start: null, done: () => {} }).program
 
 describe.each(commands.map((command) => command.name()))('splitbrain %s', (name) => {
   if (name in SUITES) SUITES[name]()

@@ -1,5 +1,4 @@
 /** Tests that `chaos stop` reports accurately on the faults that chaos injected, and undoes no other faults. */
-// @module-tag deep
 
 import { expect, onTestFinished, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'

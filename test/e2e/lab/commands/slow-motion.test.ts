@@ -1,5 +1,4 @@
 /** Tests on real processes that `speed` slows everything together: it causes no election or timeout, and hides no bug. */
-// @module-tag deep
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,7 +33,7 @@ test.each([
   ['raft', { election: ELECTION, reads: 'lease' }, 'linearizable'],
   ['primary', { silence: '1s' }, 'nothing-lost'],
   ['dynamo', { 'detector-timeout': '1s' }, 'nothing-lost'],
-])('%s under load notices no change of speed', async (mode, settings, check) => {
+])('%s under load notices no change of speed', { tags: 'deep' }, async (mode, settings, check) => {
   const { lab, events } = await open({ mode, settings })
   const before = lab.run.summary()
   await must(
@@ -57,7 +56,7 @@ test.each([
   expect(lab.run.history.recorder.faults()).toEqual([])
 })
 
-test('a node that is paused or restarted across a change keeps the time of the others', async () => {
+test('a node that is paused or restarted across a change keeps the time of the others', { tags: 'deep' }, async () => {
   const { lab } = await open({ settings: { election: ELECTION, 'pre-vote': 'off', 'lease-refusal': 'off' } })
   await must(
     lab,
@@ -76,7 +75,7 @@ test('a node that is paused or restarted across a change keeps the time of the o
   await must(lab, 'expect offset($one, leader) < 500', 'expect offset($one, leader) > -500')
 })
 
-test('an election and a write can be watched, without the reads of the health probe', async () => {
+test('an election and a write can be watched, without the reads of the health probe', { tags: 'deep' }, async () => {
   const raft = await open({})
   await must(raft.lab, 'speed 1/5', 'kill leader', 'expect leader != none within 10s')
   expect(labelsOf(raft.events)).toEqual(expect.arrayContaining(['pre-vote', 'vote', 'vote-reply yes']))

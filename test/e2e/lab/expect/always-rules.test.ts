@@ -1,5 +1,4 @@
 /** Tests `always` rules: violations, grace periods, the verdict at the end of a run, and surviving a `reset`. */
-// @module-tag deep
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
