@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config'
 import { constantExports } from './test/constant-exports.ts'
 
 const MINUTE_MS = 60_000
+const MOCKED = 'test/**/*.mocked.test.ts'
 
 export default defineConfig({
   plugins: [constantExports],
@@ -26,9 +27,20 @@ export default defineConfig({
           // Tests that start no process and open no socket.
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/e2e/**', 'test/soak/**'],
+          exclude: ['test/e2e/**', 'test/soak/**', MOCKED],
           maxWorkers: '100%',
           sequence: { groupOrder: 1 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          // Tests that call vi.mock, which a shared worker cannot undo.
+          name: 'mocked',
+          include: [MOCKED],
+          isolate: true,
+          maxWorkers: 3,
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -37,8 +49,9 @@ export default defineConfig({
           // Tests with real processes, sockets, servers or terminals. They mostly wait.
           name: 'e2e',
           include: ['test/e2e/**/*.test.{ts,tsx}'],
+          exclude: [MOCKED],
           maxWorkers: 3,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -50,7 +63,7 @@ export default defineConfig({
           isolate: true,
           maxWorkers: 1,
           testTimeout: 30 * MINUTE_MS,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 4 },
         },
       },
     ],

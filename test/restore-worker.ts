@@ -2,14 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, expect, vi } from 'vitest'
 
-// A module mock reaches only the modules that are loaded after it, and stays in them.
-const mocksModules = /\bvi\.(mock|doMock)\(/.test(readFileSync(expect.getState().testPath, 'utf8'))
-if (mocksModules) vi.resetModules()
+const { testPath } = expect.getState()
+if (!testPath.includes('.mocked.') && /\bvi\.(mock|doMock)\(/.test(readFileSync(testPath, 'utf8')))
+  throw new Error('a file that mocks a module needs a worker of its own: name it NAME.mocked.test.ts')
 
 afterAll(() => {
   vi.useRealTimers()
-  vi.restoreAllMocks()
   vi.unstubAllEnvs()
   vi.unstubAllGlobals()
-  if (mocksModules) vi.resetModules()
 })

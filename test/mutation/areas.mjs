@@ -52,7 +52,7 @@ export const AREAS = {
     tests: [
       'test/runtime/node',
       'test/sim/world',
-      ...under('test/runtime/process', 'node-disk.test.ts', 'cheap-log-sync.test.ts', 'stream-file-calls.test.ts'),
+      ...under('test/runtime/process', 'node-disk.mocked.test.ts', 'cheap-log-sync.mocked.test.ts', 'stream-file-calls.mocked.test.ts'),
     ],
     simulation: { mode: 'raft', seeds: 8 },
   },
