@@ -49,7 +49,7 @@ function isBuilt() {
 }
 
 const PARTS = {
-  unit: () => vitest('unit', '--project=unit'),
+  unit: () => vitest('unit', '--project=unit', '--project=mocked'),
   e2e: () => vitest('e2e', '--project=e2e'),
   labs: () => step('labs', [process.execPath, 'bin/splitbrain.js', 'run', 'labs', '--jobs', '2', '--json'], countLabs),
   ...Object.fromEntries(readdirSync('test/soak').map((name) => [name, () => vitest(name, '--project=soak', `test/soak/${name}/`)])),
@@ -65,7 +65,7 @@ if (unknown !== undefined) {
 
 if (isDeep) process.env.SPLITBRAIN_DEEP = '1'
 if (named.length === 0) {
-  await step('types', ['tsc', '--noEmit'])
+  await step('types', ['npm', 'run', '--silent', 'types'])
   await step('lint', ['biome', 'check', '.'])
 }
 if (!isBuilt()) await step('build', [process.execPath, 'src/build/build.mjs'])

@@ -3,25 +3,21 @@
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { build, transform } from 'esbuild'
-import { numberChunks } from './chunk-numbering.mjs'
+import { build } from 'esbuild'
 import { convertChunks } from './commonjs-chunks.mjs'
 import { mendInk } from './ink-patches.mjs'
 import { draftFolder, publish } from './install-build.mjs'
+import { licenceNotices } from './licence-notices.mjs'
 
 // All paths below are relative to the project root.
 process.chdir(join(import.meta.dirname, '../..'))
 
 const dev = process.argv.includes('--dev')
 
-/**
- * Patches for the dashboard's old dependencies: a dynamic require in blessed, the deprecated `new Buffer`, and lodash, of which only `max`
- * is used.
- */
-const MAX = 'exports.max = (list) => list.reduce((most, value) => (value > most ? value : most), Number.NEGATIVE_INFINITY)'
+/** Patches for the dashboard's old dependencies: a dynamic require in blessed, and the deprecated `new Buffer`. */
 const mendBlessed = {
   name: 'mend-blessed',
-  setup({ onLoad, onResolve }) {
+  setup({ onLoad }) {
     onLoad({ filter: /blessed[/\\]lib[/\\]widget\.js$/ }, ({ path }) => {
       const text = readFileSync(path, 'utf8')
       const named = "require('./widgets/' + file)"
@@ -31,27 +27,6 @@ const mendBlessed = {
     onLoad({ filter: /(?:drawille-blessed-contrib[/\\]index|ansi-term[/\\]index|gpmclient)\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8').replaceAll('new Buffer(', 'Buffer.alloc('),
       loader: 'js',
-    }))
-    onResolve({ filter: /^lodash$/ }, ({ path }) => ({ path, namespace: 'max' }))
-    onLoad({ filter: /.*/, namespace: 'max' }, () => ({ contents: MAX, loader: 'js' }))
-  },
-}
-
-/** Stubs out markdown-it's HTML entity table (`&auml;`), which is two thirds of its size. Only its block parser is used. */
-const plainSigns = {
-  name: 'plain-signs',
-  setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^entities$/ }, ({ path }) => ({ path, namespace: 'plain-signs' }))
-    onLoad({ filter: /.*/, namespace: 'plain-signs' }, () => ({ contents: 'export const decodeHTML = (text) => text' }))
-  },
-}
-
-/** Minifies the local identifiers of dependencies. Their top-level functions and classes keep their names. */
-const shortNames = {
-  name: 'short-names',
-  setup({ onLoad }) {
-    onLoad({ filter: /node_modules[/\\].*\.[cm]?js$/ }, async ({ path }) => ({
-      contents: (await transform(readFileSync(path), { minifyIdentifiers: true })).code,
     }))
   },
 }
@@ -70,7 +45,7 @@ const common = {
   metafile: true,
   legalComments: 'none',
   jsx: 'automatic',
-  plugins: [mendInk, plainSigns, shortNames],
+  plugins: [mendInk],
   define: { 'process.env.NODE_ENV': '"production"' },
   logLevel: 'warning',
 }
@@ -94,28 +69,6 @@ const programs = {
   bare: 'src/bench/baseline/baseline-main.ts',
   puts: 'src/bench/kv-load/client-worker.ts',
   etcd: 'src/bench/etcd/etcd-client-worker.ts',
-}
-
-/** Returns the name, version and licence text of every bundled package. */
-function licences(results) {
-  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs))
-  const names = new Set(inputs.flatMap((file) => /(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []))
-  return [...names].sort().map((name) => {
-    const folder = `node_modules/${name}`
-    const about = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'))
-    const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry))
-    const text = file === undefined ? licenceOf(about) : readFileSync(`${folder}/${file}`, 'utf8').trim()
-    return `${name} ${about.version} (${about.license})\n\n${text}\n`
-  })
-}
-
-/** Generates the licence text for a package that declares MIT but ships no licence file. */
-function licenceOf({ name, author, license }) {
-  if (license !== 'MIT') throw new Error(`${name} has no licence file to ship`)
-  const holder = typeof author === 'string' ? author : (author?.name ?? `the authors of ${name}`)
-  const mit = readFileSync('LICENSE', 'utf8')
-  const terms = mit.slice(mit.indexOf('Permission is hereby granted')).trim()
-  return `MIT License\n\nCopyright (c) ${holder}\n\n${terms}`
 }
 
 const machineModes = readdirSync('src/modes').filter((mode) => existsSync(`src/modes/${mode}/process-main.ts`))
@@ -147,7 +100,7 @@ async function buildInChunks(options, esmEntries) {
   // For a .js file Node would search each parent folder for a package.json.
   const result = await build({ ...common, splitting: true, outExtension: { '.js': '.mjs' }, ...options })
   const files = Object.keys(result.metafile.outputs).filter((file) => file.endsWith('.mjs'))
-  convertChunks(dev ? files : numberChunks(files), (file) => esmEntries.includes(basename(file, '.mjs')))
+  convertChunks(files, (file) => esmEntries.includes(basename(file, '.mjs')))
   return result
 }
 
@@ -199,8 +152,18 @@ const results = await Promise.all([
     outdir: `${draft}/top`,
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
-    plugins: [mendBlessed, shortNames, withoutOtherModes],
+    plugins: [mendBlessed, withoutOtherModes],
     external: ['term.js', 'pty.js'],
+  }),
+  build({
+    ...common,
+    entryPoints: ['src/report/page/browser/main.ts'],
+    outfile: `${draft}/page-script.mjs`,
+    platform: 'browser',
+    target: 'es2022',
+    format: 'iife',
+    // The script is embedded in each report, which must not refer to another file.
+    sourcemap: false,
   }),
 ])
 copyFileSync('src/build/cli-entry.cjs', `${draft}/cli.cjs`)
@@ -211,7 +174,11 @@ for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/bless
 // The type declarations of each entry point are a single file without imports.
 copyFileSync('src/api-types.ts', `${draft}/api.d.ts`)
 writeFileSync(`${draft}/protocol.d.ts`, joinDeclarations('src/protocol/public'))
-writeFileSync(`${draft}/THIRD-PARTY.txt`, licences(results).join(`\n${'-'.repeat(80)}\n\n`))
+const inputs = new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+const thirdPartyFiles = [...inputs].filter((file) => file.includes('node_modules/')).sort()
+writeFileSync(`${draft}/THIRD-PARTY.txt`, licenceNotices(thirdPartyFiles))
+// An audit needs this list to tell whether an advisory concerns a file in the bundles.
+writeFileSync(`${draft}/bundled-files.json`, `${JSON.stringify(thirdPartyFiles, null, 2)}\n`)
 const folder = publish({
   dist: 'dist',
   draft,
@@ -222,7 +189,7 @@ const folder = publish({
     'relay.cjs',
     'top/top.cjs',
   ],
-  copies: ['api.d.ts', 'protocol.d.ts', 'THIRD-PARTY.txt'],
+  copies: ['api.d.ts', 'protocol.d.ts', 'THIRD-PARTY.txt', 'bundled-files.json', 'page-script.mjs'],
   // Rebuilding on every save would fill the disk within a day.
   keptMs: dev ? 15 * 60_000 : undefined,
 })

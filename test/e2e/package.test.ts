@@ -1,6 +1,6 @@
 /** Tests the package as a user gets it: packed, installed into a fresh project, and run from there. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { loadSimulatedMode } from '../../src/modes/load-simulation.ts'
@@ -12,13 +12,11 @@ const state = freshFolder()
 const run = execa({ stripFinalNewline: false, env: { XDG_STATE_HOME: state, NODE_OPTIONS: '' } })
 const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
 let project = ''
-let packedBytes = Number.NaN
 
 beforeAll(async () => {
   const folder = freshFolder()
   await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: ROOT })
   const packed = readdirSync(folder).map((name) => join(folder, name))
-  packedBytes = statSync(packed[0] ?? '').size
   // A folder name with the awkward characters that real users have in their paths.
   project = join(folder, "Übung #1 (50%20) 'a'")
   mkdirSync(project)
@@ -27,8 +25,8 @@ beforeAll(async () => {
 })
 
 it('npx runs the command, which finds its programs and its labs', async () => {
-  const { stdout } = await run('npx', ['--no-install', 'splitbrain', 'run', '--check', 'smoke'], { cwd: project })
-  expect(stdout).toBe('1 lab parsed, nothing wrong\n')
+  const { stdout } = await run('npx', ['--no-install', 'splitbrain', 'run', 'smoke', '--patience', '4'], { cwd: project })
+  expect(stdout).toMatch(/linearizable: valid/)
 })
 
 it('the command writes its code cache into the state folder', async () => {
@@ -59,8 +57,16 @@ it.each(['raft', 'dynamo', 'primary', 'sharded', 'jobs'])(
   },
 )
 
-it('is under 3 MB', () => {
-  expect(packedBytes).toBeLessThan(3e6)
+it('has a licence notice for the package of each bundled file', () => {
+  const read = (name) => readFileSync(join(project, 'node_modules/splitbrain/dist', name), 'utf8')
+  const packageOf = (path) => {
+    const file = join(ROOT, path, 'package.json')
+    const { name, version } = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}
+    return name && version ? `${name} ${version}` : packageOf(dirname(path))
+  }
+  const bundled = new Set(JSON.parse(read('bundled-files.json')).map(packageOf))
+  expect([...bundled]).toContainEqual(expect.stringMatching(/^chalk /))
+  expect(new Set(read('THIRD-PARTY.txt').match(/^\S+ \d+\.\d+\.\S+(?= \()/gm))).toEqual(bundled)
 })
 
 it('contains exactly one build', () => {

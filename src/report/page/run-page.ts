@@ -3,7 +3,7 @@
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { formatReportDuration } from '../formats/reporter-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
-import { PAGE_SCRIPT } from './browser-script.ts'
+import { pageScript } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
 import { causeSection } from './sections/cause.ts'
@@ -57,7 +57,7 @@ ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the pa
 <nav aria-label="On this page"><ul>${sections.map(({ id, name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>
 ${sections.map(({ content }) => content)}</main>
 <script type="application/json" id="run">${jsonInScript(machineReadableSummary(recording))}</script>
-<script>${PAGE_SCRIPT}</script>
+<script>${pageScript()}</script>
 </body></html>
 `.source
 }
@@ -129,6 +129,7 @@ function machineReadableSummary(recording: ReportData): unknown {
   const { result, story, judgements, name } = recording
   return {
     format: 1,
+    version: result?.version ?? null,
     run: name,
     title: titleOf(recording),
     outcome: runOutcomeLabel(recording),

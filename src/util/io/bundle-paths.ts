@@ -12,6 +12,7 @@ export type BundleName =
   | 'check.js'
   | 'check-file.js'
   | 'report.js'
+  | 'page-script.mjs'
   | 'sim.js'
   | 'tasks.js'
   | 'task-process.js'

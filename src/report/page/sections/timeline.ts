@@ -10,6 +10,7 @@ import { timelineLegend } from '../charts/legend.ts'
 import { nodeRow } from '../charts/node-row.ts'
 import { formatRunTime, linearTimeAxis, roundPx, type TimeAxis } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
+import type { AxisData } from '../script-data.ts'
 
 const MAX_CLIENTS = 24
 const MAX_NODES = 40
@@ -43,7 +44,7 @@ export function timelineSection(recording: ReportData, highlights: Highlights): 
   ]
   const rules = story.marks.length > MAX_RULES ? [] : story.marks
   return html`<section id="timeline" aria-labelledby="timeline-title"><h2 id="timeline-title">The run over time</h2>${outageNote(recording)}
-<div class="scroll" tabindex="0" role="region" aria-label="The run over time, scrolls sideways" data-axis="${JSON.stringify({ left: axis.x(0), width: axis.x(axis.toNs) - axis.x(0), endNs: axis.toNs })}">
+<div class="scroll" tabindex="0" role="region" aria-label="The run over time, scrolls sideways" data-axis="${JSON.stringify({ left: axis.x(0), width: axis.x(axis.toNs) - axis.x(0), endNs: axis.toNs } satisfies AxisData)}">
 ${renderLaneChart({ title: 'The run over time', description: chartDescription(recording), axis, rows, rules, hasCursor: true })}
 </div>
 ${timelineLegend(story.drawn, hasLeaders(story))}

@@ -4,6 +4,7 @@ import { formatValue, isOp } from '../../../user-protocol/step-text.ts'
 import type { Json } from '../../../util/exact-json.ts'
 import type { Trace } from '../../recording/trace-model.ts'
 import { type Html, html } from '../html.ts'
+import type { FieldChange, InitialState } from '../script-data.ts'
 
 const MAX_DEPTH = 3
 /** A longer list shows only its last items. */
@@ -12,12 +13,10 @@ const MAX_FIELDS = 60
 
 /** A state as the text of each field, by path. */
 type Fields = ReadonlyMap<string, string>
-/** A field's path and its new text, which is null if the field is gone. */
-type FieldChange = readonly [path: string, text: string | null]
 
 export interface StateHistory {
   /** The processes that have a state, each with its first fields. */
-  readonly initial: readonly (readonly [process: string, fields: readonly FieldChange[]])[]
+  readonly initial: readonly InitialState[]
   /** For each step, the changes of its process. */
   readonly changes: readonly (readonly FieldChange[])[]
 }

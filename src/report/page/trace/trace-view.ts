@@ -3,6 +3,7 @@ import { plural } from '../../../util/plural.ts'
 import type { Trace } from '../../recording/trace-model.ts'
 import { formatRunTime, roundPx } from '../charts/time-axis.ts'
 import { type Html, html } from '../html.ts'
+import type { TraceData } from '../script-data.ts'
 import { hiddenSteps, isHiddenMessage, isTimed, spaceTimeDiagram } from './space-time-diagram.ts'
 import { stateHistoryOf, statePanel } from './state-panel.ts'
 
@@ -20,9 +21,9 @@ export function traceView(trace: Trace, id: string): Html {
   const positions = positionsOf(trace)
   const routine = messages.filter((message) => isHiddenMessage(message, hidden)).length
   const toggle = html`<label><input type="checkbox" class="show-routine"/> Show all steps${routine === 0 ? '' : ` (${plural(routine, 'more message')})`}</label>`
-  const data = {
+  const data: TraceData = {
     opensAt,
-    steps: steps.map(({ process, atNs }, at) => [process, positions[at], trace.hasOwnTime ? null : atNs, history.changes[at]]),
+    steps: steps.map(({ process, atNs }, at) => [process, positions[at] ?? 0, trace.hasOwnTime ? null : atNs, history.changes[at] ?? []]),
     states: history.initial,
   }
   return html`<div class="trace" id="${id}" data-trace="${JSON.stringify(data)}">
