@@ -7,6 +7,7 @@ import { main } from '../../src/cli/main.ts'
 import type { MarkResult } from '../../src/course/marking/mark-labs.ts'
 import type { MarkRow } from '../../src/course/marking/mark-row.ts'
 import type { StudentMarked } from '../../src/course/marking/marking-types.ts'
+import { packageVersion } from '../../src/package.ts'
 import { testContext } from './fake-context.ts'
 
 const row: MarkRow = {
@@ -22,9 +23,9 @@ const row: MarkRow = {
   work: 'w1',
 }
 const rows = [row, { ...row, student: 'bob', points: 3, failed: null, work: 'w2' }]
-const HEAD = 'student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\n'
-const ADA = 'ada,crash,2,3,key.md:9: no,right: two,7,same,7: 2,w1,1\r\n'
-const BOB = 'bob,crash,3,3,,right: two,7,same,7: 2,w2,1\r\n'
+const HEAD = 'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version\r\n'
+const ADA = `ada,crash,2,3,key.md:9: no,right: two,7,same,7: 2,w1,1,${packageVersion()}\r\n`
+const BOB = `bob,crash,3,3,,right: two,7,same,7: 2,w2,1,${packageVersion()}\r\n`
 const CSV = HEAD + ADA + BOB
 const told: readonly StudentMarked[] = [
   { student: 'ada', rows: rows.slice(0, 1), incidents: ['n1 died'], reproduceCommands: ['splitbrain run x/lab.md --seed 7'], ms: 1200 },
@@ -68,7 +69,7 @@ it('marks go to a file and the summary to stdout; with --csv - they go to stdout
 
 it('a marks table saved as UTF-16 is continued and rewritten as UTF-8', async () => {
   const file = join(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')), 'marks.txt')
-  const before = `${HEAD}zoë,crash,3,3,,,7,same,7: 3,w0,1\r\n`
+  const before = `${HEAD}zoë,crash,3,3,,,7,same,7: 3,w0,1,${packageVersion()}\r\n`
   writeFileSync(file, `\ufeff${before}`, 'utf16le')
   expect((await cli(['a.md', '--key', 'key.md', '--csv', file])).code).toBe(0)
   const students = readFileSync(file, 'utf8')

@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import type { RunDescription } from '../../events/simulated-run-data.ts'
 import { loadSchedule } from '../../modes/load-schedule.ts'
 import { loadSimulatedMode, withSimulation } from '../../modes/load-simulation.ts'
+import { packageVersion } from '../../package.ts'
 import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import { exit } from '../../report/exit-codes.ts'
@@ -91,7 +92,10 @@ export async function simCommand(context: CliContext, sim: Command, settings?: S
       },
       mode: await withSimulation(mode, overrides),
       bug: bug === 'none' ? undefined : bug,
-      onReport: json === undefined ? undefined : (report) => writeOutputOrPrint(context, json, `${JSON.stringify(report, null, 2)}\n`),
+      onReport:
+        json === undefined
+          ? undefined
+          : (report) => writeOutputOrPrint(context, json, `${JSON.stringify({ ...report, version: packageVersion() }, null, 2)}\n`),
     })
   }
   if (!minimise && flags.for === undefined) return untilInterrupt(context, simulate, () => seedsSoFar)

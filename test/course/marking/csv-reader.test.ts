@@ -7,8 +7,8 @@ import { joinMarks } from '../../../src/course/marking/csv/table-merge.ts'
 import { MARK_COLUMNS } from '../../../src/course/marking/csv/writer.ts'
 
 const HEAD = MARK_COLUMNS.join(',')
-const ROW = ['Jiří', 'crash', '2', '3', '', '', '7', 'same', '7: 2, 8: 2', 'w1', '1']
-const USUAL = `${HEAD}\r\nJiří,crash,2,3,,,7,same,"7: 2, 8: 2",w1,1\r\n`
+const ROW = ['Jiří', 'crash', '2', '3', '', '', '7', 'same', '7: 2, 8: 2', 'w1', '1', '0.2.0']
+const USUAL = `${HEAD}\r\nJiří,crash,2,3,,,7,same,"7: 2, 8: 2",w1,1,0.2.0\r\n`
 const quoted = (cells: readonly string[]): string[] => cells.map((cell) => `"${cell}"`)
 const joined = (...texts: string[]): string => joinMarks(texts.map((text) => ({ file: 'm.csv', text }))).text
 
@@ -34,7 +34,7 @@ test.each([';', '\t'])('cells may be separated by %j', (separator) => {
 })
 
 test("a continued table keeps its sep= line, its column order and the teacher's columns", () => {
-  const text = `sep=;\r\nPoints;${MARK_COLUMNS.toReversed().join(';')}\r\n9;1;w1;;same;7;;;3;2;crash;ada\r\n`
+  const text = `sep=;\r\nPoints;${MARK_COLUMNS.toReversed().join(';')}\r\n9;0.2.0;1;w1;;same;7;;;3;2;crash;ada\r\n`
   const table = new MarksTable('m.csv', text, { separator: ',', excel: false })
   expect(table.text()).toBe(text)
   expect([...table.marked]).toEqual(['w1'])
@@ -51,7 +51,7 @@ test.each([
 test('stray whitespace does not duplicate a row, and a total row is not counted as a student', () => {
   const edited = `${USUAL.replace('crash', ' crash ')}Total,,2,3\r\n`
   const { text, students } = joinMarks([USUAL, edited].map((one) => ({ file: 'm.csv', text: one })))
-  expect(text).toBe(`${USUAL}Total,,2,3,,,,,,,1\r\n`)
+  expect(text).toBe(`${USUAL}Total,,2,3,,,,,,,1,\r\n`)
   expect(students).toBe(1)
 })
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { localeCsvSeparator } from '../../../src/cli/output/marks-csv-writer.ts'
 import { type MarkRow, sanitiseLine } from '../../../src/course/marking/mark-row.ts'
+import { packageVersion } from '../../../src/package.ts'
 import { toCsv } from './to-csv.ts'
 
 const row = (changes: Partial<MarkRow>): MarkRow => ({
@@ -22,15 +23,15 @@ const line = (changes: Partial<MarkRow>): string => toCsv([row(changes)]).split(
 
 it('writes a header and one row per student and block, with RFC 4180 line endings', () => {
   expect(toCsv([row({}), row({ points: 0, failed: 'no', seed: null })])).toBe(
-    'student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,crash,2,3,,,7,same,7: 2,w1,1\r\nada,crash,0,3,no,,,same,7: 2,w1,1\r\n',
+    `student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version\r\nada,crash,2,3,,,7,same,7: 2,w1,1,${packageVersion()}\r\nada,crash,0,3,no,,,same,7: 2,w1,1,${packageVersion()}\r\n`,
   )
 })
 
 it('cells with commas, semicolons, quotes, newlines or surrounding spaces are quoted', () => {
-  expect(line({ failed: 'a,b' })).toBe('ada,crash,2,3,"a,b",,7,same,7: 2,w1,1')
-  expect(line({ failed: 'a;b' })).toBe('ada,crash,2,3,"a;b",,7,same,7: 2,w1,1')
-  expect(line({ failed: 'say "x"' })).toBe('ada,crash,2,3,"say ""x""",,7,same,7: 2,w1,1')
-  expect(line({ failed: ' x' })).toBe('ada,crash,2,3," x",,7,same,7: 2,w1,1')
+  expect(line({ failed: 'a,b' })).toBe(`ada,crash,2,3,"a,b",,7,same,7: 2,w1,1,${packageVersion()}`)
+  expect(line({ failed: 'a;b' })).toBe(`ada,crash,2,3,"a;b",,7,same,7: 2,w1,1,${packageVersion()}`)
+  expect(line({ failed: 'say "x"' })).toBe(`ada,crash,2,3,"say ""x""",,7,same,7: 2,w1,1,${packageVersion()}`)
+  expect(line({ failed: ' x' })).toBe(`ada,crash,2,3," x",,7,same,7: 2,w1,1,${packageVersion()}`)
   expect(toCsv([row({ student: 'a\nb' })])).toContain('\r\n"a\nb",crash')
 })
 
@@ -48,14 +49,14 @@ it('Excel output has a byte-order mark and protects names from conversion to num
       .split('\r\n')[1]
       ?.split(';')[0] ?? ''
   expect(toCsv([row({ student: 'Zoë' })], { separator: ';', excel: true })).toBe(
-    '\ufeffstudent;block;points;of;failed;prediction;seed;result;runs;work;handin\r\nZoë;crash;2;3;;;"=""7""";same;"=""7: 2""";w1;1\r\n',
+    `\ufeffstudent;block;points;of;failed;prediction;seed;result;runs;work;handin;splitbrain_version\r\nZoë;crash;2;3;;;"=""7""";same;"=""7: 2""";w1;1;"=""${packageVersion()}"""\r\n`,
   )
   expect(['007', '3-4', '1e5', 'mar1', '123456789012'].map(excel)).toEqual(
     ['007', '3-4', '1e5', 'mar1', '123456789012'].map((name) => `"=""${name}"""`),
   )
   expect(['ada', 'Marc', '=1+1'].map(excel)).toEqual(['ada', 'Marc', "'=1+1"])
   expect(excel('1",HYPERLINK("x")')).toBe('"=""1"""",HYPERLINK(""""x"""")"""')
-  expect(line({ student: '007' }), 'programs read what is there').toBe('007,crash,2,3,,,7,same,7: 2,w1,1')
+  expect(line({ student: '007' }), 'programs read what is there').toBe(`007,crash,2,3,,,7,same,7: 2,w1,1,${packageVersion()}`)
 })
 
 it('the separator is a semicolon in locales with a decimal comma', () => {

@@ -43,7 +43,9 @@ it("a table from an earlier version, from Excel or with a teacher's column can b
   const older = 'student,block,points,of,failed,prediction,seed\r\nada,it,1,2,,,7\r\n'
   const table = new MarksTable('m.csv', older, COMMAS)
   expect([table.needsRewrite, table.marked.size]).toEqual([true, 0])
-  expect(table.text()).toBe('student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,it,1,2,,,7,,,,1\r\n')
+  expect(table.text()).toBe(
+    'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version\r\nada,it,1,2,,,7,,,,1,\r\n',
+  )
   const excel = toCsv([row('007')], { separator: ';', excel: true })
   const same = new MarksTable('m.csv', excel, COMMAS)
   expect([same.text(), same.marked.size]).toEqual([excel, 1])
@@ -88,5 +90,5 @@ it('duplicate rows are merged, and a marked row takes precedence over an unmarke
 it('a note in an unnamed column is preserved when a column is added', () => {
   const head = 'student,block,points,of,failed,prediction,seed,result,runs,work'
   const table = new MarksTable('m.csv', `${head}\r\nada,it,1,2,,,7,same,,w,late\r\n`, COMMAS)
-  expect(table.text()).toBe(`${head},,handin\r\nada,it,1,2,,,7,same,,w,late,1\r\n`)
+  expect(table.text()).toBe(`${head},,handin,splitbrain_version\r\nada,it,1,2,,,7,same,,w,late,1,\r\n`)
 })

@@ -1,4 +1,5 @@
 /** Formats marks as CSV (RFC 4180), escaping student text so that spreadsheets do not interpret it as a formula or number. */
+import { packageVersion } from '../../../package.ts'
 import { escapeControls } from '../../../util/control-characters.ts'
 import type { MarkRow } from '../mark-row.ts'
 
@@ -15,7 +16,9 @@ export const MARK_COLUMNS = [
   'runs',
   'work',
   'handin',
-] as const satisfies readonly (keyof MarkRow)[]
+  // The plain name `version` could be a teacher's own column.
+  'splitbrain_version',
+] as const
 
 export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
 
@@ -35,9 +38,10 @@ export function formatCsvHeader({ separator, excel }: CsvDialect, columns: reado
 }
 
 export function markRowCells(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
+  const cells = { ...row, splitbrain_version: packageVersion() }
   return columns.map((name) => {
     const column = MARK_COLUMNS.find((one) => one === name)
-    const value = column === undefined ? null : row[column]
+    const value = column === undefined ? null : cells[column]
     return escapeCell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
   })
 }

@@ -1,4 +1,5 @@
 /** Classroom 50's `result.json` and release text, as specified on the wiki page Advanced Autograding of foundation50/classroom50. */
+import { packageVersion } from '../../../package.ts'
 import { type Feedback, stageTitle, visibleText } from './feedback.ts'
 
 /** GitHub refuses a release text of more than 125,000 characters. */
@@ -32,5 +33,5 @@ export function classroom50Result({ summary, stages }: Feedback, env: Readonly<R
 
 /** The Markdown of the submission's release. It is one indented code block, which no text inside it can end. */
 export function releaseBody(feedback: Feedback): string {
-  return `${visibleText(feedback).replace(/^/gm, '    ').slice(0, MAX_RELEASE_LENGTH)}\n`
+  return `${visibleText(feedback).replace(/^/gm, '    ').slice(0, MAX_RELEASE_LENGTH)}\n    marked by Splitbrain ${packageVersion()}\n`
 }

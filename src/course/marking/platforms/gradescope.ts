@@ -1,4 +1,5 @@
 /** Gradescope's `results.json`, as its page Autograder Specifications defines it. */
+import { packageVersion } from '../../../package.ts'
 import { type Feedback, NOT_MARKED, type StageFeedback, stageTitle } from './feedback.ts'
 
 export function gradescopeResult({ summary, stages, finished }: Feedback, seconds: number): object {
@@ -16,7 +17,7 @@ export function gradescopeResult({ summary, stages, finished }: Feedback, second
     output_format: 'text',
     stdout_visibility: 'hidden',
     execution_time: Math.round(seconds),
-    extra_data: { not_marked: !finished || stages.some(({ points }) => points === null) },
+    extra_data: { splitbrain_version: packageVersion(), not_marked: !finished || stages.some(({ points }) => points === null) },
     tests: finished ? tests : [test({ name: NOT_MARKED, points: 0, of: 1, text: summary, hidden: false }, 'visible')],
   }
 }
