@@ -50,7 +50,7 @@ it("a table from an earlier version, from Excel or with a teacher's column can b
   const same = new MarksTable('m.csv', excel, COMMAS)
   expect([same.text(), same.marked.size]).toEqual([excel, 1])
   const noted = new MarksTable('m.csv', toCsv([row('ada')]).replace(/\r\n/g, ',note\r\n'), COMMAS)
-  expect(noted.add([row('bob')])).toMatch(/,w-bob,1,\r\n$/)
+  expect(noted.add([row('bob')])).toMatch(/,w-bob,1,[\d.]+,\r\n$/)
 })
 
 it('a file that is not a marks table is rejected', () => {
