@@ -31,6 +31,18 @@ const mendBlessed = {
   },
 }
 
+/**
+ * Leaves out markdown-it's tables of HTML entities (`&auml;`). Decoding them would delay every
+ * command that reads a lab, and only the block parser is used.
+ */
+const withoutEntities = {
+  name: 'without-entities',
+  setup({ onLoad, onResolve }) {
+    onResolve({ filter: /^entities$/ }, ({ path }) => ({ path, namespace: 'without-entities' }))
+    onLoad({ filter: /.*/, namespace: 'without-entities' }, () => ({ contents: 'export const decodeHTML = (text) => text' }))
+  },
+}
+
 const common = {
   absWorkingDir: process.cwd(),
   bundle: true,
@@ -45,7 +57,7 @@ const common = {
   metafile: true,
   legalComments: 'none',
   jsx: 'automatic',
-  plugins: [mendInk],
+  plugins: [mendInk, withoutEntities],
   define: { 'process.env.NODE_ENV': '"production"' },
   logLevel: 'warning',
 }
