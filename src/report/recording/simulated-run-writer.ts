@@ -8,6 +8,7 @@ import type { LabEvent, SampledStatusRow } from '../../events/event-types.ts'
 import { FOLDER_SCHEDULE, formatSavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
 import { startingNode } from '../../events/scene/scene.ts'
 import type { RunDescription, RunMoment } from '../../events/simulated-run-data.ts'
+import { packageVersion } from '../../package.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
@@ -52,7 +53,7 @@ export function saveRun(folder: string, run: RunDescription): void {
     if (run.scheduleText) writeFileSync(join(folder, FOLDER_SCHEDULE), run.scheduleText)
     writeFileSync(join(folder, 'events.jsonl'), lines(eventsOf(run)))
     writeFileSync(join(folder, 'history.jsonl'), lines(run.history))
-    writeFileSync(join(folder, 'result.json'), lines([resultOf(run, folder)]))
+    writeFileSync(join(folder, 'result.json'), lines([{ ...resultOf(run, folder), version: packageVersion() }]))
   } catch (cause) {
     throw new EnvironmentFailure(`cannot write the run folder ${folder}: ${systemReasonOf(cause)}`, cause)
   }
