@@ -3,6 +3,7 @@ import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { settingsReader } from '../shared/settings-reader.ts'
 
 const PERSISTENCE = ['everysec', 'always', 'off'] as const
+const DEMOTIONS = ['disconnect', 'read-only'] as const
 const ROUTING = ['sentinel', 'sticky'] as const
 const SENTINEL_PERIODS = ['normal', 'fast'] as const
 
@@ -69,6 +70,14 @@ export const settings: readonly SettingSpec[] = [
     live: false,
     help: 'fast: Sentinels exchange news ten times as often, so an old primary is demoted in 1 s instead of 10 s',
   },
+  {
+    name: 'demote',
+    kind: 'choice',
+    choices: DEMOTIONS,
+    defaultValue: 'disconnect',
+    live: true,
+    help: "what switchover does with the old primary's connections: closes them, or leaves them open, so that writes get READONLY",
+  },
 ]
 
 export const presets: Readonly<Record<string, Readonly<Record<string, string>>>> = { fast: { 'sentinel-periods': 'fast' } }
@@ -83,6 +92,7 @@ export interface RedisOptions {
   readonly downAfterMs: number
   readonly failoverTimeoutMs: number
   readonly sentinelPeriods: (typeof SENTINEL_PERIODS)[number]
+  readonly demote: (typeof DEMOTIONS)[number]
 }
 
 export function parseRedisOptions(given: Settings): RedisOptions {
@@ -98,6 +108,7 @@ export function parseRedisOptions(given: Settings): RedisOptions {
     downAfterMs: milliseconds('down-after'),
     failoverTimeoutMs: milliseconds('failover-timeout'),
     sentinelPeriods: choice('sentinel-periods', SENTINEL_PERIODS),
+    demote: choice('demote', DEMOTIONS),
   }
 }
 

@@ -54,7 +54,8 @@ export async function handOverRedis(redis: RedisAccess, from: EndpointId, to: En
   const hasEnded = async (): Promise<boolean> =>
     (await redis.query(leader, readGroup)).get('flags') === 'master' && hasLinkToPrimary(await redis.query(from, readReplication))
   await becomesTrue(host, hasEnded, STEP_TIMEOUT_MS)
-  return { outcome: 'ok', note: `${from} is a replica` }
+  const kept = options.demote === 'read-only' ? ' and keeps its connections' : ''
+  return { outcome: 'ok', note: `${from} is a replica${kept}` }
 }
 
 export function setTimeouts(
@@ -93,14 +94,17 @@ async function catchesUp(redis: RedisAccess, from: EndpointId, to: EndpointId): 
   return becomesTrue(redis.host, hasAll, STEP_TIMEOUT_MS)
 }
 
-/** Sends what a Sentinel sends to a server that it reconfigures. The paused writes end with their connections, and never take effect. */
+/**
+ * Sends what a Sentinel sends to a server that it reconfigures; `demote=read-only` omits CLIENT KILL.
+ * The paused writes never take effect: they end with their connections, or get READONLY.
+ */
 function demote(redis: RedisAccess, from: EndpointId, to: EndpointId): Promise<void> {
   const { host, port } = redis.host.front(to, 'redis')
   return redis.query(from, async (server) => {
     await server.call('REPLICAOF', host, port)
     await server.call('CONFIG', 'REWRITE')
-    for (const type of ['normal', 'pubsub']) await server.call('CLIENT', 'KILL', 'TYPE', type)
-    // The lab's other connections have just been closed too.
+    if (redis.options.demote === 'disconnect') for (const type of ['normal', 'pubsub']) await server.call('CLIENT', 'KILL', 'TYPE', type)
+    // The lab's other connections may have just been closed too.
     await server.call('CLIENT', 'UNPAUSE')
   })
 }
