@@ -16,6 +16,9 @@ const MAX_APPLY_DELAY_MS = 10_000
 /** A shorter `txn-timeout` would end the transactions of healthy clients whenever a heartbeat is a little late. */
 const MIN_TRANSACTION_TIMEOUT_MS = 100
 const MAX_TRANSACTION_TIMEOUT_MS = 3_600_000
+/** PostgreSQL cuts a name after 63 bytes. These characters need no escape in a URL or a shell. */
+const DATABASE_NAME = /^\w[\w-]{0,62}$/
+const TEMPLATE_DATABASES = ['template0', 'template1']
 
 export const settings: readonly SettingSpec[] = [
   {
@@ -73,6 +76,13 @@ export const settings: readonly SettingSpec[] = [
     live: true,
     help: 'what switchover does with the old primary: restarts it as a standby, or leaves it read-only with its sessions open',
   },
+  {
+    name: 'database',
+    kind: 'text',
+    defaultValue: 'postgres',
+    live: false,
+    help: "the database of an application and of exec; another name gives a new one, without the lab's tables",
+  },
 ]
 
 export interface PostgresOptions {
@@ -83,6 +93,7 @@ export interface PostgresOptions {
   readonly isolation: PostgresIsolation
   readonly transactionTimeoutMs: number
   readonly demote: (typeof DEMOTIONS)[number]
+  readonly database: string
 }
 
 export function parsePostgresOptions(given: Settings): PostgresOptions {
@@ -96,6 +107,7 @@ export function parsePostgresOptions(given: Settings): PostgresOptions {
     isolation: isolation === 'repeatable-read' ? 'snapshot' : isolation,
     transactionTimeoutMs: Math.ceil(read.duration('txn-timeout') / 1000),
     demote: read.choice('demote', DEMOTIONS),
+    database: read.text('database'),
   }
 }
 
@@ -105,7 +117,9 @@ export function isolationOf({ options }: Pick<Operation, 'options'>, given: Sett
 }
 
 export function validatePostgresSettings(given: Settings, nodes: number): string | null {
-  const { syncStandbys, applyDelayMs, reads, transactionTimeoutMs } = parsePostgresOptions(given)
+  const { syncStandbys, applyDelayMs, reads, transactionTimeoutMs, database } = parsePostgresOptions(given)
+  if (!DATABASE_NAME.test(database)) return `database=${database}: use up to 63 letters, digits, _ and -, such as shop`
+  if (TEMPLATE_DATABASES.includes(database)) return `database=${database} is a template of PostgreSQL; choose another name`
   if (transactionTimeoutMs < MIN_TRANSACTION_TIMEOUT_MS || transactionTimeoutMs > MAX_TRANSACTION_TIMEOUT_MS)
     return `txn-timeout must be from ${MIN_TRANSACTION_TIMEOUT_MS}ms to ${MAX_TRANSACTION_TIMEOUT_MS / 1000}s`
   if (applyDelayMs > MAX_APPLY_DELAY_MS) return `apply-delay can be at most ${MAX_APPLY_DELAY_MS / 1000}s`

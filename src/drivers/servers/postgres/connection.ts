@@ -14,6 +14,8 @@ export interface Login extends Address {
   readonly password: string
   /** The name under which the connection appears in `pg_stat_activity`. */
   readonly name: string
+  /** The session's run-time parameters, as `name=value` without spaces. */
+  readonly parameters?: readonly string[]
 }
 
 export type Row = Readonly<Record<string, string | null>>
@@ -25,7 +27,7 @@ export class Connection {
   #hasFailed = false
   #closingError: Error | null = null
 
-  constructor({ host, port, user, password, name }: Login) {
+  constructor({ host, port, user, password, name, parameters = [] }: Login) {
     // `pg` takes every option that is missing or empty from a PG* variable, and a missing password from ~/.pgpass, so all are given.
     const config = {
       host,
@@ -34,7 +36,7 @@ export class Connection {
       password,
       database: DATABASE,
       application_name: name,
-      options: '-c client_min_messages=warning',
+      options: ['client_min_messages=warning', ...parameters].map((one) => `-c ${one}`).join(' '),
       client_encoding: 'utf8',
       replication: 'false',
       ssl: false,

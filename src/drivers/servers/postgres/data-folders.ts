@@ -24,7 +24,7 @@ wal_keep_size = 128MB
 wal_retrieve_retry_interval = 200ms
 wal_sender_timeout = 5s
 wal_receiver_timeout = 5s
-deadlock_timeout = 20ms
+wal_level = logical                   # an application may use logical decoding
 include '../${MEMBER_CONFIG}'
 `
 const ACCESS_RULES = 'host all all 127.0.0.0/8 scram-sha-256\nhost replication all 127.0.0.0/8 scram-sha-256\n'

@@ -1,12 +1,16 @@
 /** The environment variables from which PostgreSQL's client libraries and tools take their connection. */
 import { joinAddresses } from '../caller-environment.ts'
 import type { Address, CallerAddresses, Environment } from '../types.ts'
-import { CLIENT_ROLE, DATABASE } from './connection.ts'
+import { CLIENT_ROLE } from './connection.ts'
 
-export async function postgresEnvironment({ writer, nodes, reader }: CallerAddresses, password: string): Promise<Environment> {
+export async function postgresEnvironment(
+  { writer, nodes, reader }: CallerAddresses,
+  password: string,
+  database: string,
+): Promise<Environment> {
   // The servers have no certificate, and some libraries, such as Go's lib/pq, require TLS unless they are told otherwise.
   const urlOf = (addresses: readonly Address[]): string =>
-    `postgresql://${CLIENT_ROLE}:${password}@${joinAddresses(addresses)}/${DATABASE}?sslmode=disable`
+    `postgresql://${CLIENT_ROLE}:${password}@${joinAddresses(addresses)}/${database}?sslmode=disable`
   return {
     DATABASE_URL: urlOf([writer]),
     DATABASE_READER_URL: urlOf([await reader()]),
@@ -15,7 +19,7 @@ export async function postgresEnvironment({ writer, nodes, reader }: CallerAddre
     PGPORT: String(writer.port),
     PGUSER: CLIENT_ROLE,
     PGPASSWORD: password,
-    PGDATABASE: DATABASE,
+    PGDATABASE: database,
     PGSSLMODE: 'disable',
   }
 }

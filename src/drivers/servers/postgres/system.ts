@@ -6,24 +6,26 @@ import { Semaphore } from '../../../util/io/semaphore.ts'
 import { switchover } from '../switchover.ts'
 import type { ClientContext, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
 import { AdminConnections } from './admin-connections.ts'
-import { BANK_SCHEMA } from './bank.ts'
-import { CLIENT_ROLE, Connection, DATABASE, PORT_NAME } from './connection.ts'
+import { CLIENT_ROLE, Connection, PORT_NAME } from './connection.ts'
 import { DataFolders } from './data-folders.ts'
 import { postgresEnvironment } from './environment.ts'
-import { KEY_VALUE_SCHEMA } from './key-value.ts'
 import { type ClientTransaction, readOpenTransactions } from './open-transactions.ts'
 import { Operator } from './operator.ts'
 import { readState } from './replication-state.ts'
+import { createSchema, PROBE_TABLE } from './schema.ts'
 import { isReadOnlyTransaction, PostgresSession, refuseWithoutTransaction } from './session.ts'
 import { transact } from './transaction.ts'
 
 /** Not 5432, which an installed server may hold on all addresses. */
 const PORT = 15432
 /** The probe waits until the synchronous standbys have saved its write, but not for its replay, which `apply-delay` holds back. */
-const PROBE_WRITE = 'SET LOCAL synchronous_commit = on; UPDATE health_probe SET writes = writes + 1'
+const PROBE_WRITE = `SET LOCAL synchronous_commit = on; UPDATE ${PROBE_TABLE} SET writes = writes + 1`
+/** CREATE DATABASE copies a template of several megabytes. */
+const SCHEMA_TIMEOUT_MS = 20_000
 const READ_OPERATIONS = ['get', 'balances', 'total']
 
 export function createPostgresSystem(host: ServerHost): ServerSystem {
+  const { database } = parsePostgresOptions(host.settings)
   const admin = new AdminConnections(host)
   const folders = new DataFolders(host)
   const operator = new Operator(host, admin, folders)
@@ -32,21 +34,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
   const latestTransactions = new Map<EndpointId, ClientTransaction>()
   let transactionCount = 0
   let hasSchema = false
-
-  /** Creates the clients' role and tables. No standby exists yet, so the commit must not wait for one. */
-  async function createSchema(id: EndpointId): Promise<void> {
-    const statements = [
-      'SET LOCAL synchronous_commit = local',
-      `CREATE ROLE ${CLIENT_ROLE} LOGIN CREATEDB PASSWORD '${host.password}'`,
-      `GRANT ALL ON SCHEMA public TO ${CLIENT_ROLE}`,
-      `GRANT CREATE ON DATABASE ${DATABASE} TO ${CLIENT_ROLE}`,
-      'CREATE TABLE health_probe AS SELECT 0::bigint AS writes',
-      `SET LOCAL ROLE ${CLIENT_ROLE}`,
-      KEY_VALUE_SCHEMA,
-      BANK_SCHEMA,
-    ]
-    await admin.query(id, statements.join(';'))
-  }
+  let clientParameters: readonly string[] = []
 
   async function isReady(id: EndpointId): Promise<boolean> {
     return (await admin.query(id, 'SELECT 1')).length === 1
@@ -71,7 +59,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
   function probe(id: EndpointId, timeoutMs: number): Promise<Outcome> {
     return admin.use(id, timeoutMs, (connection) =>
       transact(connection, { isolation: 'read-committed', timeoutMs }, async () => {
-        await connection.query(id === operator.primary ? PROBE_WRITE : 'SELECT FROM health_probe')
+        await connection.query(id === operator.primary ? PROBE_WRITE : `SELECT FROM ${PROBE_TABLE}`)
         return { outcome: 'ok', value: null }
       }),
     )
@@ -90,7 +78,8 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
 
   async function connect(client: ClientContext, node: EndpointId): Promise<Session> {
     const address = await client.addressOf(node, PORT_NAME)
-    const connection = await Connection.open({ ...address, user: CLIENT_ROLE, password: host.password, name: client.id }, client.signal)
+    const login = { ...address, user: CLIENT_ROLE, password: host.password, name: client.id }
+    const connection = await Connection.open({ ...login, parameters: clientParameters }, client.signal)
     return new PostgresSession(connection, {
       node,
       settings: () => host.settings,
@@ -103,8 +92,8 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
   return {
     ports: { [PORT_NAME]: PORT },
     usesPairAddresses: true,
-    clientCommand: ({ host: address, port }) => `psql -h ${address} -p ${port} ${DATABASE} ${CLIENT_ROLE}`,
-    environment: (addresses) => postgresEnvironment(addresses, host.password),
+    clientCommand: ({ host: address, port }) => `psql -h ${address} -p ${port} ${database} ${CLIENT_ROLE}`,
+    environment: (addresses) => postgresEnvironment(addresses, host.password, database),
     primary: () => operator.primary,
     logFiles: /\/pg_wal\/[0-9A-F]{24}$/,
     refusesRoot: true,
@@ -128,7 +117,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
     isReady,
     async onReady(id) {
       if (hasSchema || id !== operator.primary) return
-      await createSchema(id)
+      clientParameters = await admin.use(id, SCHEMA_TIMEOUT_MS, (connection) => createSchema(connection, host.password, database))
       hasSchema = true
     },
     bootstrap: () => operator.awaitReplication(),
