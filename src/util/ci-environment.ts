@@ -39,10 +39,25 @@ export function ciSliceFromEnvironment(env: Environment, total?: number): CiSlic
   if (split !== undefined && other !== undefined)
     return `${split.name} says ${formatCiSlice(split)}, but ${other.name} says ${formatCiSlice(other)}. Write the part yourself, as in 2/5.`
   if (split !== undefined) return { part: split.part, of: split.of }
+  // A new array starts at 0 or 1. A lone task with a higher index is a repeated one, and must not take all the work.
+  if (isSet(SLURM.index) && (total ?? Number(env[SLURM.index])) > 1) return describePartialArray(env, 1, total)
   const isSingleJob = found.length > 0 || SYSTEMS.some(({ marker }) => isSet(marker))
   if (isSingleJob && (total ?? 1) === 1) return WHOLE
+  if (found[0] !== undefined) return `${found[0].name} runs one job, not ${total}. Write the part yourself, as in 1/${total}.`
   if (isSet('GITHUB_ACTIONS')) return 'GitHub Actions has no variable for it. Write the part from your matrix, as in 2/5.'
   return `none of these variables is set: ${SYSTEMS.map(({ index }) => index).join(', ')}. Write the part yourself, as in 2/5.`
+}
+
+/** Slurm counts only the tasks that were submitted again, and does not tell where the first array began. */
+function describePartialArray(env: Environment, tasks: number, total: number | undefined): string {
+  const id = Number(env[SLURM.index])
+  const size = `this Slurm array has ${tasks === 1 ? 'one task' : `${tasks} tasks`}`
+  if (total === undefined) return `${size}, number ${id}. To repeat it from --array=1-N, write ${id}/N. For all the work, write 1/1.`
+  const choices = [1, 0].flatMap((first) => {
+    const slice = `${id - first + 1}/${total}`
+    return parseCiSlice(slice) === null ? [] : [`${slice} for task ${id} of --array=${first}-${first + total - 1}`]
+  })
+  return `${size}, not ${total}. Write ${choices.join(', or ') || `the part yourself, as in 1/${total}`}.`
 }
 
 function sliceOf(system: CiSystem, env: Environment, given: number | undefined): CiSlice | string {
@@ -51,6 +66,7 @@ function sliceOf(system: CiSystem, env: Environment, given: number | undefined):
   if (total === undefined && given === undefined)
     return `${name} does not tell the number of jobs. Add it, as in auto/5 for completions: 5.`
   const of = total === undefined || !env[total] ? (given ?? Number.NaN) : numberIn(total)
+  if (system === SLURM && given !== undefined && of > 1 && of < given) return describePartialArray(env, of, given)
   // A CI job that is not parallel may hold the system that is.
   if (given !== undefined && given !== of && of > 1) return `${name} runs ${of} jobs (${total}), not ${given}. Write auto alone.`
   let position = numberIn(index) - system.first

@@ -21,7 +21,7 @@ it.each([
   expect([0, 1, 2].map((at) => ciSliceFromEnvironment(envOf(at), total))).toEqual([1, 2, 3].map((part) => ({ part, of: 3 })))
 })
 
-it.each([[{ GITLAB_CI: 'true', CI_NODE_TOTAL: '1' }], [{ BUILDKITE: 'true', BUILDKITE_PARALLEL_JOB: '' }]])(
+it.each([[slurm(1, 1, 1, 1)], [{ GITLAB_CI: 'true', CI_NODE_TOTAL: '1' }], [{ BUILDKITE: 'true', BUILDKITE_PARALLEL_JOB: '' }]])(
   'a job that is not parallel does all the work: %o',
   (env) => expect(ciSliceFromEnvironment(env)).toEqual({ part: 1, of: 1 }),
 )
@@ -36,6 +36,11 @@ it.each([
   [{ CI_NODE_INDEX: '1' }, undefined, 'CI_NODE_TOTAL=""'],
   [{ CI_NODE_INDEX: '1.5', CI_NODE_TOTAL: '3' }, undefined, 'is no part of 3'],
   [{ CI_NODE_INDEX: '1', CI_NODE_TOTAL: '3' }, 4, 'GitLab runs 3 jobs'],
+  [slurm(3, 3, 3, 1), 5, 'has one task, not 5. Write 3/5 for task 3 of --array=1-5, or 4/5'],
+  [slurm(0, 0, 0, 1), 5, 'Write 1/5 for task 0 of --array=0-4.'],
+  [slurm(5, 2, 5, 2), 5, 'has 2 tasks, not 5. Write 5/5 for task 5 of --array=1-5.'],
+  [slurm(3, 3, 3, 1), undefined, 'write 3/N'],
+  [{ CIRCLE_NODE_INDEX: '0', CIRCLE_NODE_TOTAL: '1' }, 5, 'CircleCI runs one job, not 5'],
   [slurm(6, 0, 16, 3), undefined, 'not one range'],
   [{ ...slurm(1, 1, 3, 3), CI_NODE_INDEX: '2', CI_NODE_TOTAL: '2' }, undefined, 'GitLab says 2/2, but Slurm says 1/3'],
 ])('%o with the total %s is refused', (env, total, why) => {
