@@ -1,4 +1,5 @@
 /** `splitbrain new --autograder EXERCISE`: writes what a teacher uploads to Gradescope or Classroom 50. */
+
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -6,6 +7,7 @@ import { packagePath, packageVersion } from '../../package.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { classroom50Script, runAutograderScript, SETUP_SCRIPT } from '../marking/platforms/launch-scripts.ts'
 import { packKey } from '../marking/platforms/packed-key.ts'
+import { CLASSROOM50_MAX_MIB } from '../marking/platforms/platform-limits.ts'
 import { type PackedFile, zipOf } from '../marking/platforms/zip-writer.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
@@ -28,10 +30,18 @@ export async function newAutograder(given: string): Promise<string[]> {
     `Gradescope: upload ${join(target, 'gradescope.zip')}`,
   ]
   if (publicFiles === null) return [...lines, 'Classroom 50: nothing written. It publishes its files, and this key needs its hidden parts']
+  const marker = zipOf([...below('key', publicFiles), ...program])
+  const script = classroom50Script(key)
+  const mib = (marker.length + script.length) / 2 ** 20
+  if (mib > CLASSROOM50_MAX_MIB)
+    throw new UsageError(
+      `Classroom 50 fetches at most ${CLASSROOM50_MAX_MIB} MiB, and this autograder has ${mib.toFixed(1)} MiB. ` +
+        `Only ${join(target, 'gradescope.zip')} was written. Move large files out of the key's folder, remove ${target}, and try again`,
+    )
   const folder = join(target, 'classroom50')
   makeFolder(folder)
-  writeNewFile(join(folder, 'autograder.py'), classroom50Script(key))
-  writeNewFile(join(folder, 'marker.zip'), zipOf([...below('key', publicFiles), ...program]))
+  writeNewFile(join(folder, 'autograder.py'), script)
+  writeNewFile(join(folder, 'marker.zip'), marker)
   return [
     ...lines,
     `Classroom 50: copy the two files of ${folder}`,
@@ -44,8 +54,9 @@ export async function newAutograder(given: string): Promise<string[]> {
 function programFiles(): PackedFile[] {
   // dist/ may also hold replaced builds. Its entry file names the current one.
   const build = /build-[0-9a-f]+/.exec(readFileSync(packagePath('dist/cli.cjs'), 'utf8'))?.[0]
+  // A code cache is valid only for the path and the Node.js with which it was built.
   const isNeeded = (name: string): boolean =>
-    !/\.map$|\/\./.test(name) && (!/^dist\/(?:build|draft)-/.test(name) || name.split('/')[1] === build)
+    !/\.map$|\/code-cache$|\/\./.test(name) && (!/^dist\/(?:build|draft)-/.test(name) || name.split('/')[1] === build)
   const filesAt = (name: string): string[] =>
     statSync(packagePath(name)).isDirectory()
       ? readdirSync(packagePath(name))

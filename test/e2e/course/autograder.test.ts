@@ -1,6 +1,7 @@
 /** Tests the output of `new --autograder`, unpacked into each platform's folder layout. Needs `unzip` and `python3`. */
 // @module-tag deep
 
+import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
@@ -27,10 +28,18 @@ const EXERCISE = {
 }
 const NOTHING = ['store: 0/2', 'crashes: 0/3', 'hidden stage 1: 0/5']
 
-test('no shipped solution or lab is in the upload', async () => {
+test('no shipped solution, lab or code cache is in the upload', async () => {
   const root = papers({})
   await unpack(root, 'paxos')
-  expect(readdirSync(join(root, 'source'), { recursive: true }).filter((name) => /solution|\.md$/.test(String(name)))).toEqual([])
+  expect(readdirSync(join(root, 'source'), { recursive: true }).filter((name) => /solution|code-cache|\.md$/.test(String(name)))).toEqual(
+    [],
+  )
+}, 120_000)
+
+test('an archive that Classroom 50 would not fetch is refused', async () => {
+  const root = papers({ ...EXERCISE, 'kv/data.json': JSON.stringify(randomBytes(10 * 2 ** 20).toString('base64')) })
+  expect(await cli(root, 'new --autograder kv')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('at most 10 MiB') })
+  expect(readdirSync(join(root, 'kv-autograder'))).toEqual(['gradescope.zip'])
 }, 120_000)
 
 test('a programming exercise', { timeout: 180_000 }, async () => {

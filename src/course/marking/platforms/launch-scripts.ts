@@ -12,7 +12,9 @@ if ! command -v npm >/dev/null; then
   apt-get update
   DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends npm
 fi
-npm install --prefix runtime --no-audit --no-fund node@22
+# Ubuntu's npm finds its libraries only under Ubuntu's Node.js, so the builds need their own.
+npm install --prefix runtime --no-audit --no-fund node@22 npm@10
+runtime/node_modules/.bin/node runtime/node_modules/.bin/npm --version
 runtime/node_modules/.bin/node splitbrain/bin/splitbrain.js --version
 
 # The teacher's own steps, such as installing compilers.

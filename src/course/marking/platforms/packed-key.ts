@@ -1,4 +1,5 @@
 /** Collects the files of a key that an autograder needs. They hold no solution. */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { readMarkdown } from '../../../lab/language/lab-file/lab-file-splitter.ts'
@@ -13,6 +14,7 @@ import { replaceFenceBodies } from '../handout-filling.ts'
 import { durationS, type KeyChallenge, keyWithout, readChallengeKey } from '../nodes/challenge-key.ts'
 import { readExercise } from '../programs/exercise-loader.ts'
 import { policyViolation } from '../submissions/forbidden-commands.ts'
+import { repairScript } from '../submissions/script-repair.ts'
 import { HALF_CORE_RATE, TIME_LIMIT_SECONDS } from './platform-limits.ts'
 import type { PackedFile } from './zip-writer.ts'
 
@@ -112,5 +114,7 @@ function withoutQuestions(text: string): string {
 }
 
 function filesIn(folder: string, names: readonly string[]): PackedFile[] {
-  return names.filter((name) => existsSync(join(folder, name))).map((name) => ({ name, content: readFileSync(join(folder, name)) }))
+  return names
+    .filter((name) => existsSync(join(folder, name)))
+    .map((name) => ({ name, content: repairScript(name, readFileSync(join(folder, name))) }))
 }
