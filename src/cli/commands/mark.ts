@@ -70,6 +70,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     context.modules.markLabs(request, onMarked, signal, (student, of) => progress.begin(student, of)),
   ).finally(() => progress.end())
   printLines(humanOutput, formatMarksTable(result))
+  for (const warning of result.warnings ?? []) printLines(context.stderr, [`warning: ${warning}`])
   return combineExitCodes([result.code, marks.finish(result.rows.map(({ student }) => student))])
 }
 

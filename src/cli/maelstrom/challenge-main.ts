@@ -30,8 +30,8 @@ report(summarise(outcome))
 process.exit(0)
 
 function summarise(outcome: TestOutcome): ChallengeReport {
-  if (outcome.ending === 'interrupted') return { kind: 'crashed', why: 'the run was interrupted' }
-  if (outcome.ending === 'crashed') return { kind: 'crashed', why: outcome.why }
+  if (outcome.ending === 'interrupted') return { kind: 'crashed', why: 'the run was interrupted', nodeFailure: null }
+  if (outcome.ending === 'crashed') return { kind: 'crashed', why: outcome.why, nodeFailure: outcome.nodeFailure }
   const { analysis, record, evidence } = outcome
   const check = analysis.validity === 'valid' ? undefined : analysis.checks.find(({ verdict }) => verdict.verdict === analysis.validity)
   const lines = [

@@ -1,5 +1,7 @@
 /** The row type of the marks table, and helpers that format its text. */
+
 import { escapeControls } from '../../util/control-characters.ts'
+import { showRawBytes } from '../../util/io/raw-paths.ts'
 
 /** The mark for one block of one student: a row of the CSV file. */
 export interface MarkRow {
@@ -45,6 +47,6 @@ const MAX_CELL_LENGTH = 300
 
 /** Makes untrusted student text safe for a cell or a terminal: one line, bounded length, no control characters. */
 export function sanitiseLine(text: string): string {
-  const flat = escapeControls(text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')).trim()
+  const flat = escapeControls(showRawBytes(text).replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')).trim()
   return flat.length > MAX_CELL_LENGTH ? `${flat.slice(0, MAX_CELL_LENGTH - 1)}…` : flat
 }

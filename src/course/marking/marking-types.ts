@@ -30,6 +30,18 @@ export interface MarkRequest {
   readonly single?: { readonly deadlineMs: number }
 }
 
+export interface MarkResult {
+  /** Rows grouped by student, in submission order. */
+  readonly rows: readonly MarkRow[]
+  readonly students: number
+  readonly alreadyMarked?: number
+  /** About entries of the class folder that have no row. */
+  readonly warnings?: readonly string[]
+  /** The exit code: 0 whatever the marks are, 3 if the marking machine had a failure, 130 if interrupted. */
+  readonly code: number
+  readonly ms: number
+}
+
 export interface StudentMarked {
   readonly student: string
   /** The file that was marked, if the submission is one file. */
@@ -37,6 +49,8 @@ export interface StudentMarked {
   readonly rows: readonly MarkRow[]
   /** Problems of the host machine that occurred during marking. They cost the student no points. */
   readonly incidents: readonly string[]
+  /** Whether the machine failed to store a run for the teacher. */
+  readonly hasUnsavedRun?: boolean
   readonly reproduceCommands: readonly string[]
   readonly ms: number
 }

@@ -2,9 +2,8 @@
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import type { MarkResult } from './mark-labs.ts'
 import type { MarkRow } from './mark-row.ts'
-import type { StudentMarked } from './marking-types.ts'
+import type { MarkResult, StudentMarked } from './marking-types.ts'
 
 export function formatStudentResult({ student, rows, incidents, reproduceCommands: again, ms }: StudentMarked): readonly string[] {
   const hasFullMarks = rows.every(({ failed }) => failed === null)

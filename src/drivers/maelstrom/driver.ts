@@ -73,7 +73,7 @@ export class MaelstromDriver implements Driver {
   createLauncher({ start, prefix, watchdog, emit }: LauncherContext): NodeLauncher<MaelstromNodeProcess> {
     const { runDir, clock } = this.#options
     const unfinishedLines = { bytes: 0 }
-    this.problems.onProblem(({ node, ...problem }) => {
+    this.problems.onProblem(({ node, failure: _failure, ...problem }) => {
       // The supervisor announces an exit itself.
       if (problem.kind !== 'exit') emit({ type: 'node', time: clock.nowNs(), node, event: { type: 'problem', ...problem } })
     })

@@ -14,6 +14,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { type JsonObject, stringifyExact } from '../../util/exact-json.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { describeUnanswered, exitHints, formatReport, silenceHints, summarizeExit, unfinishedLineHint } from './failure-report.ts'
+import { type NodeFailure, NodeSetUpFailed } from './node-failure.ts'
 import type { NodeProgram } from './node-program.ts'
 import { NodeStreams, type StreamContext } from './node-streams.ts'
 import { quoteLine } from './problems.ts'
@@ -40,7 +41,7 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
   #streams: NodeStreams | null = null
   #setUpClient: RpcClient | null = null
   /** The full report about the exit, once the node has exited by itself. */
-  #exitReport: string | null = null
+  #exitError: NodeSetUpFailed | null = null
 
   constructor(options: NodeProcessOptions) {
     super(options.onExit)
@@ -71,7 +72,11 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
       if (reply?.type === `${body.type}_ok`) {
         // Maelstrom checks every reply against its schema, except the one to `init`.
         const problem = body.type === 'init' ? null : findReplyProblem(reply, `${body.type}_ok`, {})
-        if (problem !== null) problems.add('malformed-reply', port.endpoint, () => `${port.name}'s reply to ${body.type} ${problem}`)
+        if (problem !== null)
+          problems.add('malformed-reply', port.endpoint, () => ({
+            text: `${port.name}'s reply to ${body.type} ${problem}`,
+            failure: { kind: 'wrong-reply' },
+          }))
         continue
       }
       const output = streams.output()
@@ -81,7 +86,8 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
           : `it must answer ${body.type} with ${body.type}_ok, but answered ${quoteLine(stringifyExact(reply))}`
       const workloadHint = `The workload sends ${body.type} to every node. Does the node handle it, and is it written for this workload?`
       const hints = body.type !== 'init' ? [workloadHint] : reply === null ? silenceHints(program, output) : []
-      throw new NodeDidNotStart(port.name, formatReport(summary, hints, output))
+      const failure: NodeFailure = reply === null ? { kind: 'timeout', stderr: output.stderr } : { kind: 'wrong-reply' }
+      throw new NodeSetUpFailed(port.name, formatReport(summary, hints, output), failure)
     }
     this.state = 'live'
     streams.admitClients()
@@ -90,7 +96,7 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
   /** Waits for the exit of a node that is starting, and rejects with the full report about it. */
   async throwExit(): Promise<never> {
     const { why } = await this.exited
-    throw new NodeDidNotStart(this.#options.port.name, this.#exitReport ?? why)
+    throw this.#exitError ?? new NodeDidNotStart(this.#options.port.name, why)
   }
 
   /** Reports what may explain why a request timed out: an unfinished line, and the end of the node's standard error. */
@@ -151,9 +157,10 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
     if (wasKilled) return this.end(KILLED)
     const summary = summarizeExit(code, signal, output)
     const hints = exitHints(code, program, output)
-    const report = formatReport(`it exited with ${summary}`, hints, output)
-    this.#exitReport = report
-    problems.add('exit', port.endpoint, () => report.replace(/^it/, () => port.name))
+    const reportOn = (subject: string): string => formatReport(`${subject} exited with ${summary}`, hints, output)
+    const failure: NodeFailure = { kind: 'exit', code, signal, stderr: output.stderr }
+    this.#exitError = new NodeSetUpFailed(port.name, reportOn('it'), failure)
+    problems.add('exit', port.endpoint, () => ({ text: reportOn(port.name), failure }))
     this.end({ reason: 'crashed', why: [summary, ...hints].join(' — ') })
   }
 }

@@ -1,6 +1,8 @@
 /** Counts the mistakes of nodes, and reports the first few of each kind, so that a node that repeats one cannot flood the screen. */
+
 import type { EndpointId } from '../../protocol/machine.ts'
 import { escapeControls } from '../../util/control-characters.ts'
+import type { NodeFailure } from './node-failure.ts'
 
 export type ProblemKind =
   | 'bad-line'
@@ -22,9 +24,11 @@ export interface NodeProblem {
   readonly text: string
   /** The lines of the node's standard error that go with the text. */
   readonly stderr?: readonly string[]
+  /** Set for a problem that ends a `maelstrom test`. */
+  readonly failure?: NodeFailure
 }
 
-export type ProblemDescription = Pick<NodeProblem, 'text' | 'stderr'>
+export type ProblemDescription = Pick<NodeProblem, 'text' | 'stderr' | 'failure'>
 
 const MAX_REPORTS_PER_NODE = 3
 const MAX_REPORTS_PER_KIND = 10

@@ -1,6 +1,8 @@
 /** Performs one run of `maelstrom test`, from starting the nodes to the result files, or judges a stored run again. */
+
 import { join, relative } from 'node:path'
 import { problemsOf, routerOf } from '../../drivers/maelstrom/driver.ts'
+import { NodeEndedTest, type NodeFailure, nodeFailureOf } from '../../drivers/maelstrom/node-failure.ts'
 import type { NodeProblem } from '../../drivers/maelstrom/problems.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { loadHistory } from '../../history/history-loader.ts'
@@ -43,7 +45,7 @@ export interface TestEnvironment {
 export type TestOutcome =
   | { readonly ending: Validity; readonly analysis: Analysis; readonly record: TestRecord; readonly evidence: Evidence }
   | { readonly ending: 'interrupted' }
-  | { readonly ending: 'crashed'; readonly why: string }
+  | { readonly ending: 'crashed'; readonly why: string; readonly nodeFailure: NodeFailure | null }
 
 /** The last line of the output and of jepsen.log. Scripts look for the first two. */
 export const LAST_LINES: Readonly<Record<Validity, string>> = {
@@ -74,7 +76,8 @@ export async function performTest(options: TestOptions, environment: TestEnviron
     return await runAndJudge(options, folder, log, page, environment)
   } catch (error) {
     log.record(messageOf(error), 'ERROR')
-    return environment.signal.aborted ? { ending: 'interrupted' } : { ending: 'crashed', why: messageOf(error) }
+    if (environment.signal.aborted) return { ending: 'interrupted' }
+    return { ending: 'crashed', why: messageOf(error), nodeFailure: nodeFailureOf(error) }
   } finally {
     page.close()
     log.flush()
@@ -200,8 +203,9 @@ async function drive(run: Run, router: Router, options: TestOptions, { folder, l
   }, TICK_MS)
   const problems = problemsOf(run.driver)
   // Maelstrom notices an exit only at the end, and then gives no verdict either. A malformed reply to `topology` stops its test too.
-  const onProblem = ({ kind, text }: NodeProblem): void =>
-    kind === 'exit' || kind === 'malformed-reply' ? stop.abort(new Error(text)) : undefined
+  const onProblem = ({ text, failure }: NodeProblem): void => {
+    if (failure !== undefined) stop.abort(new NodeEndedTest(text, failure))
+  }
   problems.reported.forEach(onProblem)
   problems.onProblem(onProblem)
   for (const event of run.events.recent()) onEvent(event)

@@ -1,5 +1,7 @@
 /** Reads and edits lab files and submissions in their own encoding. Text that is not UTF-8 or UTF-16 is read as Windows-1252. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
+import { rawPath } from '../../util/io/raw-paths.ts'
 import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/io/text-decoding.ts'
 
 export interface TextFile {
@@ -11,17 +13,17 @@ export interface TextFile {
 
 /** Reads a file and detects its encoding. Throws BadText if the file is not text. */
 export function readTextFile(path: string): TextFile {
-  const decoded = decodeText(readFileSync(path), 'windows-1252')
+  const decoded = decodeText(readFileSync(rawPath(path)), 'windows-1252')
   return { text: withBom(decoded), foreign: decoded.encoding === 'windows-1252' }
 }
 
 /** Edits a file, keeping all other bytes. Throws if it no longer holds `expectedText` or cannot encode the new text. */
 export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
-  const before = decodeText(readFileSync(path), 'windows-1252')
+  const before = decodeText(readFileSync(rawPath(path)), 'windows-1252')
   if (withBom(before) !== expectedText) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)
   const text = change(before.text)
   if (text === before.text) return
   const bytes = encodeText({ ...before, text })
   if (bytes === null) throw new Error(`${path} stays as it is: ${SAVE_AS_UTF8}`)
-  writeFileSync(path, bytes)
+  writeFileSync(rawPath(path), bytes)
 }

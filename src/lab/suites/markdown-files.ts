@@ -1,6 +1,8 @@
 /** Finds the Markdown files under a folder, skipping hidden and tool-generated folders. */
-import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
+
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
+import { type FolderEntry, rawPath, readFolder, realPathOf } from '../../util/io/raw-paths.ts'
 
 /** Folders to skip: installed packages have labs of their own, and macOS archives hold a metadata copy of each file. */
 const IGNORED_FOLDERS = ['node_modules', '__MACOSX']
@@ -26,7 +28,7 @@ export function isMarkdown(path: string): boolean {
 
 /** Lists the direct subfolders, without hidden or ignored ones and without symlinks. */
 export function listSubfolders(folder: string): string[] {
-  const entries = (entriesOf(folder, new Set()) ?? []).filter((entry) => isUserEntry(entry) && entry.isDirectory())
+  const entries = (entriesOf(folder, new Set()) ?? []).filter((entry) => isUserEntry(entry) && entry.isFolder)
   return entries.map(({ name }) => join(folder, name)).sort()
 }
 
@@ -34,40 +36,37 @@ export function listSubfolders(folder: string): string[] {
 function filesBelow(folder: string, wanted: (path: string) => boolean, visited: Set<string>): string[] {
   const entries = entriesOf(folder, visited)
   if (entries === null) return [folder]
-  return entries
-    .filter(isUserEntry)
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .flatMap((entry) => {
-      const path = join(folder, entry.name)
-      const named = wanted(path) ? [path] : []
-      const below = isFolder(entry, path) ? filesBelow(path, wanted, visited) : []
-      return below.length > 0 ? below : named
-    })
+  return entries.filter(isUserEntry).flatMap((entry) => {
+    const path = join(folder, entry.name)
+    const named = wanted(path) ? [path] : []
+    const below = isFolder(entry, path) ? filesBelow(path, wanted, visited) : []
+    return below.length > 0 ? below : named
+  })
 }
 
-function entriesOf(folder: string, visited: Set<string>): Dirent[] | null {
+function entriesOf(folder: string, visited: Set<string>): FolderEntry[] | null {
   try {
-    const real = realpathSync(folder)
+    const real = realPathOf(folder)
     if (visited.has(real)) return []
     visited.add(real)
-    return readdirSync(folder, { withFileTypes: true })
+    return readFolder(folder)
   } catch {
     return null
   }
 }
 
-function isUserEntry({ name }: Dirent): boolean {
+function isUserEntry({ name }: FolderEntry): boolean {
   return !name.startsWith('.') && !IGNORED_FOLDERS.includes(name)
 }
 
-function isFolder(entry: Dirent, path: string): boolean {
-  return entry.isSymbolicLink() ? pathKindOf(path) === 'folder' : entry.isDirectory()
+function isFolder(entry: FolderEntry, path: string): boolean {
+  return entry.isLink ? pathKindOf(path) === 'folder' : entry.isFolder
 }
 
 /** Tells whether the path is a file or a folder. Returns null for a special file, a missing path or a dangling symlink. */
 export function pathKindOf(path: string): 'file' | 'folder' | null {
   try {
-    const stats = statSync(path)
+    const stats = statSync(rawPath(path))
     return stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : null
   } catch {
     return null

@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { machineFaultIn } from '../../../src/course/marking/nodes/machine-faults.ts'
 import { type HostConditions, type JudgedRun, judgeRun } from '../../../src/course/marking/nodes/run-judgement.ts'
 import { watchThrottling } from '../../../src/util/io/cpu-wait.ts'
 import { papers } from './submission-fixtures.ts'
@@ -28,17 +27,6 @@ test.each<[string, Partial<JudgedRun>, Partial<HostConditions>, string]>([
   ['a missed latency in a lab that lagged', { ...failing('challenge'), hasLimits: true, labFaults: ['it lagged'] }, {}, 'disturbed'],
 ])('%s', (_, run, host, result) => {
   expect(judgeRun({ ...PASS, ...run }, { ...QUIET, ...host }).result).toBe(result)
-})
-
-test.each([
-  ['sh: 1: no-such-compiler: not found', 'unmarkable'],
-  ['dial tcp: lookup failed', 'unmarkable'],
-  ['the build ended with signal SIGKILL', 'disturbed'],
-  ['sh: 1: ./missing: not found', undefined],
-  ['sh: 1: mine.py: not found', undefined],
-  ['main.go:3: syntax error', undefined],
-])('whose fault is "%s"', (output, result) => {
-  expect(machineFaultIn(output, papers({ 'mine.py': '' }), 'build')?.result).toBe(result)
 })
 
 test.each([

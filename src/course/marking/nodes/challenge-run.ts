@@ -5,7 +5,7 @@ import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import type { KeyChallenge } from './challenge-key.ts'
-import { machineFaultIn } from './machine-faults.ts'
+import { machineFaultOfNode } from './machine-faults.ts'
 import { type ChallengeReport, failedUnless, judgeRun, type Outcome, PEAK_WINDOW_MS, type RunEnding } from './run-judgement.ts'
 import { MAX_PROCESSES, type UsageMeter } from './usage-meter.ts'
 import type { Workspace } from './workspace.ts'
@@ -23,9 +23,6 @@ export interface ChallengeJob {
 const INIT_TIMEOUT_S = 10
 /** The real time for a run beyond its requests. The lab has timeouts of its own, so only a stopped machine takes this long. */
 const SPARE_TIME_S = 300
-/** How the report about a node that ended the run begins. Any other crash is the lab's or the machine's. */
-const NODE_FAULT = /^n\d+(?: did not start| exited|'s reply| crashed)/
-const TIMEOUT = /did not answer \w+ with \w+ within/
 
 /** A challenge is passed if all its runs are. `restore` is called before each. */
 export async function runChallenge(workspace: Workspace, job: ChallengeJob, restore: () => void, signal: AbortSignal): Promise<Outcome> {
@@ -69,12 +66,13 @@ async function performRun(workspace: Workspace, job: ChallengeJob, index: number
   if (exit.exceeded === 'memory') return failedUnless(null, `the nodes used more than ${memoryMb} MB of memory together`)
   if (ending === null) return { result: 'disturbed', why: `the lab ended with ${describeExit(exit)}, and without a verdict` }
   if (ending.kind === 'crashed') {
-    const fault = machineFaultIn(ending.why, folder, 'run')
-    if (fault !== null) return fault
+    const { nodeFailure } = ending
     const [why = '', ...lines] = ending.why.split('\n')
-    if (!NODE_FAULT.test(why)) return { result: 'disturbed', why: `the lab failed: ${why}` }
+    if (nodeFailure === null) return { result: 'disturbed', why: `the lab failed: ${why}` }
+    const fault = machineFaultOfNode(nodeFailure, folder)
+    if (fault !== null) return fault
     // Before the first operation, a delay can cause only a timeout.
-    if (!hasStarted && !TIMEOUT.test(why)) return failedUnless(null, why, lines)
+    if (!hasStarted && nodeFailure.kind !== 'timeout') return failedUnless(null, why, lines)
   }
   return judgeRun(ending, host)
 }

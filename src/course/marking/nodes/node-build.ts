@@ -32,5 +32,5 @@ export async function buildNode(
   }
   if (exit.code === 0) return { result: 'passed' }
   const why = `the build ended with ${describeExit(exit)}`
-  return machineFaultIn(`${why}\n${exit.output}`, folder, 'build') ?? { result: 'failed', why, lines }
+  return machineFaultIn(exit, folder, 'build') ?? { result: 'failed', why, lines }
 }

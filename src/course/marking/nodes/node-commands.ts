@@ -1,9 +1,11 @@
 /** The commands that build and start a node. A submission gives them in `node.yaml`, and a key may give defaults. */
+
 import { statSync } from 'node:fs'
 import { challenges } from '../../../lab/maelstrom/challenges.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { systemReasonOf } from '../../../util/io/environment-errors.ts'
+import { rawPath } from '../../../util/io/raw-paths.ts'
 import { type Field, readYaml, YamlFileError } from '../../../util/yaml-reader.ts'
 
 export const NODE_FILE = 'node.yaml'
@@ -22,7 +24,7 @@ const CHALLENGES_AND_GROUPS = [...new Set([...challenges.keys()].flatMap((id) =>
 /** Reads a small YAML file with `read`. Throws UsageError that begins with `name` and the line. */
 export function readYamlFile<T>(path: string, name: string, read: (root: Field) => T): T {
   try {
-    const stats = statSync(path, { throwIfNoEntry: false })
+    const stats = statSync(rawPath(path), { throwIfNoEntry: false })
     if (stats === undefined) throw new Error('there is no such file')
     if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error(`it must be a text file of at most ${MAX_FILE_BYTES} bytes`)
     return read(readYaml(yamlTextOf(path)))

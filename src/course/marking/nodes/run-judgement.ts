@@ -1,4 +1,5 @@
 /** Decides what a run of a challenge says about the node, given how much the machine delayed it. */
+import type { NodeFailure } from '../../../drivers/maelstrom/node-failure.ts'
 import { LONG_STALL_MS } from '../../../lab/maelstrom/pace.ts'
 import { MAX_WAIT_FRACTION } from '../runs/host-capacity.ts'
 
@@ -14,7 +15,7 @@ export interface JudgedRun {
   readonly rateShare: number
 }
 
-export type RunEnding = JudgedRun | { readonly kind: 'crashed'; readonly why: string }
+export type RunEnding = JudgedRun | { readonly kind: 'crashed'; readonly why: string; readonly nodeFailure: NodeFailure | null }
 
 /** A message from the process that runs a challenge. The operations, with the final ones, lie between `started` and `stopped`. */
 export type ChallengeReport = RunEnding | { readonly kind: 'started' | 'stopped' } | { readonly kind: 'stall'; readonly ms: number }

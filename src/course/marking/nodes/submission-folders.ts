@@ -1,13 +1,20 @@
 /** Finds the students' folders under the given paths, and in each the folder that holds the node. */
-import { type Dirent, readdirSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+
+import { basename, dirname, extname, join, resolve } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
+import type { FolderEntry } from '../../../util/io/raw-paths.ts'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
+import { entriesOf } from '../submissions/unmarked-entries.ts'
 import type { ChallengeKey } from './challenge-key.ts'
 
 export interface SubmissionFolder {
   readonly student: string
+  /** The entry of the class folder. */
+  readonly top: string
+  /** Set if the folder was taken for one student's, but may be a class. */
+  readonly warning: string | null
   /** The folder in which the commands run, or an archive that nobody has unpacked. */
   readonly root: string
   /** The `node.yaml` files that lie nearest to the top. More than one is a mistake. */
@@ -18,7 +25,10 @@ export const ARCHIVE = /\.(?:zip|tar|t?gz|7z|rar)$/i
 /** Also matches the names that a Windows editor gives the file. */
 const NODE_FILE_NAME = /^node\.ya?ml(?:\.txt)?$/i
 const SOURCE_FILE = /^makefile$|\.(?:py|go|mod|rs|toml|[cm]?[jt]s|rb|java|kt|scala|clj|exs?|erl|hs|ml|c|cc|cpp|cs|zig|swift|lua|php|pl)$/i
-const NOT_A_PROJECT = /^\.|^(?:__MACOSX|__pycache__|node_modules|Thumbs\.db|desktop\.ini)$/
+/** The files at the top of a project whose subfolders may be projects too. */
+const WORKSPACE_FILE = /^(?:Cargo\.toml|go\.work|pom\.xml|settings\.gradle(?:\.kts)?|CMakeLists\.txt)$/
+const BUILD_FILE = /^(?:makefile|go\.mod|package\.json|mix\.exs|build\.(?:zig|sbt|gradle))$/i
+const NOT_A_PROJECT = /^\.|^(?:__pycache__|node_modules)$/
 /** How many folders may lie between a student's folder and the `node.yaml`. */
 const MAX_DEPTH = 4
 
@@ -29,6 +39,7 @@ export function findSubmissionFolders(paths: readonly string[], key: ChallengeKe
   const nameOf = (top: string): string => sanitiseLine(basename(top)).normalize('NFC')
   const counts = new Map<string, number>()
   for (const top of tops) counts.set(nameOf(top), (counts.get(nameOf(top)) ?? 0) + 1)
+  const given = new Set(paths.map((path) => resolve(path)))
   const taken = new Set<string>()
   return tops.map((top) => {
     const name = counts.get(nameOf(top)) === 1 ? nameOf(top) : `${nameOf(dirname(top))}/${nameOf(top)}`
@@ -36,7 +47,8 @@ export function findSubmissionFolders(paths: readonly string[], key: ChallengeKe
     for (let number = 2; taken.has(student); number++) student = `${name} (${number})`
     taken.add(student)
     const nodeFiles = nearestNodeFiles(top)
-    return { student, nodeFiles, root: nodeFiles.length === 1 ? dirname(nodeFiles[0] ?? '') : withoutTopFolders(top, defaultWords) }
+    const root = nodeFiles.length === 1 ? dirname(nodeFiles[0] ?? '') : withoutTopFolders(top, defaultWords)
+    return { student, top, root, nodeFiles, warning: given.has(top) ? possibleClassWarning(top, defaultWords) : null }
   })
 }
 
@@ -48,39 +60,67 @@ function studentsAt(path: string, defaultWords: ReadonlySet<string>, isSingle: b
     if (NODE_FILE_NAME.test(basename(path))) return [dirname(folder)]
     throw new UsageError(`${path} is a file. With this key a submission is a folder, with a node.yaml that says how to run the node`)
   }
-  const names = entriesOf(folder).map(({ name }) => name)
-  if (isSingle || names.some((name) => NODE_FILE_NAME.test(name))) return [folder]
-  const looksLikeProject = names.some((name) => SOURCE_FILE.test(name) || defaultWords.has(name))
-  if (looksLikeProject && nearestNodeFiles(folder).length === 0) return [folder]
+  if (isSingle || !isClass(folder, defaultWords)) return [folder]
+  const names = namesIn(folder)
   const folders = names.filter((name) => pathKindOf(join(folder, name)) === 'folder')
   const packed = names.filter((name) => ARCHIVE.test(name) && !folders.includes(name.replace(/(?:\.tar)?\.\w+$/, '')))
   const students = [...new Set([...folders, ...packed])].sort().map((name) => join(folder, name))
   return students.length === 0 ? [folder] : students
 }
 
+/** A folder without a `node.yaml` at its top is a class, unless the key's commands fit it better than its subfolders. */
+function isClass(folder: string, defaultWords: ReadonlySet<string>): boolean {
+  const has = (pattern: RegExp, path = folder): boolean => namesIn(path).some((name) => pattern.test(name))
+  if (has(NODE_FILE_NAME)) return false
+  if (nearestNodeFiles(folder).length > 0) return true
+  const projects = projectsIn(folder, defaultWords)
+  if (isProject(folder, defaultWords)) return projects.length > 1 && !has(WORKSPACE_FILE)
+  if (projects.length > 0 || has(ARCHIVE) || !has(SOURCE_FILE)) return true
+  return namesIn(folder).some((name) => has(SOURCE_FILE, withoutTopFolders(join(folder, name), defaultWords)))
+}
+
+/** Whether the folder has a file that says how to build or run it, or one that the key's commands name. */
+function isProject(folder: string, defaultWords: ReadonlySet<string>): boolean {
+  const isNamed = (name: string): boolean => defaultWords.has(name) || defaultWords.has(`*${extname(name)}`)
+  return namesIn(folder).some((name) => isNamed(name) || [NODE_FILE_NAME, WORKSPACE_FILE, BUILD_FILE].some((file) => file.test(name)))
+}
+
+function projectsIn(folder: string, defaultWords: ReadonlySet<string>): string[] {
+  return namesIn(folder).filter((name) => isProject(withoutTopFolders(join(folder, name), defaultWords), defaultWords))
+}
+
+function possibleClassWarning(folder: string, defaultWords: ReadonlySet<string>): string | null {
+  const names = namesIn(folder)
+  const isCertain = isProject(folder, defaultWords) && projectsIn(folder, defaultWords).length === 0
+  if (isCertain || names.length === 0) return null
+  return (
+    `${sanitiseLine(displayPath(folder))} is marked as one student's work, with ${names.map(sanitiseLine).join(', ')}. ` +
+    'If it is a class, give each student a folder, and move the other files out'
+  )
+}
+
 function nearestNodeFiles(top: string): string[] {
   let level = [top]
   for (let depth = 0; depth <= MAX_DEPTH; depth++) {
-    const entries = level.flatMap((folder) => entriesOf(folder).map((entry) => ({ entry, path: join(folder, entry.name) })))
+    const entries = level.flatMap((folder) => projectEntriesOf(folder).map((entry) => ({ entry, path: join(folder, entry.name) })))
     const found = entries.filter(({ entry }) => NODE_FILE_NAME.test(entry.name))
     if (found.length > 0) return found.map(({ path }) => path)
-    level = entries.filter(({ entry }) => entry.isDirectory()).map(({ path }) => path)
+    level = entries.filter(({ entry }) => entry.isFolder).map(({ path }) => path)
   }
   return []
 }
 
 /** Descends while a folder holds only one other folder, as an unpacked archive does, unless the key's commands name that folder. */
 function withoutTopFolders(folder: string, defaultWords: ReadonlySet<string>): string {
-  const [only, ...others] = entriesOf(folder).filter(({ name }) => !ARCHIVE.test(name))
-  const isWrapper = only?.isDirectory() === true && others.length === 0 && !defaultWords.has(only.name)
+  const [only, ...others] = projectEntriesOf(folder).filter(({ name }) => !ARCHIVE.test(name))
+  const isWrapper = only?.isFolder === true && others.length === 0 && !defaultWords.has(only.name)
   return isWrapper ? withoutTopFolders(join(folder, only.name), defaultWords) : folder
 }
 
-/** An unreadable folder is reported later, for its student alone, when its files are listed. */
-function entriesOf(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !NOT_A_PROJECT.test(name))
-  } catch {
-    return []
-  }
+function projectEntriesOf(folder: string): FolderEntry[] {
+  return entriesOf(folder).filter(({ name }) => !NOT_A_PROJECT.test(name))
+}
+
+function namesIn(folder: string): string[] {
+  return projectEntriesOf(folder).map(({ name }) => name)
 }

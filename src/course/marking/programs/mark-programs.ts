@@ -4,19 +4,22 @@ import { rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join, sep } from 'node:path'
 import { UsageError } from '../../../lab/usage-error.ts'
-import { exit } from '../../../report/exit-codes.ts'
 import { ciSliceOf } from '../../../util/ci-slice.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { HIDDEN_STAGES, RULES } from '../../exercise-lookup.ts'
-import { type MarkResult, rejectOverwrite } from '../mark-labs.ts'
+import { type Marker, markClass } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
-import type { MarkRequest, StudentMarked } from '../marking-types.ts'
+import type { MarkRequest, MarkResult, StudentMarked } from '../marking-types.ts'
 import { findSubmissions, programSubmissions, type SubmissionFile } from '../submissions/file-discovery.ts'
 import { chooseProgram } from '../submissions/upload-choice.ts'
 import { type Exercise, readExercise } from './exercise-loader.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
 import { limitsFor, type StageLimits, type StageOptions } from './stage-messages-and-limits.ts'
-import { INTERRUPTED, runStage, type StageOutcome } from './stage-process.ts'
+import { runStage, type StageOutcome } from './stage-process.ts'
+
+interface ProgramSubmission extends SubmissionFile {
+  readonly work: string
+}
 
 /** The search for a short counterexample ends after this time. Its process gets twice as long again to load and to report. */
 const SHRINK_MS = 10_000
@@ -27,51 +30,45 @@ export async function markPrograms(
   request: MarkRequest,
   report: (event: StudentMarked) => void,
   signal: AbortSignal,
-  onStart: (student: string, of: number) => void = () => {},
+  onStart?: (student: string, of: number) => void,
 ): Promise<MarkResult> {
-  const startedMs = performance.now()
   if (request.seeds !== undefined || request.seedFromName)
     throw new UsageError(`--seeds and --seed-from are for labs. An exercise's seeds are in its ${RULES}`)
   const exercise = await readExercise(folder)
   const provided = [...exercise.provided.keys()]
   const found = findSubmissions(request.solutions, join(folder, RULES), programSubmissions(provided))
   const all = request.single === undefined ? found : chooseProgram(found, request.solutions, folder)
-  if (request.csv !== null) rejectOverwrite(request.csv, [...provided.map((name) => join(folder, name)), ...all.map(({ path }) => path)])
-  const inSlice = ciSliceOf(all, request.shard)
-  const submissions = inSlice.filter((one) => request.marked?.has(workOf(exercise, one)) !== true)
-  const results: StudentMarked[] = []
-  // The workers share one iterator, so each submission goes to one of them.
-  const queue = submissions.entries()
-  const work = async (): Promise<void> => {
-    for (const [at, submission] of queue) {
-      onStart(submission.student, submissions.length)
-      results[at] = await markSubmission(exercise, submission, request, signal)
-      report(results[at])
-    }
+  const marker: Marker<ProgramSubmission> = {
+    found: { searched: request.solutions, submissions: all.map(({ path }) => path), expected: 'a .ts or .js file' },
+    inputs: provided.map((name) => join(folder, name)),
+    submissionsIn: (slice) => ciSliceOf(all, slice).map((one) => ({ ...one, work: workOf(exercise, one) })),
+    mark: async (submissions, progress) => {
+      // The workers share one iterator, so each submission goes to one of them.
+      const queue = submissions.values()
+      const work = async (): Promise<void> => {
+        for (const submission of queue) {
+          progress.begin(submission.student)
+          progress.finish(submission, await markSubmission(exercise, submission, request, signal))
+        }
+      }
+      await Promise.all(Array.from({ length: request.jobs ?? availableParallelism() }, work))
+    },
   }
-  await Promise.all(Array.from({ length: request.jobs ?? availableParallelism() }, work))
-  const rows = results.flatMap((result) => result.rows)
-  return {
-    rows,
-    students: submissions.length,
-    alreadyMarked: inSlice.length - submissions.length,
-    code: signal.aborted ? exit.interrupted : rows.some(({ points }) => points === null) ? exit.environment : exit.passed,
-    ms: performance.now() - startedMs,
-  }
+  return markClass(marker, request, report, signal, onStart)
 }
 
 async function markSubmission(
   exercise: Exercise,
-  submission: SubmissionFile,
+  submission: ProgramSubmission,
   { key, patience, memoryMb, single, baseDir = process.cwd() }: MarkRequest,
   signal: AbortSignal,
 ): Promise<StudentMarked> {
   const startedMs = performance.now()
-  const { student, file, path, content } = submission
-  const work = workOf(exercise, submission)
+  const { student, file, path, content, work } = submission
   const folder = stagingFolder(baseDir, [work, process.pid])
   const copy = content.ok ? copySubmission(folder, exercise, path, content.text) : ''
   const rows: MarkRow[] = []
+  const violatedStages = new Set<number>()
   const reproduceCommands: string[] = []
   const imports = {
     of: copy,
@@ -88,7 +85,7 @@ async function markSubmission(
     const stageFile = writeStageFile(folder, copy, exercise, index)
     const outcome = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), stop, { imports, ...options })
     clearTimeout(timer)
-    if (timeMs === null || outcome.result !== 'not marked' || outcome.why !== INTERRUPTED.why) return outcome
+    if (timeMs === null || outcome.result !== 'not marked' || outcome.cause !== 'aborted') return outcome
     return { ...outcome, why: 'the time for this stage ran out: it is too slow, it waits for something, or the machine is overloaded' }
   }
   for (const [index, { name, points, seeds, hidden = false }] of exercise.stages.entries()) {
@@ -99,7 +96,8 @@ async function markSubmission(
       rows.push({ ...row, points, failed: null, seed: '1', result: 'same', runs: `1..${seeds}: ${points}` })
       continue
     }
-    const { result, seed } = outcome
+    const { result, seed, cause } = outcome
+    if (cause === 'violation') violatedStages.add(index)
     const why = withoutFolder(outcome.why).replace(/^stage\+\d+\.mjs: /, '')
     rows.push({
       ...row,
@@ -115,7 +113,7 @@ async function markSubmission(
   }
   // Shrinking starts when all marks are final, so that it cannot take time from a stage.
   for (const [index, row] of single === undefined ? [] : rows.entries()) {
-    if (row.points !== 0 || row.hidden || !row.failed?.startsWith(`stage ${index + 1}, seed ${row.seed}: broke `)) continue
+    if (row.hidden || !violatedStages.has(index)) continue
     const shrunk = await run(index, 3 * SHRINK_MS, { shrink: { seed: Number(row.seed), limitMs: SHRINK_MS } })
     if (shrunk.result === 'failed' && shrunk.steps !== undefined) rows[index] = { ...row, counterexample: shrunk.steps.map(withoutFolder) }
   }

@@ -81,7 +81,8 @@ async function runSeeds(): Promise<StageReport> {
     report({ kind: 'seed', seed })
     const { verdict, violation, stats } = simulate({ mode, seed })
     for (const name of stats.situations) unseen.delete(name)
-    if (violation !== undefined) return { kind: 'failed', seed, why: `broke "${violation.invariant}": ${violation.why}` }
+    if (violation !== undefined)
+      return { kind: 'failed', seed, cause: 'violation', why: `broke "${violation.invariant}": ${violation.why}` }
     if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a check of the history could not decide' }
     if (verdict === 'thin') thin.push(seed)
     if (simExitCode({ done: job.seeds, invalid: [], unknown: [], thin }) !== 0)

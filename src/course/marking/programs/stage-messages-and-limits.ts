@@ -23,11 +23,19 @@ export interface StageLimits {
   readonly seedWallMs: number
 }
 
+export interface StageFailure {
+  readonly why: string
+  readonly seed: number | null
+  /** `violation`: the seed broke a rule, so its run can be shrunk. `aborted`: the marker stopped the stage. */
+  readonly cause?: 'violation' | 'aborted'
+  readonly steps?: readonly string[]
+}
+
 /** A progress or result message from the child process, sent as a JSON line on `REPORT_FD`. Kind `seed` means a seed is starting. */
 export type StageReport =
   | { readonly kind: 'ready' | 'passed' }
   | { readonly kind: 'seed'; readonly seed: number }
-  | { readonly kind: 'failed'; readonly why: string; readonly seed: number | null; readonly steps?: readonly string[] }
+  | ({ readonly kind: 'failed' } & StageFailure)
   | { readonly kind: 'limit'; readonly limit: keyof StageLimits }
 
 /** The file descriptor for the child's reports. Standard output is unsuitable, because the student's code may write to it. */

@@ -6,17 +6,22 @@ import type { Readable } from 'node:stream'
 import { processStarter } from '../../../cluster/process/execa-spawn.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
-import { REPORT_FD, type StageJob, type StageLimits, type StageOptions, type StageReport } from './stage-messages-and-limits.ts'
+import {
+  REPORT_FD,
+  type StageFailure,
+  type StageJob,
+  type StageLimits,
+  type StageOptions,
+  type StageReport,
+} from './stage-messages-and-limits.ts'
 
 /**
  * How a stage ended. `not marked` means that the machine may be at fault, so the student loses no points. `seed` is null if no seed had
  * started.
  */
-export type StageOutcome =
-  | { readonly result: 'passed' }
-  | { readonly result: 'failed' | 'not marked'; readonly why: string; readonly seed: number | null; readonly steps?: readonly string[] }
+export type StageOutcome = { readonly result: 'passed' } | ({ readonly result: 'failed' | 'not marked' } & StageFailure)
 
-export const INTERRUPTED = { result: 'not marked', why: 'marking was interrupted', seed: null } as const
+const INTERRUPTED = { result: 'not marked', cause: 'aborted', why: 'marking was interrupted', seed: null } as const
 
 const STDERR_TAIL_CHARS = 8192
 
@@ -57,7 +62,10 @@ export async function runStage(
   signal.removeEventListener('abort', stop)
 
   if (last?.kind === 'passed') return { result: 'passed' }
-  if (last?.kind === 'failed') return { result: 'failed', why: last.why, seed: last.seed, ...(last.steps && { steps: last.steps }) }
+  if (last?.kind === 'failed') {
+    const { kind, ...failure } = last
+    return { ...failure, result: kind }
+  }
   if (last?.kind === 'limit')
     return { result: last.limit === 'seedWallMs' ? 'not marked' : 'failed', why: exceeded(last.limit, limits), seed }
   if (signal.aborted) return { ...INTERRUPTED, seed }

@@ -3,7 +3,7 @@
  * marks.
  */
 import { basename } from 'node:path'
-import { exit, unexplainedIncidents } from '../../../report/exit-codes.ts'
+import { unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { incidentLine } from '../../../report/formats/reporter-phrases.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
@@ -16,10 +16,6 @@ import type { ParsedSubmission } from '../submissions/submission-preparation.ts'
 import { type SeedSample, SeedSampler } from './repeat-until-stable.ts'
 import type { SubmissionRunner } from './run-in-one-mode.ts'
 import { type MarkingAttempt, runAttempt } from './run-with-one-seed.ts'
-
-export interface MarkedSubmission extends StudentMarked {
-  readonly code: number
-}
 
 export class SubmissionGroup {
   readonly submissions: readonly ParsedSubmission[]
@@ -78,7 +74,7 @@ export class SubmissionGroup {
     await this.#timed(async (sampler) => sampler.rerunAlone(this.#signal))
   }
 
-  resultOf(submission: ParsedSubmission): MarkedSubmission {
+  resultOf(submission: ParsedSubmission): StudentMarked {
     const { student, file } = submission.solution
     const samples = this.#sampler?.samples ?? []
     const attempts = samples.map((sample) => sample.attempt)
@@ -92,9 +88,16 @@ export class SubmissionGroup {
       ...suites.flatMap((suite) => unexplainedIncidents(suite).map(incidentLine)),
       ...unkept,
     ])
-    const failed = attempts.some(({ saveErrors: unkept }) => unkept.length > 0) || rows.some(({ result }) => result === 'not marked')
-    const code = failed ? exit.environment : exit.passed
-    return { student, file, rows, incidents: [...new Set(incidents)], reproduceCommands: reproduceWorstRun(samples), code, ms: this.#ms }
+    const hasUnsavedRun = attempts.some(({ saveErrors }) => saveErrors.length > 0)
+    return {
+      student,
+      file,
+      rows,
+      incidents: [...new Set(incidents)],
+      reproduceCommands: reproduceWorstRun(samples),
+      hasUnsavedRun,
+      ms: this.#ms,
+    }
   }
 
   #rowsOf(submission: ParsedSubmission, samples: readonly SeedSample[]): readonly MarkRow[] {

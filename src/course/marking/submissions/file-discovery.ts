@@ -1,4 +1,5 @@
 /** Finds the submission files under the given paths, and derives a unique student name for each. */
+
 import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
 import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/lab-file-splitter.ts'
@@ -6,6 +7,7 @@ import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, listSubfolders, pathKindOf, stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { rawPath } from '../../../util/io/raw-paths.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
@@ -114,9 +116,9 @@ function containsTodo(path: string): boolean {
   if (stats === null || typeof stats === 'string' || !stats.isFile() || stats.size > MAX_FILE_BYTES) return false
   try {
     return TODO.test(undoAutocorrect(readTextFile(path).text))
-  } catch (error) {
-    if (error instanceof TextDecodingError) return false
-    throw error
+  } catch {
+    // An unreadable file gets its own row or warning, and must not stop the class.
+    return false
   }
 }
 
@@ -147,7 +149,7 @@ function readContent(path: string, { extension, repair }: SubmissionKind): Submi
 /** Returns the path's file stats, null if it does not exist, or the error code if `stat` fails (ELOOP, EACCES). */
 function statOf(path: string): Stats | string | null {
   try {
-    return statSync(path, { throwIfNoEntry: false }) ?? null
+    return statSync(rawPath(path), { throwIfNoEntry: false }) ?? null
   } catch (error) {
     return systemCodeOrMessageOf(error)
   }

@@ -1,6 +1,8 @@
 /** Chooses the file to mark in one student's upload, which may hold the whole handout, old copies and documents. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+
+import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, sep } from 'node:path'
+import { realPathOf } from '../../../util/io/raw-paths.ts'
 import { SKELETON } from '../../exercise-lookup.ts'
 import { todoFences } from '../exercise-block-finder.ts'
 import type { SubmissionFile } from './file-discovery.ts'
@@ -30,8 +32,8 @@ function choose(
   upload: readonly string[],
   rank: (text: string, name: string) => number,
 ): SubmissionFile[] {
-  const roots = upload.map((path) => `${realpathSync(path)}${sep}`)
-  const isInside = (path: string): boolean => roots.some((root) => `${realpathSync(path)}${sep}`.startsWith(root))
+  const roots = upload.map((path) => `${realPathOf(path)}${sep}`)
+  const isInside = (path: string): boolean => roots.some((root) => `${realPathOf(path)}${sep}`.startsWith(root))
   return files
     .map(
       (one): SubmissionFile =>

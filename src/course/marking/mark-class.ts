@@ -1,0 +1,73 @@
+/** The steps of `splitbrain mark` that all kinds of key share: guard the table, take the slice, skip what is marked, run, and total. */
+import { UsageError } from '../../lab/usage-error.ts'
+import { combineExitCodes, exit } from '../../report/exit-codes.ts'
+import type { CiSlice } from '../../util/ci-slice.ts'
+import { realPathOf } from '../../util/io/raw-paths.ts'
+import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'
+import { type FoundWork, warningsAbout } from './submissions/unmarked-entries.ts'
+
+/** What one kind of key adds to the shared steps. */
+export interface Marker<Submission> {
+  readonly found: FoundWork
+  /** The key's files, and any others that marking reads besides `found.submissions`. */
+  readonly inputs: readonly string[]
+  submissionsIn(slice: CiSlice | undefined): readonly Submission[]
+  mark(submissions: readonly Submission[], progress: MarkingProgress<Submission>): Promise<void>
+}
+
+export interface MarkingProgress<Submission> {
+  begin(student: string): void
+  finish(submission: Submission, result: StudentMarked): void
+}
+
+/** Calls `onStart` with each student's name and the number of students. */
+export async function markClass<Submission extends { readonly work: string }>(
+  marker: Marker<Submission>,
+  request: MarkRequest,
+  report: (event: StudentMarked) => void,
+  signal: AbortSignal,
+  onStart?: (student: string, of: number) => void,
+): Promise<MarkResult> {
+  const startedMs = performance.now()
+  const { found, inputs } = marker
+  const { csv, single } = request
+  if (csv !== null) rejectOverwrite(csv, [...inputs, ...found.submissions])
+  const warnings = single === undefined ? warningsAbout(found, csv === null ? inputs : [...inputs, csv]) : []
+  const inSlice = marker.submissionsIn(request.shard)
+  const submissions = inSlice.filter(({ work }) => request.marked?.has(work) !== true)
+  const marked = new Map<Submission, StudentMarked>()
+  await marker.mark(submissions, {
+    begin: (student) => onStart?.(student, submissions.length),
+    finish: (submission, result) => {
+      marked.set(submission, result)
+      report(result)
+    },
+  })
+  const results = submissions.flatMap((submission) => marked.get(submission) ?? [])
+  return {
+    rows: results.flatMap(({ rows }) => rows),
+    students: submissions.length,
+    alreadyMarked: inSlice.length - submissions.length,
+    warnings,
+    code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(exitCodeOf)),
+    ms: performance.now() - startedMs,
+  }
+}
+
+function exitCodeOf({ rows, hasUnsavedRun }: StudentMarked): number {
+  return hasUnsavedRun || rows.some(({ result }) => result === 'not marked') ? exit.environment : exit.passed
+}
+
+/** Prevents a mistyped `--csv` from overwriting a submission or the key. */
+function rejectOverwrite(csv: string, inputs: readonly string[]): void {
+  const target = realPathOrNull(csv)
+  if (target !== null && inputs.some((input) => realPathOrNull(input) === target)) throw new UsageError(`--csv would overwrite ${csv}`)
+}
+
+function realPathOrNull(path: string): string | null {
+  try {
+    return realPathOf(path)
+  } catch {
+    return null
+  }
+}
