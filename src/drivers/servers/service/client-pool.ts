@@ -1,19 +1,17 @@
 /** Keeps one process of the user's client program for each of the lab's clients, and replaces a process that has ended. */
 import { SERVER_OPERATIONS } from '../../../modes/servers/server-mode.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
+import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import { BoundedLog } from '../../../util/io/bounded-log.ts'
 import type { Session } from '../types.ts'
-import { ClientProgram, type ClientProgramOptions } from './client-program.ts'
+import { ClientProgram, type ClientProgramOptions, TIMEOUT_SHARE } from './client-program.ts'
 import { OperationAdapter } from './operation-adapter.ts'
+import { StartupEstimate } from './startup-estimate.ts'
 
 const MAX_CLIENT_PROGRAMS = 64
 /** How much of the programs' standard error a run keeps. */
 const MAX_LOG_BYTES = 4 * 1024 * 1024
 /** A broken program fails the same way for every operation of a load, so only this many different problems are reported. */
 const MAX_REPORTED_PROBLEMS = 5
-/** Several programs may start at once and share the processors, so a start may take this many times as long as the fastest one. */
-const STARTUP_FACTOR = 4
-const MAX_STARTUP_MS = 60_000
 
 export interface ClientPoolOptions extends Pick<ClientProgramOptions, 'watchdog' | 'needsNewValue'> {
   commandOf(client: EndpointId): ClientProgramOptions['command']
@@ -34,8 +32,7 @@ export class ClientPool {
   readonly #reported = new Set<string>()
   /** When each program that has not answered yet was started (`performance.now()`). */
   readonly #starting = new WeakMap<ClientProgram, number>()
-  /** The shortest time from a program's start to its first answer. A program does not announce that it is ready, so this estimates it. */
-  #fastestStartMs: number | null = null
+  readonly #startup = new StartupEstimate()
   /** Opened at the first output, so that quiet programs leave no file. */
   #stderrLog: BoundedLog | null = null
   #isClosed = false
@@ -54,13 +51,13 @@ export class ClientPool {
     if (program !== known) this.#starting.set(program, performance.now())
     await program.started
     const startupMs = (): number => this.#startupMsOf(program)
-    let isWaiting = false
+    let unanswered: Operation | null = null
     return {
       perform: (asked) =>
         this.#adapter.perform(asked, async (operation) => {
-          isWaiting = true
+          unanswered = operation
           const outcome = await program.request(operation, client, node, address)
-          isWaiting = false
+          unanswered = null
           if (program.isUsable) this.#noteAnswer(program)
           return outcome
         }),
@@ -72,7 +69,9 @@ export class ClientPool {
       },
       // A program that has answered outlives the session. One that has not must end, or its late answer would be taken for the next one.
       close: () => {
-        if (isWaiting) program.stop()
+        if (unanswered === null) return
+        this.#noteSilence(program, unanswered, node)
+        program.stop()
       },
     }
   }
@@ -88,11 +87,25 @@ export class ClientPool {
     const startedAtMs = this.#starting.get(program)
     if (startedAtMs === undefined) return
     this.#starting.delete(program)
-    this.#fastestStartMs = Math.min(this.#fastestStartMs ?? Number.POSITIVE_INFINITY, performance.now() - startedAtMs)
+    this.#startup.noteAnswer(performance.now() - startedAtMs)
+  }
+
+  #noteSilence(program: ClientProgram, { timeoutUs }: Operation, node: EndpointId): void {
+    const startedAtMs = this.#starting.get(program)
+    if (startedAtMs === undefined || this.#startup.hasAnswer) return
+    const silentMs = performance.now() - startedAtMs
+    this.#startup.noteSilence(silentMs)
+    // An operation that was interrupted before its answer was due is no fault of the program.
+    if (silentMs < (timeoutUs / 1000) * TIMEOUT_SHARE) return
+    const advice =
+      this.#startup.allowanceMs > 0
+        ? 'It may start slowly, so its next start gets more time'
+        : 'Make sure that it starts within a minute, and flushes each answer'
+    this.#report(node, `the client program gave no first answer in time. ${advice}`)
   }
 
   #startupMsOf(program: ClientProgram): number {
-    return this.#starting.has(program) ? Math.min(STARTUP_FACTOR * (this.#fastestStartMs ?? 0), MAX_STARTUP_MS) : 0
+    return this.#starting.has(program) ? this.#startup.allowanceMs : 0
   }
 
   #replace(old: ClientProgram | undefined, client: EndpointId, node: EndpointId): ClientProgram {

@@ -11,7 +11,7 @@ import { READ_OPERATIONS, requestFields } from './client-request.ts'
 
 const MAX_ANSWER_BYTES = 1024 * 1024
 /** The share of an operation's timeout that the program is told to use, so that it can answer before the lab replaces it. */
-const TIMEOUT_SHARE = 0.8
+export const TIMEOUT_SHARE = 0.8
 /** How long the last output of an ended program may take to arrive. A child of the program can keep the pipes open for ever. */
 const DRAIN_MS = 100
 const STDERR_TAIL_LENGTH = 2_000

@@ -1,7 +1,7 @@
 /** Tests the protocol of a user's client program, with a shell script that misbehaves as the key of each request says. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { parseAnswer } from '../../../../../src/drivers/servers/service/client-answer.ts'
-import { ClientPool } from '../../../../../src/drivers/servers/service/client-pool.ts'
+import { ClientPool, type ClientPoolOptions } from '../../../../../src/drivers/servers/service/client-pool.ts'
 import type { Outcome } from '../../../../../src/drivers/servers/types.ts'
 
 const SCRIPT = `while read -r line; do case $line in
@@ -13,13 +13,14 @@ const SCRIPT = `while read -r line; do case $line in
 esac; done`
 
 const groups = new Set<number>()
-const pool = new ClientPool({
+const options: ClientPoolOptions = {
   commandOf: () => ({ argv: ['sh', '-c', SCRIPT] }),
   watchdog: { addGroup: (pid) => void groups.add(pid), removeGroup: (pid) => void groups.delete(pid) },
   needsNewValue: true,
   logFile: '/dev/null',
   onProblem: () => {},
-})
+}
+const pool = new ClientPool(options)
 const operation = (f: string, key: string) => ({ id: 1, f, key, value: null, timeoutUs: 1e6 })
 
 async function perform(f: string, key: string, node = 'n1'): Promise<Outcome> {
@@ -56,6 +57,21 @@ describe('the client program', () => {
     session.close()
     expect((await answer).outcome).toBe('info')
     expect(await programPid()).not.toBe(before)
+  })
+
+  it('gets extra time, with a warning, after the first process was killed without an answer', async () => {
+    const problems: string[] = []
+    const fresh = new ClientPool({ ...options, onProblem: (_node, why) => problems.push(why) })
+    const first = await fresh.connect('c1', 'n1', 'unused:1')
+    const firstAllowanceMs = first.startupMs
+    const answer = first.perform({ ...operation('put', 'silent'), timeoutUs: 1 })
+    first.close()
+    await answer
+    const { startupMs } = await fresh.connect('c1', 'n1', 'unused:1')
+    fresh.close()
+    expect(firstAllowanceMs).toBe(0)
+    expect(startupMs).toBeGreaterThan(0)
+    expect(problems).toEqual([expect.stringContaining('may start slowly')])
   })
 
   it('ends with the run, and is not started again', async () => {
