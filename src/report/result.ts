@@ -68,6 +68,8 @@ export interface CheckResult extends Verdict {
   readonly name: string
   /** Whether the check passed. An `invalid` verdict passes if the lab expects a violation (`expect not linearizable`). */
   readonly passed: boolean
+  /** Set if an `invalid` verdict passes only because damage or a bug that the lab injected explains it. */
+  readonly excused?: true
 }
 
 export interface NamedVerdict {

@@ -56,6 +56,7 @@ export async function runFinalChecks(
         // With a deliberate bug, the invariants check passes whatever its verdict: whether it catches the bug depends on
         // timing.
         const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && run.options.bug !== 'none'
+        if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
         return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
       })
     }

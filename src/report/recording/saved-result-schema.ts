@@ -53,7 +53,7 @@ const verdictFields = {
   cycle: optional(cycle),
   anomalies: optional(list(text)),
 }
-const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolean })
+const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolean, excused: optional(boolean) })
 
 /** Validates a checker's verdict, as a `check` event holds it. */
 export const isVerdict = fields<Verdict>(verdictFields) as (value: unknown) => value is Verdict

@@ -99,6 +99,12 @@ describe('text output of a run', () => {
     expect(end.join('\n')).toMatch(/✓ linearizable: invalid, as this lab expects/)
   })
 
+  it('a violation that injected damage excuses is not called expected', () => {
+    const checks = [check({ name: 'termination', verdict: 'invalid', passed: true, excused: true })]
+    const end = progressLines({ type: 'suite-end', result: suite({ checks }) }, 1)
+    expect(end.join('\n')).toContain('✓ termination: invalid, which the injected faults explain')
+  })
+
   it('the verdict table sets the modes side by side and counts repeats', () => {
     const other = { file: 'labs/bank.md' }
     const lines = formatVerdictTable(

@@ -22,6 +22,7 @@ export async function checkTermination(lab: Lab): Promise<CheckResult> {
     operations: 0,
     open: 0,
     passed: recovered.ok || explanation !== null,
+    ...(explanation !== null && { excused: true }),
   }
 }
 

@@ -64,6 +64,7 @@ test('termination: a healthy end is valid, and damage caused by the lab itself i
     verdict: 'invalid',
     passed: true,
     why: expect.stringMatching(/log is damaged.*; the lab itself damaged n1$/),
+    excused: true,
   })
   expect(flipped.incidents).toMatchObject([{ kind: 'death', explained: 'disk flip' }])
   expect(exitOfSuite(flipped)).toBe(0)
