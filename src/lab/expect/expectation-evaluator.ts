@@ -146,9 +146,10 @@ function outcomeOf(text: string, evaluation: ClaimEvaluation, elapsedMs: number 
 }
 
 /** Resolves the expectation's node sets once, and returns a function that evaluates it repeatedly. */
-export async function createEvaluator(scope: CommandScope, { claim, not }: Expectation): Promise<ClaimEvaluator> {
+export async function createEvaluator(scope: CommandScope, expectation: Expectation): Promise<ClaimEvaluator> {
+  const { claim, not } = expectation
   if (claim.kind === 'comparison')
-    return claim.fact.kind === 'anomaly' ? anomalyEvaluator(scope, claim, not) : comparisonEvaluator(scope, claim, not)
+    return claim.fact.kind === 'anomaly' ? anomalyEvaluator(scope, claim, not) : comparisonEvaluator(scope, claim, expectation)
   const plain = statementEvaluator(scope, claim.statement)
   return async () => {
     const evaluation = await plain()
@@ -157,15 +158,20 @@ export async function createEvaluator(scope: CommandScope, { claim, not }: Expec
 }
 
 /** With `not`, the comparison must fail on every node of the set, not just on one. */
-async function comparisonEvaluator(scope: CommandScope, { fact, op, operand }: Comparison, not: boolean): Promise<ClaimEvaluator> {
+async function comparisonEvaluator(
+  scope: CommandScope,
+  { fact, op, operand }: Comparison,
+  { not, awaitsChange }: Expectation,
+): Promise<ClaimEvaluator> {
   const reading = await createFactReader(scope, fact)
   const wanted = operandValue(scope, operand)
+  const needsValue = awaitsChange && fact.kind === 'mode' && findSubject(scope.run.mode, fact.name, fact.nodes !== null).awaitsSuccessor
   return async () => {
     const observations = await reading()
     const silent = observations.find((each) => each.silent !== undefined)
     if (silent !== undefined) return { holds: false, undecided: true, actual: `${silent.of} cannot be told: ${silent.silent}` }
     const exact = operand.kind === 'text' && operand.exact
-    const wrong = observations.find((each) => compareValues(each.value, op, wanted, exact) === not)
+    const wrong = observations.find(({ value }) => (needsValue && value === null) || compareValues(value, op, wanted, exact) === not)
     const shown = wrong ?? observations[0]
     const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
     return { holds: wrong === undefined, undecided: false, actual: `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${named}` }

@@ -40,10 +40,14 @@ export function serverSubjects(labels: LeaderLabels | null, columns: readonly Se
 
 function leaderSubjects({ lead, term, aliases }: LeaderLabels): readonly SubjectSpec[] {
   const read = (nodes: readonly NodeView[]): string | null => leaderOf(nodes)?.id ?? null
+  const leaderSubject = (name: string, help: string): SubjectSpec => ({
+    ...clusterSubject(name, help, read),
+    awaitsSuccessor: true,
+  })
   const otherNames = [...(aliases ?? [])].flatMap(([word, role]) => (role === 'lead' && word !== lead ? [word] : []))
   return [
-    clusterSubject(lead, `the ${lead} of the highest ${term}`, read),
-    ...otherNames.map((name) => clusterSubject(name, `the same as ${lead}`, read)),
+    leaderSubject(lead, `the ${lead} of the highest ${term}`),
+    ...otherNames.map((name) => leaderSubject(name, `the same as ${lead}`)),
     clusterSubject(
       `${lead.replace(/y$/, 'ie')}s`,
       `how many servers take themselves for the ${lead}`,
