@@ -1,6 +1,7 @@
 /** Runs the shell line of `exec` as a client of the servers. */
 import type { TcpRelay } from '../../../network/tcp/tcp-relay.ts'
 import type { ScriptExit, ScriptRequest } from '../../driver.ts'
+import { withClientWrappers } from './client-wrappers.ts'
 import { MAX_OUTPUT_CHARACTERS, type ProgramRunner } from './program-runner.ts'
 
 /** The least that is dropped from the start of a cut output, so that no part of a password is left there. */
@@ -13,8 +14,9 @@ export async function runClientScript(
   { script, client, cwd, variables, signal }: ScriptRequest,
   environment: Readonly<Record<string, string>>,
 ): Promise<ScriptExit> {
+  const env = { ...variables, ...withClientWrappers(environment, runner.wrapperFolder) }
   // One pipe for both streams keeps their lines in the order in which they were written.
-  const command = { argv: ['/bin/sh', '-c', `exec 2>&1; ${script}`, 'sh'], cwd, env: { ...variables, ...environment } }
+  const command = { argv: ['/bin/sh', '-c', `exec 2>&1; ${script}`, 'sh'], cwd, env }
   const program = await runner.start(client, command, { isClient: true, isWanted: () => !signal.aborted })
   const forget = relay.addClientProcess(client, program.pid)
   const kill = (): void => void program.tree.kill()

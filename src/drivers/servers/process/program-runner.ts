@@ -86,6 +86,11 @@ export class ProgramRunner {
     this.#canTag = trial.then(({ exitCode }) => exitCode === 0)
   }
 
+  /** The folder for scripts that the run puts on a client's PATH. */
+  get wrapperFolder(): string {
+    return resolve(this.#options.runDir, 'bin')
+  }
+
   /** Returns the running programs of a member: its server and its tools. */
   programsOf(id: EndpointId): RunningProgram[] {
     return [...this.#running].flatMap(([program, owner]) => (owner === id ? [program] : []))

@@ -56,3 +56,9 @@ if a.negative and after ~= '0' then after = '-' .. after end
 if #after > ${MAX_DECIMAL_CHARS} then return {'too-large', false} end
 redis.call('SET', KEYS[1], after)
 return {'ok', after}`
+
+/** A write that is replicated like any other, but leaves no key for an application to find. */
+export const PROBE_SCRIPT = `
+redis.call('SET', KEYS[1], '')
+redis.call('DEL', KEYS[1])
+return {'ok', false}`

@@ -3,12 +3,14 @@ import { classifyError, unconfirmedWrite } from '../../../modes/redis/errors.ts'
 import type { RedisOptions } from '../../../modes/redis/settings.ts'
 import { outcomeOfStore } from '../../../modes/shared/client/store-outcome.ts'
 import { AssertionFailed } from '../../../protocol/assert.ts'
+import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import type { Outcome, Session } from '../types.ts'
 import type { Argument, RedisConnection } from './connection.ts'
-import { ADD_SCRIPT, APPEND_SCRIPT, CAS_SCRIPT, encodeOptional } from './scripts.ts'
+import { ADD_SCRIPT, APPEND_SCRIPT, CAS_SCRIPT, encodeOptional, PROBE_SCRIPT } from './scripts.ts'
 
 type Request = Pick<Operation, 'f' | 'key' | 'value'>
+type RedisCommand = [string, ...Argument[]]
 type WaitOptions = Pick<RedisOptions, 'waitReplicas' | 'waitTimeoutMs'>
 
 export class RedisSession implements Session {
@@ -27,7 +29,15 @@ export class RedisSession implements Session {
   }
 
   async perform(request: Request): Promise<Outcome> {
-    const command = commandOf(request)
+    return this.#send(request, commandOf(request))
+  }
+
+  /** Tests whether the server takes a write. */
+  probe(): Promise<Outcome> {
+    return this.#send({ f: 'del', key: PROBE_KEY, value: null }, ['EVAL', PROBE_SCRIPT, 1, PROBE_KEY])
+  }
+
+  async #send(request: Request, command: RedisCommand): Promise<Outcome> {
     const isRead = request.f === 'get'
     let outcome: Outcome
     try {
@@ -54,7 +64,7 @@ export class RedisSession implements Session {
   }
 }
 
-function commandOf({ f, key, value }: Request): [string, ...Argument[]] {
+function commandOf({ f, key, value }: Request): RedisCommand {
   switch (f) {
     case 'get':
       return ['GET', key]

@@ -1,6 +1,6 @@
 /** Describes Redis or Valkey with Sentinel to the server driver: how the processes start, what they report, and how clients reach them. */
 import { parseRedisOptions, type RedisOptions } from '../../../modes/redis/settings.ts'
-import { isNode, PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import { ConnectionPool } from '../connection-pool.ts'
 import { switchover } from '../switchover.ts'
@@ -120,8 +120,7 @@ export class RedisSystem implements ServerSystem {
     const open = (): Promise<RedisConnection> => this.#open(id, timeoutMs)
     return this.#connections.use(id, open, timeoutMs, async (server) => {
       const replication = await readReplication(server)
-      if (replication.get('role') === 'master')
-        return new RedisSession(id, server, () => this.#options).perform({ f: 'put', key: PROBE_KEY, value: '' })
+      if (replication.get('role') === 'master') return new RedisSession(id, server, () => this.#options).probe()
       return hasLinkToPrimary(replication) ? { outcome: 'ok' } : { outcome: 'fail', code: 'no-primary', why: `${id} ${NO_LINK}` }
     })
   }

@@ -165,6 +165,20 @@ describeWith('redis', 'switchover of Redis', () => {
     await must('heal')
   })
 
+  test('demote=read-only keeps connections, so only a client that reconnects on READONLY writes again', async () => {
+    const url = String((await lab.env('c1')).REDIS_URL)
+    const naive = new Redis(url)
+    const careful = new Redis(url, { reconnectOnError: ({ message }) => message.startsWith('READONLY') })
+    for (const client of [naive, careful]) onTestFinished(() => client.on('error', () => {}).disconnect())
+    const connectionId = await naive.client('ID')
+    await must('set demote=read-only')
+    const acknowledged = await writeDuring(['switchover n2'], (id) => (id % 2 ? naive : careful).sadd('kept', id))
+    expect(await careful.smismember('kept', acknowledged)).not.toContain(0)
+    await expect(naive.set('late', 1)).rejects.toThrow('READONLY')
+    expect(await naive.client('ID')).toBe(connectionId)
+    await must('switchover n1')
+  })
+
   test('the Sentinels still replace a dead primary afterwards', async () => {
     await must('kill n1')
     await must('put city Oslo timeout=20s')
