@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { findSubmissions, type SubmissionFile } from '../../../src/course/marking/submissions/file-discovery.ts'
 import { seedFromFileName } from '../../../src/course/marking/submissions/submission-preparation.ts'
+import { workFingerprint } from '../../../src/course/marking/submissions/work-fingerprint.ts'
 import { papers } from './submission-fixtures.ts'
 
 const students = (found: readonly SubmissionFile[]): string[] => found.map(({ student }) => student)
@@ -164,4 +165,11 @@ it("a name's seed is independent of Unicode normalisation, and different names g
   expect(seedFromFileName('Zo\u00eb')).toBe(seedFromFileName('Zoe\u0308'))
   expect(seedFromFileName('/class/anna/lab.md')).toBe(seedFromFileName('lab'))
   expect(new Set(['ada', 'bob', 'eve', 'Ada'].map(seedFromFileName)).size).toBe(4)
+})
+
+it('a file that cannot be marked keeps the fingerprint that stored tables have for it', () => {
+  const folder = papers({ 'a/ada.pdf': '', 'bo.md': 'x'.repeat(300_000), 'di/photo.png': '' })
+  symlinkSync('nowhere', join(folder, 'cy.md'))
+  const found = findSubmissions([folder], 'key.md').map(({ student, content }) => workFingerprint('key', student, content))
+  expect(found).toEqual(['w2e86c0328828', 'w153bb2d964dc', 'w02c96795cec3', 'wb2f96558a87f'])
 })

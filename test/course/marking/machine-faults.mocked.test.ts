@@ -1,4 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest'
+import { judgeCrash } from '../../../src/course/marking/nodes/challenge-run.ts'
 import { machineFaultIn } from '../../../src/course/marking/nodes/machine-faults.ts'
 import { papers } from './submission-fixtures.ts'
 
@@ -36,4 +37,18 @@ test("SIGKILL, and a disk that really is full, are the machine's fault", () => {
   expect(machineFaultIn({ code: null, signal: 'SIGKILL', output: '' }, folder, 'run')?.result).toBe('disturbed')
   disk.bavail = 0
   expect(machineFaultIn({ code: 1, signal: null, output: 'Error: ENOSPC' }, folder, 'run')?.result).toBe('unmarkable')
+})
+
+const EXIT = { kind: 'exit', code: 1, signal: null, stderr: [] } as const
+
+test.each([
+  ['an error of the lab', null, true, 0, 'disturbed'],
+  ['a timeout of init', { kind: 'timeout', stderr: [] }, false, 0, 'disturbed'],
+  ['a wrong reply', { kind: 'wrong-reply' }, true, 0.6, 'failed'],
+  ['an exit at the start', EXIT, false, 0, 'failed'],
+  ['an exit after a wait of 20 ms', EXIT, true, 0.01, 'failed'],
+  ['an exit after a long wait', EXIT, true, 0.4, 'disturbed'],
+] as const)('%s on a busy machine, whatever the message says', (_, nodeFailure, hasStarted, peakWait, result) => {
+  const host = { wait: 0.4, recoveryWait: 0.4, peakWait, longestStallMs: 0 }
+  expect(judgeCrash({ kind: 'crashed', why: 'any words', nodeFailure }, host, hasStarted, folder).result).toBe(result)
 })

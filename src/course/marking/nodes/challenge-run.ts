@@ -6,7 +6,15 @@ import { describeExit } from '../../../util/io/exit-status.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import type { KeyChallenge } from './challenge-key.ts'
 import { machineFaultOfNode } from './machine-faults.ts'
-import { type ChallengeReport, failedUnless, judgeRun, type Outcome, PEAK_WINDOW_MS, type RunEnding } from './run-judgement.ts'
+import {
+  type ChallengeReport,
+  failedUnless,
+  type HostConditions,
+  judgeRun,
+  type Outcome,
+  PEAK_WINDOW_MS,
+  type RunEnding,
+} from './run-judgement.ts'
 import { MAX_PROCESSES, type UsageMeter } from './usage-meter.ts'
 import type { Workspace } from './workspace.ts'
 
@@ -65,16 +73,26 @@ async function performRun(workspace: Workspace, job: ChallengeJob, index: number
   }
   if (exit.exceeded === 'memory') return failedUnless(null, `the nodes used more than ${memoryMb} MB of memory together`)
   if (ending === null) return { result: 'disturbed', why: `the lab ended with ${describeExit(exit)}, and without a verdict` }
-  if (ending.kind === 'crashed') {
-    const { nodeFailure } = ending
-    const [why = '', ...lines] = ending.why.split('\n')
-    if (nodeFailure === null) return { result: 'disturbed', why: `the lab failed: ${why}` }
-    const fault = machineFaultOfNode(nodeFailure, folder)
-    if (fault !== null) return fault
-    // Before the first operation, a delay can cause only a timeout.
-    if (!hasStarted && nodeFailure.kind !== 'timeout') return failedUnless(null, why, lines)
-  }
-  return judgeRun(ending, host)
+  return ending.kind === 'crashed' ? judgeCrash(ending, host, hasStarted, folder) : judgeRun(ending, host)
+}
+
+/** Decides who is at fault for a run that ended without a verdict. `hasStarted` says whether its operations had begun. */
+export function judgeCrash(
+  ending: Extract<RunEnding, { kind: 'crashed' }>,
+  host: HostConditions,
+  hasStarted: boolean,
+  folder: string,
+): Outcome {
+  const { nodeFailure } = ending
+  const [why = '', ...lines] = ending.why.split('\n')
+  if (nodeFailure === null) return { result: 'disturbed', why: `the lab failed: ${why}` }
+  const fault = machineFaultOfNode(nodeFailure, folder)
+  if (fault !== null) return fault
+  if (nodeFailure.kind === 'timeout') return judgeRun(ending, host)
+  // A delay causes no wrong reply, and no exit before the first operation. Later, a node may exit on a timeout of its own.
+  if (nodeFailure.kind === 'wrong-reply' || !hasStarted) return failedUnless(null, why, lines)
+  // A few milliseconds are a large share of a run that ends at its first request. The peak is a share of a whole window.
+  return judgeRun(ending, { ...host, wait: Math.min(host.wait, host.peakWait) })
 }
 
 /** Collects the reports of a run. Its period is that of the operations, or that of the start if the run got no further. */

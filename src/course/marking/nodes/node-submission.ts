@@ -1,9 +1,10 @@
 /** Reads one student's folder: its files, its commands and its fingerprint, or why it cannot be run. */
-import { createHash } from 'node:crypto'
+
 import { relative } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { systemReasonOf } from '../../../util/io/environment-errors.ts'
+import { workFingerprint } from '../submissions/work-fingerprint.ts'
 import type { ChallengeKey } from './challenge-key.ts'
 import { type CommandTable, NODE_FILE, readNodeFile } from './node-commands.ts'
 import type { Outcome } from './run-judgement.ts'
@@ -45,6 +46,6 @@ export function readSubmission({ student, root, nodeFiles }: SubmissionFolder, k
         ? { result: 'failed', why: error.message }
         : { result: 'unmarkable', why: `it cannot be read: ${systemReasonOf(error)}` }
   }
-  const hash = createHash('sha256').update(JSON.stringify([key, student, fingerprint]))
-  return { student, root, files, commands, problem, work: `w${hash.digest('hex').slice(0, 12)}` }
+  const work = workFingerprint(key, student, { ok: true, text: fingerprint })
+  return { student, root, files, commands, problem, work }
 }

@@ -1,5 +1,5 @@
 /** `splitbrain mark` for a programming exercise: runs each submission through the simulator seeds of each stage. */
-import { createHash } from 'node:crypto'
+
 import { rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join, sep } from 'node:path'
@@ -12,6 +12,7 @@ import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from '../marking-types.ts'
 import { findSubmissions, programSubmissions, type SubmissionFile } from '../submissions/file-discovery.ts'
 import { chooseProgram } from '../submissions/upload-choice.ts'
+import { workFingerprint } from '../submissions/work-fingerprint.ts'
 import { type Exercise, readExercise } from './exercise-loader.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
 import { limitsFor, type StageLimits, type StageOptions } from './stage-messages-and-limits.ts'
@@ -41,7 +42,8 @@ export async function markPrograms(
   const marker: Marker<ProgramSubmission> = {
     found: { searched: request.solutions, submissions: all.map(({ path }) => path), expected: 'a .ts or .js file' },
     inputs: provided.map((name) => join(folder, name)),
-    submissionsIn: (slice) => ciSliceOf(all, slice).map((one) => ({ ...one, work: workOf(exercise, one) })),
+    submissionsIn: (slice) =>
+      ciSliceOf(all, slice).map((one) => ({ ...one, work: workFingerprint([...exercise.provided], one.student, one.content) })),
     mark: async (submissions, progress) => {
       // The workers share one iterator, so each submission goes to one of them.
       const queue = submissions.values()
@@ -131,10 +133,4 @@ function shareOfTime(deadlineMs: number, left: readonly StageLimits[]): number {
 function repeatCommand(path: string, index: number, seed: number | null): string {
   const mode = shellQuote(`./${basename(path).replace(/\.txt$/i, '')}`)
   return `splitbrain sim --mode ${mode} --stage ${index + 1}${seed === null ? '' : ` --seeds ${seed}`}`
-}
-
-/** Hashes a submission with the teacher's files. The hash starts with a letter, so spreadsheets do not read it as a number. */
-function workOf({ provided }: Exercise, { student, content }: SubmissionFile): string {
-  const parts = [[...provided], student, content.ok ? content.text : content.why]
-  return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`
 }

@@ -12,13 +12,14 @@ import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { undoAutocorrect } from './autocorrect-repair.ts'
+import { PLACEHOLDERS, type SubmittedContent } from './work-fingerprint.ts'
 
 export interface SubmissionFile {
   /** The file name without its extension, prefixed with as many parent folders as make it unique. */
   readonly student: string
   readonly file: string
   readonly path: string
-  readonly content: { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
+  readonly content: SubmittedContent
 }
 
 /** Document formats that count as a submission but cannot be run. */
@@ -122,27 +123,36 @@ function containsTodo(path: string): boolean {
   }
 }
 
-function readContent(path: string, { extension, repair }: SubmissionKind): SubmissionFile['content'] {
+function readContent(path: string, { extension, repair }: SubmissionKind): SubmittedContent {
+  const refuse = (placeholder: string, why: string): SubmittedContent => ({ ok: false, why, placeholder })
+  const unreadable = (code: string): SubmittedContent => refuse(PLACEHOLDERS.unreadable(code), `it cannot be read: ${code}`)
   const stats = statOf(path)
-  if (stats === null) return { ok: false, why: 'it leads nowhere' }
-  if (typeof stats === 'string') return { ok: false, why: `it cannot be read: ${stats}` }
-  if (stats.isDirectory()) return { ok: false, why: `it is a folder without a ${extension} file` }
+  if (stats === null) return refuse(PLACEHOLDERS.dangling, 'it leads nowhere')
+  if (typeof stats === 'string') return unreadable(stats)
+  if (stats.isDirectory()) return refuse(PLACEHOLDERS.folder(extension), `it is a folder without a ${extension} file`)
   // Reading a pipe or a device could block forever.
-  if (!stats.isFile()) return { ok: false, why: 'it is no file' }
-  const noText = { ok: false, why: `it is no plain text: save the text as ${sanitiseLine(basename(stemOf(path)))}${extension}` } as const
+  if (!stats.isFile()) return refuse(PLACEHOLDERS.special, 'it is no file')
+  const textName = `${sanitiseLine(basename(stemOf(path)))}${extension}`
+  const noText = refuse(PLACEHOLDERS.binary(textName), `it is no plain text: save the text as ${textName}`)
   if (DOCUMENT.test(path) || PICTURE.test(path)) return noText
-  if (stats.size > MAX_FILE_BYTES) return { ok: false, why: `it has ${stats.size} bytes; ${MAX_FILE_BYTES} are the most` }
+  if (stats.size > MAX_FILE_BYTES)
+    return refuse(PLACEHOLDERS.large(stats.size), `it has ${stats.size} bytes; ${MAX_FILE_BYTES} are the most`)
   try {
     const { text: saved, foreign } = readTextFile(path)
     if (saved.includes('\0')) return noText
     const text = repair(saved)
     const badLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (badLine === null) return { ok: true, text }
-    return { ok: false, why: `line ${badLine} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}` }
+    return refuse(
+      PLACEHOLDERS.encoding(badLine),
+      `line ${badLine} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`,
+    )
   } catch (error) {
     if (error instanceof TextDecodingError)
-      return error.kind === 'binary' ? noText : { ok: false, why: error.line === 0 ? `it ${error.why}` : error.message }
-    return { ok: false, why: `it cannot be read: ${systemCodeOrMessageOf(error)}` }
+      return error.kind === 'binary'
+        ? noText
+        : refuse(PLACEHOLDERS.encoding(error.line), error.line === 0 ? `it ${error.why}` : error.message)
+    return unreadable(systemCodeOrMessageOf(error))
   }
 }
 

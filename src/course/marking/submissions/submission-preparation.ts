@@ -1,4 +1,5 @@
 /** Prepares a submission for marking: extracts its blocks, chooses its seeds, and groups identical submissions. */
+
 import { createHash } from 'node:crypto'
 import { basename } from 'node:path'
 import { stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
@@ -10,6 +11,7 @@ import { SEED_LIMIT, selectSeeds } from '../runs/distinct-leader-seeds.ts'
 import { DEFAULT_SEED_COUNT } from '../runs/repeat-until-stable.ts'
 import { type ExtractedLab, extractBlocks } from './block-extraction.ts'
 import type { SubmissionFile } from './file-discovery.ts'
+import { workFingerprint } from './work-fingerprint.ts'
 
 export interface ParsedSubmission {
   readonly solution: SubmissionFile
@@ -21,7 +23,8 @@ export interface ParsedSubmission {
 }
 
 export function parseSubmission(key: AnswerKey, solution: SubmissionFile, request: MarkRequest): ParsedSubmission {
-  const submission = { solution, taken: null, broken: null, seeds: seedsOf(key, solution, request), work: submissionHash(key, solution) }
+  const work = workFingerprint(key.source.text, solution.student, solution.content)
+  const submission = { solution, taken: null, broken: null, seeds: seedsOf(key, solution, request), work }
   if (!solution.content.ok) return submission
   try {
     return { ...submission, taken: extractBlocks(key, solution.file, solution.content.text) }
@@ -44,12 +47,6 @@ export function groupIdentical(submissions: readonly ParsedSubmission[]): readon
 /** Collapses spaces in command lines, except in lines with quotes or comments. */
 function normaliseSpaces(text: string): string {
   return text.replace(/^>[^"'#\n]*$/gm, (line) => line.trimEnd().replace(/[ \t]+/g, ' '))
-}
-
-/** Hashes the submission and the answer key. The hash starts with a letter, so spreadsheets do not read it as a number. */
-function submissionHash({ source }: AnswerKey, { student, content }: SubmissionFile): string {
-  const parts = [source.text, student, content.ok ? content.text : content.why]
-  return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`
 }
 
 function seedsOf(

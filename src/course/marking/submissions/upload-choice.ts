@@ -6,6 +6,9 @@ import { realPathOf } from '../../../util/io/raw-paths.ts'
 import { SKELETON } from '../../exercise-lookup.ts'
 import { todoFences } from '../exercise-block-finder.ts'
 import type { SubmissionFile } from './file-discovery.ts'
+import { PLACEHOLDERS } from './work-fingerprint.ts'
+
+const OUTSIDE = { ok: false, why: 'it is a link to a file outside the upload', placeholder: PLACEHOLDERS.outside } as const
 
 /** Prefers a changed file that exports a protocol, and among several the one that has the skeleton's name. */
 export function chooseProgram(files: readonly SubmissionFile[], upload: readonly string[], exercise: string): SubmissionFile[] {
@@ -35,10 +38,7 @@ function choose(
   const roots = upload.map((path) => `${realPathOf(path)}${sep}`)
   const isInside = (path: string): boolean => roots.some((root) => `${realPathOf(path)}${sep}`.startsWith(root))
   return files
-    .map(
-      (one): SubmissionFile =>
-        !one.content.ok || isInside(one.path) ? one : { ...one, content: { ok: false, why: 'it is a link to a file outside the upload' } },
-    )
+    .map((one): SubmissionFile => (!one.content.ok || isInside(one.path) ? one : { ...one, content: OUTSIDE }))
     .map((one) => ({ one, rank: one.content.ok ? rank(one.content.text, basename(one.path)) : 0 }))
     .sort((a, b) => b.rank - a.rank || a.one.path.length - b.one.path.length)
     .slice(0, 1)
