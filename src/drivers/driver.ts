@@ -101,6 +101,8 @@ export interface Driver {
   runScript?(request: ScriptRequest): Promise<ScriptExit>
   /** Lets the connections that the lab's own process makes to advertised addresses count as those of `caller`. */
   addInProcessCaller?(caller: EndpointId): void
+  /** Set if a cut drops the TCP packets of users' programs: see `PacketLoss`. */
+  readonly packetLoss?: { readonly caveat: string | null; awaitRetransmissions(signal: AbortSignal): Promise<void> }
   /** Waits until the final reads may begin. Resolves to null, or to the reason if the nodes have not settled in time. */
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */

@@ -16,7 +16,8 @@ export class CallerEnvironments {
   readonly #system: ServerSystem
   readonly #relay: TcpRelay
   #lastLeader: EndpointId | undefined
-  #readerTurn = 0
+  /** The number of connections so far to each role, whose members take them in turn. */
+  readonly #turns = new Map<string, number>()
 
   constructor(host: Host, system: ServerSystem, relay: TcpRelay) {
     this.#host = host
@@ -51,11 +52,11 @@ export class CallerEnvironments {
     const writer = await this.#writerAddress(caller)
     if (writer === undefined) return { SPLITBRAIN_PASSWORD: host.password }
     const of = async (id: EndpointId, port: string): Promise<Address> => ({
-      host: await this.#relay.route(caller, id),
+      host: await this.#relay.routeProgram(caller, id),
       port: host.portOf(id, port),
     })
     const nodes = await Promise.all(this.#servers.map((id) => of(id, this.#clientPortOf(id) ?? '')))
-    const addresses: CallerAddresses = { writer, nodes, of, reader: () => this.#follow(caller, 'reader', () => this.#nextReader()) }
+    const addresses: CallerAddresses = { writer, nodes, of, reader: () => this.#follow(caller, 'reader', () => this.#readers()) }
     return {
       SPLITBRAIN_WRITER: joinAddresses([writer]),
       SPLITBRAIN_ADDRESSES: joinAddresses(nodes),
@@ -75,24 +76,27 @@ export class CallerEnvironments {
 
   /** Opens the caller's writer address, and returns it. Undefined if the nodes have no port. */
   async #writerAddress(caller: EndpointId): Promise<Address | undefined> {
-    return this.#clientPortOf(this.writer) === undefined ? undefined : this.#follow(caller, 'writer', () => this.writer)
+    return this.#clientPortOf(this.writer) === undefined ? undefined : this.#follow(caller, 'writer', () => [this.writer])
   }
 
-  /** Takes the running followers in turn, and the writer if there is none. */
-  #nextReader(): EndpointId {
+  /** Returns the running followers, or the writer if there is none. */
+  #readers(): readonly EndpointId[] {
     const { writer } = this
     const followers = this.#servers.filter((id) => id !== writer && this.#host.statusOf(id)?.isLeader === false)
-    return followers[this.#readerTurn++ % followers.length] ?? writer
+    return followers.length > 0 ? followers : [writer]
   }
 
-  async #follow(caller: EndpointId, name: string, choose: () => EndpointId): Promise<Address> {
+  async #follow(caller: EndpointId, name: string, members: () => readonly EndpointId[]): Promise<Address> {
     const portOf = (id: EndpointId): number => this.#host.portOf(id, this.#clientPortOf(id) ?? '')
     const port = portOf(this.#servers[0] as EndpointId)
-    const target = (): Target => {
-      const to = choose()
+    const choose = (): Target => {
+      const candidates = members()
+      const turn = this.#turns.get(name) ?? 0
+      this.#turns.set(name, turn + 1)
+      const to = candidates[turn % candidates.length] as EndpointId
       return { to, port: portOf(to) }
     }
-    return { host: await this.#relay.routeByRole(caller, name, port, target), port }
+    return { host: await this.#relay.routeByRole(caller, { name, members, choose }, port), port }
   }
 }
 

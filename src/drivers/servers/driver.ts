@@ -4,6 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
 import { keepsData } from '../../modes/servers/settings.ts'
+import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
 import { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -106,6 +107,10 @@ export class ServerDriver implements Driver {
     return this.#host.nodes
   }
 
+  get packetLoss(): PacketLoss {
+    return this.network.packetLoss
+  }
+
   get password(): string {
     return this.#host.password
   }
@@ -114,7 +119,7 @@ export class ServerDriver implements Driver {
     const pointsOf = async (node: EndpointId): Promise<AccessPoint[]> => {
       const port = this.#clientPortOf(node)
       if (port === undefined) return []
-      const address = await this.#connections.addressOf(client, node, port)
+      const address = { host: await this.network.routeProgram(client, node), port: this.#host.portOf(node, port) }
       const command = this.#system.clientCommand?.(address)
       return [{ node, address: `${address.host}:${address.port}`, ...(command !== undefined && { command }) }]
     }
@@ -122,6 +127,7 @@ export class ServerDriver implements Driver {
   }
 
   environment(caller: EndpointId): Promise<Environment> {
+    this.network.packetLoss.addCaller(caller)
     return this.#environments.variables(caller)
   }
 
@@ -197,6 +203,7 @@ export class ServerDriver implements Driver {
   }
 
   async settle(signal: AbortSignal): Promise<string | null> {
+    await this.packetLoss.awaitRetransmissions(signal)
     const isSettled = async (): Promise<boolean> => (await this.#system.isSettled?.()) ?? true
     return pollUntil('the servers to settle', isSettled, this.#system.settleTimeoutMs ?? SETTLE_TIMEOUT_MS, signal).then(
       () => null,
@@ -211,8 +218,8 @@ export class ServerDriver implements Driver {
     const found = await this.#bypasses.look()
     // Traffic beside the relay matters only if a fault should have stopped it.
     const bypass = this.network.hasHadFault ? found : null
-    if (deposed === undefined) return bypass
-    return bypass === null ? { voidsValid: false, text } : { ...bypass, text: `${bypass.text}; ${text}` }
+    const notes = [bypass?.text, deposed && text, this.packetLoss.failure].filter(Boolean)
+    return notes.length === 0 ? null : { voidsValid: bypass?.voidsValid === true, text: notes.join('; ') }
   }
 
   async close(): Promise<void> {

@@ -13,6 +13,7 @@ import { executeExec } from './exec-command.ts'
 import { executeClock, executeDisk } from './faults/clock-disk-commands.ts'
 import { executeLie } from './faults/lie-commands.ts'
 import { executeNetwork } from './faults/network-commands.ts'
+import { afterRetransmissions, withPacketLossNote } from './faults/packet-loss.ts'
 import { executeProcess } from './faults/process-commands.ts'
 import { executeRecover } from './faults/recover-command.ts'
 import { executeInspection } from './inspection-commands.ts'
@@ -24,6 +25,10 @@ import { clientOfCommand, withTransactionNote } from './transactions/open-transa
 import { executeTransaction } from './transactions/transaction-commands.ts'
 
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
+  return withPacketLossNote(scope, command, await execute(lab, scope, command))
+}
+
+async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
   if (isDataCommand(command)) return withTransactionNote(scope.run, clientOfCommand(scope.run, command), await executeData(scope, command))
   switch (command.name) {
     case 'transaction':
@@ -49,7 +54,7 @@ export async function dispatchCommand(lab: LabPort, scope: CommandScope, command
     case 'hold':
     case 'release':
     case 'link':
-      return executeNetwork(scope, command)
+      return afterRetransmissions(scope, await executeNetwork(scope, command))
     case 'lie':
     case 'honest':
       return executeLie(scope, command)
@@ -58,11 +63,11 @@ export async function dispatchCommand(lab: LabPort, scope: CommandScope, command
     case 'disk':
       return executeDisk(scope, command)
     case 'chaos':
-      return executeChaos(scope, command, (line) => lab.typeAs('chaos', line))
+      return afterRetransmissions(scope, await executeChaos(scope, command, (line) => lab.typeAs('chaos', line)))
     case 'load':
       return executeLoad(scope, command)
     case 'recover':
-      return executeRecover(scope)
+      return afterRetransmissions(scope, await executeRecover(scope))
     case 'wait':
     case 'at':
     case 'after':

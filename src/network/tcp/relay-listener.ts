@@ -22,6 +22,10 @@ export class RelayListener {
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, onAccept).on('error', onError)
   }
 
+  get sockets(): Server[] {
+    return this.#server.listening ? [this.#server] : []
+  }
+
   /** Starts or stops listening, after all earlier changes. While it is stopped, callers are refused; accepted connections go on. */
   setOpen(isOpen: boolean): Promise<void> {
     return this.#changes.run(async () => {

@@ -46,6 +46,11 @@ export class RelayedConnection {
     return this.#toServer.heldChunks + this.#toCaller.heldChunks
   }
 
+  /** The caller's socket comes first: once the server's drops packets, a request must no longer be acknowledged. */
+  get sockets(): Socket[] {
+    return this.#server === null ? [this.#caller] : [this.#caller, this.#server]
+  }
+
   /** Acts on the current rules of the two links. */
   update(): void {
     const { forward, backward, nowMs } = this.route

@@ -27,12 +27,21 @@ export interface ClosedConnection extends Pick<SocketRow, 'local' | 'remote'> {
   readonly latestMs: number
 }
 
+/** A TCP socket whose last packet was lost at least once. */
+export interface Retransmission extends Pick<SocketRow, 'local' | 'remote'> {
+  readonly isConnecting: boolean
+  readonly dueInMs: number
+}
+
+const SYN_SENT = '02'
 const LISTEN = '0A'
 /** Matches a row, unless its state is TIME_WAIT (06). A busy machine has thousands of those, and they belong to nobody. */
 const ROW =
   /^ *\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) (?!06)([0-9A-F]{2}) \S+ \S+ \S+ +(\d+) +-?\d+ (\d+)/gm
 /** Matches a row in TIME_WAIT, with the rest of its timer in hundredths of a second. */
 const CLOSED_ROW = /^ *\d+: ([0-9A-F]+):([0-9A-F]{4}) ([0-9A-F]+):([0-9A-F]{4}) 06 \S+ 03:([0-9A-F]+) /gm
+/** Matches a row whose retransmission timer (01) runs, with its state, the rest of the timer, and the number of timeouts so far. */
+const TIMER_ROW = /^ *\d+: ([0-9A-F]+):([0-9A-F]{4}) ([0-9A-F]+):([0-9A-F]{4}) (\w\w) \S+ 01:([0-9A-F]+) ([0-9A-F]+) /gm
 /** Linux's TCP_TIMEWAIT_LEN. */
 const TIME_WAIT_MS = 60_000
 const IPV4_IN_IPV6 = '00000000000000000000ffff'
@@ -56,6 +65,18 @@ export async function readTcpTraces(): Promise<{ open: SocketRow[]; closed: Clos
     },
   )
   return { open: parseSocketTable(text), closed }
+}
+
+/** On loopback a handshake ends at once, so a socket that is still connecting has lost its SYN. */
+export async function readRetransmissions(): Promise<Retransmission[]> {
+  const rows = [...(await readTableText('tcp')).matchAll(TIMER_ROW)]
+  return rows.flatMap(([, localHost = '', localPort = '', remoteHost = '', remotePort = '', state, timer = '', timeouts = '']) => {
+    const isConnecting = state === SYN_SENT
+    if (!isConnecting && Number.parseInt(timeouts, 16) === 0) return []
+    const local = parseAddress(localHost, localPort)
+    const remote = parseAddress(remoteHost, remotePort)
+    return [{ local, remote, isConnecting, dueInMs: 10 * Number.parseInt(timer, 16) }]
+  })
 }
 
 /** A system without IPv6 has no table for it, which is no error. */

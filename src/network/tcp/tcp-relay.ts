@@ -10,6 +10,7 @@ import type { DelaySample } from '../delay-sampler.ts'
 import { type FateCounts, type LinkUpdate, type Network, type NetworkReport, OPEN_LINK, type TraceRecord } from '../types.ts'
 import { type BypassResult, checkBypass } from './bypass-check.ts'
 import { CallerLookup } from './caller-lookup.ts'
+import { PacketLoss } from './packet-loss.ts'
 import { RelayListener } from './relay-listener.ts'
 import { RelayedConnection } from './relayed-connection.ts'
 import { RunAddresses } from './run-addresses.ts'
@@ -39,6 +40,15 @@ export interface Target {
   readonly port: number
 }
 
+/** A role, such as `writer`, that passes from member to member. */
+export interface Role {
+  readonly name: string
+  /** Returns the members that have the role now; at least one. */
+  members(): readonly EndpointId[]
+  /** Picks one of them for a new connection. */
+  choose(): Target
+}
+
 interface Member {
   readonly ports: readonly number[]
   isOpen: boolean
@@ -48,6 +58,7 @@ export class TcpRelay implements Network {
   readonly addresses: RunAddresses
   readonly #options: TcpRelayOptions
   readonly shortConnections: ShortConnections
+  readonly packetLoss: PacketLoss
   readonly #members = new Map<EndpointId, Member>()
   readonly #pids = new Map<EndpointId, number>()
   readonly #clientPids = new Set<ProcessOf>()
@@ -75,6 +86,7 @@ export class TcpRelay implements Network {
     this.addresses = addresses
     this.#options = options
     this.shortConnections = new ShortConnections(addresses.clientSource)
+    this.packetLoss = new PacketLoss(addresses.prefix, (text) => options.onWarning?.(text))
   }
 
   /** Reserves the run's addresses. Rejects with EnvironmentFailure if there are none. */
@@ -147,13 +159,20 @@ export class TcpRelay implements Network {
     return host
   }
 
+  /** Like `route`, for a user's program. A cut drops packets at this address, so the lab's own client of that name has another. */
+  async routeProgram(from: EndpointId, to: EndpointId): Promise<string> {
+    const host = this.addresses.pair(`program of ${from}`, to)
+    await Promise.all(this.#addListeners(host, from, to).map((listener) => this.#openForProgram(listener, from, () => [to])))
+    return host
+  }
+
   /**
-   * Opens an address at which `from` reaches whichever member has a role, such as `writer`, and returns it. `choose` names that member for
-   * each new connection, which then stays with it. The address always accepts, and resets a connection that the member refuses.
+   * Opens an address at which a user's program reaches whichever member has a role, and returns it. A connection stays with its member.
+   * The address never refuses: it resets a connection that the member refuses.
    */
-  async routeByRole(from: EndpointId, role: string, port: number, choose: () => Target): Promise<string> {
-    const host = this.addresses.pair(from, role)
-    await this.#updateListener(this.#addListener({ host, port }, from, role, choose))
+  async routeByRole(from: EndpointId, role: Role, port: number): Promise<string> {
+    const host = this.addresses.pair(from, role.name)
+    await this.#openForProgram(this.#addListener({ host, port }, from, role.name, role.choose), from, role.members)
     return host
   }
 
@@ -172,6 +191,9 @@ export class TcpRelay implements Network {
   }
 
   async apply(updates: readonly LinkUpdate[]): Promise<number> {
+    this.packetLoss.setRules(updates)
+    // Packets are dropped before the queues stop. A request that was acknowledged in between would never reach its user timeout.
+    if (this.packetLoss.hasCallers) await this.packetLoss.update()
     const nowMs = this.#options.nowMs()
     for (const { from, to, rules } of updates) this.#link(from, to).setRules(rules, nowMs)
     this.#updateUnknownLinks()
@@ -213,6 +235,7 @@ export class TcpRelay implements Network {
   /** Resets all connections, and frees the run's addresses. */
   async close(): Promise<void> {
     this.#isClosed = true
+    await this.packetLoss.close()
     await this.#updateListeners(() => true)
     for (const socket of this.#unidentified) reset(socket)
     for (const connection of this.#connections) connection.close()
@@ -242,10 +265,15 @@ export class TcpRelay implements Network {
 
   #addListener(address: SocketAddress, from: EndpointId | null, to: string, choose: () => Target): RelayListener {
     const name = `${address.host}:${address.port}`
-    const onAccept = (socket: Socket): void => this.#accept(socket, address, from, choose())
-    const listener = this.#listeners.get(name) ?? new RelayListener(address, from, to, onAccept, () => this.#socketErrors++)
+    const onAccept = (socket: Socket): void => this.#accept(socket, listener, choose())
+    const listener: RelayListener = this.#listeners.get(name) ?? new RelayListener(address, from, to, onAccept, () => this.#socketErrors++)
     this.#listeners.set(name, listener)
     return listener
+  }
+
+  #openForProgram(listener: RelayListener, from: EndpointId, targets: Role['members']): Promise<void> {
+    this.packetLoss.paths.set(listener, { from, targets, sockets: () => listener.sockets })
+    return this.#updateListener(listener)
   }
 
   async #updateListeners(isAffected: (listener: RelayListener) => boolean): Promise<void> {
@@ -256,7 +284,12 @@ export class TcpRelay implements Network {
   #updateListener(listener: RelayListener): Promise<void> {
     const { from, to } = listener
     const isDisconnected = this.#links.get(`${from}>${to}`)?.rules.reset === true
-    return listener.setOpen(!this.#isClosed && this.#members.get(to)?.isOpen !== false && !isDisconnected)
+    const isServing = this.#members.get(to)?.isOpen !== false && !isDisconnected
+    const path = this.packetLoss.paths.get(listener)
+    if (path === undefined) return listener.setOpen(!this.#isClosed && isServing)
+    // The refusal of a dead server does not cross a cut.
+    const isSilent = this.packetLoss.drops(path.from, to)
+    return this.packetLoss.changeListener(() => listener.setOpen(!this.#isClosed && (isServing || isSilent)))
   }
 
   /** An unknown caller could be anyone, so it is cut off from every member that a fault touches. */
@@ -269,7 +302,7 @@ export class TcpRelay implements Network {
     }
   }
 
-  #accept(socket: Socket, called: SocketAddress, pairCaller: EndpointId | null, target: Target): void {
+  #accept(socket: Socket, listener: RelayListener, target: Target): void {
     // An error on a paused socket is seen at its first read, when the connection has its own handler.
     socket.on('error', () => {})
     const { remoteAddress: host, remotePort: port } = socket
@@ -277,16 +310,16 @@ export class TcpRelay implements Network {
       reset(socket)
       return
     }
-    const from = pairCaller ?? this.addresses.memberAt(host)
+    const from = listener.from ?? this.addresses.memberAt(host)
     if (from !== undefined) {
-      this.#relay(socket, from, target)
+      this.#relay(socket, listener, from, target)
       return
     }
     this.#unidentified.add(socket)
-    void this.#lookup.find({ host, port }, called).then((caller) => {
+    void this.#lookup.find({ host, port }, listener.address).then((caller) => {
       this.#unidentified.delete(socket)
       if (caller === null) this.#unknownCallers++
-      if (!socket.destroyed) this.#relay(socket, caller ?? UNKNOWN, target)
+      if (!socket.destroyed) this.#relay(socket, listener, caller ?? UNKNOWN, target)
     })
   }
 
@@ -298,7 +331,7 @@ export class TcpRelay implements Network {
     return true
   }
 
-  #relay(socket: Socket, from: EndpointId, { to, port }: Target): void {
+  #relay(socket: Socket, listener: RelayListener, from: EndpointId, { to, port }: Target): void {
     // A server that takes a peer's address from the connection must learn the peer's front, or it would call back past the relay.
     const source = this.#members.has(from) ? this.addresses.front(from) : this.addresses.clientSource
     const connection = new RelayedConnection(socket, {
@@ -309,9 +342,15 @@ export class TcpRelay implements Network {
       outlivesCaller: from === UNKNOWN,
       nowMs: this.#options.nowMs,
       onDialed: (localPort) => this.shortConnections.addRelaySource({ host: source, port: localPort }),
-      onClosed: (closed) => this.#connections.delete(closed),
+      onClosed: (closed) => {
+        this.#connections.delete(closed)
+        this.packetLoss.paths.delete(closed)
+      },
     })
     this.#connections.add(connection)
+    const mayBeProgram = listener.from === null ? !this.#members.has(from) : this.packetLoss.paths.has(listener)
+    if (mayBeProgram) this.packetLoss.paths.set(connection, { from, targets: () => [to], sockets: () => connection.sockets })
+    if (listener.from === null || this.packetLoss.isShared(listener)) this.packetLoss.noteSharedAddress(from, to)
     this.#updateConnection(connection)
   }
 
