@@ -139,7 +139,7 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .option('--service', 'a YAML file that describes your own TCP server, with a toy server and client')
     .option('--exercise <name>', 'a programming exercise, without its solution')
     .option('--autograder', 'the files for Gradescope and Classroom 50 that mark an exercise, without its solution')
-    .option('--applications', 'three applications with pg, ioredis and BullMQ, and a lesson on a failover for each')
+    .option('--applications', 'four applications with pg, ioredis, BullMQ and psycopg2, and a lesson on a failover for each')
     .action(async (file: string, flags) => done(await (await import('./commands/new.ts')).newCommand(context, file, flags)))
   program
     .command('report')

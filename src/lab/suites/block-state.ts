@@ -95,8 +95,9 @@ export class BlockState {
     if (passed || cut) return result
     if (!this.wrong) this.#failedCommand = result
     const why = match.ok ? rephraseForDisplay(lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
+    const note = answer.note === undefined || answer.status === 'ok' ? '' : `; note: ${answer.note}`
     // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
-    this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${step.command.text}: ${why}`)
+    this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${step.command.text}: ${why}${note}`)
     return result
   }
 

@@ -2,7 +2,7 @@
  * Drops the packets of users' programs during a cut, so that TCP's own timeouts fire. The relay's queues stop the bytes in any case; this
  * also stops the kernel's acknowledgements. The servers' connections to each other, and those of the lab's clients, are left alone.
  */
-import { type Server, Socket } from 'node:net'
+import { type AddressInfo, type Server, Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -177,8 +177,8 @@ export class PacketLoss {
 }
 
 function keyOf(socket: Socket | Server): string | null {
-  const bound = socket.address()
-  if (bound === null || typeof bound === 'string' || !('port' in bound)) return null
+  const bound = socket.address() as Partial<AddressInfo> | null
+  if (bound?.address === undefined || bound.port === undefined) return null
   const local = { host: bound.address, port: bound.port }
   if (!(socket instanceof Socket)) return formatAddress(local)
   return connectionKey(local, { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 })

@@ -1,6 +1,6 @@
 /** A TCP connection through the relay: the caller's socket, the relay's own connection to the server, and a queue in each direction. */
 import { connect, type Socket } from 'node:net'
-import type { SocketAddress } from './socket-table.ts'
+import { connectionKey, readSocketTable, type SocketAddress } from './socket-table.ts'
 import { reset, StreamDirection } from './stream-direction.ts'
 import type { StreamLink } from './stream-link.ts'
 
@@ -17,6 +17,15 @@ export interface ConnectionRoute {
   /** Called with the local port of the relay's connection to the server. */
   onDialed(port: number): void
   onClosed(connection: RelayedConnection): void
+}
+
+/** Closes the waiting connections whose callers have given up, so that their requests never reach a server. */
+export async function forgetAbandoned(connections: readonly RelayedConnection[]): Promise<void> {
+  const waiting = connections.filter(({ isWaiting }) => isWaiting)
+  const rows = waiting.length === 0 ? null : await readSocketTable().catch(() => null)
+  if (rows === null) return
+  const open = new Set(rows.filter(({ inode }) => inode !== 0).map(({ local, remote }) => connectionKey(local, remote)))
+  for (const connection of waiting) connection.checkCaller(open)
 }
 
 export class RelayedConnection {
@@ -49,6 +58,18 @@ export class RelayedConnection {
   /** The caller's socket comes first: once the server's drops packets, a request must no longer be acknowledged. */
   get sockets(): Socket[] {
     return this.#server === null ? [this.#caller] : [this.#caller, this.#server]
+  }
+
+  /** Whether the connection was accepted in a cut, and is still waiting for its end. */
+  get isWaiting(): boolean {
+    return this.#server === null
+  }
+
+  /** Looks for the caller among the keys of the sockets that a process holds. Its close does not arrive while packets are dropped. */
+  checkCaller(openSockets: ReadonlySet<string>): void {
+    const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = this.#caller
+    const key = connectionKey({ host: remoteAddress, port: remotePort }, { host: localAddress, port: localPort })
+    if (!openSockets.has(key)) this.#onCallerLeft()
   }
 
   /** Acts on the current rules of the two links. */
@@ -91,6 +112,7 @@ export class RelayedConnection {
     this.#toCaller.readFrom(server)
   }
 
+  /** Forgets a connection of which the server has not learned yet. */
   #onCallerLeft(): void {
     if (this.#server !== null || this.route.outlivesCaller || this.#isClosed) return
     this.route.forward.recordDrop('connect', 'cut', this.route.nowMs())

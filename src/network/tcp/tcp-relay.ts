@@ -6,13 +6,14 @@
  */
 import type { Socket } from 'node:net'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { Semaphore } from '../../util/io/semaphore.ts'
 import type { DelaySample } from '../delay-sampler.ts'
 import { type FateCounts, type LinkUpdate, type Network, type NetworkReport, OPEN_LINK, type TraceRecord } from '../types.ts'
 import { type BypassResult, checkBypass } from './bypass-check.ts'
 import { CallerLookup } from './caller-lookup.ts'
 import { PacketLoss } from './packet-loss.ts'
 import { RelayListener } from './relay-listener.ts'
-import { RelayedConnection } from './relayed-connection.ts'
+import { forgetAbandoned, RelayedConnection } from './relayed-connection.ts'
 import { RunAddresses } from './run-addresses.ts'
 import { SegmentTrace } from './segment-trace.ts'
 import { ShortConnections } from './short-connections.ts'
@@ -70,6 +71,8 @@ export class TcpRelay implements Network {
   readonly #links = new Map<string, StreamLink>()
   readonly #connections = new Set<RelayedConnection>()
   readonly #unidentified = new Set<Socket>()
+  /** Keeps overlapping calls of `apply` in order. */
+  readonly #lossChanges = new Semaphore(1)
   readonly #trace = new SegmentTrace()
   /** The members for which a held unknown caller was reported, during the current fault. */
   readonly #warnedAbout = new Set<EndpointId>()
@@ -193,7 +196,7 @@ export class TcpRelay implements Network {
   async apply(updates: readonly LinkUpdate[]): Promise<number> {
     this.packetLoss.setRules(updates)
     // Packets are dropped before the queues stop. A request that was acknowledged in between would never reach its user timeout.
-    if (this.packetLoss.hasCallers) await this.packetLoss.update()
+    if (this.packetLoss.hasCallers) await this.#lossChanges.run(() => this.#updatePacketLoss())
     const nowMs = this.#options.nowMs()
     for (const { from, to, rules } of updates) this.#link(from, to).setRules(rules, nowMs)
     this.#updateUnknownLinks()
@@ -240,6 +243,11 @@ export class TcpRelay implements Network {
     for (const socket of this.#unidentified) reset(socket)
     for (const connection of this.#connections) connection.close()
     this.addresses.release()
+  }
+
+  async #updatePacketLoss(): Promise<void> {
+    await this.packetLoss.update()
+    await forgetAbandoned([...this.#connections].filter((connection) => this.packetLoss.paths.has(connection)))
   }
 
   #member(id: EndpointId): Member {

@@ -66,7 +66,7 @@ test('the writer address is silent only while its target is cut off', async () =
   await until(() => expect(accepted.n2).toHaveLength(1))
 })
 
-test('a front accepts during a cut, which is noted, and then drops packets', async () => {
+test('a front accepts during a cut, which is noted, then drops packets, and forgets a caller that gives up', async () => {
   const { relay, dial, setLink } = await openProgram()
   relay.addInProcessCaller('c1')
   await setLink({ cut: true })
@@ -75,6 +75,9 @@ test('a front accepts during a cut, which is noted, and then drops packets', asy
   await relay.packetLoss.update()
   caller.socket.write('request')
   await untilLost(caller)
+  caller.socket.destroy()
+  await setLink({})
+  expect((await relay.trace()).records).toContainEqual(expect.objectContaining({ type: 'connect', fate: 'cut' }))
 })
 
 test('without perl, a cut only holds the bytes, and says so once', async () => {
