@@ -48,7 +48,7 @@ export interface AppOptions {
   /** The request that writes: `POST /orders/{id}`. `{id}` is unique for each write. */
   readonly write?: string | AppRequest
   /** The request whose answer lists the ids that the application holds: `GET /orders`. */
-  readonly read?: string | AppRequest
+  readonly read?: string | AppReadRequest | AppReadCommand
 }
 
 export interface AppRequest {
@@ -56,6 +56,40 @@ export interface AppRequest {
   readonly request: string
   readonly body?: string
   readonly headers?: Readonly<Record<string, string>>
+  /** What a successful answer is. All given conditions must hold. */
+  readonly success?: {
+    readonly status?: number | string | readonly (number | string)[]
+    /** Such as `$.data.order` or `$.errors == null`. */
+    readonly json?: string | readonly string[]
+    readonly text?: string
+    /** The target's path, such as `/orders/*`. */
+    readonly redirect?: string
+  }
+}
+
+export interface AppListing {
+  /** Where the ids are: a path such as `$.orders[*].id`, `lines`, or a regular expression between slashes. */
+  readonly ids?: string
+  /** Where each record's primary key is, so that a record on two pages counts once. */
+  readonly key?: string
+  /** How long the read may lag. Default `10s`. */
+  readonly within?: string
+}
+
+export interface AppReadRequest extends AppRequest, AppListing {
+  readonly pages?:
+    | 'none'
+    | { readonly number: string }
+    | { readonly offset: string }
+    | { readonly next: string }
+    | { readonly cursor: string; readonly parameter: string }
+  /** False if the read always asks the database, so that the application need not restart before the last read. */
+  readonly restart?: boolean
+}
+
+export interface AppReadCommand extends AppListing {
+  /** A shell line that prints the stored ids. */
+  readonly command: string
 }
 
 /** The subset of `AbortSignal` that the lab uses. `AbortSignal` itself is declared only in projects with Node or DOM types. */

@@ -58,6 +58,8 @@ export interface ScriptRequest {
   readonly cwd: string
   /** Added to the environment, beside the servers' addresses. */
   readonly variables: Readonly<Record<string, string>>
+  /** Receives the whole standard output, without the standard error. */
+  onStdout?(chunk: Buffer): void
   /** Kills the shell and its descendants. */
   readonly signal: AbortSignal
 }

@@ -10,6 +10,23 @@ export const READ = 'read'
 export const NOTHING_LOST = 'nothing-lost'
 export const NO_DUPLICATES = 'no-duplicates'
 
+/** The error code of a read whose answer does not fit its description, so that repeating it cannot help. */
+export const UNUSABLE = 'unusable'
+
+/** The facts of a read of all ids. */
+export type ListingFacts = {
+  readonly format?: 'json' | 'text'
+  readonly pages?: number
+  /** Grows with each record, whoever wrote it. */
+  readonly size?: number
+  /** Where the lab found the ids, if the user has not stated it. */
+  readonly inferred?: string
+  /** An id stands on several `pages`, in several `lists`, or only outside the records (`stray`). */
+  readonly ambiguity?: 'pages' | 'lists' | 'stray'
+  /** The start of an answer without ids. */
+  readonly answer?: string
+}
+
 /** All ids have this many digits, so that none is a prefix of another, and each fits a column of 32-bit integers. */
 export const ID_DIGITS = 9
 /** No write gets this id. A read that finds it would find any id. */

@@ -1,5 +1,6 @@
 /** The capabilities of a `Mode`: groups of members that one part of the lab reads. A mode may omit all of them but its health. */
 
+import type { Paging, Selector, Success } from './application/answer-statements.ts'
 import type {
   ClusterInspector,
   DeadEnd,
@@ -139,9 +140,21 @@ export interface HttpRequestTemplate {
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | null
+  readonly success: Success | null
+}
+
+/** How the stored ids are read. What the user has not stated is null. */
+export interface ReadDescription {
+  readonly source: HttpRequestTemplate | { readonly command: string }
+  readonly ids: Selector | null
+  /** Selects what identifies a record, so that one which is shown twice counts once. */
+  readonly key: Selector | null
+  readonly pages: Paging | null
+  /** Whether the application may answer from its memory, and is therefore restarted before the last read. */
+  readonly needsRestart: boolean
   /** Whether `{id}` occurs. A read with it asks for one id, and any other lists all ids. */
   readonly hasId: boolean
-  /** For a read: how long it may lack an acknowledged write, while its answer does not change, before the write counts as lost. */
+  /** How long it may lack an acknowledged write, while its answer does not change, before the write counts as lost. */
   readonly catchUpMs: number
 }
 
@@ -152,7 +165,7 @@ export interface HttpWorkload {
   /** The ids of those copies. */
   readonly copies?: readonly EndpointId[]
   readonly write: HttpRequestTemplate
-  readonly read: HttpRequestTemplate | null
+  readonly read: ReadDescription | null
 }
 
 /** Which processes a cluster has, and the words that select them in commands. */

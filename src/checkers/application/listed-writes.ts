@@ -1,14 +1,13 @@
 /** Judges the writes of `models/id-workload.ts` by the last reads: none that was acknowledged is missing, and none is listed twice. */
+
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
-import { READ, WRITE } from '../../models/id-workload.ts'
+import { type ListingFacts, READ, WRITE } from '../../models/id-workload.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import { clientNameOf, formatHistoryTime } from '../explain/value-format.ts'
 import { countsOf, invalid, type Judgement, undecided, valid } from '../operation-helpers.ts'
-
-/** The usual default sizes of a page. */
-const PAGE_SIZES: readonly number[] = [20, 25, 30, 50, 100, 200, 250, 500, 1000, 5000, 10_000]
+import { doubtAboutAbsence, doubtAboutRecords, doubtAboutSuccess, type Evidence, idsAdvice } from './evidence.ts'
 
 export interface ListedWrite {
   readonly id: string
@@ -40,20 +39,29 @@ function idsOf(read: HistoryOperation | undefined): readonly string[] {
   return Array.isArray(value) ? value : []
 }
 
+function factsOf(read: HistoryOperation | undefined): ListingFacts {
+  return read?.completion?.facts ?? {}
+}
+
 /** Whether the read began after the write's client had stopped waiting. */
 function isCovered({ write, read }: ListedWrite): boolean {
   return read !== undefined && write.completion !== null && write.completion.time < read.invoke.time
 }
 
-export function checkWritesKept(writes: readonly ListedWrite[]): Verdict {
+export function checkWritesKept(writes: readonly ListedWrite[], evidence: Evidence): Verdict {
   const counts = countsOf(writes.map(({ write }) => write))
   const acknowledged = writes.filter(({ write }) => write.outcome === 'ok')
-  if (acknowledged.length === 0) return { ...undecided('no write was acknowledged, so none could be lost'), ...counts }
+  if (acknowledged.length === 0)
+    return { ...(findUnclear(writes) ?? undecided('no write was acknowledged, so none could be lost')), ...counts }
   const missing = acknowledged.filter((write) => isCovered(write) && write.count === 0)
   const [first] = missing
   const all = plural(acknowledged.length, 'acknowledged write')
-  if (first?.read === undefined) return { ...(findUnread(acknowledged) ?? valid(`${all}, all there`)), ...counts }
-  if (looksLikeOnePage(first.read, acknowledged)) return { ...onePage(first.read), ...counts }
+  if (first?.read === undefined) {
+    const absent = writes.filter(({ count }) => count === 0)
+    return { ...(findUnread(acknowledged) ?? findUnclear(absent) ?? valid(`${all}, all there`)), ...counts }
+  }
+  const doubt = doubtAboutAbsence(factsOf(first.read), evidence, missing.length < acknowledged.length)
+  if (doubt !== null) return { ...undecided(`the read lacks ${missing.length} of ${all}, but ${doubt}`), ...counts }
   const { id, write, read } = first
   const answer = read.completion?.facts?.answer
   const why = [
@@ -63,56 +71,52 @@ export function checkWritesKept(writes: readonly ListedWrite[]): Verdict {
   return { ...invalid(why, [write, abridged(read, [])]), missed: true, ...counts }
 }
 
-export function checkNoDuplicates(writes: readonly ListedWrite[]): Verdict {
-  return { ...judgeDuplicates(writes), ...countsOf(writes.map(({ write }) => write)) }
+export function checkNoDuplicates(writes: readonly ListedWrite[], evidence: Evidence): Verdict {
+  return { ...judgeDuplicates(writes, evidence), ...countsOf(writes.map(({ write }) => write)) }
 }
 
-function judgeDuplicates(writes: readonly ListedWrite[]): Judgement {
+function judgeDuplicates(writes: readonly ListedWrite[], evidence: Evidence): Judgement {
   const listed = writes.filter(({ count }) => count > 0)
   const read = listed[0]?.read
-  if (read === undefined)
-    return findUnread(writes) ?? undecided(writes.length === 0 ? 'no write was sent' : 'the last read lists none of the writes')
-  const { format, pages = 1 } = read.completion?.facts ?? {}
+  if (writes.length === 0) return undecided('no write was sent')
+  if (read === undefined) {
+    const doubt = doubtAboutAbsence(factsOf(writes[0]?.read), evidence, true)
+    return findUnread(writes) ?? undecided(`the last read lists none of the writes${doubt === null ? '' : `; ${doubt}`}`)
+  }
+  const facts = factsOf(read)
   // New rows shift the others from one page to the next, where the read meets them again.
-  const moving = pages === 1 ? null : findUnread(writes)
+  const moving = (facts.pages ?? 1) === 1 ? null : findUnread(writes)
   if (moving !== null) return moving
-  // A text format may name each id several times, on several lines.
-  const usual = format === 'json' ? 1 : listed.reduce((least, { count }) => Math.min(least, count), Number.POSITIVE_INFINITY)
-  const repeated = listed.filter(({ count }) => count > usual)
+  const repeated = listed.filter(({ count }) => count > 1)
   const [first] = repeated
   if (first !== undefined) {
     const { id, write, count } = first
+    // The earliest write, or else the majority, shows how often one record names its id.
+    const isOncePerRecord = first !== listed[0] || 2 * repeated.length < listed.length
+    if (facts.inferred !== undefined && !isOncePerRecord)
+      return undecided(`the read lists even the first write ${count} times, which may be its format; ${idsAdvice(facts)}`)
     const why = `${repeated.length} of ${plural(writes.length, 'write')} ${repeated.length === 1 ? 'was' : 'were'} applied more than once`
     const shown = [write, abridged(read, Array(count).fill(id))]
     return invalid(`${why}: ${describeWrite(id, write)}, and the read ${describeRead(read)} lists it ${count} times`, shown)
   }
-  if (usual > 1)
-    return undecided(`the read lists every id ${usual} times, which may be its format; let it answer with JSON, or with one line a record`)
-  if (looksLikeOnePage(read, writes)) return onePage(read)
+  const lacksSome = writes.some((one) => mayBeAcknowledged(one) && isCovered(one) && one.count === 0)
+  const doubt = doubtAboutRecords(facts) ?? (lacksSome ? doubtAboutAbsence(facts, evidence, true) : null)
+  if (doubt !== null) return undecided(doubt)
   return findUnread(writes) ?? valid(`${plural(writes.length, 'write')}, none listed twice`)
+}
+
+function mayBeAcknowledged({ write }: ListedWrite): boolean {
+  return write.outcome === 'ok' || doubtAboutSuccess(write.completion) !== null
+}
+
+function findUnclear(writes: readonly ListedWrite[]): Judgement | null {
+  const doubt = writes.map(({ write }) => doubtAboutSuccess(write.completion)).find((text) => text !== null)
+  return doubt === undefined ? null : undecided(doubt)
 }
 
 function findUnread(writes: readonly ListedWrite[]): Judgement | null {
   const unread = writes.filter((write) => !isCovered(write)).length
   return unread === 0 ? null : undecided(`no read was answered after ${unread} of ${plural(writes.length, 'write')}`)
-}
-
-/** Whether the read lists a round number of ids, and those are exactly the oldest or the newest. */
-function looksLikeOnePage(read: HistoryOperation, writes: readonly ListedWrite[]): boolean {
-  if (!PAGE_SIZES.includes(idsOf(read).length)) return false
-  const acknowledged = writes.filter((listed) => listed.write.outcome === 'ok' && isCovered(listed))
-  const [there, missing] = [acknowledged.filter(({ count }) => count > 0), acknowledged.filter(({ count }) => count === 0)]
-  const mayPrecede = (earlier: readonly ListedWrite[], later: readonly ListedWrite[]): boolean => {
-    const firstEnd = later.reduce((least, { write }) => Math.min(least, write.end), Number.POSITIVE_INFINITY)
-    return earlier.every(({ write }) => write.begin < firstEnd)
-  }
-  return missing.length > 0 && (mayPrecede(there, missing) || mayPrecede(missing, there))
-}
-
-function onePage(read: HistoryOperation): Judgement {
-  return undecided(
-    `the read lists exactly ${idsOf(read).length} ids, the oldest or the newest, like one page of several; let it list all ids`,
-  )
 }
 
 function describeWrite(id: string, { invoke, completion, outcome }: HistoryOperation): string {

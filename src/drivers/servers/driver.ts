@@ -1,7 +1,7 @@
 /** The driver of real servers. A `ServerSystem` describes the programs; the driver runs them behind the TCP relay. */
 
 import { rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
 import { keepsData } from '../../modes/servers/settings.ts'
 import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
@@ -98,7 +98,20 @@ export class ServerDriver implements Driver {
       settingsApplied: () => this.#settingsApplied,
     }
     const workload = options.mode.data?.http
-    const http = workload && new HttpClients({ workload, host, system, application: this.application, servers: this.#connections })
+    const http =
+      workload &&
+      new HttpClients({
+        workload,
+        host,
+        system,
+        application: this.application,
+        servers: this.#connections,
+        scripts: {
+          cwd: resolve(this.application.spec?.dir ?? dirname(options.mode.source?.path ?? '.')),
+          runScript: (request) => this.runScript(request),
+        },
+        isDisturbed: () => relay.hasHadFault || host.members.some((id) => !host.isLive(id)),
+      })
     this.#http = http
     if (http !== undefined) this.createOperationSources = (plan) => http.operationSources(plan)
   }
@@ -168,6 +181,7 @@ export class ServerDriver implements Driver {
           onExit: (exit) => {
             void relay.closeFronts(id)
             system.onExit?.(id)
+            this.#http?.noteFault()
             onExit(exit)
           },
         })
@@ -253,6 +267,7 @@ export class ServerDriver implements Driver {
 
   #set(name: string, value: string): void {
     const host = this.#host
+    this.#http?.noteFault()
     host.settings = { ...host.settings, [name]: value }
     this.#settingsApplied = this.#settingsApplied
       .then(() => this.#system.set?.(name, value))

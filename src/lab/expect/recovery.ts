@@ -1,5 +1,6 @@
 /** Evaluates `expect recovered`: the load's clients are served again, steadily and through every copy of the application. */
 
+import { doubtAboutSuccess } from '../../checkers/application/evidence.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { plural } from '../../util/plural.ts'
@@ -34,6 +35,11 @@ export class RecoveryWatch {
 
   get hasFailed(): boolean {
     return this.#lastFailure !== null
+  }
+
+  /** Why the last failure may have been a success; null if it is certain. */
+  get doubt(): string | null {
+    return doubtAboutSuccess(this.#lastFailure)
   }
 
   add(event: HistoryEvent): void {
@@ -101,6 +107,7 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
     const recoveredNs = watch.recoveredNs(servers)
     if ((recoveredNs > deadlineNs && knownNs > deadlineNs) || (isUninterrupted && watch.hasFailed)) {
       const exited = run.processViews().filter(({ id, state }) => state === 'dead' && servers.includes(id))
+      if (exited.length === 0 && watch.doubt !== null) return unknown('expected', `${text}, but ${watch.doubt}`)
       const why = [...exited.map(({ id }) => `${id} has exited`), watch.describe(servers)].join('; ')
       return not ? { ...ok(), note: `as expected: ${why}` } : fail('expected', `${text}, but ${why}`)
     }

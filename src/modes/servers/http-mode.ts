@@ -43,11 +43,12 @@ function commandsOf({ write, read }: HttpWorkload): readonly ModeCommandSpec[] {
     examples: [WRITE],
   }
   if (read === null) return [writeCommand]
+  const action = 'command' in read.source ? 'runs the command of read' : `sends ${read.source.method} ${read.source.path}`
   const readCommand: ModeCommandSpec = {
     ...common,
     name: READ,
     usage: [read.hasId ? `${READ} ID` : `${READ} [ID]`],
-    help: `sends ${read.method} ${read.path}, and counts the ids in the answer${read.hasId ? '' : ', or only ID'}`,
+    help: `${action}, and counts the ids in the answer${read.hasId ? '' : ', or only ID'}`,
     examples: [read.hasId ? `${READ} 100000001` : READ],
     readOnly: true,
     args: { [read.hasId ? 'key' : 'key?']: 'key' },

@@ -1,9 +1,10 @@
 /** Reads the keys `app`, `write` and `read` of a service file. */
 
+import { RequestError } from '../../protocol/application/answer-statements.ts'
 import { appSettingsOf } from '../../protocol/application/app-description.ts'
 import { AppSpecError, MAX_APP_COPIES, MAX_APP_START_MS } from '../../protocol/application/app-spec.ts'
-import { parseRequest } from '../../protocol/application/http-requests.ts'
-import type { HttpRequestTemplate, HttpWorkload, Settings } from '../../protocol/mode.ts'
+import { parseRead, parseWrite } from '../../protocol/application/http-requests.ts'
+import type { HttpWorkload, Settings } from '../../protocol/mode.ts'
 import { parseCount, parseDuration } from '../../util/units.ts'
 import type { Field } from '../../util/yaml-reader.ts'
 
@@ -34,11 +35,20 @@ export function readHttpWorkload(fields: ReadonlyMap<string, Field>): HttpWorklo
   const other = ['client', 'operations', 'check', 'app'].find((key) => fields.has(key))
   if (other !== undefined)
     write.fail(other === 'app' ? 'with app, write and read belong under app' : `write takes the place of a client program. Remove ${other}`)
-  const parse = (kind: 'write' | 'read', field: Field): HttpRequestTemplate => {
-    const request = parseRequest(kind, plainValueOf(field))
-    return typeof request === 'string' ? field.fail(`${kind} ${request}`) : request
+  return {
+    isApplication: false,
+    write: readRequest('write', parseWrite, write),
+    read: read === undefined ? null : readRequest('read', parseRead, read),
   }
-  return { isApplication: false, write: parse('write', write), read: read === undefined ? null : parse('read', read) }
+}
+
+function readRequest<T>(key: string, parse: (given: unknown) => T, field: Field): T {
+  try {
+    return parse(plainValueOf(field))
+  } catch (error) {
+    if (error instanceof RequestError) return field.fail(`${key} ${error.message}`)
+    throw error
+  }
 }
 
 function plainValueOf(field: Field): unknown {

@@ -1,6 +1,8 @@
 /** Converts the value of `app` in a lab file, a service file or `openLab` to the settings of `app-spec.ts`. */
+
 import { nearestWord } from '../../util/nearest-word.ts'
-import { AppSpecError, appSpecOf, isRecord } from './app-spec.ts'
+import { AppSpecError, appSpecOf } from './app-spec.ts'
+import { isRecord } from './json-path.ts'
 
 const KEYS = ['start', 'setup', 'copies', 'dir', 'needs', 'install', 'env', 'ready', 'within', 'write', 'read']
 

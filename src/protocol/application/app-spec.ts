@@ -4,8 +4,10 @@
  */
 
 import type { EndpointId } from '../machine.ts'
-import type { HttpRequestTemplate, SettingSpec, Settings } from '../mode.ts'
-import { parseRequest } from './http-requests.ts'
+import type { HttpRequestTemplate, ReadDescription, SettingSpec, Settings } from '../mode.ts'
+import { RequestError } from './answer-statements.ts'
+import { parseRead, parseWrite } from './http-requests.ts'
+import { isRecord, parseJson } from './json-path.ts'
 
 export interface AppSpec {
   /** The program and its arguments. A command line has become `sh -c LINE`. */
@@ -25,7 +27,7 @@ export interface AppSpec {
   /** How long a copy may take to become ready. */
   readonly withinMs: number
   readonly write: HttpRequestTemplate | null
-  readonly read: HttpRequestTemplate | null
+  readonly read: ReadDescription | null
 }
 
 /** A mistake in the description of an application. `key` is the key under `app` that has it, if there is one. */
@@ -99,21 +101,9 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     env: readEnvironment(settings['app-env'] ?? NONE),
     ready,
     withinMs: Number.parseFloat(settings['app-within'] ?? '30000ms'),
-    write: readRequest('write', settings['app-write'] ?? NONE),
-    read: readRequest('read', settings['app-read'] ?? NONE),
+    write: readRequest('write', parseWrite, settings['app-write'] ?? NONE),
+    read: readRequest('read', parseRead, settings['app-read'] ?? NONE),
   }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function isTextMap(value: unknown): value is Readonly<Record<string, string>> {
@@ -144,9 +134,11 @@ function readEnvironment(text: string): Readonly<Record<string, string>> {
   return env
 }
 
-function readRequest(key: 'write' | 'read', text: string): HttpRequestTemplate | null {
+function readRequest<T>(key: 'write' | 'read', parse: (given: unknown) => T, text: string): T | null {
   if (text === NONE) return null
-  const request = parseRequest(key, text.startsWith('{') ? parseJson(text) : text)
-  if (typeof request === 'string') throw new AppSpecError(`app-${key} ${request}`, key)
-  return request
+  try {
+    return parse(text.startsWith('{') ? parseJson(text) : text)
+  } catch (error) {
+    throw error instanceof RequestError ? new AppSpecError(`app-${key} ${error.message}`, key) : error
+  }
 }

@@ -1,35 +1,93 @@
 /** Parses the `write` and the `read` with which a user describes an application or a service that speaks HTTP. */
 
 import { parseDuration } from '../../util/units.ts'
-import type { HttpRequestTemplate } from '../mode.ts'
+import type { HttpRequestTemplate, ReadDescription } from '../mode.ts'
+import { type Paging, parsePaging, parseSelector, parseSuccess, RequestError } from './answer-statements.ts'
+import { protectSelections } from './graphql-selections.ts'
+import { isRecord } from './json-path.ts'
 
-const KEYS = { write: ['request', 'body', 'headers'], read: ['request', 'body', 'headers', 'within'] }
-const EXAMPLES = { write: 'POST /orders/{id}', read: 'GET /orders' }
+type Fields = Readonly<Record<string, unknown>>
+
+const WRITE_KEYS = ['request', 'body', 'headers', 'success']
+const READ_KEYS = [...WRITE_KEYS, 'within', 'ids', 'key', 'pages', 'restart', 'command']
+const COMMAND_KEYS = ['command', 'ids', 'key', 'within']
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 const DEFAULT_CATCH_UP_MS = 10_000
 /** A check has three minutes in all. */
 const MAX_CATCH_UP_MS = 90_000
 
-/** Takes a request line, or an object of texts. Returns the request, or what is wrong with it, worded to follow the key's name. */
-export function parseRequest(kind: 'write' | 'read', given: unknown): HttpRequestTemplate | string {
-  const fields: Record<string, unknown> = typeof given === 'object' ? { ...given } : { request: given }
-  const unknown = Object.keys(fields).find((name) => !KEYS[kind].includes(name))
-  const { request, body = null, headers = {}, within } = fields
-  if (typeof request !== 'string') return `takes a request such as ${EXAMPLES[kind]}, or request, body and headers (in a flag, as JSON)`
-  if (unknown !== undefined) return `has no key ${unknown}; it has ${KEYS[kind].join(', ')}`
+/** Takes a request line, or an object. Throws RequestError. */
+export function parseWrite(given: unknown): HttpRequestTemplate {
+  const example = 'POST /orders/{id}'
+  const request = requestOf(fieldsOf(given, WRITE_KEYS), example)
+  if (hasId(request)) return request
+  throw new RequestError(`needs {id} in its path, body or headers, as in ${example}; each write gets a new id there`)
+}
+
+/** Takes a request line, or an object. Throws RequestError. */
+export function parseRead(given: unknown): ReadDescription {
+  const fields = fieldsOf(given, isRecord(given) && 'command' in given ? COMMAND_KEYS : READ_KEYS)
+  const { command, within, restart = true } = fields
+  const catchUpMs = within === undefined ? DEFAULT_CATCH_UP_MS : parseDuration(String(within))
+  if (catchUpMs === null || catchUpMs > MAX_CATCH_UP_MS)
+    throw new RequestError(`takes within as a duration like 30s, of at most ${MAX_CATCH_UP_MS / 1000}s`)
+  const ids = fields.ids === undefined ? null : parseSelector('ids', fields.ids)
+  const key = fields.key === undefined ? null : parseSelector('key', fields.key)
+  if (key !== null && ids === null) throw new RequestError('needs ids beside key, such as ids: "$[*].name"')
+  if (command !== undefined) {
+    if (typeof command !== 'string' || command.trim() === '' || command.includes('\0'))
+      throw new RequestError(`takes command as a shell line, such as psql -Atc 'select id from orders'`)
+    return { source: { command }, hasId: false, catchUpMs, ids, key, pages: { kind: 'none' }, needsRestart: false }
+  }
+  if (!['true', 'false'].includes(String(restart))) throw new RequestError('takes restart as true or false')
+  const source = requestOf(fields, 'GET /orders')
+  const pages = pagingOf(fields, source)
+  return { source, hasId: hasId(source), catchUpMs, ids, key, pages, needsRestart: String(restart) === 'true' }
+}
+
+function pagingOf({ pages, ids }: Fields, request: HttpRequestTemplate): Paging | null {
+  if (pages === undefined) return null
+  const paging = parsePaging(pages)
+  if (paging.kind === 'none') return paging
+  if (hasId(request)) throw new RequestError('asks for one {id}, so it has no pages')
+  if (ids === undefined) throw new RequestError('needs ids beside pages, such as ids: "$.orders[*].id"')
+  if (paging.kind !== 'number') return paging
+  // Some applications count their pages from 0, and others from 1.
+  if (/^\d+$/.test(new URLSearchParams(request.path.split('?')[1]).get(paging.parameter) ?? '')) return paging
+  throw new RequestError(`needs the number of the first page in its request, as in GET /orders?${paging.parameter}=1`)
+}
+
+function fieldsOf(given: unknown, keys: readonly string[]): Fields {
+  const fields = isRecord(given) ? given : { request: given }
+  const unknown = Object.keys(fields).find((name) => !keys.includes(name))
+  if (unknown !== undefined) throw new RequestError(`has no key ${unknown}; it has ${keys.join(', ')}`)
+  return fields
+}
+
+function requestOf({ request, body = null, headers = {}, success }: Fields, example: string): HttpRequestTemplate {
+  if (typeof request !== 'string')
+    throw new RequestError(`takes a request such as ${example}, or request, body and headers (in a flag, as JSON)`)
   const [, word = '', path = ''] = /^\s*(\S+)\s+(\/[!-~]*)\s*$/.exec(request) ?? []
   const method = word.toUpperCase()
   if (!METHODS.includes(method))
-    return `takes a method and a path without a host, blanks or accents, such as ${EXAMPLES[kind]}, not ${JSON.stringify(request)}`
-  if (body !== null && typeof body !== 'string') return `takes its body as a text. Put JSON in quotes: '{"id": "{id}"}'`
-  if (!areHeaders(headers)) return 'takes headers such as { content-type: application/json }, in ASCII'
-  const hasId = [path, body ?? '', ...Object.values(headers)].some((text) => text.includes('{id}'))
-  if (kind === 'write' && !hasId) return `needs {id} in its path, body or headers, as in ${EXAMPLES.write}; each write gets a new id there`
+    throw new RequestError(
+      `takes a method and a path without a host, blanks or accents, such as ${example}, not ${JSON.stringify(request)}`,
+    )
+  if (body !== null && typeof body !== 'string') throw new RequestError(`takes its body as a text. Put JSON in quotes: '{"id": "{id}"}'`)
+  if (!areHeaders(headers)) throw new RequestError('takes headers such as { content-type: application/json }, in ASCII')
   const placeholder = /\{(?!id\})[^{}]*\}/.exec(path)?.[0]
-  if (placeholder !== undefined) return `does not know ${placeholder}; its only placeholder is {id}`
-  const catchUpMs = within === undefined ? DEFAULT_CATCH_UP_MS : parseDuration(String(within))
-  if (catchUpMs === null || catchUpMs > MAX_CATCH_UP_MS) return `takes within as a duration like 30s, of at most ${MAX_CATCH_UP_MS / 1000}s`
-  return { method, path, headers, body, hasId, catchUpMs }
+  if (placeholder !== undefined) throw new RequestError(`does not know ${placeholder}; its only placeholder is {id}`)
+  return {
+    method,
+    path,
+    headers,
+    body: body === null ? null : protectSelections(body),
+    success: success === undefined ? null : parseSuccess(success),
+  }
+}
+
+function hasId({ path, body, headers }: HttpRequestTemplate): boolean {
+  return [path, body ?? '', ...Object.values(headers)].some((text) => text.includes('{id}'))
 }
 
 function areHeaders(value: unknown): value is Readonly<Record<string, string>> {

@@ -1,7 +1,9 @@
 /** Reads the end of the log of each copy of the user's application from a run folder. */
+
 import { lstatSync } from 'node:fs'
 import { join } from 'node:path'
-import { appIds, isRecord, MAX_APP_COPIES } from '../../protocol/application/app-spec.ts'
+import { appIds, MAX_APP_COPIES } from '../../protocol/application/app-spec.ts'
+import { isRecord } from '../../protocol/application/json-path.ts'
 import { readFileTail } from '../../util/io/file-tail.ts'
 import { printableOutput } from '../../util/io/program-output.ts'
 

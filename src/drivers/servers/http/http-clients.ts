@@ -7,8 +7,10 @@ import type { LoadPlan, OperationSource } from '../../../workload/types.ts'
 import type { Application } from '../app/application.ts'
 import { type ConnectionContext, ServerConnection } from '../connections.ts'
 import type { ServerHost, ServerSystem } from '../types.ts'
-import { openSocket } from './exchange.ts'
-import { HttpSession } from './http-session.ts'
+import { commandSession, type ReadCommand } from './command-session.ts'
+import type { HttpAnswer } from './exchange.ts'
+import { openHttpSession } from './http-session.ts'
+import { UsualAnswer } from './success.ts'
 
 export interface HttpClientsOptions {
   readonly workload: HttpWorkload
@@ -17,17 +19,27 @@ export interface HttpClientsOptions {
   readonly application: Pick<Application, 'ids' | 'isLive' | 'addressOf'>
   /** The context of the connections to the servers. */
   readonly servers: ConnectionContext
+  /** Where and how a read that is a command runs. */
+  readonly scripts: Pick<ReadCommand, 'cwd' | 'runScript'>
+  /** Whether the network has had a fault, or a server is down. */
+  isDisturbed(): boolean
 }
 
 export class HttpClients {
   readonly #options: HttpClientsOptions
   readonly #context: ConnectionContext
+  readonly #readContext: ConnectionContext
+  readonly #written = new Set<string>()
+  readonly #usualAnswer = new UsualAnswer()
+  #hasSeenFault = false
   #nextId: number
 
   constructor(options: HttpClientsOptions) {
     const { workload, host, system, application, servers } = options
     this.#options = options
     this.#nextId = firstIdOf(host.runId)
+    const known = { written: this.#written, password: host.password }
+    const isUsual = (answer: HttpAnswer): boolean => this.#usualAnswer.accepts(answer, !this.#hasSeenFault && !options.isDisturbed())
     const route: ServerSystem['route'] = workload.isApplication
       ? () => this.#copiesInService()[0]
       : servers.system.route?.bind(servers.system)
@@ -42,35 +54,48 @@ export class HttpClients {
           if (!workload.isApplication && servers.system.servesClients?.(server) === false) throw new Error('clients do not call its role')
           const port = workload.isApplication ? '' : ((system.nodePorts?.(server) ?? system).clientPort ?? '')
           const address = workload.isApplication ? application.addressOf(server) : await client.addressOf(server, port)
-          return new HttpSession({ server, address, requests: workload, password: host.password }, await openSocket(address, client.signal))
+          return openHttpSession({ ...workload, ...known, server, isUsual }, address, client.signal)
         },
       },
     }
+    this.#readContext = this.#context
+    const { read } = workload
+    if (read !== null && 'command' in read.source) {
+      const session = commandSession({ ...options.scripts, ...known, read, script: read.source.command })
+      this.#readContext = { ...servers, system: { ...this.#context.system, connect: async () => session } }
+    }
+  }
+
+  /** Ends the time in which answers serve as examples of success. */
+  noteFault(): void {
+    this.#hasSeenFault = true
   }
 
   connect(options: ConnectionOptions): ClientConnection {
-    let writtenId: string | null = null
+    let id = ''
     const onResult = (result: OperationResult): void =>
-      options.onResult(
-        writtenId === null ? result : { ...result, data: writtenId, ...(result.outcome === 'ok' && { note: `id ${writtenId}` }) },
-      )
+      options.onResult({ ...result, data: id, ...(result.outcome === 'ok' && { note: `id ${id}` }) })
     const direct = new ServerConnection(this.#options.servers, options)
-    const http = new ServerConnection(this.#context, { ...options, onResult })
-    const both = [direct, http]
+    const writer = new ServerConnection(this.#context, { ...options, onResult })
+    const reader = new ServerConnection(this.#readContext, options)
+    const all = [direct, writer, reader]
     return {
       invoke: (operation) => {
-        if (operation.f !== WRITE && operation.f !== READ) return direct.invoke(operation)
-        writtenId = operation.f === WRITE ? String(operation.value ?? this.#nextId++) : null
-        http.invoke({ ...operation, value: writtenId, ...this.#defaultTarget(operation) })
+        if (Object.hasOwn(this.#options.servers.system.commands ?? {}, operation.f)) this.noteFault()
+        if (operation.f === READ) return reader.invoke({ ...operation, value: null, ...this.#defaultTarget(operation) })
+        if (operation.f !== WRITE) return direct.invoke(operation)
+        id = String(operation.value ?? this.#nextId++)
+        this.#written.add(id)
+        writer.invoke({ ...operation, value: id, ...this.#defaultTarget(operation) })
       },
       setReachable: (nodes) => {
-        for (const connection of both) connection.setReachable(nodes)
+        for (const connection of all) connection.setReachable(nodes)
       },
       set: () => {},
       giveUp: () => {
-        for (const connection of both) connection.giveUp()
+        for (const connection of all) connection.giveUp()
       },
-      close: async () => void (await Promise.all(both.map((connection) => connection.close()))),
+      close: async () => void (await Promise.all(all.map((connection) => connection.close()))),
     }
   }
 

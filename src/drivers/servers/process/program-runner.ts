@@ -41,6 +41,7 @@ export interface StartOptions {
   /** Called before the spawn. The start is cancelled if it returns false. */
   isWanted?(): boolean
   onOutput?(chunk: Buffer): void
+  onStdout?(chunk: Buffer): void
 }
 
 export interface ProgramRunnerOptions extends Pick<LauncherContext, 'start' | 'prefix' | 'watchdog'> {
@@ -105,7 +106,7 @@ export class ProgramRunner {
   async start(
     id: EndpointId,
     command: Command,
-    { isQuery = false, isClient = false, isApplication = false, isWanted = () => true, onOutput }: StartOptions = {},
+    { isQuery = false, isClient = false, isApplication = false, isWanted = () => true, onOutput, onStdout }: StartOptions = {},
   ): Promise<RunningProgram> {
     const { start, prefix, watchdog, folders, cleaner } = this.#options
     // Queries run several times a second, and searching /proc for a tag of each would hold up the relay.
@@ -147,6 +148,7 @@ export class ProgramRunner {
         if (isQuery) return
         if (!isClient) this.#logOf(id).append(chunk)
         onOutput?.(chunk)
+        if (stream === child.stdout) onStdout?.(chunk)
         stream.pause()
         setTimeout(() => stream.resume(), READ_PAUSE_MS)
       })

@@ -1,14 +1,16 @@
 /** The final reads and the checks of writes that went over HTTP. Such a read may be eventually complete, as a list of finished jobs is. */
 
+import { type Evidence, hasGrownBy, statedEvidence } from '../../../checkers/application/evidence.ts'
 import { checkNoDuplicates, checkWritesKept, type ListedWrite, listedWrites } from '../../../checkers/application/listed-writes.ts'
 import type { Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged, withLeftOut, withNotes } from '../../../checkers/scope.ts'
 import { finalReadClients } from '../../../history/final-reads.ts'
-import { NO_DUPLICATES, READ, UNWRITTEN_ID } from '../../../models/id-workload.ts'
+import { NO_DUPLICATES, READ, UNUSABLE, UNWRITTEN_ID, WRITE } from '../../../models/id-workload.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import { httpServersOf } from '../../run/http-servers.ts'
 import type { Run } from '../../run/run.ts'
+import { clearMemory, mayAnswerFromMemory } from './application-memory.ts'
 import { announceWait, settle, unknownUntil } from './final-reads.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
@@ -30,6 +32,8 @@ interface Round {
 
 /** Since when each run's answers have been the same, so that a second check does not wait for them again. */
 const unchangedSince = new WeakMap<Run, { readonly state: string; readonly ms: number }>()
+/** The results of each run's test writes, so that a second check of the same state needs none. */
+const testedListings = new WeakMap<Run, Map<string, boolean>>()
 
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
   const verdict = await readAndJudge(run, workload, name)
@@ -41,26 +45,35 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   if (workload.read.hasId && name === NO_DUPLICATES)
     return nothingJudged('a read of one id cannot show a write that was applied twice; describe a read that lists all ids')
   const writes = (): readonly ListedWrite[] => listedWrites(run.history.settle())
-  const judge = (): Verdict => (name === NO_DUPLICATES ? checkNoDuplicates : checkWritesKept)(writes())
+  const judge = (evidence: Evidence): Verdict => (name === NO_DUPLICATES ? checkNoDuplicates : checkWritesKept)(writes(), evidence)
   const acknowledged = writes().flatMap(({ id, write }) => (write.outcome === 'ok' ? [id] : []))
-  if (acknowledged.length === 0 && name !== NO_DUPLICATES) return judge()
+  if (acknowledged.length === 0 && name !== NO_DUPLICATES) return judge(statedEvidence(workload, {}))
   const unsettled = await settle(run)
+  let memory: string | null = null
+  if (mayAnswerFromMemory(run, workload)) {
+    // The application first finishes its queued work, which a restart could lose or repeat.
+    const { isChanging } = await new Reader(run, workload, acknowledged).awaitFinalAnswers()
+    if (isChanging) return nothingJudged('the answers to the read still change')
+    memory = await clearMemory(run, workload)
+    unchangedSince.delete(run)
+  }
   const reader = new Reader(run, workload, acknowledged)
   const { round, isChanging } = await reader.awaitFinalAnswers()
   const advice = checkRetryAdvice(run)
   const gaps = [...round.failed].map(([server, result]) => ({ text: describeFailure(server, result), isSilent: result.code === 'timeout' }))
   if (round.listed.size === 0) {
-    const why = gaps.map(({ text }) => text).join('; ') || 'no process that answers it is running'
+    const why = gaps.map(({ text }) => text).join('; ') || memory || 'no process that answers it is running'
     return nothingJudged(`the last read got no usable answer: ${why}${advice === null ? '' : `; ${advice}`}`)
   }
   let verdict = await reader.recordAndJudge(round, judge)
   const early = advice ?? (unsettled === null ? (isChanging ? 'the answers to the read still change' : null) : `the lab ${unsettled}`)
-  if (verdict.missed === true && early !== null) verdict = unknownUntil(`what a read missed may not have arrived yet: ${early}`, verdict)
+  const isMiss = verdict.missed === true || (name !== NO_DUPLICATES && verdict.verdict === 'unknown' && reader.lacksWrites(round))
+  if (isMiss && early !== null) verdict = unknownUntil(`what a read missed may not have arrived yet: ${early}`, verdict)
   else if (verdict.verdict === 'unknown' && advice !== null) verdict = { ...verdict, why: `${verdict.why}; ${advice}` }
   else if (early !== null && advice === null) verdict = withLeftOut(verdict, [`the last reads may have come too early: ${early}`])
   const texts = (isLeftOut: boolean): string[] =>
     gaps.filter(({ isSilent }) => (isSilent && advice === null) === isLeftOut).map(({ text }) => `the last read failed: ${text}`)
-  return withNotes(withLeftOut(verdict, texts(true)), texts(false))
+  return withNotes(withLeftOut(verdict, [...texts(true), ...(memory === null ? [] : [memory])]), texts(false))
 }
 
 function describeFailure(server: EndpointId, { code, why = 'no answer' }: OperationResult): string {
@@ -100,7 +113,7 @@ class Reader {
       const state = [this.#acknowledged.length, run.history.recorder.faults().length, isDisturbed, missing, ...sizes].join()
       if (unchangedSince.get(run)?.state !== state) unchangedSince.set(run, { state, ms: run.clock.nowMs() })
       const unchangedMs = (askedMs - (unchangedSince.get(run)?.ms ?? askedMs)) / patience
-      const failures = [...round.failed.values()].filter(({ code }) => code !== 'unusable')
+      const failures = [...round.failed.values()].filter(({ code }) => code !== UNUSABLE)
       const unansweredMs = UNANSWERED_MS[isDisturbed ? 'disturbed' : 'quiet']
       const isSilent = failures.some(({ code }) => code === 'timeout')
       const retryMs = round.listed.size === 0 || (isSilent && !isDisturbed) ? unansweredMs : REFUSED_MS
@@ -118,7 +131,7 @@ class Reader {
   }
 
   /** Judges each server's answer in turn, since the checkers look only at the last read. Returns the worst verdict. */
-  async recordAndJudge({ listed }: Round, judge: () => Verdict): Promise<Verdict> {
+  async recordAndJudge({ listed }: Round, judge: (evidence: Evidence) => Verdict): Promise<Verdict> {
     const verdicts: Verdict[] = []
     for (const server of listed.keys()) {
       const result = this.#isList ? await this.#read(server, '', 0, true) : null
@@ -126,11 +139,44 @@ class Reader {
         verdicts.push(nothingJudged(`the last read failed: ${describeFailure(server, result)}`))
       else {
         await this.#awaitHistory()
-        verdicts.push(judge())
+        verdicts.push(judge(await this.#evidenceOn(server, result)))
       }
     }
     const rank = ({ verdict }: Verdict): number => ['invalid', 'unknown', 'valid'].indexOf(verdict)
     return verdicts.reduce((worst, verdict) => (rank(verdict) < rank(worst) ? verdict : worst))
+  }
+
+  /** If an acknowledged write is missing and no statement decides, a test write shows whether the read lists all that is stored. */
+  async #evidenceOn(server: EndpointId, listing: OperationResult | null): Promise<Evidence> {
+    const run = this.#run
+    const stated = statedEvidence(this.#workload, listing?.facts ?? {})
+    if (listing === null) return stated
+    const ids = listing.data as readonly string[]
+    if (this.#missingFrom(ids).length === 0 || (stated.isComplete && (stated.isSuccessKnown || ids.length > 0))) return stated
+    if (run.load.running) return stated
+    const tested = testedListings.get(run) ?? new Map<string, boolean>()
+    testedListings.set(run, tested)
+    const state = `${this.#acknowledged.length} ${this.#missingFrom(ids).length} ${run.history.recorder.faults().length}`
+    const hasGrown = tested.get(state) ?? (await this.#growsByTestWrite(server, listing))
+    tested.set(state, hasGrown)
+    return hasGrown ? { isComplete: true, isSuccessKnown: true } : stated
+  }
+
+  async #growsByTestWrite(via: EndpointId, before: OperationResult): Promise<boolean> {
+    const { clock, ending, options } = this.#run
+    announceWait(this.#run, 'a test write, which shows whether the read lists everything')
+    const client = await this.#run.client(finalReadClients[0] ?? '')
+    const request = { f: WRITE, key: '', value: null, about: 'own', via, timeoutMs: READ_TIMEOUT_MS * options.patience } as const
+    const { outcome, data } = await client.invoke(request, { recorded: false, until: ending })
+    if (outcome !== 'ok') return false
+    const id = String(data)
+    const endMs = clock.nowMs() + (this.#workload.read?.catchUpMs ?? 0) * options.patience
+    do {
+      const after = await this.#read(via, '', 0, false)
+      if (after.outcome === 'ok' && (after.data as readonly string[]).includes(id)) return hasGrownBy(id, before, after)
+      await clock.delay(POLL_MS, ending)
+    } while (clock.nowMs() < endMs && !ending.aborted)
+    return false
   }
 
   /** A running load holds the history back until its next report. */
@@ -140,17 +186,27 @@ class Reader {
     for (history.settle(); history.recorder.completeUpToNs < nowNs && !ending.aborted; history.settle()) await clock.delay(20, ending)
   }
 
+  lacksWrites({ listed }: Round): boolean {
+    return [...listed.values()].some((ids) => this.#missingFrom(ids).length > 0)
+  }
+
   #missingFrom(ids: readonly string[]): readonly string[] {
     const listed = new Set(ids)
     return this.#acknowledged.filter((id) => !listed.has(id))
   }
 
-  async #readRound(): Promise<Round> {
+  #serversToAsk(): readonly EndpointId[] {
     const run = this.#run
-    const isOnlyLeader = !this.#workload.isApplication && run.mode.data?.finalReads?.nodes === 'leader'
-    const live = httpServersOf(run, this.#workload)
-      .filter(({ id, state }) => state === 'live' && (!isOnlyLeader || id === run.summary().leader))
-      .map(({ id }) => id)
+    const { read, isApplication } = this.#workload
+    const servers = httpServersOf(run, this.#workload)
+    // A command runs once, and needs no running copy.
+    if (read !== null && 'command' in read.source) return servers.slice(0, 1).map(({ id }) => id)
+    const isOnlyLeader = !isApplication && run.mode.data?.finalReads?.nodes === 'leader'
+    return servers.filter(({ id, state }) => state === 'live' && (!isOnlyLeader || id === run.summary().leader)).map(({ id }) => id)
+  }
+
+  async #readRound(): Promise<Round> {
+    const live = this.#serversToAsk()
     const round = { listed: new Map<EndpointId, readonly string[]>(), failed: new Map<EndpointId, OperationResult>() }
     if (this.#isList) {
       const results = await Promise.all(live.map(async (server, at) => [server, await this.#read(server, '', at, false)] as const))
@@ -173,7 +229,7 @@ class Reader {
     const control = await this.#read(server, UNWRITTEN_ID, 0, false)
     if (control.outcome !== 'ok') return control
     if (control.value !== '0')
-      return { ...control, outcome: 'fail', code: 'unusable', why: `${server} also finds an id that nobody wrote; it must answer 404` }
+      return { ...control, outcome: 'fail', code: UNUSABLE, why: `${server} also finds an id that nobody wrote; it must answer 404` }
     const ids = this.#missingFrom([...this.#found]).values()
     let failure: OperationResult | null = null
     const readOn = async (_client: string, reader: number): Promise<void> => {

@@ -15,7 +15,7 @@ const APP = `${SERVICE}app:
   start: node orders-app.mjs
   copies: 2
   write: POST /orders/{id}
-  read: { request: GET /orders, within: 2s }
+  read: { request: GET /orders, within: 2s, pages: none }
 `
 const bug = (name: string): string => `> exec echo ${name} > orders.txt.bug`
 
@@ -52,6 +52,19 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
     ])
     expect(code, out).toBe(0)
     expect(out).toMatch(/nothing-lost: invalid.*no-duplicates: invalid/s)
+  })
+
+  it.each([
+    ['a restarted copy', 'request: GET /remembered'],
+    ['a command', 'command: "cat orders.txt; cat lost.txt >&2"'],
+  ])('are lost if only the memory has them, as %s shows', async (_, read) => {
+    const service = APP.replace('copies: 2', 'copies: 1').replace(/read: .*/, `read: { ${read}, within: 300ms }`)
+    const { code, out } = await runLab(service, [
+      ...['> write timeout=20s', '> write timeout=20s', '> exec cp orders.txt lost.txt; head -1 lost.txt > orders.txt'],
+      '> expect nothing-lost',
+    ])
+    expect(code, out).toBe(1)
+    expect(out).toMatch(/1 of 2 acknowledged writes is lost/)
   })
 
   it('go to a service without a client program, whose read may take one id', async () => {

@@ -1,0 +1,42 @@
+/** Performs a read that is a shell line, such as a query of the database. */
+import { LINES } from '../../../protocol/application/answer-statements.ts'
+import { parseJson } from '../../../protocol/application/json-path.ts'
+import type { Operation } from '../../../protocol/machine.ts'
+import { describeExit } from '../../../util/io/exit-status.ts'
+import type { ScriptExit, ScriptRequest } from '../../driver.ts'
+import type { ClientContext, Outcome, Session } from '../types.ts'
+import { MAX_ANSWER_BYTES, TOO_LARGE } from './exchange.ts'
+import { excerptOf, UnusableAnswer, unusableOutcome } from './failures.ts'
+import { type ListingContext, listingOutcome } from './listing.ts'
+
+export interface ReadCommand extends ListingContext, Pick<ScriptRequest, 'script' | 'cwd'> {
+  runScript(request: ScriptRequest): Promise<ScriptExit>
+}
+
+const WHO = 'the command of read'
+
+export function commandSession(command: ReadCommand): Session {
+  return {
+    isClosed: true,
+    close: () => {},
+    perform: (operation, client) => runRead(command, operation, client).catch((error: unknown) => unusableOutcome(WHO, error)),
+  }
+}
+
+async function runRead(command: ReadCommand, { key }: Operation, { id: client, signal }: ClientContext): Promise<Outcome> {
+  const { script, cwd, read, password } = command
+  const chunks: Buffer[] = []
+  let bytes = 0
+  const onStdout = (chunk: Buffer): void => {
+    bytes += chunk.length
+    if (bytes <= MAX_ANSWER_BYTES) chunks.push(chunk)
+  }
+  const exit = await command.runScript({ script, cwd, client, variables: {}, signal, onStdout })
+  if (bytes > MAX_ANSWER_BYTES) throw new UnusableAnswer(TOO_LARGE)
+  if (exit.code !== 0)
+    return { outcome: 'fail', code: 'exit', why: `${WHO} ended with ${describeExit(exit)} (${excerptOf(exit.output, password)})` }
+  const body = Buffer.concat(chunks).toString()
+  const isColumnOfNumbers = body.split('\n').every((line) => /^\d*$/.test(line.trim()))
+  const ids = read.ids ?? (isColumnOfNumbers ? LINES : null)
+  return listingOutcome([{ body, json: parseJson(body) }], { ...command, read: { ...read, ids } }, key)
+}

@@ -1,0 +1,36 @@
+/** Restarts the application before the last read, since its memory may hold writes that the database has lost. */
+import { WRITE } from '../../../models/id-workload.ts'
+import type { HttpWorkload } from '../../../protocol/mode.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import { httpServersOf } from '../../run/http-servers.ts'
+import type { Run } from '../../run/run.ts'
+import { announceWait } from './final-reads.ts'
+
+/** The state of each run at its last restart. Only a later write or fault calls for another. */
+const restartedAt = new WeakMap<Run, string>()
+
+function stateOf(run: Run): string {
+  const history = run.history.settle()
+  return `${history.count('invoke', (at) => history.fAt(at) === WRITE)} ${run.history.recorder.faults().length}`
+}
+
+export function mayAnswerFromMemory(run: Run, { isApplication, read }: HttpWorkload): boolean {
+  return isApplication && read?.needsRestart === true && restartedAt.get(run) !== stateOf(run)
+}
+
+/** Restarts the running copies. Returns why that was not possible, or null. */
+export async function clearMemory(run: Run, workload: HttpWorkload): Promise<string | null> {
+  const advice = 'if the read always asks the database, add to read the line restart: false'
+  if (run.load.running || run.ending.aborted) return `the application was not restarted, and may answer from its memory; ${advice}`
+  const live = httpServersOf(run, workload).flatMap(({ id, state }) => (state === 'live' ? [id] : []))
+  if (live.length === 0) return null
+  announceWait(run, `a restart of ${live.join(' ')}, so that the last read does not come from memory`)
+  try {
+    await run.cluster.restart(live)
+  } catch (error) {
+    return `the restart before the last read failed (${messageOf(error)}); ${advice}`
+  }
+  await run.refresh()
+  restartedAt.set(run, stateOf(run))
+  return null
+}
