@@ -11,6 +11,9 @@ export interface Evidence {
   readonly isSuccessKnown: boolean
 }
 
+/** What a test write proves if the list grows by it. */
+export const FULL_EVIDENCE: Evidence = { isComplete: true, isSuccessKnown: true }
+
 type Listing = Pick<OperationResult, 'data' | 'facts'>
 
 /** What follows from the user's statements. Stated paging counts once it has led to a second page, since it may have a typing error. */
@@ -24,7 +27,7 @@ export function hasGrownBy(id: string, before: Listing, after: Listing): boolean
   const earlier = before.data as readonly string[]
   const later = after.data as readonly string[]
   const listed = new Set(later)
-  const isLonger = later.length > earlier.length && (earlier.length === 0 || Number(after.facts?.size) > Number(before.facts?.size))
+  const isLonger = later.length > earlier.length && Number(after.facts?.size) > Number(before.facts?.size)
   return isLonger && [id, ...earlier].every((one) => listed.has(one))
 }
 

@@ -99,14 +99,8 @@ function judgeDuplicates(writes: readonly ListedWrite[], evidence: Evidence): Ju
     const shown = [write, abridged(read, Array(count).fill(id))]
     return invalid(`${why}: ${describeWrite(id, write)}, and the read ${describeRead(read)} lists it ${count} times`, shown)
   }
-  const lacksSome = writes.some((one) => mayBeAcknowledged(one) && isCovered(one) && one.count === 0)
-  const doubt = doubtAboutRecords(facts) ?? (lacksSome ? doubtAboutAbsence(facts, evidence, true) : null)
-  if (doubt !== null) return undecided(doubt)
-  return findUnread(writes) ?? valid(`${plural(writes.length, 'write')}, none listed twice`)
-}
-
-function mayBeAcknowledged({ write }: ListedWrite): boolean {
-  return write.outcome === 'ok' || doubtAboutSuccess(write.completion) !== null
+  const doubt = doubtAboutRecords(facts) ?? doubtAboutAbsence(facts, evidence, true)
+  return findUnread(writes) ?? (doubt === null ? valid(`${plural(writes.length, 'write')}, none listed twice`) : undecided(doubt))
 }
 
 function findUnclear(writes: readonly ListedWrite[]): Judgement | null {

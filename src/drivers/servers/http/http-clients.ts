@@ -1,4 +1,5 @@
 /** The clients and the load of a run whose writes and reads are HTTP requests. All other operations go to the servers as usual. */
+import { finalReadClients } from '../../../history/final-reads.ts'
 import { firstIdOf, READ, WRITE } from '../../../models/id-workload.ts'
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
@@ -10,6 +11,7 @@ import type { ServerHost, ServerSystem } from '../types.ts'
 import { commandSession, type ReadCommand } from './command-session.ts'
 import type { HttpAnswer } from './exchange.ts'
 import { openHttpSession } from './http-session.ts'
+import type { ListingContext } from './listing.ts'
 import { UsualAnswer } from './success.ts'
 
 export interface HttpClientsOptions {
@@ -30,6 +32,8 @@ export class HttpClients {
   readonly #context: ConnectionContext
   readonly #readContext: ConnectionContext
   readonly #written = new Set<string>()
+  /** Without the test writes of the checks, which a user's `read` should not count. */
+  readonly #writtenByUser = new Set<string>()
   readonly #usualAnswer = new UsualAnswer()
   #hasSeenFault = false
   #nextId: number
@@ -38,7 +42,10 @@ export class HttpClients {
     const { workload, host, system, application, servers } = options
     this.#options = options
     this.#nextId = firstIdOf(host.runId)
-    const known = { written: this.#written, password: host.password }
+    const knownTo = (client: EndpointId): Omit<ListingContext, 'read'> => ({
+      written: finalReadClients.includes(client) ? this.#written : this.#writtenByUser,
+      password: host.password,
+    })
     const isUsual = (answer: HttpAnswer): boolean => this.#usualAnswer.accepts(answer, !this.#hasSeenFault && !options.isDisturbed())
     const route: ServerSystem['route'] = workload.isApplication
       ? () => this.#copiesInService()[0]
@@ -54,15 +61,16 @@ export class HttpClients {
           if (!workload.isApplication && servers.system.servesClients?.(server) === false) throw new Error('clients do not call its role')
           const port = workload.isApplication ? '' : ((system.nodePorts?.(server) ?? system).clientPort ?? '')
           const address = workload.isApplication ? application.addressOf(server) : await client.addressOf(server, port)
-          return openHttpSession({ ...workload, ...known, server, isUsual }, address, client.signal)
+          return openHttpSession({ ...workload, ...knownTo(client.id), server, isUsual }, address, client.signal)
         },
       },
     }
     this.#readContext = this.#context
     const { read } = workload
     if (read !== null && 'command' in read.source) {
-      const session = commandSession({ ...options.scripts, ...known, read, script: read.source.command })
-      this.#readContext = { ...servers, system: { ...this.#context.system, connect: async () => session } }
+      const command = { ...options.scripts, read, script: read.source.command }
+      const connect: ServerSystem['connect'] = async ({ id }) => commandSession({ ...command, ...knownTo(id) })
+      this.#readContext = { ...servers, system: { ...this.#context.system, connect } }
     }
   }
 
@@ -86,6 +94,7 @@ export class HttpClients {
         if (operation.f !== WRITE) return direct.invoke(operation)
         id = String(operation.value ?? this.#nextId++)
         this.#written.add(id)
+        if (!finalReadClients.includes(options.id)) this.#writtenByUser.add(id)
         writer.invoke({ ...operation, value: id, ...this.#defaultTarget(operation) })
       },
       setReachable: (nodes) => {

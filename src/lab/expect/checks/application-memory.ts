@@ -9,13 +9,14 @@ import { announceWait } from './final-reads.ts'
 /** The state of each run at its last restart. Only a later write or fault calls for another. */
 const restartedAt = new WeakMap<Run, string>()
 
-function stateOf(run: Run): string {
+/** Returns a text that changes with each recorded write and each fault. */
+export function progressOf(run: Run): string {
   const history = run.history.settle()
   return `${history.count('invoke', (at) => history.fAt(at) === WRITE)} ${run.history.recorder.faults().length}`
 }
 
 export function mayAnswerFromMemory(run: Run, { isApplication, read }: HttpWorkload): boolean {
-  return isApplication && read?.needsRestart === true && restartedAt.get(run) !== stateOf(run)
+  return isApplication && read?.needsRestart === true && restartedAt.get(run) !== progressOf(run)
 }
 
 /** Restarts the running copies. Returns why that was not possible, or null. */
@@ -31,6 +32,6 @@ export async function clearMemory(run: Run, workload: HttpWorkload): Promise<str
     return `the restart before the last read failed (${messageOf(error)}); ${advice}`
   }
   await run.refresh()
-  restartedAt.set(run, stateOf(run))
+  restartedAt.set(run, progressOf(run))
   return null
 }

@@ -1,6 +1,6 @@
 /** The final reads and the checks of writes that went over HTTP. Such a read may be eventually complete, as a list of finished jobs is. */
 
-import { type Evidence, hasGrownBy, statedEvidence } from '../../../checkers/application/evidence.ts'
+import { type Evidence, FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../checkers/application/evidence.ts'
 import { checkNoDuplicates, checkWritesKept, type ListedWrite, listedWrites } from '../../../checkers/application/listed-writes.ts'
 import type { Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged, withLeftOut, withNotes } from '../../../checkers/scope.ts'
@@ -10,7 +10,7 @@ import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import { httpServersOf } from '../../run/http-servers.ts'
 import type { Run } from '../../run/run.ts'
-import { clearMemory, mayAnswerFromMemory } from './application-memory.ts'
+import { clearMemory, mayAnswerFromMemory, progressOf } from './application-memory.ts'
 import { announceWait, settle, unknownUntil } from './final-reads.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
@@ -32,8 +32,8 @@ interface Round {
 
 /** Since when each run's answers have been the same, so that a second check does not wait for them again. */
 const unchangedSince = new WeakMap<Run, { readonly state: string; readonly ms: number }>()
-/** The results of each run's test writes, so that a second check of the same state needs none. */
-const testedListings = new WeakMap<Run, Map<string, boolean>>()
+/** The result of each run's last test write, so that a second check of the same state needs none. */
+const lastTestWrites = new WeakMap<Run, { readonly state: string; readonly hasGrown: boolean }>()
 
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
   const verdict = await readAndJudge(run, workload, name)
@@ -139,27 +139,25 @@ class Reader {
         verdicts.push(nothingJudged(`the last read failed: ${describeFailure(server, result)}`))
       else {
         await this.#awaitHistory()
-        verdicts.push(judge(await this.#evidenceOn(server, result)))
+        verdicts.push(await this.#judgeByEvidence(server, result, judge))
       }
     }
     const rank = ({ verdict }: Verdict): number => ['invalid', 'unknown', 'valid'].indexOf(verdict)
     return verdicts.reduce((worst, verdict) => (rank(verdict) < rank(worst) ? verdict : worst))
   }
 
-  /** If an acknowledged write is missing and no statement decides, a test write shows whether the read lists all that is stored. */
-  async #evidenceOn(server: EndpointId, listing: OperationResult | null): Promise<Evidence> {
+  /** Sends a test write only if the verdict depends on it, since that write stays in the database. */
+  async #judgeByEvidence(server: EndpointId, listing: OperationResult | null, judge: (evidence: Evidence) => Verdict): Promise<Verdict> {
     const run = this.#run
-    const stated = statedEvidence(this.#workload, listing?.facts ?? {})
-    if (listing === null) return stated
-    const ids = listing.data as readonly string[]
-    if (this.#missingFrom(ids).length === 0 || (stated.isComplete && (stated.isSuccessKnown || ids.length > 0))) return stated
-    if (run.load.running) return stated
-    const tested = testedListings.get(run) ?? new Map<string, boolean>()
-    testedListings.set(run, tested)
-    const state = `${this.#acknowledged.length} ${this.#missingFrom(ids).length} ${run.history.recorder.faults().length}`
-    const hasGrown = tested.get(state) ?? (await this.#growsByTestWrite(server, listing))
-    tested.set(state, hasGrown)
-    return hasGrown ? { isComplete: true, isSuccessKnown: true } : stated
+    const stated = judge(statedEvidence(this.#workload, listing?.facts ?? {}))
+    if (stated.verdict !== 'unknown' || listing === null || run.load.running) return stated
+    const proven = judge(FULL_EVIDENCE)
+    if (proven.verdict === 'unknown') return proven
+    const state = progressOf(run)
+    const last = lastTestWrites.get(run)
+    const hasGrown = last?.state === state ? last.hasGrown : await this.#growsByTestWrite(server, listing)
+    lastTestWrites.set(run, { state, hasGrown })
+    return withNotes(hasGrown ? proven : stated, ['the lab sent one more write, to test whether the read lists everything'])
   }
 
   async #growsByTestWrite(via: EndpointId, before: OperationResult): Promise<boolean> {
