@@ -69,9 +69,11 @@ export const checkCounter: WorkloadChecker = (history) => {
     if (acceptable === null) return judge('unknown', `the adds of unknown outcome allow over ${MAX_RANGES} separate sums`)
     if (attempted.length === 0) return judge('unknown', 'the counter had no final read after the last add')
     const allowed = `${plural(adds.length, 'add allows', 'adds allow')} ${formatRanges(acceptable)}`
-    const [first] = errors
+    const impossible = errors.find((read) => findImpossibleRead([read], adds) !== null)
+    const first = impossible ?? errors[0]
     if (first === undefined) return judge('valid', `${allowed}, and ${plural(finalReads.length, 'final read fits', 'final reads fit')}`)
-    return judge('invalid', finding(`the final read ${whereAndWhen(first)} answered ${valueRead(first)}, but ${allowed}`, first))
+    const why = `the final read ${whereAndWhen(first)} answered ${valueRead(first)}, but ${allowed}`
+    return judge('invalid', { ...finding(why, first), ...(impossible === undefined && { missed: true }) })
   }
   const judged = new Set(finalReads)
   const earlierReads = operations.filter((read) => read.f === 'read' && read.outcome === 'ok' && !judged.has(read))
@@ -113,7 +115,7 @@ function findDisagreement([first, ...others]: readonly HistoryOperation[]): Gap 
   const other = first && others.find((read) => valueRead(read) !== valueRead(first))
   if (first === undefined || other === undefined) return null
   const [one, another] = [first, other].map((read) => `${valueRead(read)} ${whereAndWhen(read)}`)
-  return finding(`the final reads disagree: ${one}, but ${another}`, first, other)
+  return { ...finding(`the final reads disagree: ${one}, but ${another}`, first, other), missed: true }
 }
 
 function findUnanswered(finalReads: readonly HistoryOperation[]): Gap | null {
@@ -121,5 +123,5 @@ function findUnanswered(finalReads: readonly HistoryOperation[]): Gap | null {
   const [first] = unanswered
   if (first === undefined) return null
   const count = `${unanswered.length} of ${plural(finalReads.length, 'final read')}`
-  return finding(`${count} brought no value and went unchecked, the first ${whereAndWhen(first)}`, first)
+  return { ...finding(`${count} brought no value and went unchecked, the first ${whereAndWhen(first)}`, first), missed: true }
 }

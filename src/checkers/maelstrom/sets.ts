@@ -139,7 +139,7 @@ function findIncompleteFinalRead(reads: readonly SetRead[], stable: readonly Jud
     if (first === undefined) continue
     const what = `${showJson(first.value)}${missing.length > 1 ? ` and ${missing.length - 1} more` : ''}`
     const why = `the final read ${whereAndWhen(operation)} lacks ${what}, which another node has`
-    return [{ ...finding(why, first.knownBy, operation), ...lostValueOf(first.value) }]
+    return [{ ...finding(why, first.knownBy, operation), ...lostValueOf(first.value), missed: true }]
   }
   return []
 }

@@ -6,7 +6,7 @@ import { clientNameOf } from '../explain/value-format.ts'
 import { witnessOf } from '../operation-helpers.ts'
 import type { TransactionKind } from '../transactions/types.ts'
 import type { Gap, WorkloadCheckOptions } from './types.ts'
-import { nodeOf, recordedNodeOf, showJson } from './workload-operations.ts'
+import { finding, nodeOf, recordedNodeOf, showJson } from './workload-operations.ts'
 
 /** A node is said not to replicate only after this many reads missed a write that another node had acknowledged this long before. */
 const MIN_MISSED_READS = 5
@@ -37,6 +37,8 @@ export function findTransactionGaps(
   const acknowledged = operations.filter(({ outcome }) => outcome === 'ok')
   const reads = acknowledged.flatMap((reader) => externalReads(reader, kind, writers))
   const registerGaps = kind === 'rw-register' ? [findUnwrittenValue(acknowledged, writers), findDirtyWrite(reads)] : []
+  const hasOneNode = options.nodes?.length === 1 && new Set(acknowledged.map(recordedNodeOf)).size === 1
+  if (kind === 'rw-register' && hasOneNode) registerGaps.push(findStaleRead(acknowledged, writers))
   const { gap: isolatedNode, unjudgedGaps } = checkReplication(acknowledged, reads, options)
   return { gaps: [findChangedReply(acknowledged), ...registerGaps, isolatedNode].filter((gap) => gap !== null), unjudgedGaps }
 }
@@ -82,6 +84,39 @@ function findUnwrittenValue(acknowledged: readonly HistoryOperation[], writers: 
         why: `${clientNameOf(reader.invoke)} read ${showJson(value)} from key ${showJson(key)}, which nobody wrote`,
         witness: witnessOf([reader]),
       }
+    }
+  }
+  return null
+}
+
+/**
+ * Finds a read that returned nothing, or a value that had been replaced, after a write of its own
+ * transaction or an acknowledged one. Weak models allow this for replicas, but a single node has none.
+ */
+function findStaleRead(acknowledged: readonly HistoryOperation[], writers: ReadonlyMap<string, HistoryOperation>): Gap | null {
+  const byEnd = acknowledged.toSorted((a, b) => a.end - b.end)
+  /** For each key: of the writers that have ended, the one that began last. */
+  const newest = new Map<string, HistoryOperation>()
+  let ended = 0
+  for (const reader of acknowledged) {
+    for (let writer = byEnd[ended]; writer !== undefined && writer.end < reader.begin; writer = byEnd[++ended]) {
+      for (const [f, key = null] of stepsOf(writer.invoke.value)) {
+        const name = canonicalKey(key)
+        if (f !== 'r' && writer.begin > (newest.get(name)?.begin ?? -1)) newest.set(name, writer)
+      }
+    }
+    const written = new Set<string>()
+    for (const [f, key = null, value = null] of stepsOf(reader.completion?.value)) {
+      const name = canonicalKey(key)
+      if (f !== 'r') written.add(name)
+      const latest = written.has(name) ? reader : newest.get(name)
+      if (f !== 'r' || latest === undefined) continue
+      const source = writers.get(writeId(key, value))
+      const isReplaced = source?.outcome === 'ok' && source.end < latest.begin
+      if (value !== null && !isReplaced) continue
+      const read = `${clientNameOf(reader.invoke)} read ${showJson(value)} from key ${showJson(key)}`
+      if (latest === reader) return finding(`${read}, although the same transaction had written a newer value`, source, reader)
+      return finding(`${read}, although the only node had acknowledged a newer value before`, source, latest, reader)
     }
   }
   return null
@@ -161,7 +196,7 @@ function checkReplication(
       continue
     }
     const why = `${node} never returned a value that was written through another node, although ${missed.length} of its reads came a second or more after such a write, as for key ${showJson(example.key)}: the nodes do not seem to replicate`
-    return { gap: { why, witness: witnessOf([example.write, example.reader]) }, unjudgedGaps: [] }
+    return { gap: { why, witness: witnessOf([example.write, example.reader]), missed: true }, unjudgedGaps: [] }
   }
   const clause = `${unjudged.join(' ')} never returned another node's write, but too few reads without a fault could have shown one`
   return { gap: null, unjudgedGaps: unjudged.length === 0 ? [] : [clause] }

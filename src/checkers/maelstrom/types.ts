@@ -15,7 +15,7 @@ export interface WorkloadCheckOptions {
 }
 
 /** A fault that Maelstrom's own checker lets pass. It is a warning, and makes the run invalid only under `--strict`. */
-export type Gap = Pick<Verdict, 'why' | 'witness' | 'lostValue'>
+export type Gap = Pick<Verdict, 'why' | 'witness' | 'lostValue' | 'missed'>
 
 export interface WorkloadResult {
   /** The verdict that Maelstrom would give, explained in a sentence with the operations that show it. */

@@ -1,5 +1,5 @@
 /** Hands a workload's operations to the workers at the requested rate, and runs the final phase. */
-import type { Completion, Generator, WorkloadOperation } from '../../modes/maelstrom/workloads/types.ts'
+import type { Completion, Generator, Round, WorkloadOperation } from '../../modes/maelstrom/workloads/types.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { abortableDelay } from '../commands/command-context.ts'
 import type { TestOptions } from './test-options.ts'
@@ -27,6 +27,8 @@ export interface SchedulerCounts {
 const MAX_WORKER_WAIT_MS = 50
 /** How soon the generator is asked again after it had no operation for any idle worker. */
 const RETRY_MS = 10
+/** No round starts after this time, so that a silent node costs one timeout and not one for each round. */
+const MAX_ROUNDS_MS = 5000
 
 /** Runs operations until the time limit, with gaps uniform between 0 and 2/rate. Resolves when the last one has ended. */
 export async function runMainPhase(
@@ -82,6 +84,19 @@ export async function runMainPhase(
   await Promise.all(open.values())
   if (errors.length > 0) throw errors[0]
   return { operations, allBusyMs: Math.round(allBusyMs) }
+}
+
+/** Runs the rounds one after the other, and the operations of each concurrently. */
+export async function runRounds({ generator, invoke, signal }: Workers, rounds: Iterable<Round> = []): Promise<void> {
+  const endMs = performance.now() + MAX_ROUNDS_MS
+  for (const round of rounds) {
+    if (signal.aborted || performance.now() >= endMs) return
+    const running = [...round].map(async ([worker, operation]) => {
+      const completion = await invoke(worker, operation)
+      generator.onCompletion?.(worker, operation, completion)
+    })
+    await Promise.all(running)
+  }
 }
 
 /** Runs every worker's final operations. The workers run concurrently, and each runs its own in order. */

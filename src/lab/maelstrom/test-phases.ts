@@ -5,7 +5,7 @@ import { seededRandom } from '../../protocol/random.ts'
 import { abortableDelay } from '../commands/command-context.ts'
 import type { Run } from '../run/run.ts'
 import { endAllFaults, runNemesis } from './nemesis/nemesis.ts'
-import { type Invoke, runFinalPhase, runMainPhase } from './operation-scheduler.ts'
+import { type Invoke, runFinalPhase, runMainPhase, runRounds } from './operation-scheduler.ts'
 import { measurePace, type Pace } from './pace.ts'
 import type { MalformedReplies } from './results/test-record.ts'
 import type { TestOptions } from './test-options.ts'
@@ -55,13 +55,18 @@ export class TestPhases {
     }
     // The nemesis starts first, so that a partition at time 0 is in force for the first operation.
     await Promise.all([runNemesis(run, options, signal).catch(stopOthers), runRequests().catch(stopOthers)])
-    if (generator.finalPhase === undefined || signal.aborted) return
+    const rounds = options.strict && options.rate > 0 ? generator.strictRounds : undefined
+    const needsRecovery = generator.finalPhase !== undefined || rounds?.afterRecovery !== undefined
+    if (signal.aborted || (rounds === undefined && !needsRecovery)) return
     await endAllFaults(run, options)
+    await runRounds(workers, rounds?.beforeRecovery())
+    if (!needsRecovery) return
     this.#begin('waiting for recovery', RECOVERY_S)
     // The wait has short steps, so that a stall of the lab, in which no message travels, does not use it up.
     for (let step = 0; step < RECOVERY_S * 2 && !signal.aborted; step++) await abortableDelay(500, signal)
     if (signal.aborted) return
     this.#begin('final operations', 0)
+    await runRounds(workers, rounds?.afterRecovery?.())
     await runFinalPhase(workers, options.concurrency)
   }
 

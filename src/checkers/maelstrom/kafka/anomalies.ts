@@ -98,6 +98,7 @@ export function checkDelivery({ acknowledged, sends }: KafkaHistory, anomalies: 
     else
       anomalies.add('unseen', () => ({
         why: `${unpolled()}, not even in the final phase`,
+        missed: true,
         operations: [operation, later?.operation],
         details,
       }))

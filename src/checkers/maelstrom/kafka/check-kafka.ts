@@ -3,9 +3,9 @@ import { type EdnValue, keyword } from '../../../history/formats/syntax/edn-writ
 import { plural } from '../../../util/plural.ts'
 import type { Verdict } from '../../checker.ts'
 import { dataOperations, witnessOf } from '../../operation-helpers.ts'
-import type { WorkloadChecker } from '../types.ts'
+import type { Gap, WorkloadChecker } from '../types.ts'
 import { type Anomalies, checkDelivery, checkLog, checkProcessOrder, type Gaps, KAFKA_ANOMALIES } from './anomalies.ts'
-import { describeEntry, Findings } from './findings.ts'
+import { describeEntry, type Finding, Findings } from './findings.ts'
 import { checkCommittedOffsets, checkFinalPolls, checkSendOrder } from './gaps.ts'
 import { type KafkaHistory, type LogEntry, readKafkaHistory } from './kafka-history.ts'
 import { worstRealtimeLag } from './realtime-lag.ts'
@@ -35,9 +35,13 @@ export const checkKafka: WorkloadChecker = (events) => {
     results[name] = { count, errs: examples.map(({ why, details }) => ({ ...details, explanation: why })) }
   return {
     verdict: { witness: [], ...counts, ...judge(history, anomalies, gaps, undecided) },
-    gaps: [...gaps.byName.values()].map(({ examples: [first] }) => ({ why: first.why, witness: witnessOf(first.operations) })),
+    gaps: [...gaps.byName.values()].map(({ examples: [first] }) => evidenceOf(first)),
     results,
   }
+}
+
+function evidenceOf({ why, operations, missed }: Finding): Gap {
+  return { why, witness: witnessOf(operations), ...(missed && { missed }) }
 }
 
 function judge(
@@ -56,8 +60,7 @@ function judge(
   const neverSent = gaps.byName.get('never-sent')?.examples[0]
   if (neverSent !== undefined) return { verdict: 'unknown', why: `${neverSent.why}, so the logs cannot be judged`, ...summary }
   const [worst] = found
-  if (worst !== undefined)
-    return { verdict: 'invalid', why: `${worst.name}: ${worst.first.why}`, witness: witnessOf(worst.first.operations), ...summary }
+  if (worst !== undefined) return { verdict: 'invalid', ...evidenceOf(worst.first), why: `${worst.name}: ${worst.first.why}`, ...summary }
   const [unpolled] = undecided
   if (unpolled !== undefined)
     return { verdict: 'unknown', why: `${describeEntry(unpolled)} has not been polled yet: poll it, then check again` }

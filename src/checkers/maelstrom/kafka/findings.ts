@@ -8,6 +8,8 @@ export interface Finding {
   /** One sentence without its full stop. */
   readonly why: string
   readonly operations: readonly (HistoryOperation | null | undefined)[]
+  /** Set if something had only not arrived yet, which a delay can cause. */
+  readonly missed?: true
   /** The finding's entry in results.edn. */
   readonly details?: Readonly<Record<string, EdnValue>>
 }

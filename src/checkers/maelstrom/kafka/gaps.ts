@@ -7,6 +7,10 @@ import { describeSendOrder, type Gaps } from './anomalies.ts'
 import { clientOf, describeEntry, describeKey } from './findings.ts'
 import { type KafkaHistory, type LogEntry, type Message, parseOffset } from './kafka-history.ts'
 
+/** A node is said not to share commits only after this many answers missed one that was this old. */
+const MIN_MISSED_LISTINGS = 3
+const MIN_SHARING_DELAY_NS = 1e9
+
 /** Returns the invocation and the completion of each item in history order. An operation of unknown outcome never completes. */
 function inHistoryOrder<T extends { readonly operation: HistoryOperation }>(items: readonly T[]): { item: T; isEnd: boolean }[] {
   const events: { item: T; isEnd: boolean; at: number }[] = []
@@ -46,6 +50,7 @@ export function checkFinalPolls({ acknowledged, sends }: KafkaHistory, gaps: Gap
     gaps.add('missed-by-one-client', () => ({
       why: `${clientOf(lastPoll)}'s final polls of ${recordedNodeOf(lastPoll) ?? 'its node'} never returned ${describeEntry(missed)}, which was acknowledged and polled before`,
       operations: [missed.operation, missed.message.firstPoll, lastPoll],
+      missed: true,
     }))
   }
 }
@@ -64,7 +69,8 @@ interface Listing {
 
 /**
  * Judges the answers to `list_committed_offsets`. Clients also commit offsets lower than earlier ones, and a node may keep the latest or
- * the highest, so an answer is wrong only if it is below every commit that could be the latest, or above every commit.
+ * the highest, so an answer is wrong only if it is below every commit that could be the latest, or above every commit. A commit through
+ * another node may take effect at any later time, as it does with gossip or `seq-kv`.
  */
 export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory, gaps: Gaps): void {
   const byKey = new Map<string, (Commit | Listing)[]>()
@@ -88,10 +94,47 @@ export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory
     // A refused commit counts as possible too: a node may have stored some of its keys before it refused another.
     for (const [key, offset] of offsetsInFact(operation, 'committing') ?? []) addToGroup(byKey, key, { operation, offset })
   }
-  for (const [key, items] of byKey) if (items.some((item) => 'listed' in item)) checkListings(key, items, judgedUntil, gaps)
+  for (const node of new Set(operations.map(recordedNodeOf))) {
+    for (const [key, items] of byKey) {
+      const relevant = items.filter((item) => 'offset' in item || isThrough(node, item))
+      if (relevant.some((item) => 'listed' in item)) checkListings(key, node, relevant, judgedUntil, gaps)
+    }
+    checkSharing(node, byKey, gaps)
+  }
 }
 
-function checkListings(key: string, items: readonly (Commit | Listing)[], judgedUntil: number, gaps: Gaps): void {
+function isThrough(node: string | undefined, { operation }: Commit | Listing): boolean {
+  return recordedNodeOf(operation) === node
+}
+
+/** Finds a node that lists only the keys that were committed through itself. Offset 0 proves nothing, since it may stand for no commit. */
+function checkSharing(node: string | undefined, byKey: ReadonlyMap<string, readonly (Commit | Listing)[]>, gaps: Gaps): void {
+  const misses: { key: string; operations: HistoryOperation[] }[] = []
+  for (const [key, items] of byKey) {
+    const commits = items.filter((item) => 'offset' in item)
+    const ownFrom = commits.reduce(
+      (first, commit) => (isThrough(node, commit) ? Math.min(first, commit.operation.begin) : first),
+      Number.POSITIVE_INFINITY,
+    )
+    const commit = commits.find(({ operation, offset }) => operation.outcome === 'ok' && offset > 0n)?.operation
+    if (commit?.completion == null) continue
+    for (const item of items) {
+      if ('offset' in item || !isThrough(node, item) || item.operation.end > ownFrom) continue
+      if (item.listed !== null && item.listed > 0n) return
+      const ageNs = item.operation.invoke.time - commit.completion.time
+      if (ageNs >= MIN_SHARING_DELAY_NS) misses.push({ key, operations: [commit, item.operation] })
+    }
+  }
+  const example = misses.at(-1)
+  if (example === undefined || misses.length < MIN_MISSED_LISTINGS) return
+  gaps.add('commit-unshared', () => ({
+    why: `${node} never listed an offset that was committed only through another node, although it was asked ${misses.length} times a second or more after such a commit, as for ${describeKey(example)}`,
+    operations: example.operations,
+    missed: true,
+  }))
+}
+
+function checkListings(key: string, node: string | undefined, items: readonly (Commit | Listing)[], judgedUntil: number, gaps: Gaps): void {
   const lower = (a: Commit | null, b: Commit): Commit => (a === null || b.offset < a.offset ? b : a)
   /** The acknowledged commits that no later commit has certainly replaced. */
   let candidates: Commit[] = []
@@ -103,10 +146,11 @@ function checkListings(key: string, items: readonly (Commit | Listing)[], judged
   for (const { item, isEnd } of inHistoryOrder(items)) {
     const { operation } = item
     if ('offset' in item && isEnd) {
+      if (!isThrough(node, item)) continue
       candidates = candidates.filter((other) => other.operation.end > operation.begin)
       lastAcknowledged = item
     } else if ('offset' in item) {
-      if (operation.outcome === 'ok') candidates.push(item)
+      if (operation.outcome === 'ok' && isThrough(node, item)) candidates.push(item)
       else lowestUncertain = lower(lowestUncertain, item)
       if (item.offset > highest) highest = item.offset
       for (const bounds of pending.values()) bounds.lowest = lower(bounds.lowest, item)

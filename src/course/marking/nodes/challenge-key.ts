@@ -28,6 +28,10 @@ const MAX_SEED = 1_000_000
 const MAX_SECONDS = 3600
 const MIN_RATE = 10
 const MAX_RATE = 10_000
+/** A node may need dozens of round trips for one request, within the client's timeout of 5 s. */
+const MAX_LATENCY_MS = 100
+/** Maelstrom's checks of these workloads pass a node that stores nothing or ignores commits. */
+const STRICT_BY_DEFAULT: readonly string[] = ['-w kafka', '-w txn-rw-register']
 const MIN_TIME_LIMIT_S = 5
 /** The first partition takes at least 35 % of the time, and must outlast a client's timeout of 5 s to show a node that blocks. */
 const MIN_AVAILABILITY_TIME_LIMIT_S = 15
@@ -49,20 +53,24 @@ export function readChallengeKey(path: string): ChallengeKey {
 }
 
 function readChallenge(id: string, field: Field, keySeed: number, defaults: NodeCommands): KeyChallenge {
-  const known = ['points', 'hidden', 'time-limit', 'rate', 'seed', 'strict', 'topology', 'build', 'run']
+  const known = ['points', 'hidden', 'time-limit', 'rate', 'seed', 'strict', 'topology', 'latency', 'build', 'run']
   const fields = field.isText ? new Map([['points', field]]) : field.map('its points, such as 2 or { points: 2, hidden: true }', known)
   const challenge = challenges.get(id) as Challenge
   const flags = challenge.runs.map((run) => run.flags).join(' ')
   const timeLimit = fields.get('time-limit')
   if (challenge.runs.some(({ limits }) => limits !== undefined))
-    for (const name of ['time-limit', 'rate'])
-      fields.get(name)?.fail(`the limits of ${id} hold for a run of ${challenge.timeLimitS} s at its own rate. Remove its ${name}`)
+    for (const name of ['time-limit', 'rate', 'latency'])
+      fields
+        .get(name)
+        ?.fail(`the limits of ${id} hold for a run of ${challenge.timeLimitS} s at its own rate and latency. Remove its ${name}`)
   const rate = wholeNumber(fields.get('rate'), MIN_RATE, MAX_RATE)
   const needsLongPartition = flags.includes('--availability') && flags.includes('--nemesis')
   const timeLimitS = wholeNumber(timeLimit, needsLongPartition ? MIN_AVAILABILITY_TIME_LIMIT_S : MIN_TIME_LIMIT_S, MAX_SECONDS)
   const seed = wholeNumber(fields.get('seed'), 0, MAX_SEED) ?? keySeed
   const topology = oneOf(fields.get('topology'), TOPOLOGIES)
+  const latencyMs = wholeNumber(fields.get('latency'), 0, MAX_LATENCY_MS)
   const isOn = (name: string): boolean => oneOf(fields.get(name), ['true', 'false']) === 'true'
+  const isStrict = fields.has('strict') ? isOn('strict') : STRICT_BY_DEFAULT.some((flag) => flags.includes(flag))
   return {
     ...challenge,
     id,
@@ -74,7 +82,8 @@ function readChallenge(id: string, field: Field, keySeed: number, defaults: Node
       ...(timeLimitS === undefined ? [] : ['--time-limit', String(timeLimitS)]),
       ...(rate === undefined ? [] : ['--rate', String(rate)]),
       ...(topology === undefined ? [] : ['--topology', topology]),
-      ...(isOn('strict') ? ['--strict'] : []),
+      ...(latencyMs === undefined ? [] : ['--latency', String(latencyMs), '--latency-dist', 'exponential']),
+      ...(isStrict ? ['--strict'] : []),
     ],
     timeLimitS: timeLimitS ?? challenge.timeLimitS,
     rate: rate ?? challenge.rate,

@@ -107,7 +107,9 @@ function checkWorkload(
     const { consistencyModels, latencyMs } = options
     const nodes = nodeIdsOfTest(options)
     const result = checker(history, { consistencyModels, latencyMs, nodes, faultPeriods: periods, limits: CHECK_LIMITS })
-    const [gap, ...gaps] = result.gaps
+    // A safety violation comes first, since no delay can explain it.
+    const gap = result.gaps.find(({ missed }) => missed !== true) ?? result.gaps[0]
+    const gaps = result.gaps.filter((other) => other !== gap)
     if (!options.strict || gap === undefined || result.verdict.verdict === 'invalid') return result
     const verdict: Verdict = { ...result.verdict, ...gap, verdict: 'invalid', why: `${gap.why} (invalid because of --strict)` }
     return { ...result, verdict, gaps, results: { ...result.results, gaps: result.gaps.map(({ why }) => why) } }

@@ -48,7 +48,18 @@ export interface WorkloadClient {
   invoke(operation: WorkloadOperation, rpc: Rpc): Promise<Completion>
 }
 
+/** Operations that start at the same moment, by worker. The next round starts when all have ended. */
+export type Round = ReadonlyMap<number, WorkloadOperation>
+
+/** What `maelstrom test --strict` sends after the random operations, once all faults have ended. */
+export interface StrictRounds {
+  beforeRecovery(): Iterable<Round>
+  /** Omitted if the rounds need no wait for the nodes to agree. */
+  afterRecovery?(): Iterable<Round>
+}
+
 export interface Generator {
+  readonly strictRounds?: StrictRounds
   /** Returns the next operation for an idle worker, or null if that worker has none now. */
   next(worker: number): WorkloadOperation | null
   /** Tells the generator how an operation ended. */
