@@ -17,11 +17,13 @@ export const checkEcho: WorkloadChecker = (history) => {
   const ended = operations.filter(({ completion }) => completion !== null)
   const wrong = ended.filter((echo) => echo.outcome !== 'ok' || canonicalKey(echoedBy(echo)) !== canonicalKey(argumentOf(echo)))
   const errors = wrong.map((echo) => ['Expected a message with :echo', argumentOf(echo), 'But received', resultOf(echo)])
-  const [first] = wrong
+  const answered = wrong.find(({ completion }) => completion?.error !== 'net-timeout')
+  const first = answered ?? wrong[0]
   if (first === undefined)
     return { verdict: judge('valid', `${plural(ended.length, 'echo', 'echoes')} came back unchanged`), gaps: [], results: { errors } }
   const outcome =
     first.outcome === 'ok' ? `came back as ${showJson(echoedBy(first))}` : `ended with ${first.completion?.error ?? 'an error'}`
   const why = `the echo of ${showJson(argumentOf(first))} ${whereAndWhen(first)} ${outcome}; ${wrong.length} of ${ended.length} went wrong`
-  return { verdict: judge('invalid', finding(why, first)), gaps: [], results: { errors } }
+  const verdict = judge('invalid', { ...finding(why, first), ...(answered === undefined && { missed: true }) })
+  return { verdict, gaps: [], results: { errors } }
 }

@@ -89,6 +89,17 @@ export function analyse(history: readonly HistoryEvent[], record: TestRecord, fa
   }
 }
 
+/** Whether a check failed because of a wrong answer, and not because something had not arrived yet. */
+export function isSafetyViolation({ name, verdict }: NamedCheck): boolean {
+  return name === 'workload' && verdict.verdict === 'invalid' && verdict.missed !== true
+}
+
+/** Returns the check that explains a run that is not valid. A safety violation goes before a timeout in the same run. */
+export function decisiveCheck({ validity, checks }: Pick<Analysis, 'validity' | 'checks'>): NamedCheck | undefined {
+  if (validity === 'valid') return undefined
+  return checks.find(isSafetyViolation) ?? checks.find(({ verdict }) => verdict.verdict === validity)
+}
+
 function checkWorkload(
   history: readonly HistoryEvent[],
   { options, incomplete }: TestRecord,
