@@ -27,6 +27,15 @@ test('a key gives each challenge its points and the command that repeats it', ()
   ])
 })
 
+test('logs and transactions are strict unless the key says otherwise', () => {
+  const { challenges } = readChallengeKey(fileOf('challenges:\n  5a: 1\n  6a: 1\n  6c: { points: 1, strict: false, latency: 5 }'))
+  expect(challenges.map(({ words }) => words.slice(4).join(' '))).toEqual([
+    '--strict',
+    '--strict',
+    '--latency 5 --latency-dist exponential',
+  ])
+})
+
 test('a key that Windows saved reads like a clean one', () => {
   const [clean, windows] = [readChallengeKey(fileOf(KEY)), `\ufeff${KEY.replaceAll('\n', '\r\n')}`]
   for (const encoding of ['utf8', 'utf16le'] as const) expect(readChallengeKey(fileOf(Buffer.from(windows, encoding)))).toEqual(clean)

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { runFinalPhase, runMainPhase, type Workers } from '../../../src/lab/maelstrom/operation-scheduler.ts'
+import { runFinalPhase, runMainPhase, runRounds, type Workers } from '../../../src/lab/maelstrom/operation-scheduler.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -47,6 +47,15 @@ describe('operation scheduler', () => {
     const workers = async (latencyMs: number, seed: number) => (await record(() => latencyMs, main(20, seed))).map(({ worker }) => worker)
     expect(await workers(15, 1)).toEqual(await workers(1, 1))
     expect(await workers(1, 2)).not.toEqual(await workers(1, 1))
+  })
+
+  it("starts a round's operations together, and gives up the later rounds for a slow node", async () => {
+    const round = new Map([0, 1].map((worker) => [worker, { f: 'echo', value: null }]))
+    const started = await record(
+      () => 3000,
+      (workers) => runRounds(workers, [round, round, round]),
+    )
+    expect(started.map(({ atMs }) => atMs)).toEqual([0, 0, 3000, 3000])
   })
 
   it('runs the final operations on every worker, with their pauses', async () => {

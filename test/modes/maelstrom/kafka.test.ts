@@ -8,7 +8,8 @@ function run(bug?: string): Promise<VirtualRun> {
   return runInVirtualTime({
     workload: 'kafka',
     bug,
-    nodeCount: 2,
+    // One answer of another node proves no lost commit, since the commit may still be on its way.
+    nodeCount: bug === 'forget-commits' ? 1 : 2,
     concurrency: 2,
     rate: 200,
     timeLimitMs: 2000,

@@ -24,6 +24,9 @@ export const checkKafka: WorkloadChecker = (events) => {
     checkFinalPolls(history, gaps)
   }
   checkCommittedOffsets(history, gaps)
+  // A final assign sends no request, so it succeeds even with a node that cannot list offsets.
+  const listings = operations.filter(({ f, invoke }) => f === 'assign' && !invoke.final)
+  const refusesListings = listings.length > 0 && listings.every(({ outcome }) => outcome !== 'ok')
 
   const names = [...anomalies.byName.keys()].sort().map(keyword)
   const results: Record<string, EdnValue> = {
@@ -36,6 +39,7 @@ export const checkKafka: WorkloadChecker = (events) => {
   return {
     verdict: { witness: [], ...counts, ...judge(history, anomalies, gaps, undecided) },
     gaps: [...gaps.byName.values()].map(({ examples: [first] }) => evidenceOf(first)),
+    unjudgedGaps: refusesListings ? ['no list_committed_offsets succeeded'] : [],
     results,
   }
 }
