@@ -7,6 +7,7 @@ import { Command } from 'commander'
 import type { ChallengeReport } from '../../course/marking/nodes/run-judgement.ts'
 import { OverheadMeter } from '../../lab/maelstrom/overhead-meter.ts'
 import { judgePace } from '../../lab/maelstrom/pace.ts'
+import { decisiveCheck, isSafetyViolation } from '../../lab/maelstrom/results/analysis.ts'
 import { counterexampleOf, quoteLogs } from '../../lab/maelstrom/results/explanation.ts'
 import type { TestOptions } from '../../lab/maelstrom/test-options.ts'
 import { performTest, type TestOutcome } from '../../lab/maelstrom/test-run.ts'
@@ -33,7 +34,7 @@ function summarise(outcome: TestOutcome): ChallengeReport {
   if (outcome.ending === 'interrupted') return { kind: 'crashed', why: 'the run was interrupted', nodeFailure: null }
   if (outcome.ending === 'crashed') return { kind: 'crashed', why: outcome.why, nodeFailure: outcome.nodeFailure }
   const { analysis, record, evidence } = outcome
-  const check = analysis.validity === 'valid' ? undefined : analysis.checks.find(({ verdict }) => verdict.verdict === analysis.validity)
+  const check = decisiveCheck(analysis)
   const lines = [
     ...(check === undefined ? [] : counterexampleOf(check, evidence)),
     ...record.malformed.map(({ f, why }) => `a reply to ${f} had the wrong form: ${why}`),
@@ -42,7 +43,7 @@ function summarise(outcome: TestOutcome): ChallengeReport {
   return {
     kind: 'judged',
     failure: check === undefined ? null : { check: check.name, isProven: analysis.validity === 'invalid', why: check.verdict.why, lines },
-    workload: options.workload,
+    isSafetyViolation: check !== undefined && isSafetyViolation(check),
     hasLimits: options.limits !== null,
     labFaults: judgePace(record.pace, options).labFaults,
     rateShare: (record.pace?.operations ?? 0) / (options.rate * options.timeLimitS),

@@ -7,9 +7,9 @@ import { watchThrottling } from '../../../src/util/io/cpu-wait.ts'
 import { papers } from './submission-fixtures.ts'
 
 const QUIET: HostConditions = { wait: 0, peakWait: 0, recoveryWait: 0, longestStallMs: 0 }
-const PASS: JudgedRun = { kind: 'judged', failure: null, workload: 'broadcast', hasLimits: false, labFaults: [], rateShare: 1 }
-const failing = (check: string, workload = 'broadcast'): Partial<JudgedRun> => ({
-  workload,
+const PASS: JudgedRun = { kind: 'judged', failure: null, isSafetyViolation: false, hasLimits: false, labFaults: [], rateShare: 1 }
+const failing = (check: string, isSafetyViolation = false): Partial<JudgedRun> => ({
+  isSafetyViolation,
   failure: { check, isProven: true, why: 'no', lines: [] },
 })
 
@@ -21,7 +21,7 @@ test.each<[string, Partial<JudgedRun>, Partial<HostConditions>, string]>([
   ['a lost value on a quiet machine', failing('workload'), {}, 'failed'],
   ['a lost value after a quiet recovery', failing('workload'), { wait: 0.3 }, 'failed'],
   ['a lost value after a starved recovery', failing('workload'), { recoveryWait: 0.3 }, 'disturbed'],
-  ['two equal ids on an overloaded machine', failing('workload', 'unique-ids'), { wait: 1, peakWait: 1, recoveryWait: 1 }, 'failed'],
+  ['two equal ids on an overloaded machine', failing('workload', true), { wait: 1, peakWait: 1, recoveryWait: 1 }, 'failed'],
   ['a timeout on a quiet machine', failing('availability'), {}, 'failed'],
   ['a timeout after a stall', failing('availability'), { longestStallMs: 900 }, 'disturbed'],
   ['a missed latency in a lab that lagged', { ...failing('challenge'), hasLimits: true, labFaults: ['it lagged'] }, {}, 'disturbed'],

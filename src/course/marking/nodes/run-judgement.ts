@@ -5,9 +5,10 @@ import { MAX_WAIT_FRACTION } from '../runs/host-capacity.ts'
 
 export interface JudgedRun {
   readonly kind: 'judged'
-  /** The first check that is not valid. `isProven` is false if its verdict is unknown. */
+  /** The check that kept the run from passing. `isProven` is false if its verdict is unknown. */
   readonly failure: { readonly check: string; readonly isProven: boolean; readonly why: string; readonly lines: readonly string[] } | null
-  readonly workload: string
+  /** Whether the failure is a wrong answer, which no delay can cause. */
+  readonly isSafetyViolation: boolean
   /** Whether the run has limits on latency and messages. */
   readonly hasLimits: boolean
   readonly labFaults: readonly string[]
@@ -42,15 +43,13 @@ const MAX_STALL_MS_OF_PASS = 1000
 const MIN_RATE_SHARE_OF_PASS = 0.5
 /** A failure needs a calmer machine than a pass, since a right node may have timeouts of its own, far below the clients' 5 s. */
 const MAX_PEAK_WAIT_OF_FAILURE = 0.5
-/** The workloads whose check compares final reads with what was acknowledged, so that a delay can look like a loss. */
-const CONVERGING_WORKLOADS: readonly string[] = ['broadcast', 'g-counter', 'kafka']
 
 export function judgeRun(ending: RunEnding, host: HostConditions): Outcome {
   if (ending.kind === 'crashed') {
     const [why = '', ...lines] = ending.why.split('\n')
     return failedUnless(disturbanceOfFailure(host, host.wait), why, lines)
   }
-  const { failure, workload, hasLimits, labFaults, rateShare } = ending
+  const { failure, isSafetyViolation, hasLimits, labFaults, rateShare } = ending
   // Delays change latencies, and how many values share a message, in either direction.
   const ofFigures = hasLimits ? (labFaults[0] ?? disturbanceOfFailure(host, host.wait)) : null
   if (failure === null) {
@@ -63,7 +62,7 @@ export function judgeRun(ending: RunEnding, host: HostConditions): Outcome {
   if (check === 'challenge' && !isProven) return { result: 'disturbed', why }
   const isAboutAnswers = check === 'workload' && isProven
   // No delay excuses a line that is no message, or a safety violation such as two equal ids.
-  if (check === 'output' || (isAboutAnswers && !CONVERGING_WORKLOADS.includes(workload))) return failedUnless(null, why, lines)
+  if (check === 'output' || isSafetyViolation) return failedUnless(null, why, lines)
   const disturbance = disturbanceOfFailure(host, isAboutAnswers ? host.recoveryWait : host.wait)
   return failedUnless((check === 'challenge' ? ofFigures : null) ?? disturbance, why, lines)
 }
