@@ -16,6 +16,7 @@ export const UNUSABLE = 'unusable'
 /** The facts of a read of all ids. */
 export type ListingFacts = {
   readonly format?: 'json' | 'text'
+  readonly source?: 'command'
   readonly pages?: number
   /** Grows with each record, whoever wrote it. */
   readonly size?: number

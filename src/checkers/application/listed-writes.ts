@@ -119,7 +119,8 @@ function describeWrite(id: string, { invoke, completion, outcome }: HistoryOpera
 }
 
 function describeRead({ invoke, completion }: HistoryOperation): string {
-  return `at ${completion?.node} at ${formatHistoryTime(invoke.time)}`
+  const where = completion?.facts?.source === 'command' ? 'by the command' : `at ${completion?.node}`
+  return `${where} at ${formatHistoryTime(invoke.time)}`
 }
 
 /** Returns the read with only the ids that matter, since a verdict with its witness is stored and shown. */

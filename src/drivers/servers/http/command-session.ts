@@ -18,6 +18,7 @@ const WHO = 'the command of read'
 export function commandSession(command: ReadCommand): Session {
   return {
     isClosed: true,
+    abandon: () => ({ outcome: 'info', code: 'timeout', why: `${WHO} did not end in time` }),
     close: () => {},
     perform: (operation, client) => runRead(command, operation, client).catch((error: unknown) => unusableOutcome(WHO, error)),
   }

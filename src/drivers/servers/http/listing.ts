@@ -37,6 +37,7 @@ export function listingOutcome(pages: readonly Page[], context: ListingContext, 
     ...facts,
     format: pages[0]?.json === undefined ? 'text' : 'json',
     pages: pages.length,
+    ...('command' in read.source && { source: 'command' }),
     ...(ids.length === 0 && { answer: excerptOf(pages[0]?.body ?? '', password) }),
   }
   return { outcome: 'ok', value: String(ids.length), data: ids, facts: all }
