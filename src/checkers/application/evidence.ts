@@ -35,16 +35,16 @@ export function hasGrownBy(id: string, before: Listing, after: Listing): boolean
 export function doubtAboutSuccess(completion: HistoryEvent | null): string | null {
   const { unclear, answer } = completion?.facts ?? {}
   if (unclear === undefined) return null
-  return `the lab cannot tell whether an answer of ${completion?.node} means success (${answer}); add to write a line such as ${unclear}`
+  return `the lab cannot tell whether an answer of ${completion?.node} means success (${answer}); under "write:", add a line such as ${unclear}`
 }
 
 /** Returns why the absence of an acknowledged write is no proof of a loss, or null. */
 export function doubtAboutAbsence(facts: ListingFacts, evidence: Evidence, listsOthers: boolean): string | null {
   if (facts.ambiguity === 'stray') return doubtAboutRecords(facts)
   if (!listsOthers && !evidence.isSuccessKnown)
-    return `it lists none (${facts.answer ?? 'no id'}), so the writes may have failed; add to write a line such as success: { status: 200, text: saved }`
+    return `it lists none (${facts.answer ?? 'no id'}), so the writes may have failed; under "write:", add a line such as success: { status: 200, text: saved }`
   if (evidence.isComplete) return null
-  return 'the answer may be one page of several; add to read pages: none if it lists everything, or else a line such as pages: { number: page }'
+  return 'the answer may be one page of several; under "read:", add pages: none if it lists everything, or else a line such as pages: { number: page }'
 }
 
 /** Returns why the records of a read cannot be counted, or null. */
@@ -53,9 +53,9 @@ export function doubtAboutRecords(facts: ListingFacts): string | null {
   if (facts.ambiguity === 'stray') return `the answer names an id outside its list; ${idsAdvice(facts)}`
   if (facts.ambiguity === 'lists') return `an id stands in several parts of the answer, as one record or as several; ${idsAdvice(facts)}`
   const ids = facts.inferred === undefined ? '' : `ids: '${facts.inferred}' and `
-  return `an id stands on two pages, which may overlap; add to read ${ids}the path of the primary key, such as key: '$[*].id'`
+  return `an id stands on two pages, which may overlap; under "read:", add ${ids}the path of the primary key, such as key: '$[*].id'`
 }
 
 export function idsAdvice({ inferred }: ListingFacts): string {
-  return `add to read a line that selects each stored record once, such as ids: '${inferred}'`
+  return `under "read:", add a line that selects each stored record once, such as ids: '${inferred}'`
 }

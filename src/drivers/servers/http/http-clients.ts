@@ -9,7 +9,6 @@ import type { Application } from '../app/application.ts'
 import { type ConnectionContext, ServerConnection } from '../connections.ts'
 import type { ServerHost, ServerSystem } from '../types.ts'
 import { commandSession, type ReadCommand } from './command-session.ts'
-import type { HttpAnswer } from './exchange.ts'
 import { openHttpSession } from './http-session.ts'
 import type { ListingContext } from './listing.ts'
 import { UsualAnswer } from './success.ts'
@@ -46,7 +45,7 @@ export class HttpClients {
       written: finalReadClients.includes(client) ? this.#written : this.#writtenByUser,
       password: host.password,
     })
-    const isUsual = (answer: HttpAnswer): boolean => this.#usualAnswer.accepts(answer, !this.#hasSeenFault && !options.isDisturbed())
+    const isBeforeFaults = (): boolean => !this.#hasSeenFault && !options.isDisturbed()
     const route: ServerSystem['route'] = workload.isApplication
       ? () => this.#copiesInService()[0]
       : servers.system.route?.bind(servers.system)
@@ -61,7 +60,11 @@ export class HttpClients {
           if (!workload.isApplication && servers.system.servesClients?.(server) === false) throw new Error('clients do not call its role')
           const port = workload.isApplication ? '' : ((system.nodePorts?.(server) ?? system).clientPort ?? '')
           const address = workload.isApplication ? application.addressOf(server) : await client.addressOf(server, port)
-          return openHttpSession({ ...workload, ...knownTo(client.id), server, isUsual }, address, client.signal)
+          return openHttpSession(
+            { ...workload, ...knownTo(client.id), server, usual: this.#usualAnswer, isBeforeFaults },
+            address,
+            client.signal,
+          )
         },
       },
     }

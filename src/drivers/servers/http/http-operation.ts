@@ -1,4 +1,5 @@
 /** Performs a write or a read of `models/id-workload.ts` as the HTTP requests that the user has described. */
+
 import { WRITE } from '../../../models/id-workload.ts'
 import { parseJson } from '../../../protocol/application/json-path.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
@@ -9,7 +10,8 @@ import { excerptOf, UnusableAnswer, unusableOutcome } from './failures.ts'
 import { hasList, type Page, selectRecords } from './listed-ids.ts'
 import { type ListingContext, listingOutcome } from './listing.ts'
 import { nextRequest } from './paging.ts'
-import { is2xx, mayReportError, meetsSuccess } from './success.ts'
+import { is2xx, mayReportError, meetsSuccess, type UsualAnswer } from './success.ts'
+import { suggestSuccess } from './success-suggestion.ts'
 
 const MAX_PAGES = 10_000
 const MAX_WRITE_ANSWER_BYTES = 1024 * 1024
@@ -26,8 +28,8 @@ export type Send = (request: HttpRequest, maxBytes: number, followed: readonly n
 
 export interface HttpTarget extends Omit<ListingContext, 'read'>, Pick<HttpWorkload, 'write' | 'read'> {
   readonly server: EndpointId
-  /** Whether a 2xx answer to a write is like those before any fault. */
-  isUsual(answer: HttpAnswer): boolean
+  readonly usual: UsualAnswer
+  isBeforeFaults(): boolean
 }
 
 export class HttpOperation {
@@ -57,8 +59,10 @@ export class HttpOperation {
       return this.#failure(answer, `success: { redirect: "${pattern}" }`)
     }
     if (!is2xx(answer)) return this.#failure(answer)
-    if (this.#target.isUsual(answer)) return { outcome: 'ok' }
-    return this.#failure(answer, `success: { ${suggestCondition(answer)} }`)
+    const { usual, isBeforeFaults } = this.#target
+    if (usual.accepts(answer, isBeforeFaults())) return { outcome: 'ok' }
+    const example = usual.example === undefined ? '' : ` (the first answer was: ${this.#excerpt(usual.example.body)})`
+    return this.#failure(answer, this.#excerpt(suggestSuccess(usual.example, answer)) + example)
   }
 
   async #readOne({ ids }: ReadDescription, template: HttpRequestTemplate, id: string): Promise<Outcome> {
@@ -75,7 +79,7 @@ export class HttpOperation {
     }
     if (isNamed || EMPTY_JSON.test(page.body)) return found(isNamed)
     throw new UnusableAnswer(
-      `answers ${page.status} without the id (${this.#excerpt(page.body)}); add to read a line such as ids: $.order.id`,
+      `answers ${page.status} without the id (${this.#excerpt(page.body)}); under "read:", add a line such as ids: $.order.id`,
     )
   }
 
@@ -118,20 +122,13 @@ export class HttpOperation {
       redirectOf(answer) === null
         ? (answer.defect ?? this.#excerpt(answer.body))
         : `a redirect to ${this.#excerpt(String(answer.headers.location))}, which the lab does not follow`
-    const why = unclear === undefined ? detail : `${detail}; to say what success is, add to write a line such as ${unclear}`
+    const why = unclear === undefined ? detail : `${detail}; it may mean success or not: under "write:", add a line such as ${unclear}`
     return { outcome: 'info', code: `http-${answer.status}`, why, facts: { answer: detail, ...(unclear !== undefined && { unclear }) } }
   }
 
   #excerpt(text: string): string {
     return excerptOf(text, this.#target.password)
   }
-}
-
-function suggestCondition({ body }: HttpAnswer): string {
-  const json = parseJson(body)
-  if (typeof json !== 'object' || json === null) return 'text: saved'
-  const error = ['errors', 'error'].find((name) => name in json)
-  return error === undefined ? 'json: $.ok == true' : `json: $.${error} == null`
 }
 
 function isAnswered({ success }: HttpRequestTemplate, page: HttpAnswer & Page, id: string): boolean {

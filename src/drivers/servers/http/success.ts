@@ -53,6 +53,8 @@ export function maskVariableWords(text: string): string {
 
 /** What the first 2xx answers to a run's writes have in common. */
 export class UsualAnswer {
+  /** The first acknowledgement. */
+  example: HttpAnswer | undefined
   #first: ReadonlyMap<string, unknown> | undefined
   readonly #varying = new Set<string>()
   #examples = 0
@@ -62,6 +64,7 @@ export class UsualAnswer {
     const json = parseJson(answer.body)
     if (mayReportError(json)) return false
     const fields = new Map([['status', `${answer.status}`], ...leavesOf(json ?? answer.body, '$')])
+    this.example ??= answer
     this.#first ??= fields
     // Created, Accepted and No Content say by themselves what happened.
     if ([201, 202, 204].includes(answer.status)) return true

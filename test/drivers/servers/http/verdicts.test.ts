@@ -3,7 +3,6 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../../src/checkers/application/evidence.ts'
 import { checkNoDuplicates, checkWritesKept, listedWrites } from '../../../../src/checkers/application/listed-writes.ts'
-import type { HttpAnswer } from '../../../../src/drivers/servers/http/exchange.ts'
 import { HttpOperation, type Send } from '../../../../src/drivers/servers/http/http-operation.ts'
 import { UsualAnswer } from '../../../../src/drivers/servers/http/success.ts'
 import type { Outcome } from '../../../../src/drivers/servers/types.ts'
@@ -54,8 +53,8 @@ async function verdictsOf(
     ...(stated.ids && { ids: list.ids, key: list.key, ...(stated.pages && { pages: PAGINGS[paging] }) }),
   })
   const usual = new UsualAnswer()
-  const isUsual = (answer: HttpAnswer): boolean => usual.accepts(answer, written.size <= beforeFault)
-  const operation = new HttpOperation({ server: 'a1', password: 'secret', write, read, written, isUsual }, send)
+  const isBeforeFaults = (): boolean => written.size <= beforeFault
+  const operation = new HttpOperation({ server: 'a1', password: 'secret', write, read, written, usual, isBeforeFaults }, send)
   const history: HistoryEvent[] = []
   const perform = async (f: string): Promise<Outcome> => {
     const value = f === 'write' ? String(100_000_001 + written.size) : null
@@ -73,7 +72,7 @@ async function verdictsOf(
   const evidence = hasGrown ? FULL_EVIDENCE : statedEvidence({ write, read }, listing.facts ?? {})
   return [checkWritesKept, checkNoDuplicates].map((check) => {
     const { verdict, why } = check(writes, evidence)
-    if (verdict === 'unknown') expect(why).toMatch(/add to (read|write)/)
+    if (verdict === 'unknown') expect(why).toMatch(/under "(read|write):", add/)
     return verdict
   })
 }

@@ -5,6 +5,7 @@ import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:
 import { describe, expect, it } from 'vitest'
 import { MAX_ANSWER_BYTES } from '../../../../../src/drivers/servers/http/exchange.ts'
 import { openHttpSession } from '../../../../../src/drivers/servers/http/http-session.ts'
+import { UsualAnswer } from '../../../../../src/drivers/servers/http/success.ts'
 import type { ClientContext, Outcome } from '../../../../../src/drivers/servers/types.ts'
 import { parseRead, parseWrite } from '../../../../../src/protocol/application/http-requests.ts'
 
@@ -24,7 +25,8 @@ describe('a read', () => {
       write: parseWrite('POST /{id}'),
       read: template,
       written: new Set([A, B]),
-      isUsual: () => true,
+      usual: new UsualAnswer(),
+      isBeforeFaults: () => true,
     }
     const operation = { id: 1, f: 'read', key: template.hasId ? A : '', value: null, timeoutUs: 0 }
     const session = await openHttpSession(target, address, signal)
