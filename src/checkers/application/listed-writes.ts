@@ -51,8 +51,7 @@ function isCovered({ write, read }: ListedWrite): boolean {
 export function checkWritesKept(writes: readonly ListedWrite[], evidence: Evidence): Verdict {
   const counts = countsOf(writes.map(({ write }) => write))
   const acknowledged = writes.filter(({ write }) => write.outcome === 'ok')
-  if (acknowledged.length === 0)
-    return { ...(findUnclear(writes) ?? undecided('no write was acknowledged, so none could be lost')), ...counts }
+  if (acknowledged.length === 0) return { ...(findUnclear(writes) ?? undecided(describeNoAcknowledgement(writes))), ...counts }
   const missing = acknowledged.filter((write) => isCovered(write) && write.count === 0)
   const [first] = missing
   const all = plural(acknowledged.length, 'acknowledged write')
@@ -101,6 +100,14 @@ function judgeDuplicates(writes: readonly ListedWrite[], evidence: Evidence): Ju
   }
   const doubt = doubtAboutRecords(facts) ?? doubtAboutAbsence(facts, evidence, true)
   return findUnread(writes) ?? (doubt === null ? valid(`${plural(writes.length, 'write')}, none listed twice`) : undecided(doubt))
+}
+
+function describeNoAcknowledgement([first]: readonly ListedWrite[]): string {
+  const why = 'no write was acknowledged, so none could be lost'
+  const { error, facts } = first?.write.completion ?? {}
+  return facts?.answer === undefined
+    ? why
+    : `${why}; the first got ${error} (${facts.answer}). If that means success, correct success under "write:"`
 }
 
 function findUnclear(writes: readonly ListedWrite[]): Judgement | null {

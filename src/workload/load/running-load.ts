@@ -66,7 +66,8 @@ export class RunningLoad implements LoadGenerator {
 
   async stop(): Promise<LoadReport> {
     this.#scheduler.drain()
-    await this.#endOperations(DRAIN_MS)
+    const wantedMs = [...this.#connections.values()].map(({ drainMs = 0 }) => drainMs)
+    await this.#endOperations(Math.max(DRAIN_MS, ...wantedMs))
     for (const read of this.#transactions?.finalReads() ?? []) {
       this.#scheduler.issue(read)
       await this.#endOperations(FINAL_READ_MS)

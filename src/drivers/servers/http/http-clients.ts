@@ -13,6 +13,9 @@ import { openHttpSession } from './http-session.ts'
 import type { ListingContext } from './listing.ts'
 import { UsualAnswer } from './success.ts'
 
+/** A write that is given up counts as an outage, so it first gets the second after which it would count as one anyway. */
+const DRAIN_MS = 1_000
+
 export interface HttpClientsOptions {
   readonly workload: HttpWorkload
   readonly host: Pick<ServerHost, 'runId' | 'password'>
@@ -91,6 +94,7 @@ export class HttpClients {
     const reader = new ServerConnection(this.#readContext, options)
     const all = [direct, writer, reader]
     return {
+      drainMs: DRAIN_MS,
       invoke: (operation) => {
         if (Object.hasOwn(this.#options.servers.system.commands ?? {}, operation.f)) this.noteFault()
         if (operation.f === READ) return reader.invoke({ ...operation, value: null, ...this.#defaultTarget(operation) })

@@ -9,7 +9,7 @@ import { type HttpAnswer, type HttpRequest, MAX_ANSWER_BYTES, redirectOf, TOO_LA
 import { excerptOf, UnusableAnswer, unusableOutcome } from './failures.ts'
 import { hasList, type Page, selectRecords } from './listed-ids.ts'
 import { type ListingContext, listingOutcome } from './listing.ts'
-import { nextRequest } from './paging.ts'
+import { isPastLastPage, nextRequest } from './paging.ts'
 import { is2xx, mayReportError, meetsSuccess, type UsualAnswer } from './success.ts'
 import { suggestSuccess } from './success-suggestion.ts'
 
@@ -94,9 +94,7 @@ export class HttpOperation {
       const page = await this.#get(request, MAX_ANSWER_BYTES - bytes)
       bytes += page.bytes
       if (bytes > MAX_ANSWER_BYTES) throw new UnusableAnswer(TOO_LARGE)
-      // Past the last page, some applications answer 404, and others repeat that page.
-      const isCounted = pages.length > 0 && (read.pages?.kind === 'number' || read.pages?.kind === 'offset')
-      if (isCounted && (page.status === 404 || page.body === pages.at(-1)?.body)) break
+      if (isPastLastPage(read, pages, page)) break
       if (NO_ROUTE_STATUSES.includes(page.status))
         throw new UnusableAnswer(`answers ${method} ${path} with ${page.status}; correct the request in read`)
       if (!isAnswered(template, page, '')) return this.#failure(page)

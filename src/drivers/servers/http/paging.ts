@@ -1,4 +1,5 @@
 /** Finds the request for the next page of a read. */
+import { isDeepStrictEqual } from 'node:util'
 import { isRecord, parseJson, select } from '../../../protocol/application/json-path.ts'
 import type { ReadDescription } from '../../../protocol/mode.ts'
 import type { HttpAnswer, HttpRequest } from './exchange.ts'
@@ -33,6 +34,17 @@ export function nextRequest({ pages, ids }: ReadDescription, request: HttpReques
   const body = parseJson(request.body ?? '')
   const following = isRecord(body) ? { ...request, body: withMember(body, { [pages.parameter]: next }) } : at(url)
   return records === 0 && following.path === request.path && following.body === request.body ? null : following
+}
+
+/** Past the last page, some applications answer 404. Others repeat its records, perhaps beside a new time or token. */
+export function isPastLastPage({ pages, ids }: ReadDescription, earlier: readonly Page[], page: Page & HttpAnswer): boolean {
+  const [first] = earlier
+  if (first === undefined || ids === null || (pages?.kind !== 'number' && pages?.kind !== 'offset')) return false
+  if (page.status === 404) return true
+  const records = selectRecords(page, ids)
+  if (!isDeepStrictEqual(records, selectRecords(earlier.at(-1) ?? first, ids))) return false
+  // Full pages of one value may hold different records. After a single page it is safe to stop, since a test write follows.
+  return earlier.length === 1 || new Set(records).size > 1 || records.length < selectRecords(first, ids).length
 }
 
 /** GraphQL takes its parameters in `variables`. */

@@ -166,7 +166,8 @@ class Reader {
     const client = await this.#run.client(finalReadClients[0] ?? '')
     const request = { f: WRITE, key: '', value: null, about: 'own', via, timeoutMs: READ_TIMEOUT_MS * options.patience } as const
     const { outcome, data } = await client.invoke(request, { recorded: false, until: ending })
-    if (outcome !== 'ok') return false
+    // Without `success`, the test write must also show that the usual answer means success.
+    if (outcome === 'fail' || (outcome === 'info' && this.#workload.write.success === null)) return false
     const id = String(data)
     const endMs = clock.nowMs() + (this.#workload.read?.catchUpMs ?? 0) * options.patience
     do {

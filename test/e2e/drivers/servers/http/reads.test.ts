@@ -13,7 +13,7 @@ const idOf = (n: number): string => String(100_000_000 + n)
 const [A, B] = [idOf(1), idOf(2)]
 
 describe('a read', () => {
-  async function read(request: string, listener: RequestListener): Promise<Outcome> {
+  async function read(request: string | object, listener: RequestListener): Promise<Outcome> {
     const server = createServer(listener).listen(0, '127.0.0.1')
     await once(server, 'listening')
     const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
@@ -65,6 +65,14 @@ describe('a read', () => {
     const outcome = await read('GET /', ({ url }, response) => response.writeHead(url === '/' ? 302 : 200, { location }).end(A))
     other.close()
     expect(outcome.why).toMatch(/does not follow/)
+  })
+
+  it('ends at a page that repeats the records of the last', async () => {
+    const described = { request: 'GET /?page=1', ids: '$.rows', pages: { number: 'page' } }
+    const outcome = await read(described, ({ url }, response) =>
+      response.end(JSON.stringify({ url, rows: url === '/?page=1' ? [A, 'other'] : [B] })),
+    )
+    expect(outcome).toMatchObject({ outcome: 'ok', data: [A, B] })
   })
 
   it('follows links to further pages on the same server', async () => {
