@@ -133,7 +133,7 @@ export interface Mode {
   readonly bugs: readonly BugSpec[]
   /** The operations that the mode's clients support. */
   readonly operations: readonly string[]
-  /** The mode's own commands. An operation replaces a built-in one of the same name; all other names must be new. */
+  /** The mode's own commands. An operation replaces a built-in one of the same name; any other built-in command gets the prefix `lab-`. */
   readonly commands?: readonly ModeCommandSpec[]
   /** The values that `expect` can test. A value of the cluster and a value of a node may share a name, as `term` and `term(n1)` do. */
   readonly subjects: readonly SubjectSpec[]

@@ -1,4 +1,4 @@
-/** Rejects a user's commands and settings whose names clash with the lab's built-in ones. A test keeps the lists complete. */
+/** Rejects a user's commands and settings whose names clash with the lab's built-in ones. */
 
 import { argumentsOf } from '../protocol/mode-commands.ts'
 import type { CommandSyntax } from '../protocol/public/types.ts'
@@ -6,7 +6,7 @@ import { ProtocolMistake } from './protocol-errors.ts'
 import type { Program } from './resolved-definition.ts'
 import { kebabCase } from './settings.ts'
 
-/** `speed` is left out, because protocols may already have a command of that name. Theirs then replaces the lab's. */
+/** This list must not grow, because a protocol may already use a new command's name. See `builtInName`. */
 export const RESERVED_COMMANDS: readonly string[] = `after always at await before chaos check clock cut disk events every expect heal help
   hold isolate kill learn let link links load log mark metrics nodes offset ops partition peek play powercut quit recover
   release report reset restart run save set sleep state status stderr wait wake wipe`.split(/\s+/)

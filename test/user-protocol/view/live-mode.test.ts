@@ -57,11 +57,15 @@ describe('rows', () => {
 })
 
 describe('the language', () => {
-  test('every command and setting of the lab is a reserved name, but a protocol may replace `speed`', () => {
-    const commands = COMMANDS.map(({ name }) => name).filter((name) => !isOperation(name))
-    expect(commands.filter((name) => !RESERVED_COMMANDS.includes(name))).toEqual(['speed'])
-    const withSpeed = commandsOf(modeOf({ operations: ['speed'] })).filter(({ name }) => name === 'speed')
-    expect(withSpeed.map(({ group }) => group)).toEqual(['data'])
+  const unreserved = COMMANDS.filter(({ name }) => !isOperation(name) && !RESERVED_COMMANDS.includes(name))
+  test.each(unreserved)('a protocol keeps its own $name, and the built-in one gets a prefix', ({ name, examples }) => {
+    const own = modeOf({ operations: [name] })
+    expect(commandsOf(own).filter((command) => command.name === name)).toHaveLength(1)
+    expect(parseLine(name, { mode: own })).toMatchObject({ command: { name: 'mode-data', word: name } })
+    expect(parseLine(`lab-${examples[0]}`, { mode: own })).toMatchObject({ command: { name } })
+  })
+
+  test('reserved names of commands and settings are refused', () => {
     expect(generalSettings(mode).filter(({ name }) => !RESERVED_SETTINGS.includes(name))).toEqual([])
     expect(() => modeOf({ operations: ['kill'] })).toThrow(/"kill" has the name of a command/)
     expect(() => modeOf({ settings: { seed: 1 } })).toThrow(/"seed"/)

@@ -34,20 +34,37 @@ const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
 /** The names of commands that a client sends to the cluster. A mode supports only those listed in its `operations`. */
 const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
 
-/** The built-in commands adapted to the mode, plus the mode's own. A mode's command replaces a built-in operation of the same name, or `speed`. */
+/**
+ * Returns the word that runs a built-in command in this mode. A mode's own command keeps its name,
+ * so that a new built-in one breaks no protocol: the built-in `step` then becomes `lab-step`.
+ */
+export function builtInName(mode: Mode, name: string): string {
+  const isTaken = mode.commands?.some((command) => command.name === name)
+  return isTaken ? builtInName(mode, `lab-${name}`) : name
+}
+
+function withFreeName(command: CommandDefinition, mode: Mode): CommandDefinition {
+  const name = builtInName(mode, command.name)
+  if (name === command.name) return command
+  const rename = (line: string): string => line.replace(command.name, name)
+  return { ...command, name, usage: command.usage.map(rename), examples: command.examples.map(rename) }
+}
+
+/** The built-in commands adapted to the mode, plus the mode's own. A mode's command replaces a built-in operation of the same name. */
 export function commandsOf(mode: Mode): CommandDefinition[] {
   const own = (mode.commands ?? []).map((spec) =>
     spec.kind === 'operation' ? withOwnTimeout(withDataOptions(toCommandDefinition(spec), mode), mode) : toCommandDefinition(spec),
   )
   const has = (name: string): boolean => mode.operations.includes(name) && !own.some((command) => command.name === name)
-  const isOffered = (name: string): boolean =>
-    OPERATIONS.has(name) ? has(name) : name !== 'speed' || !own.some((command) => command.name === name)
+  const isOffered = (name: string): boolean => !OPERATIONS.has(name) || has(name)
   const common = COMMANDS.filter(({ name }) => isOffered(name)).map((command) => {
     if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withOwnTimeout(withDataOptions(command, mode), mode), mode)
     return command.name === 'load' ? withModeLoadMix(command, mode) : withModeMembership(command, mode)
   })
   const commands = [
-    ...withoutRefusedFaults([...common, ...tcpCommands], mode).filter(({ name }) => runtimeFeatureRefusal(mode, name) === undefined),
+    ...withoutRefusedFaults([...common, ...tcpCommands], mode)
+      .filter(({ name }) => runtimeFeatureRefusal(mode, name) === undefined)
+      .map((command) => withFreeName(command, mode)),
     ...lieCommands(mode),
     ...execCommands(mode),
     ...own,
