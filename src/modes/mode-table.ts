@@ -59,7 +59,7 @@ export const modeTable: readonly ModeEntry[] = [
   {
     name: 'memcache',
     kind: 'bundled',
-    summary: 'look-aside caches with leases, before a database',
+    summary: 'look-aside caches with leases, in front of a database',
     load: () => import('./memcache/protocol.ts'),
   },
   { name: 'bayou', kind: 'bundled', summary: 'offline writes, tentative until committed', load: () => import('./bayou/protocol.ts') },

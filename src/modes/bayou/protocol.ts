@@ -18,7 +18,7 @@ export default p.define({
   probe: { f: 'calendar' },
   settings: {
     gossip: { default: 'on', choices: ['on', 'off'], help: 'whether replicas exchange writes by themselves, or only with meet' },
-    period: { default: 300, kind: 'duration', min: 50, max: 2000, help: 'how often a replica asks a random peer for news' },
+    period: { default: 300, kind: 'duration', min: 50, max: 2000, help: 'how often a replica asks a random peer for new writes' },
     batch: { default: 64, kind: 'count', min: 1, max: 256, help: 'writes in one message' },
     keep: { default: 500, kind: 'count', min: 1, max: 1000, help: 'committed writes that a log keeps when it discards older ones' },
   },

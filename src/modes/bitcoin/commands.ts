@@ -63,7 +63,7 @@ export const actions: Record<string, ActionSpec> = {
     },
   },
   hashrate: {
-    help: "sets one node's budget, in hashes a second",
+    help: "sets one node's budget, in hashes per second",
     args: { hashes: 'number' },
     examples: ['hashrate n5 400'],
     validate: ({ hashes }, { settings }) => hashrateDefect(hashes, Number(settings.difficulty)),
@@ -82,7 +82,7 @@ export const queries: Record<string, QuerySpec> = {
     args: { experiment: 'text' },
     options: {
       share: { default: 30, min: 1, max: 90, help: "the attacker's percentage of the hash power" },
-      confirmations: { default: 2, kind: 'count', min: 1, max: MAX_CONFIRMATIONS, help: 'how many the seller waits for' },
+      confirmations: { default: 2, kind: 'count', min: 1, max: MAX_CONFIRMATIONS, help: 'how many confirmations the seller waits for' },
       delay: { default: 10, min: 0, max: 200, help: 'for forks: the network delay, as a percentage of the block time' },
       blocks: { default: 5000, kind: 'count', min: 500, max: 20_000, help: 'how many blocks to mine in all' },
       seed: { default: 1, kind: 'count', min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER },

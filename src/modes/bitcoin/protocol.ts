@@ -23,7 +23,7 @@ export default p.define({
   nodes: 5,
   client: wallet,
   settings: {
-    hashrate: { default: 100, min: 0, max: MAX_HASHRATE, help: 'the hashes a second of each miner; with 0, only `mine` makes blocks' },
+    hashrate: { default: 100, min: 0, max: MAX_HASHRATE, help: "each miner's hashes per second; with 0, only `mine` makes blocks" },
     difficulty: { default: 1000, kind: 'count', min: 2, max: 5000, fixed: true, help: 'how many hashes a block takes on average' },
   },
   validate: (_nodes, { hashrate, difficulty }) => hashrateDefect(Number(hashrate), Number(difficulty)),

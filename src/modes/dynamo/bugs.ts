@@ -5,7 +5,7 @@ import { type BugName, parseBugName } from '../shared/bug-names.ts'
 export const bugs = [
   {
     name: 'no-incarnation',
-    breaks: 'a node that lost its data goes on under its old name, so its new events look like old ones',
+    breaks: 'a node that lost its data reuses its old name in vector clocks, so its new events look like old ones',
     caughtBy: 'no acknowledged write lost; counters never go back',
   },
   {
@@ -20,22 +20,22 @@ export const bugs = [
   },
   {
     name: 'forget-hints',
-    breaks: 'a holder of hints does not find them again after its restart',
+    breaks: 'a fallback node loses its hints when it restarts',
     caughtBy: 'no acknowledged write lost',
   },
   {
     name: 'no-grace',
-    breaks: 'a tombstone is dropped at once by whoever has it',
+    breaks: 'a node deletes a tombstone immediately',
     caughtBy: 'no deleted value returns',
   },
   {
     name: 'equal-dominates',
-    breaks: 'of two versions with equal clocks one is taken to replace the other',
+    breaks: 'of two versions with equal clocks, one overwrites the other',
     caughtBy: 'no acknowledged write lost',
   },
   {
     name: 'prune-own-dot',
-    breaks: 'a clock that is cut forgets the very event that it stands for',
+    breaks: 'truncating a vector clock removes the event of its own version',
     caughtBy: 'no acknowledged write lost; clocks descend',
   },
   {
@@ -50,12 +50,12 @@ export const bugs = [
   },
   {
     name: 'silence-removes',
-    breaks: 'a node that is asked to leave and does not answer for a second is removed with all it has',
+    breaks: 'a node that is asked to leave and does not answer for a second is removed without handing over its data',
     caughtBy: 'no acknowledged write lost',
   },
   {
     name: 'count-at-once',
-    breaks: 'a replica that comes back empty counts in reads at once, and fetches nothing',
+    breaks: 'a replica that restarts empty counts in read quorums at once, and fetches no data',
     caughtBy: 'strict reads are fresh',
   },
   {
@@ -65,7 +65,7 @@ export const bugs = [
   },
   {
     name: 'compact-too-early',
-    breaks: 'old records go before what replaces them is on the disk',
+    breaks: 'old records are deleted before their replacements are on disk',
     caughtBy: 'nothing needed is dropped',
   },
 ] as const satisfies readonly BugSpec[]

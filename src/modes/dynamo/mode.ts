@@ -30,8 +30,8 @@ const READS = ['get', 'del', 'append', 'resolve']
 const WRITES = ['put', 'del', 'append', 'resolve']
 
 const dataOptions: readonly DataOptionSpec[] = [
-  { name: 'r', kind: 'count', help: 'R of this operation: answers its read waits for', operations: READS },
-  { name: 'w', kind: 'count', help: 'W of this operation: acknowledgements its write waits for', operations: WRITES },
+  { name: 'r', kind: 'count', help: 'R for this operation: how many replies a read waits for', operations: READS },
+  { name: 'w', kind: 'count', help: 'W for this operation: how many acknowledgements a write waits for', operations: WRITES },
   {
     name: 'quorum',
     kind: 'choice',
@@ -39,8 +39,13 @@ const dataOptions: readonly DataOptionSpec[] = [
     help: 'strict: only replicas count, fallback nodes do not',
     operations: ['put', ...READS],
   },
-  { name: 'blind', kind: 'flag', help: 'without what was read before: makes a sibling', operations: ['put', 'del'] },
-  { name: 'context', kind: 'text', help: 'what it replaces, by the context that a get answered in a program', operations: ['put', 'del'] },
+  { name: 'blind', kind: 'flag', help: 'writes without the context of the last read, which creates a sibling', operations: ['put', 'del'] },
+  {
+    name: 'context',
+    kind: 'text',
+    help: 'the versions to replace, as the context that a get returned to a program',
+    operations: ['put', 'del'],
+  },
 ]
 
 /** The health probe cycles through this many keys, which are never written and are spread around the ring. */
@@ -83,7 +88,7 @@ export const dynamo: MachineMode = {
       claim: 'keep each key on three of them',
       tries: ['put cart eggs', 'kill replica(cart,1)', 'get cart'],
       partsApart: true,
-      keeps: { word: 'ring', means: 'the ring by owners, and who keeps the keys mentioned last' },
+      keeps: { word: 'ring', means: 'the owners of the ring, and the replicas of recently used keys' },
     },
     glossary,
     routineMessages: ['gossip', 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],

@@ -7,19 +7,19 @@ import { bugs as sparkBugs } from './spark/bugs.ts'
 export const bugs = [
   {
     name: 'count-leaks',
-    breaks: 'a job whose server fell silent counts as open for ever, so the balancer avoids that server',
+    breaks: 'a job whose server stopped answering counts as open for ever, so the balancer avoids that server',
     caughtBy: 'the simulator: the counts of a balancer do not agree; settled',
   },
   {
     name: 'retry-all',
-    breaks: 'a job that one server did not do is sent to all others at once, and the load multiplies',
+    breaks: 'a job that failed on one server is sent to all others at once, and the load multiplies',
     caughtBy: 'the simulator: the counts of a balancer do not agree',
   },
-  { name: 'no-bound', breaks: 'a server takes every job, however many wait', caughtBy: 'the simulator: a queue is over its bound' },
+  { name: 'no-bound', breaks: 'a server accepts jobs even when its queue is full', caughtBy: 'the simulator: a queue exceeds its limit' },
   {
     name: 'forget-repeats',
-    breaks: 'a server does a job again when the balancer only repeats its question',
-    caughtBy: 'the simulator: a question counts twice',
+    breaks: 'a server runs a job again when the balancer resends the request',
+    caughtBy: 'the simulator: a request is counted twice',
   },
   {
     name: 'answer-early',
@@ -28,8 +28,8 @@ export const bugs = [
   },
   {
     name: 'sure-of-silence',
-    breaks: 'a balancer says that nobody did a job, although a server that fell silent may have done it',
-    caughtBy: 'the simulator: a job that was refused for certain is done',
+    breaks: 'a balancer reports a job as not run, although an unresponsive server may have run it',
+    caughtBy: 'the simulator: a job runs although it was reported as refused',
   },
   ...taskBugs,
   ...sparkBugs,

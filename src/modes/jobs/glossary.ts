@@ -5,8 +5,8 @@ export const glossary: readonly GlossaryEntry[] = [
   { word: 'job', means: 'something that keeps a server busy for a while; each job is done by one server' },
   { word: 'balancer', means: 'the process b0 that takes jobs from clients, and gives each one to a server' },
   { word: 'policy', means: 'how a balancer chooses the server for a job: set policy=least' },
-  { word: 'round-robin', means: 'one server after the other, whatever they have to do' },
-  { word: 'weighted', means: 'in turn too, but some servers get more jobs: weights=3,1' },
+  { word: 'round-robin', means: 'each server in turn, regardless of its load' },
+  { word: 'weighted', means: 'like round robin, but some servers get more jobs: weights=3,1' },
   { word: 'least', means: 'the server that has the fewest open jobs, as far as the balancer knows' },
   { word: 'two-choices', means: 'two servers are drawn at random, and the one with fewer open jobs gets the job' },
   {
@@ -32,5 +32,5 @@ export const glossary: readonly GlossaryEntry[] = [
   { word: 'narrow', means: 'a dependency in which a partition is needed for one other partition only' },
   { word: 'wide', means: 'a dependency in which a partition is needed for many others, so that data travels between workers' },
   { word: 'checkpoint', means: 'a copy of the partitions of one round in the shared store; recovery need not go back beyond it' },
-  { word: 'standby', means: 'a coordinator that does not decide now, and can take over from the one that does' },
+  { word: 'standby', means: 'a coordinator that is not active, and can take over from the active one' },
 ]

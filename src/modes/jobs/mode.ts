@@ -37,7 +37,7 @@ export const jobs: MachineMode = {
     {
       name: 'job',
       usage: ['job K [for=T]', 'job K lines="TEXT"', 'job K files=PATH out=PATH', 'job K rounds=N'],
-      help: 'gives a job to a balancer, and answers which server did it; with lines=, files= or rounds= all servers share it',
+      help: 'sends a job to a balancer, and shows which server ran it; with lines=, files= or rounds= all servers share it',
       examples: ['job photo', 'job film for=500ms', 'job photo via=b1', 'job count lines="aba abc cd"', 'job ranks rounds=10'],
       outOfScope: 'a job stores nothing that a read could check; settled checks that every job ended',
       kind: 'operation',
@@ -93,7 +93,7 @@ export const jobs: MachineMode = {
         kind: 'choice',
         choices: ['on', 'off'],
         operations: ['job'],
-        help: 'each map task reduces its own pairs first, so that fewer travel',
+        help: 'each map task reduces its own pairs first, so that less data is sent',
       },
       ...sparkDataOptions,
     ],

@@ -43,7 +43,7 @@ export const subjects: readonly SubjectSpec[] = [
   ),
   nodeSubject(
     'running',
-    'how many jobs a server does now; of a balancer: how many are open at servers',
+    'how many jobs a server is running; for a balancer: how many are open at servers',
     ({ running }) => running,
     totalOpenJobs,
   ),
@@ -55,13 +55,13 @@ export const subjects: readonly SubjectSpec[] = [
   ),
   nodeSubject(
     'refused',
-    'how many jobs it turned away because too many wait; of a balancer: all that were not done',
+    'how many jobs it refused because its queue was full; for a balancer: all jobs that it gave up on',
     ({ refused }) => refused,
     ({ notDone }) => notDone,
   ),
   nodeSubject('failures', 'how many jobs failed there', ({ failed }) => failed),
   nodeSubject('speed', 'how many jobs it did in the last second', ({ perSecond }) => perSecond),
-  clusterSubject('longest-queue', 'how many jobs wait at the server where most wait', (nodes) => {
+  clusterSubject('longest-queue', 'the length of the longest server queue', (nodes) => {
     const waiting = nodes.flatMap(({ state, status }) => (state === 'live' ? (asJobServerStatus(status)?.waiting ?? []) : []))
     return waiting.length === 0 ? null : Math.max(...waiting)
   }),

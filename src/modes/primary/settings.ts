@@ -21,7 +21,7 @@ export const settings: readonly SettingSpec[] = [
     kind: 'duration',
     defaultValue: '1s',
     live: true,
-    help: 'replication=semi: the primary answers alone once no backup has answered for so long',
+    help: 'replication=semi: how long the primary waits for a backup before it acknowledges without one',
   },
   {
     name: 'lease',
@@ -29,7 +29,7 @@ export const settings: readonly SettingSpec[] = [
     keyword: 'off',
     defaultValue: '2s',
     live: true,
-    help: 'how long the primary may serve without a word of the monitor; off: as long as it likes',
+    help: 'how long the primary may serve without contact with the monitor; off: no limit',
   },
   {
     name: 'lease-check',
@@ -37,14 +37,14 @@ export const settings: readonly SettingSpec[] = [
     choices: LEASE_CHECKS,
     defaultValue: 'both',
     live: true,
-    help: 'when the primary looks whether it still has its lease: at each request and before its answer, at the request, or by a timer',
+    help: 'when the primary checks its lease: at each request and before its answer, at the request, or by a timer',
   },
   {
     name: 'fencing',
     kind: 'on-off',
     defaultValue: 'on',
     live: true,
-    help: 'backups refuse what comes from a primary of an earlier epoch',
+    help: 'backups refuse messages from a primary of an earlier epoch',
   },
   {
     name: 'failover',
@@ -61,23 +61,23 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: 'one',
     live: false,
     fixedOnResume: true,
-    help: 'the monitor: one process, v0, or three on Raft, of which one may die',
+    help: 'the monitor: one process, v0, or three on Raft, of which one may fail',
   },
   {
     name: 'silence',
     kind: 'duration',
     defaultValue: '1s',
     live: true,
-    help: 'for the monitor, a server that is silent for so long counts as down',
+    help: 'for the monitor, a server that is silent for this long counts as down',
   },
-  { name: 'ping', kind: 'duration', defaultValue: '100ms', live: true, help: 'how often servers tell the monitor how they are' },
+  { name: 'ping', kind: 'duration', defaultValue: '100ms', live: true, help: 'how often servers report their status to the monitor' },
   {
     name: 'replicas',
     kind: 'count',
     min: 0,
     defaultValue: '0',
     live: false,
-    help: 'how many servers, the last ones, only have copies to read: no write waits for them, and none becomes primary',
+    help: 'how many servers, the last ones, are read-only replicas: no write waits for them, and none becomes primary',
   },
   {
     name: 'reads',
@@ -92,7 +92,7 @@ export const settings: readonly SettingSpec[] = [
     kind: 'duration',
     defaultValue: '2s',
     live: true,
-    help: 'reads=own-writes: for so long after a write its client reads at the primary',
+    help: 'reads=own-writes: how long a client reads from the primary after a write',
   },
   {
     name: 'sessions',
@@ -102,7 +102,7 @@ export const settings: readonly SettingSpec[] = [
     fixedOnResume: true,
     help: 'client sessions kept; the least recently used expires',
   },
-  { name: 'keep-tail', kind: 'count', defaultValue: '5000', live: true, help: 'entries that are kept for backups that are late' },
+  { name: 'keep-tail', kind: 'count', defaultValue: '5000', live: true, help: 'log entries kept for backups that lag' },
   rpcSetting,
 ]
 

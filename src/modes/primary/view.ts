@@ -67,7 +67,7 @@ export const subjects: readonly SubjectSpec[] = [
   clusterSubject('epoch', 'the highest epoch', highestEpoch),
   clusterSubject(
     'backups',
-    'how many backups count, as the primary knows it',
+    'how many backups are in sync, according to the primary',
     (nodes) => primaryOf(nodes)?.status.map.backups.length ?? null,
   ),
   processSubject(
@@ -78,12 +78,16 @@ export const subjects: readonly SubjectSpec[] = [
   hiddenInTable(nodeSubject('epoch-known', 'the newest epoch that it knows', ({ epoch }) => epoch)),
   nodeSubject('last', 'the last entry of its log', ({ last }) => last),
   nodeSubject('lag', 'how many entries of the primary it lacks', (status, _id, nodes) => lagOf(status, nodes)),
-  nodeSubject('lease', 'how long the primary may serve still, in milliseconds', ({ leaseMs }) => leaseMs),
+  nodeSubject('lease', "the time left on the primary's lease, in milliseconds", ({ leaseMs }) => leaseMs),
   hiddenInTable(
-    nodeSubject('discarded', 'entries that it had to give up, since the new primary does not have them', ({ discarded }) => discarded),
+    nodeSubject('discarded', 'entries that it discarded because the new primary does not have them', ({ discarded }) => discarded),
   ),
   hiddenInTable(
-    nodeSubject('answered-lost', 'how many of those its clients had been told are done', ({ discardedAnswered }) => discardedAnswered),
+    nodeSubject(
+      'answered-lost',
+      'how many discarded entries had been acknowledged to clients',
+      ({ discardedAnswered }) => discardedAnswered,
+    ),
   ),
 ]
 

@@ -15,7 +15,7 @@ export const settings: readonly SettingSpec[] = [
     live: true,
     help: 'range of the election timeout; equal ends (200-200) force split votes',
   },
-  { name: 'heartbeat', kind: 'duration', defaultValue: '100ms', live: true, help: 'how often a leader says it is alive' },
+  { name: 'heartbeat', kind: 'duration', defaultValue: '100ms', live: true, help: 'how often a leader sends heartbeats' },
   {
     name: 'pre-vote',
     kind: 'on-off',
@@ -23,15 +23,15 @@ export const settings: readonly SettingSpec[] = [
     live: true,
     help: 'ask whether an election could be won before raising the term',
   },
-  { name: 'check-quorum', kind: 'on-off', defaultValue: 'on', live: true, help: 'a leader that hears no majority steps down' },
-  { name: 'lease-refusal', kind: 'on-off', defaultValue: 'on', live: true, help: 'refuse votes while a leader was heard lately' },
+  { name: 'check-quorum', kind: 'on-off', defaultValue: 'on', live: true, help: 'a leader that cannot reach a majority steps down' },
+  { name: 'lease-refusal', kind: 'on-off', defaultValue: 'on', live: true, help: 'refuse to vote shortly after contact with a leader' },
   {
     name: 'reads',
     kind: 'choice',
     choices: ['index', 'lease'],
     defaultValue: 'index',
     live: true,
-    help: 'what lets a leader answer a read: a majority that it asks, or the lease it has',
+    help: 'how a leader makes a read safe: by asking a majority, or by its lease',
   },
   {
     name: 'lease-percent',
@@ -39,7 +39,7 @@ export const settings: readonly SettingSpec[] = [
     max: 100,
     defaultValue: '60',
     live: true,
-    help: 'how much of the shortest election timeout a lease lasts; the rest is for clocks that drift apart',
+    help: 'lease length as a percentage of the shortest election timeout; the rest allows for clock drift',
   },
   {
     name: 'uncommitted-limit',
@@ -48,8 +48,8 @@ export const settings: readonly SettingSpec[] = [
     live: true,
     help: 'bytes of uncommitted entries before writes are refused',
   },
-  { name: 'inflight', kind: 'count', defaultValue: '32', live: true, help: 'appends on their way to one follower' },
-  { name: 'inflight-size', kind: 'size', defaultValue: '256kb', live: true, help: 'bytes of entries on their way to one follower' },
+  { name: 'inflight', kind: 'count', defaultValue: '32', live: true, help: 'maximum appends in flight to one follower' },
+  { name: 'inflight-size', kind: 'size', defaultValue: '256kb', live: true, help: 'maximum bytes in flight to one follower' },
   {
     name: 'batch-size',
     kind: 'size',
@@ -66,7 +66,7 @@ export const settings: readonly SettingSpec[] = [
     fixedOnResume: true,
     help: 'client sessions kept; the least recently used expires',
   },
-  { name: 'snapshot-after', kind: 'count', defaultValue: '20000', live: true, help: 'entries from one snapshot of the store to the next' },
+  { name: 'snapshot-after', kind: 'count', defaultValue: '20000', live: true, help: 'log entries between two snapshots' },
   {
     name: 'snapshot-size',
     kind: 'size',
@@ -80,7 +80,7 @@ export const settings: readonly SettingSpec[] = [
     min: 0,
     defaultValue: '5000',
     live: true,
-    help: 'entries kept behind a snapshot for followers that are late',
+    help: 'log entries kept after compaction, for followers that lag',
   },
   rpcSetting,
 ]

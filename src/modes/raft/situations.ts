@@ -8,9 +8,9 @@ export const situations = declareSituations('raft', {
   electionRetried: 'an election timed out without a winner',
   candidateRefused: 'a majority refused a candidate',
   staleLogRefused: 'a voter refused a candidate whose log was behind',
-  voteIgnored: 'a voter ignored a candidate because it had a leader or a running promise',
+  voteIgnored: 'a voter ignored a candidate because it had a leader or a lease in force',
   leaderElected: 'a candidate won an election',
-  quorumLost: 'a leader stepped down because it heard no majority',
+  quorumLost: 'a leader stepped down because it could not reach a majority',
   writesOrphaned: 'a leader stepped down while clients waited for their writes',
 
   entriesOverwritten: 'a follower deleted uncommitted entries',
@@ -28,7 +28,7 @@ export const situations = declareSituations('raft', {
   readAwaitsCommit: 'a read waited for a new leader to commit an entry of its term',
   leaseBeforeCommit: 'a read waited for a new leader to commit, although the leader held a lease',
   leaseRead: 'a leader answered a read under its lease',
-  readAfterAbandonedOffer: 'a leader that uses leases got a read after it had offered the lead in vain',
+  readAfterAbandonedOffer: 'a leader that uses leases got a read after a failed leadership transfer',
   followerReadAwaitsLog: 'a follower had its read index before it had applied that entry',
   followerReadAbandoned: 'a follower gave up a read that no leader confirmed',
 
@@ -39,11 +39,11 @@ export const situations = declareSituations('raft', {
   staleOfferIgnored: 'a node ignored an offer that was out of date',
 
   configurationAppended: 'a leader appended a new configuration',
-  configurationOverwritten: 'a log was cut exactly at the entry of a configuration',
+  configurationOverwritten: 'a log was truncated exactly at the entry of a configuration',
   jointInherited: 'a new leader found a change of voters half done',
   learnerPromoted: 'a learner caught up and was made a voter',
   leaderRemoved: 'a leader committed its own removal',
-  wipedNodeRenewed: 'a node that lost its disk was taken in anew',
+  wipedNodeRenewed: 'a node that lost its disk was readmitted',
   changeRefused: 'a leader refused a change of the members',
 
   snapshotBegun: 'a node began to write a snapshot',
@@ -52,7 +52,7 @@ export const situations = declareSituations('raft', {
   snapshotChunkMissing: 'a follower got a chunk of a snapshot before an earlier one',
   snapshotReceived: 'a follower received the last chunk of a snapshot',
   snapshotInstalled: 'a follower installed a snapshot',
-  snapshotResumed: 'a follower went on with a snapshot after a restart or under another leader',
+  snapshotResumed: 'a follower resumed a snapshot after a restart or under another leader',
   snapshotSuperseded: 'a follower dropped a partial snapshot for another one',
   snapshotAwaitsLeader: 'a restarted follower held back a whole snapshot until a leader sent it again',
 })

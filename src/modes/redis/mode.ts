@@ -45,7 +45,7 @@ export const redis: Mode = serverMode({
     tries: ['put city Oslo', 'kill primary', 'get city timeout=10s'],
   },
   glossary: [
-    { word: 'sentinel', means: 'A Redis process that watches the primary. When two of the three miss it, they promote a replica.' },
+    { word: 'sentinel', means: 'A Redis process that watches the primary. When two of the three cannot reach it, they promote a replica.' },
     { word: 'offset', means: "How many bytes of the primary's stream of writes a server has." },
   ],
 })

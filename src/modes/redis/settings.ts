@@ -68,7 +68,7 @@ export const settings: readonly SettingSpec[] = [
     choices: SENTINEL_PERIODS,
     defaultValue: 'normal',
     live: false,
-    help: 'fast: Sentinels exchange news ten times as often, so an old primary is demoted in 1 s instead of 10 s',
+    help: 'fast: Sentinels exchange state ten times as often, so an old primary is demoted in 1 s instead of 10 s',
   },
   {
     name: 'demote',

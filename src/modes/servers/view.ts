@@ -50,7 +50,7 @@ function leaderSubjects({ lead, term, aliases }: LeaderLabels): readonly Subject
     ...otherNames.map((name) => leaderSubject(name, `the same as ${lead}`)),
     clusterSubject(
       `${lead.replace(/y$/, 'ie')}s`,
-      `how many servers take themselves for the ${lead}`,
+      `how many servers consider themselves the ${lead}`,
       (nodes) => claimedLeaders(nodes).length,
     ),
     clusterSubject(term, `the highest ${term}`, highestTerm),

@@ -40,7 +40,7 @@ export function withSeveralLeaders(mode: Mode, spec: ServiceSpec): Mode {
     subjects: [
       ...mode.subjects,
       NO_SINGLE_LEADER,
-      clusterSubject('leaders', 'how many servers take themselves for a leader', (nodes) => claimedLeaders(nodes).length),
+      clusterSubject('leaders', 'how many servers consider themselves a leader', (nodes) => claimedLeaders(nodes).length),
     ],
     topology: { ...mode.topology, roleWords: ['leader', 'follower'] },
     ...(health !== undefined && { health: { ...health, summarize: (nodes) => summarize(spec, nodes) } }),

@@ -3,25 +3,33 @@ import type { BugSpec } from '../../protocol/mode.ts'
 import { transactionBugs } from './transactions/bugs.ts'
 
 export const bugs: readonly BugSpec[] = [
-  { name: 'serve-while-frozen', breaks: 'a group goes on to serve a shard while it gives it away', caughtBy: 'nothing-lost, linearizable' },
+  {
+    name: 'serve-while-frozen',
+    breaks: 'a group keeps serving a shard while the shard moves to another group',
+    caughtBy: 'nothing-lost, linearizable',
+  },
   {
     name: 'sessions-stay-behind',
-    breaks: 'what clients did last does not move with a shard, so a repeated write counts again',
+    breaks: 'the deduplication table does not move with a shard, so a retried write is applied again',
     caughtBy: 'linearizable',
   },
   {
     name: 'install-twice',
-    breaks: 'a shard that is given a second time wipes out what was written since',
+    breaks: 'a shard that is delivered twice overwrites newer writes',
     caughtBy: 'nothing-lost, linearizable',
   },
-  { name: 'null-nowhere', breaks: 'no fragment takes the rows whose range column is null, and nobody says so', caughtBy: 'tables' },
+  { name: 'null-nowhere', breaks: 'rows whose range column is null match no fragment, and are silently lost', caughtBy: 'tables' },
   { name: 'move-inserts-only', breaks: 'a row that moves to another fragment is not deleted from the old one', caughtBy: 'tables' },
   {
     name: 'gather-ignores-silent',
-    breaks: 'a select takes what came for the whole answer, although a group was silent',
+    breaks: 'a select reports a partial result as complete when a group does not answer',
     caughtBy: 'tables',
   },
-  { name: 'accept-old-map', breaks: 'a group obeys an order that is older than its map', caughtBy: 'nothing-lost, linearizable' },
+  {
+    name: 'accept-old-map',
+    breaks: 'a group executes a controller command that is older than its map',
+    caughtBy: 'nothing-lost, linearizable',
+  },
   {
     name: 'first-map-again',
     breaks: 'a controller that lost its disk begins with its first map, and does not ask the groups what they have',

@@ -38,7 +38,7 @@ function formatShardRanges(shards: readonly string[]): string {
 }
 
 export const commands: readonly ModeCommandSpec[] = [
-  plainView('shards', 'which group has which shards, and what moves now', async (port) => {
+  plainView('shards', 'which group has which shards, and which are moving', async (port) => {
     const status = await fetchShardMap(port)
     if ('ok' in status) return status
     const { map, moving, waiting } = status
@@ -99,7 +99,7 @@ const MAP_CHANGE_COMMANDS: readonly MapChange[] = [
     name: 'move',
     hints: { P: 'a shard like p7', G: 'a group like g2' },
     usage: ['move P G'],
-    help: 'gives a shard to another group, while clients go on',
+    help: 'moves a shard to another group while clients keep running',
     examples: ['move p7 g2'],
     formatSuccess: (shard, group) => `${group} has ${shard}`,
   },
@@ -108,7 +108,7 @@ const MAP_CHANGE_COMMANDS: readonly MapChange[] = [
     alias: { command: 'add', pattern: /^g[1-9]\d*$/ },
     hints: { G: 'a group like g3' },
     usage: ['grow G'],
-    help: 'a group that has no keys yet gets its share; the servers of a new group are started',
+    help: 'moves a share of the shards to an empty group; starts its servers if it is new',
     examples: ['grow g3'],
     nodesToStart: missingServers,
     formatSuccess: (group) => `${group} has its share`,
@@ -117,7 +117,7 @@ const MAP_CHANGE_COMMANDS: readonly MapChange[] = [
     name: 'drain',
     hints: { G: 'a group like g1' },
     usage: ['drain G'],
-    help: 'a group gives all its keys to the others',
+    help: 'moves all shards of a group to the other groups',
     examples: ['drain g1'],
     formatSuccess: (group) => `${group} has no keys any more`,
   },
@@ -133,7 +133,7 @@ const MAP_CHANGE_COMMANDS: readonly MapChange[] = [
     name: 'merge',
     hints: { P: 'a shard like p7', Q: 'the shard beside it' },
     usage: ['merge P Q'],
-    help: 'two shards that lie side by side in one group become one',
+    help: 'merges two adjacent shards of the same group',
     examples: ['merge p7 p8'],
     formatSuccess: (item, other) => `${item} and ${other} are one shard`,
   },

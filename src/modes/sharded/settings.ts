@@ -13,7 +13,7 @@ const shardSettings: readonly SettingSpec[] = [
     defaultValue: '3',
     live: false,
     fixedOnResume: true,
-    help: 'how many servers are a group: with 3, n1 n2 n3 are g1, and n4 n5 n6 are g2',
+    help: 'servers per group: with 3, n1 n2 n3 are g1, and n4 n5 n6 are g2',
   },
   {
     name: 'groups',
@@ -30,7 +30,7 @@ const shardSettings: readonly SettingSpec[] = [
     defaultValue: 'slots',
     live: false,
     fixedOnResume: true,
-    help: 'how keys find their group. slots: by 64 slots of their hash; mod: hash modulo groups; hash-range: even ranges of the hash; range: by name; directory, round-robin: the controller remembers each key',
+    help: 'how keys are assigned to groups. slots: by 64 slots of their hash; mod: hash modulo groups; hash-range: even ranges of the hash; range: by name; directory, round-robin: the controller remembers each key',
   },
   {
     name: 'controller',
@@ -39,7 +39,7 @@ const shardSettings: readonly SettingSpec[] = [
     defaultValue: 'one',
     live: false,
     fixedOnResume: true,
-    help: 'who keeps the map: one process, v0, or three on Raft, of which one may die',
+    help: 'who keeps the map: one process, v0, or three on Raft, of which one may fail',
   },
 ]
 

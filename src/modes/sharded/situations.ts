@@ -17,7 +17,7 @@ export const situations = declareSituations('sharded', {
   changeRefused: 'a controller refused a change of the map',
   rowAdded: 'a directory got a row for a new key',
   keyUnknown: 'a directory was asked for a key that nobody wrote',
-  deposedAsked: 'a deposed controller got a request that only the decider may answer',
+  deposedAsked: 'a deposed controller got a request that only the active controller may answer',
   recoveryBegun: 'a controller without its disk began to rebuild the map',
   recoveryFinished: 'a controller rebuilt the map from the groups',
   partFrozen: 'a group froze a shard',

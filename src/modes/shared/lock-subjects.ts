@@ -9,14 +9,14 @@ export const NOBODY_LEADS = 'unknown: nobody leads'
 /** `read` returns the lock's `token` and `holder`, and its `untilMs` and `atMs` if the store keeps a holder beyond its lease. */
 export function lockSubjects(read: (cluster: ClusterInspector, lock: string) => Promise<ResultFacts | null>): readonly SubjectSpec[] {
   return [
-    keySubject('holder', 'the client that has a lock; none if its lease is over or it was given back', async (cluster, lock) => {
+    keySubject('holder', 'the client that holds a lock; none if it was released or its lease expired', async (cluster, lock) => {
       const facts = await read(cluster, lock)
       if (facts === null) return NOBODY_LEADS
       return Number(facts.untilMs) <= Number(facts.atMs) ? null : (facts.holder ?? null)
     }),
     keySubject(
       'token',
-      'the newest token that a lock gave out; 0 if none',
+      'the newest token that a lock issued; 0 if none',
       async (cluster, lock) => (await read(cluster, lock))?.token ?? NOBODY_LEADS,
     ),
   ]

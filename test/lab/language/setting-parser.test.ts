@@ -80,7 +80,7 @@ describe('settings', () => {
     expect(checkSetting(realDynamo.settings, 'rpc', 'maybe')).toMatchObject({
       error: {
         message:
-          'rpc=maybe does not exist in this mode: a write without an answer is sent again under the same name, and a server that has this name makes no second version',
+          'rpc=maybe does not exist in this mode: retry an unanswered write with the same id, so that a server that already has it creates no second version',
       },
     })
     expect(checkSetting(jobs.settings, 'rpc', 'at-most-once')).toMatchObject({ ok: false })

@@ -14,7 +14,7 @@ export const dynamoCommands: readonly ModeCommandSpec[] = [
   {
     name: 'ring',
     usage: ['ring', 'ring K'],
-    help: 'the ring: who keeps what, how evenly, who sees it otherwise; with a key: where it lies and what each node has of it',
+    help: "shows the ring: owners, balance, and nodes that disagree; with a key: its position and each node's copy",
     examples: ['ring', 'ring city'],
     kind: 'view',
     args: { 'K?': 'key' },
@@ -23,13 +23,13 @@ export const dynamoCommands: readonly ModeCommandSpec[] = [
   {
     name: 'keyfor',
     usage: ['keyfor S'],
-    help: 'a key whose first replicas are these nodes, in this order if some key has it',
+    help: 'finds a key whose first replicas are these nodes, in this order if possible',
     examples: ['keyfor n1 n2 n3', 'keyfor n4'],
     kind: 'view',
     args: { S: 'nodes' },
     run: (port, { S }) => keyFor(port, nodesIn(S)),
   },
-  plainView('hints', 'copies that fallback nodes keep for replicas that were away', showHints),
+  plainView('hints', 'copies that fallback nodes keep for replicas that were unreachable', showHints),
   {
     name: 'merkle',
     usage: ['merkle S S'],
@@ -42,7 +42,7 @@ export const dynamoCommands: readonly ModeCommandSpec[] = [
   {
     name: 'repairs',
     usage: ['repairs', 'repairs K'],
-    help: 'what healed copies, and when: hints, reads, compared trees, partitions that moved; with a key: that key on each node',
+    help: 'lists repairs by hinted handoff, read repair, Merkle trees and transfers; with a key: its repairs on each node',
     examples: ['repairs', 'repairs city'],
     kind: 'view',
     args: { 'K?': 'key' },
@@ -50,7 +50,7 @@ export const dynamoCommands: readonly ModeCommandSpec[] = [
   },
   plainView(
     'strategies',
-    "the three ways to partition a ring: how evenly they spread and what they cost, beside the paper's Figure 8, and what a join would move here",
+    "compares the three partitioning strategies with the paper's Figure 8, and shows how much data a join would move",
     showStrategies,
   ),
 ]

@@ -39,7 +39,7 @@ export function shortDigest(digest: string): string {
 const nodeSubject = nodeSubjectBuilder(asDynamoStatus)
 
 export const dynamoSubjects: readonly SubjectSpec[] = [
-  clusterSubject('members', 'how many nodes the ring has, by all that any live node knows', (nodes) => {
+  clusterSubject('members', 'how many nodes the ring has, according to all live nodes together', (nodes) => {
     const statuses = freshStatuses(nodes)
     return statuses.length === 0 ? null : ringMembersOf(mergedHistoryOf(statuses)).length
   }),
@@ -47,26 +47,26 @@ export const dynamoSubjects: readonly SubjectSpec[] = [
     const statuses = freshStatuses(nodes)
     return statuses.length === 0 ? null : countDistinctMaps(statuses)
   }),
-  nodeSubject('keys', 'keys of which it keeps a copy, deleted ones that are not reaped among them', ({ keys }) => keys),
-  nodeSubject('hints', 'copies it keeps for replicas that were away', totalHintsOf),
+  nodeSubject('keys', 'how many keys it stores, including tombstones', ({ keys }) => keys),
+  nodeSubject('hints', 'copies it keeps for replicas that were unreachable', totalHintsOf),
   nodeSubject('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
-  nodeSubject('incoming', 'partitions it became a replica of and has not received whole', ({ incoming }) => incoming),
+  nodeSubject('incoming', 'partitions that it is still receiving', ({ incoming }) => incoming),
   nodeSubject(
     'uncounted',
-    'partitions of its own in which reads do not count it yet, or strict writes: too few others have told it what they have',
+    'partitions in which it does not yet count for reads or strict writes, because it has synced with too few replicas',
     ({ uncounted }) => uncounted ?? 0,
   ),
   nodeSubject('outgoing', 'copies it keeps until their new replicas confirm them', ({ outgoing }) => outgoing),
   nodeSubject('unsynced', 'writes in its buffer, not on the disk yet', ({ unsynced }) => unsynced),
-  nodeSubject('map', 'its map, by the first digits of its digest', ({ mapDigest }) => shortDigest(mapDigest)),
+  nodeSubject('map', 'the first digits of the digest of its membership map', ({ mapDigest }) => shortDigest(mapDigest)),
 ]
 
 export const dynamoKeySubjects: readonly SubjectSpec[] = [
-  keySubject('healed', 'what healed copies of the key, each way once: hint, read-repair, merkle, transfer', repairCausesOf),
-  keySubject('siblings', 'the most versions of the key that any node keeps side by side, deletes among them', async (port, key) =>
+  keySubject('healed', 'the mechanisms that repaired the key: hint, read-repair, merkle, transfer', repairCausesOf),
+  keySubject('siblings', 'the highest number of siblings of the key on any node, including tombstones', async (port, key) =>
     maxSiblingsOf(await peekAllNodes(port, key)),
   ),
-  keySubject('copies', 'how many nodes keep a copy of the key, hints aside', async (port, key) => {
+  keySubject('copies', 'how many nodes keep a copy of the key, excluding hints', async (port, key) => {
     const answers = await peekAllNodes(port, key)
     return answers.length === 0 ? null : answers.filter(({ answer }) => answer.siblings > 0).length
   }),

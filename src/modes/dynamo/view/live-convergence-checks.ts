@@ -24,7 +24,7 @@ export const dynamoLiveChecks: readonly ModeCheck[] = [
   {
     name: 'converged',
     comparesReplicas: true,
-    help: 'every replica of every key is equal, no hint waits, all go by one map, nothing is on its way, and repairs have stopped',
+    help: 'all replicas are equal, all nodes have the same map, and no hints, transfers or repairs are pending',
     withinMs: (settings, nodes) => convergenceBoundMs(settings, nodes) + quietPeriodMs(settings),
     reads: 'states',
     liveness: (port) => runCheck(port, checkConverged),

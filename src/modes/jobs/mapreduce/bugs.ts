@@ -4,13 +4,13 @@ import type { BugSpec } from '../../../protocol/mode.ts'
 export const bugs = [
   {
     name: 'keep-lost-maps',
-    breaks: 'what a dead worker had made counts as done, though nobody can fetch it any more',
+    breaks: 'the map output of a dead worker counts as done, although it can no longer be fetched',
     caughtBy: 'the simulator: a job does not end',
   },
   {
     name: 'no-rename',
     breaks: 'two attempts at one reduce task write into the same place',
-    caughtBy: 'the simulator: a result is not what one process comes to',
+    caughtBy: 'the simulator: a result differs from that of a single process',
   },
   {
     name: 'rerun-all',
@@ -19,7 +19,7 @@ export const bugs = [
   },
   {
     name: 'random-map',
-    breaks: 'map is no function: a second attempt gives the same pairs to other reduce tasks',
-    caughtBy: 'the simulator: a result is not what one process comes to',
+    breaks: 'map is not deterministic: a second attempt gives the same pairs to other reduce tasks',
+    caughtBy: 'the simulator: a result differs from that of a single process',
   },
 ] as const satisfies readonly BugSpec[]

@@ -30,15 +30,15 @@ function countDone(status: CoordinatorStatus, kind: string): number {
 export const subjects: readonly SubjectSpec[] = [
   clusterSubject(
     'coordinator',
-    'the process that gives out the tasks now',
+    'the coordinator that currently assigns tasks',
     (_, processes) =>
       processes.find(({ state, status }) => state === 'live' && asCoordinatorStatus(status)?.role === 'coordinator')?.id ?? null,
   ),
-  jobSubject('runs', 'how often a task of the last job was begun', ({ runs }) => runs),
+  jobSubject('runs', 'how many task attempts the last job started', ({ runs }) => runs),
   jobSubject('maps-done', 'how many map tasks of the last job are done', (status) => countDone(status, 'map')),
   jobSubject('reduces-done', 'how many reduce tasks of the last job are done', (status) => countDone(status, 'reduce')),
   jobSubject('pairs', 'how many pairs went from map to reduce tasks in the last job', ({ pairs }) => pairs),
-  keySubject('worker', 'who does this task of the last job, or has done it: worker(map1), worker(reduce2)', async (port, key) => {
+  keySubject('worker', 'the worker that runs or ran this task of the last job: worker(map1), worker(reduce2)', async (port, key) => {
     const status = await fetchCoordinatorStatus(port)
     const task = status?.tasks.find(({ kind, number }) => `${kind}${number}` === key)
     const [, worker] = task?.attempts.findLast(([, , , state]) => state !== 'lost') ?? []

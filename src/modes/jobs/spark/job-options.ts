@@ -20,10 +20,15 @@ export interface SparkOptions {
 const COMMON = { operations: ['job'], timeoutMs: 600_000 } as const
 
 export const sparkDataOptions: readonly DataOptionSpec[] = [
-  { ...COMMON, name: 'rounds', kind: 'count', help: 'K is the Spark job sums or ranks, with so many rounds; timeout is 10m by default' },
+  {
+    ...COMMON,
+    name: 'rounds',
+    kind: 'count',
+    help: 'K is the Spark job sums or ranks, run for this many rounds; timeout is 10m by default',
+  },
   { ...COMMON, name: 'parts', kind: 'count', help: `how many partitions a Spark job has; ${DEFAULT_PARTITIONS} by default` },
   { ...COMMON, name: 'cache', kind: 'choice', choices: ['on', 'off'], help: 'sums keeps its input in memory; on by default' },
-  { ...COMMON, name: 'checkpoint', kind: 'count', help: 'ranks saves its partitions every so many rounds; never by default' },
+  { ...COMMON, name: 'checkpoint', kind: 'count', help: 'ranks saves its partitions every N rounds; never by default' },
 ]
 
 type GivenOptions = Readonly<Record<string, string>>

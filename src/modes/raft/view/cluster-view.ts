@@ -72,7 +72,7 @@ const nodeSubject = nodeSubjectBuilder(asRaftStatus)
 
 export const raftSubjects: readonly SubjectSpec[] = [
   clusterSubject('leader', 'the leader of the highest term', (nodes) => findRaftLeader(nodes)?.id ?? null),
-  clusterSubject('leaders', 'how many nodes believe they lead', (nodes) => leaders(nodes).length),
+  clusterSubject('leaders', 'how many nodes consider themselves leader', (nodes) => leaders(nodes).length),
   clusterSubject('term', 'the highest term', highestTerm),
   clusterSubject(
     'members',
@@ -81,15 +81,15 @@ export const raftSubjects: readonly SubjectSpec[] = [
   ),
   clusterSubject(
     'voters',
-    'how many of them vote; none while that changes',
+    'how many members vote; none during a change of voters',
     clusterSubjectReader(({ voters, outgoing }) => (outgoing.length > 0 ? null : voters.length)),
   ),
   clusterSubject(
     'learners',
-    'how many get the log and do not vote',
+    'how many members receive the log but do not vote',
     clusterSubjectReader(({ learners }) => learners.length),
   ),
-  nodeSubject('role', 'follower, pre-candidate, candidate or leader; learner; outsider, which is no member', displayRoleOf),
+  nodeSubject('role', 'follower, pre-candidate, candidate or leader; learner; outsider, which is not a member', displayRoleOf),
   nodeSubject('first', 'the index of the first entry in the log; what came before is in a snapshot', (status) => status.first),
   nodeSubject('last', 'the index of the last entry', (status) => status.last),
   nodeSubject('commit', 'the commit index', (status) => status.commit),

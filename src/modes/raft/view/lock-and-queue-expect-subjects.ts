@@ -16,7 +16,7 @@ export const lockQueueSubjects: readonly SubjectSpec[] = [
   ...lockSubjects((port, key) => inspectLeader(port, 'locks', key)),
   keySubject(
     'jobs',
-    'how many jobs a queue has that are not done',
+    'how many unfinished jobs a queue has',
     async (port, key) => (await inspectLeader(port, 'queues', key))?.jobs ?? NOBODY_LEADS,
   ),
 ]

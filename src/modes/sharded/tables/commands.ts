@@ -44,7 +44,7 @@ export const dataCommands: readonly ModeCommandSpec[] = [
     name: 'table',
     readOnly: true,
     usage: ['table TABLE'],
-    help: 'how a table is cut, and which rows each fragment has',
+    help: 'how a table is partitioned, and which rows each fragment has',
     examples: ['table users'],
     kind: 'operation',
     args: { TABLE: 'key' },

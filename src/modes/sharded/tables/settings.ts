@@ -8,8 +8,8 @@ export const TABLES_SETTING = 'tables'
 export const NO_TABLES = 'none'
 
 const HELP: Readonly<Record<string, string>> = {
-  users: 'how the table users is cut: by ranges of a column, or into columns',
-  artists: 'how the table artists is cut: by ranges of id, or into columns',
+  users: 'how the table users is partitioned: by ranges of a column, or into columns',
+  artists: 'how the table artists is partitioned: by ranges of id, or into columns',
 }
 
 export const tableSettings: readonly SettingSpec[] = [

@@ -14,7 +14,7 @@ export const transactionSettings: readonly SettingSpec[] = [
     choices: ISOLATION_LEVELS,
     defaultValue: 'serializable',
     live: true,
-    help: 'the isolation level of a transaction that names none. With strict, plain writes do the commit wait too',
+    help: 'the default isolation level of transactions. With strict, plain writes do the commit wait too',
   },
   {
     name: 'coordinator',

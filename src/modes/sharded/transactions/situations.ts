@@ -5,7 +5,7 @@ export const situations = declareSituations('transactions', {
   wounded: 'an older transaction aborted a younger holder of a lock',
   woundedPrepared: 'a coordinator aborted a prepared transaction for an older one',
   lockExpired: 'the locks of a silent client expired',
-  votesTimedOut: 'a coordinator aborted a transaction whose client and votes stayed away',
+  votesTimedOut: 'a coordinator aborted a transaction whose client and votes timed out',
   voteInherited: 'a new leader voted for a transaction that an earlier leader prepared',
   decisionInherited: 'a new coordinator announced a commit that an earlier one decided',
   commitWaited: 'a strict commit waited for its timestamp to pass',
