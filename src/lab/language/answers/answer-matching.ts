@@ -32,10 +32,10 @@ function matchFrom(expected: readonly string[], e: number, actual: readonly stri
 function lineMatches(pattern: string, actual: string): boolean {
   const normalized = normalizeForComparison(actual).trim()
   // Also try the line with its control characters escaped, since a lab's author may have pasted it as it was displayed.
-  const variants = [normalized, normalizeForComparison(escapeControls(actual)).trim(), ...legacyWordingsOf(normalized)]
-  return normalizeForComparison(pattern)
-    .split(' OR ')
-    .some((item) => variants.some((text) => globMatches(item.trim(), text)))
+  const variants = [normalized, normalizeForComparison(escapeControls(actual)).trim()]
+  const alternatives = normalizeForComparison(pattern).split(' OR ')
+  const matches = (text: string): boolean => alternatives.some((item) => globMatches(item.trim(), text))
+  return variants.some(matches) || legacyWordingsOf(normalized).some(matches)
 }
 
 /**

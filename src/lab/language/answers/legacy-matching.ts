@@ -1,5 +1,7 @@
 /** Matches answers against the output formats of earlier versions, so that existing lab files still pass. */
 import { type AnswerMatch, matchAnswer } from './answer-matching.ts'
+import { PHRASE_CHANGES } from './legacy-phrases/all-phrases.ts'
+import { rewritePhrases } from './legacy-phrases/phrase-rewriter.ts'
 import { withLegacyTerms } from './legacy-terms.ts'
 
 /** The largest number of checks that any mode runs at once. The limit is needed because matching tries every ordering of their verdicts. */
@@ -12,23 +14,28 @@ export function matchWithLegacyForms(expected: readonly string[], actual: readon
   const match = matchAnswer(expected, actual)
   if (match.ok) return match
   const forms = [actual.map(toLegacyLine), ...legacyCheckOutputs(actual)]
-  return forms.some((lines) => matchAnswer(expected, lines).ok) || matchesLegacyLayout(expected, actual) ? { ok: true } : match
+  if (forms.some((lines) => matchAnswer(expected, lines).ok)) return { ok: true }
+  const rewrites = [withLegacyTerms, withLegacyPhrases, (text: string) => withLegacyTerms(withLegacyPhrases(text))]
+  return rewrites.some((rewrite) => matchesLegacyLayout(expected, actual, rewrite)) ? { ok: true } : match
+}
+
+function withLegacyPhrases(text: string): string {
+  return rewritePhrases(text, PHRASE_CHANGES).at(-1) ?? text
 }
 
 /**
  * Whether the answer matches once it is rewritten in the terms of earlier versions. Those terms differ in length, so lines are rewrapped
  * and column widths ignored.
  */
-function matchesLegacyLayout(expected: readonly string[], actual: readonly string[]): boolean {
-  if (actual.every((line) => withLegacyTerms(line) === line)) return false
-  const lines = actual
-    .join('\n')
-    .split(/\n(?! {2}\S)/)
-    .flatMap((paragraph) => {
-      const text = paragraph.replaceAll('\n  ', ' ')
-      const before = withLegacyTerms(text)
-      return before === text ? paragraph.split('\n') : text.includes('  ') ? [before] : wrapAsBefore(before)
-    })
+function matchesLegacyLayout(expected: readonly string[], actual: readonly string[], rewrite: (text: string) => string): boolean {
+  const paragraphs = actual.join('\n').split(/\n(?! {2}\S)/)
+  const unwrap = (paragraph: string): string => paragraph.replaceAll('\n  ', ' ')
+  if (paragraphs.map(unwrap).every((text) => rewrite(text) === text)) return false
+  const lines = paragraphs.flatMap((paragraph) => {
+    const text = unwrap(paragraph)
+    const before = rewrite(text)
+    return before === text ? paragraph.split('\n') : text.includes('  ') ? [before] : wrapAsBefore(before)
+  })
   const collapse = (line: string): string => line.replace(/ +/g, ' ')
   return matchAnswer(expected.map(collapse), lines.map(collapse)).ok
 }
@@ -44,7 +51,6 @@ function wrapAsBefore(text: string): string[] {
 }
 
 const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
-  [/^ok changed the clock of /, 'ok bent the clock of '],
   [/\bfallback nodes for /, 'stand-ins for '],
   [/ lack copies; /, ' lack homes; '],
   [/\b(n\d+) thinks (n\d+) is down$/, '$1 takes $2 to be down'],

@@ -1,4 +1,6 @@
 /** Maps answer lines back to the wording of earlier versions, so that the expected answers in existing lab files keep matching. */
+import { PHRASE_CHANGES } from './legacy-phrases/all-phrases.ts'
+import { rewritePhrases } from './legacy-phrases/phrase-rewriter.ts'
 import { withLegacyTerms } from './legacy-terms.ts'
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
@@ -45,6 +47,11 @@ const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
 
 /** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
 export function legacyWordingsOf(line: string): readonly string[] {
+  const wordings = rewritePhrases(line, PHRASE_CHANGES)
+  return [...wordings.slice(1), ...wordings.flatMap(applyRules)]
+}
+
+function applyRules(line: string): readonly string[] {
   let text = withLegacyTerms(line)
   const wordings = text === line ? [] : [text]
   for (const [now, before] of WORDING_CHANGES) {
