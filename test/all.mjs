@@ -1,4 +1,4 @@
-// Runs the steps of `npm test`, or with `--full [PART…]` those of the deep round, one after the other.
+// Runs the steps of `npm test`, or with `--full [PART…]` those of the deep round, one after the other. `--ci` adds the part `macos`.
 // Every step runs even if an earlier one failed; the last line counts them all.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -48,15 +48,24 @@ function isBuilt() {
   return ['package.json', 'package-lock.json', ...sources].every((path) => statSync(path).mtimeMs < builtMs)
 }
 
+/** Runs the smoke tests as on macOS: on Linux, `test/scratch.ts` loads the imitation into each process. */
+async function macos() {
+  if (process.platform === 'linux') process.env.SPLITBRAIN_IMITATE_MACOS = '1'
+  await vitest('macos', '--project=e2e', 'test/e2e/smoke/')
+  delete process.env.SPLITBRAIN_IMITATE_MACOS
+}
+
 const PARTS = {
   unit: () => vitest('unit', '--project=unit', '--project=mocked'),
   e2e: () => vitest('e2e', '--project=e2e'),
+  macos,
   labs: () => step('labs', [process.execPath, 'bin/splitbrain.js', 'run', 'labs', '--jobs', '2', '--json'], countLabs),
   ...Object.fromEntries(readdirSync('test/soak').map((name) => [name, () => vitest(name, '--project=soak', `test/soak/${name}/`)])),
 }
 
-const known = isDeep ? Object.keys(PARTS) : ['unit', 'e2e']
-const named = process.argv.slice(2).filter((word) => word !== '--full')
+const known = isDeep ? Object.keys(PARTS) : ['unit', 'e2e', 'macos']
+const byDefault = known.filter((name) => name !== 'macos' || isDeep || process.argv.includes('--ci'))
+const named = process.argv.slice(2).filter((word) => word !== '--full' && word !== '--ci')
 const unknown = named.find((name) => !known.includes(name))
 if (unknown !== undefined) {
   console.error(`unknown part "${unknown}". The parts are ${known.join(', ')}. For one file, use: npx vitest run FILE`)
@@ -69,7 +78,7 @@ if (named.length === 0) {
   await step('lint', ['biome', 'check', '.'])
 }
 if (!isBuilt()) await step('build', [process.execPath, 'src/build/build.mjs'])
-for (const name of named.length === 0 ? known : named) await PARTS[name]()
+for (const name of named.length === 0 ? byDefault : named) await PARTS[name]()
 
 const total = (field) => steps.reduce((sum, each) => sum + each[field], 0)
 const seconds = (ms) => `${(ms / 1000).toFixed(0).padStart(6)} s`

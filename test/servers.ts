@@ -29,7 +29,8 @@ export function describeWith(server: ServerName, title: string, body: () => void
     describe(title, body)
     return
   }
-  const message = `${SERVERS[server].programs[0]} is not installed (apt install ${SERVERS[server].debianPackage})`
+  const missing = `${SERVERS[server].programs[0]} is not installed (apt install ${SERVERS[server].debianPackage})`
+  const message = process.platform === 'linux' ? missing : 'real servers need Linux'
   describe(title, () => {
     it(`needs ${server}`, ({ skip }) => {
       if (process.env.SPLITBRAIN_REQUIRE_SERVERS === '1') throw new Error(`${message}, and SPLITBRAIN_REQUIRE_SERVERS=1 forbids a skip`)

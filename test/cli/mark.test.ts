@@ -115,7 +115,7 @@ it('--blank prints only the handout', async () => {
 
 it.each([
   ['key.md', /^warning: --memory has no effect/],
-  ['paxos', /^(?!.*warning)/s],
+  ['paxos', /^(?!.*warning: --memory)/s],
 ])('--memory warns only if the key is a lab (%s)', async (key, stderr) => {
   expect(await cli(['a.md', '--key', key, '--csv', '-', '--memory', '256'])).toMatchObject({
     code: 0,

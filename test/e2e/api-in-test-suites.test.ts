@@ -6,6 +6,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterEach, expect, test, vi } from 'vitest'
+import { skipUnlessLinux } from '../platform.ts'
 import { describeWith } from '../servers.ts'
 import { freshFolder, ROOT } from './built-cli-runner.ts'
 
@@ -74,6 +75,7 @@ test.each([
   ['throws', "throw new Error('assertion failed')", 1],
   ['exits', 'process.exit(3)', 3],
 ])('a program that %s ends although its lab is open, and leaves no node', async (_, end, code) => {
+  skipUnlessLinux('the program finds its children in /proc')
   const { stdout, exitCode } = await runProgram(
     IMPORT,
     OPEN,

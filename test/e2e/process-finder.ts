@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
 import { isAlive } from '../cluster/wait-until.ts'
+import { skipUnlessLinux } from '../platform.ts'
 
 const NAME = 'SPLITBRAIN_TEST_MARK'
 
@@ -15,6 +16,7 @@ export interface Mark {
 
 /** Creates a unique marker. Any process that still carries it when the test ends is killed. */
 export function mark(): Mark {
+  skipUnlessLinux('/proc shows the environment of processes')
   const word = `${NAME}=${randomUUID()}`
   const living = (): Map<number, string> => {
     const found = new Map<number, string>()

@@ -1,5 +1,5 @@
 /** Runs the built lab on a real pseudo-terminal, under a shell that outlives it and reports the terminal's final state. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type pty from '@lydell/node-pty'
@@ -60,6 +60,7 @@ export function openSession(
     cwd: folder,
     env: {
       PATH: process.env.PATH ?? '',
+      NODE_OPTIONS: process.env.NODE_OPTIONS ?? '',
       HOME: folder,
       TERM: 'xterm-256color',
       XDG_STATE_HOME: folder,
@@ -100,17 +101,4 @@ export function openSession(
   }
 }
 
-/** Returns the processes with `folder` in their command line, as nodes have through their data directory. Empty except on Linux. */
-export function processesOf(folder: string): number[] {
-  if (!existsSync('/proc/self/cmdline')) return []
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .filter((pid) => {
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(folder)
-      } catch {
-        return false
-      }
-    })
-    .map(Number)
-}
+export { processesOf } from '../platform.ts'

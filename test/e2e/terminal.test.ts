@@ -37,7 +37,7 @@ describe.skipIf(skipped)(`the built lab on a real terminal${skipped ? ' (skipped
     type('put city Oslo\r')
     await sees(/❯ put city Oslo .*ok {2}n\d \d+ ms/)
     await sees(/ ● healthy[\s\S]* leader n\d {2}term \d+/)
-    expect(processesOf(folder)).toHaveLength(process.platform === 'linux' ? 3 : 0)
+    expect(processesOf(folder)).toHaveLength(3)
 
     type('get ci\t')
     await sees(/^❯ get city$/m)

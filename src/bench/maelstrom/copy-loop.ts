@@ -2,7 +2,7 @@
 import { closeSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { processStarter } from '../../cluster/process/execa-spawn.ts'
-import { openNodePipes, readPipe } from '../../network/stdio/node-pipes.ts'
+import { openNodePipes, PipeReader } from '../../network/stdio/node-pipes.ts'
 
 export interface CopyLoop {
   copied(): number
@@ -25,7 +25,7 @@ export async function startCopyLoop(folder: string, count: number, command: read
     inputs.set(id, input)
     input.write(`${JSON.stringify({ src: 'c0', dest: id, body: { type: 'init', msg_id: 1, node_id: id, node_ids: ids } })}\n`)
     let rest = ''
-    const output = readPipe(lab[1], (chunk) => {
+    const output = new PipeReader(lab[1], (chunk) => {
       const lines = (rest + chunk.toString('latin1')).split('\n')
       rest = lines.pop() ?? ''
       const batches = new Map<string, string>()

@@ -1,4 +1,4 @@
-/** Memory and CPU usage of processes. The values of other processes come from /proc, and are NaN on systems other than Linux. */
+/** Memory and CPU usage of processes. The memory of other processes comes from /proc, and is NaN on systems other than Linux. */
 import { processStat, readProc } from '../../util/io/procfs.ts'
 
 /** The unit of CPU times in /proc (USER_HZ), which is the same on every platform that Node supports. */

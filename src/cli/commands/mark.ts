@@ -10,6 +10,7 @@ import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { combineExitCodes, exit } from '../../report/exit-codes.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { MARKING_WARNING } from '../../util/io/macos.ts'
 import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
@@ -31,6 +32,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     printLines(baseContext.stderr, ['warning: --memory has no effect here. It limits programs, and the solutions of a lab are commands'])
   if (csv === undefined) throw new UsageError('--csv FILE says where the marks go; - is standard output')
   checkWritable([csv])
+  if (MARKING_WARNING !== null) printLines(baseContext.stderr, [`warning: ${MARKING_WARNING}`])
   const progress = new ProgressLine(baseContext, csv === '-')
   const { context } = progress
   const marks = new MarksFile(context, csv === '-' ? null : csv, csvDialectOf(context, flags), flags.shard)

@@ -1,11 +1,10 @@
 /** Connects the three standard streams of one node process to the router and the log, and reports lines that are not messages. */
-import type { Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { MaelstromNodeStatus } from '../../modes/maelstrom/node-status.ts'
 import { parseEnvelope } from '../../network/stdio/envelope.ts'
 import { LineReader, MAX_LINE_BYTES, type UnfinishedLines } from '../../network/stdio/line-reader.ts'
 import { NodeInbox } from '../../network/stdio/node-inbox.ts'
-import { type NodePipes, PIPE_BYTES, readPipe } from '../../network/stdio/node-pipes.ts'
+import { type NodePipes, PIPE_BYTES, PipeReader } from '../../network/stdio/node-pipes.ts'
 import type { Message, Port, Router } from '../../network/stdio/router.ts'
 import { BoundedLog } from '../../util/io/bounded-log.ts'
 import { TailBuffer } from '../../util/tail-buffer.ts'
@@ -50,7 +49,7 @@ export class NodeStreams {
   readonly #port: Port
   readonly #inbox: NodeInbox
   readonly #stdout: LineReader
-  readonly #stderr: Socket
+  readonly #stderr: PipeReader
   readonly #stderrEnded: Promise<unknown>
   readonly #log: BoundedLog
   readonly #stderrTail = Buffer.allocUnsafeSlow(STDERR_TAIL_BYTES + PIPE_BYTES)
@@ -78,7 +77,7 @@ export class NodeStreams {
       maxBytes: maxLogBytes(nodeCount),
       onLoss: (why) => problems.add('log-full', endpoint, () => `the log of ${name} leaves out further standard error: ${why}`),
     })
-    this.#stderr = readPipe(stderr, (chunk) => this.#onStderr(chunk))
+    this.#stderr = new PipeReader(stderr, (chunk) => this.#onStderr(chunk))
     this.#stderrEnded = new Promise((resolve) => this.#stderr.once('close', resolve))
   }
 
@@ -123,6 +122,8 @@ export class NodeStreams {
   async close(): Promise<NodeOutput> {
     this.#port.receiver = null
     this.#inbox.close()
+    this.#stdout.expectEnd()
+    this.#stderr.expectEnd()
     const drained = new AbortController()
     const timeout = pause(DRAIN_TIMEOUT_MS, undefined, { signal: drained.signal }).catch(() => {})
     await Promise.race([Promise.all([this.#stdout.ended, this.#stderrEnded]), timeout])

@@ -10,6 +10,7 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { requireLinuxForServers } from '../../util/io/macos.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
 import type { LoadPlan, OperationSource } from '../../workload/types.ts'
 import type { AccessPoint, Driver, DriverOptions, ScriptExit, ScriptRequest, VerdictCaveat } from '../driver.ts'
@@ -35,12 +36,14 @@ const FIRST_STATUS_TIMEOUT_MS = 1_000
 
 /** Rejects with EnvironmentFailure if a program of the system is missing. It starts nothing, and creates no file. */
 export async function checkServersCanStart(options: Omit<HostOptions, 'runId'>, createSystem: CreateSystem): Promise<void> {
+  requireLinuxForServers()
   await createSystem(new Host({ ...options, runId: 0 }))
   checkAppFolder(options.settings)
   checkAppNeeds(options.settings)
 }
 
 export async function openServerDriver(options: DriverOptions, createSystem: CreateSystem): Promise<ServerDriver> {
+  requireLinuxForServers()
   const host = new Host(options)
   const system = await createSystem(host)
   const relay = await TcpRelay.open({

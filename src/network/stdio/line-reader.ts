@@ -1,6 +1,5 @@
 /** Reads a node's standard output line by line, in bounded memory, and in short turns so that a flood cannot starve other nodes. */
-import type { Socket } from 'node:net'
-import { PIPE_BYTES, readPipe } from './node-pipes.ts'
+import { PIPE_BYTES, PipeReader } from './node-pipes.ts'
 
 export const MAX_LINE_BYTES = 64 * 1024 * 1024
 /** The limit on the unfinished lines of all nodes together. Lines up to ALWAYS_ALLOWED_BYTES are accepted even beyond it. */
@@ -26,7 +25,7 @@ export interface UnfinishedLines {
 export class LineReader {
   /** Resolves when the pipe has ended or is closed. */
   readonly ended: Promise<void>
-  readonly #socket: Socket
+  readonly #socket: PipeReader
   readonly #listener: LineListener
   readonly #shared: UnfinishedLines
   /** The unfinished line is the first `#length` bytes of `#partial`. It is decoded only when whole, since a read may split a character. */
@@ -37,13 +36,17 @@ export class LineReader {
   constructor(descriptor: number, shared: UnfinishedLines, listener: LineListener) {
     this.#listener = listener
     this.#shared = shared
-    this.#socket = readPipe(descriptor, (chunk) => this.#takeTurn(chunk, 0))
+    this.#socket = new PipeReader(descriptor, (chunk) => this.#takeTurn(chunk, 0))
     this.ended = new Promise((resolve) => this.#socket.once('close', () => resolve()))
   }
 
   /** The start of the text that the node has written since its last newline. */
   get unfinished(): string {
     return this.#partial.toString('utf8', 0, Math.min(this.#length, PREVIEW_BYTES))
+  }
+
+  expectEnd(): void {
+    this.#socket.expectEnd()
   }
 
   close(): void {

@@ -3,16 +3,18 @@
  * fails, and shell scripts do that. Node.js has no `pipe(2)`, so these are FIFOs, which are unlinked as soon as both ends are open.
  */
 import { execFile } from 'node:child_process'
-import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs'
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs'
 import { Socket, type SocketConstructorOpts } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { REPORTS_END_OF_FIFO } from '../../util/io/macos.ts'
 
 const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants
 /** The capacity of a pipe on Linux, and so the most that one read returns. */
 export const PIPE_BYTES = 64 * 1024
+const END_POLL_MS = 1
 
 type Descriptors = readonly [stdin: number, stdout: number, stderr: number]
 
@@ -65,10 +67,48 @@ async function openIn(parent: string, count: number): Promise<NodePipes[]> {
  * Reads a pipe into one reused buffer, so `onChunk` must copy what it keeps beyond the next read. If `onChunk` returns false, reading stops
  * until `resume()`. The socket emits `close` at the end of the stream.
  */
-export function readPipe(descriptor: number, onChunk: (chunk: Buffer) => boolean): Socket {
-  const buffer = Buffer.allocUnsafeSlow(PIPE_BYTES)
-  const onread = { buffer, callback: (length: number) => onChunk(buffer.subarray(0, length)) }
-  const socket = new Socket({ fd: descriptor, readable: true, writable: false, onread } as SocketConstructorOpts)
-  // A read error closes the socket, like the end of the stream.
-  return socket.on('error', () => {}).on('end', () => socket.destroy())
+export class PipeReader extends Socket {
+  readonly #descriptor: number
+  readonly #buffer: Buffer
+  readonly #onChunk: (chunk: Buffer) => boolean
+  #wantsChunk = true
+
+  constructor(descriptor: number, onChunk: (chunk: Buffer) => boolean) {
+    const buffer = Buffer.allocUnsafeSlow(PIPE_BYTES)
+    const onread = { buffer, callback: (length: number): boolean => this.#deliver(length) }
+    super({ fd: descriptor, readable: true, writable: false, onread } as SocketConstructorOpts)
+    this.#descriptor = descriptor
+    this.#buffer = buffer
+    this.#onChunk = onChunk
+    // A read error closes the socket, like the end of the stream.
+    this.on('error', () => {}).on('end', () => this.destroy())
+  }
+
+  override resume(): this {
+    this.#wantsChunk = true
+    return super.resume()
+  }
+
+  /** Call this when the writer has exited. Where the system reports no end of a FIFO, non-blocking reads then find it. */
+  expectEnd(): void {
+    if (REPORTS_END_OF_FIFO || this.destroyed) return
+    const length = this.#wantsChunk ? this.#readNow() : null
+    if (length === 0) this.destroy()
+    else if (length !== null && !this.#deliver(length)) this.pause()
+    setTimeout(() => this.expectEnd(), END_POLL_MS)
+  }
+
+  /** Returns null if the read fails, as it does with EAGAIN while an empty pipe still has a writer. */
+  #readNow(): number | null {
+    try {
+      return readSync(this.#descriptor, this.#buffer)
+    } catch {
+      return null
+    }
+  }
+
+  #deliver(length: number): boolean {
+    this.#wantsChunk = this.#onChunk(this.#buffer.subarray(0, length))
+    return this.#wantsChunk
+  }
 }

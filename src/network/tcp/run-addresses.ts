@@ -7,6 +7,7 @@ import { createServer, type Server } from 'node:net'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { requireLinuxForServers } from '../../util/io/macos.ts'
 import { listen } from './listen.ts'
 import { readSocketTable } from './socket-table.ts'
 
@@ -44,9 +45,7 @@ export class RunAddresses {
    * all users, and the kernel frees it when the lab dies.
    */
   static async claim(firstTry = FIRST_BLOCK + randomInt(BLOCKS)): Promise<RunAddresses> {
-    if (process.platform !== 'linux') {
-      throw new EnvironmentFailure('real servers need Linux, where all of 127.0.0.0/8 is local. Use a Linux container or virtual machine')
-    }
+    requireLinuxForServers()
     const listeners = (await readSocketTable().catch(() => [])).filter(({ state }) => state === 'listening')
     for (let tried = 0; tried < BLOCKS; tried++) {
       const block = FIRST_BLOCK + ((firstTry - FIRST_BLOCK + tried) % BLOCKS)

@@ -1,9 +1,10 @@
 /** Ends a node process when the lab dies. The node first kills the other nodes, since a paused one cannot notice the lab's death. */
 import { processState } from '../../util/io/process-identity.ts'
+import { PROC_FOLDER } from '../../util/io/procfs.ts'
 
 interface Sibling {
   readonly pid: number
-  /** The process's start time when the lab reported its pid; null if the system does not provide it. */
+  /** The process's start time when the lab reported its pid; null without /proc, since running `ps` would stall the node. */
   readonly start: string | null
 }
 
@@ -22,14 +23,14 @@ export class OrphanGuard {
     this.#siblings = pids.flatMap((pid) => {
       const cached = byPid.get(pid)
       if (cached !== undefined) return [cached]
-      const state = pid === process.pid ? { alive: false as const } : processState(pid)
+      const state = pid === process.pid ? { alive: false as const } : processState(pid, PROC_FOLDER)
       return state.alive ? [{ pid, start: state.start }] : []
     })
   }
 
   #killSiblingsAndExit(): void {
     for (const { pid, start } of this.#siblings) {
-      const state = processState(pid)
+      const state = processState(pid, PROC_FOLDER)
       // Skip a process that has exited, or whose pid now belongs to another process (the start time differs).
       if (!state.alive || state.start !== start) continue
       try {

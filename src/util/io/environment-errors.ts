@@ -14,7 +14,12 @@ export class EnvironmentFailure extends Error {
 
 /** A server's program, such as etcd, is not installed. `splitbrain run` skips the labs that need it. */
 export class ProgramNotInstalled extends EnvironmentFailure {
-  static override readonly name = 'ProgramNotInstalled'
+  static override readonly name: string = 'ProgramNotInstalled'
+}
+
+/** Real servers cannot run on this operating system. Their labs are skipped, like those of a missing program. */
+export class NeedsLinux extends ProgramNotInstalled {
+  static override readonly name = 'NeedsLinux'
 }
 
 /** A node exited before it was ready. `why` is the reason that the node gave for stopping, or else how its process exited. */

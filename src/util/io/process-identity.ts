@@ -2,11 +2,12 @@
 import { readlinkSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { hostname } from 'node:os'
+import { bootSessionId } from './macos.ts'
 import { processStat, procPath, readProc } from './procfs.ts'
 
 export type ProcessState =
   | { readonly alive: false }
-  /** A running process. `start` is its start time in clock ticks since boot, as text; null if the system does not provide it. */
+  /** A running process. `start` is its start time as text; null if the system does not provide it. */
   | { readonly alive: true; readonly start: string | null }
 
 /** Returns whether a process is alive, and its start time. A zombie counts as dead, since it holds no resources. */
@@ -43,8 +44,8 @@ function describePidNamespace(): string {
   try {
     return `${readProc('sys/kernel/random/boot_id')} ${readlinkSync(procPath('self/ns/pid'))}`
   } catch {
-    // Fall back to the host name, since the boot id and pid namespace are available only on Linux.
-    return hostname()
+    // Only Linux has pid namespaces. The host name is the last resort, because it can change.
+    return bootSessionId() ?? hostname()
   }
 }
 

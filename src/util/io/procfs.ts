@@ -1,9 +1,10 @@
-/** Reads process information from Linux's /proc. Other systems and some containers have none, so callers must handle null. */
+/** Reads process information from Linux's /proc, or from `ps` on macOS. Some containers have neither, so callers must handle null. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { currentPsTable, IS_MACOS, type PsTable, psRowOf, sampledPsTable } from './macos.ts'
 
 /** Where /proc is read from. Tests set `SPLITBRAIN_PROC` to a missing folder, to simulate a system without /proc. */
-const PROC_FOLDER = process.env.SPLITBRAIN_PROC ?? '/proc'
+export const PROC_FOLDER = process.env.SPLITBRAIN_PROC ?? '/proc'
 
 export function procPath(name: string): string {
   return join(PROC_FOLDER, name)
@@ -29,14 +30,15 @@ export function residentBytes(): number {
 export interface ProcessStat {
   /** The state letter: `R` running, `S` and `D` waiting, `T` stopped, `Z` zombie. */
   readonly state: string
-  /** The start time in clock ticks since boot, as text. */
+  /** The start time as text, in the system's own unit. */
   readonly start: string
   /** Processor time, user and system, in ticks. */
   readonly cpuTicks: number
 }
 
-/** Reads a process's state, start time and CPU time. Returns null if the process is gone or /proc is unavailable. */
-export function processStat(pid: number, folder = PROC_FOLDER): ProcessStat | null {
+/** Reads a process's state, start time and CPU time. Returns null if the process is gone or unknown. With `folder`, only that is read. */
+export function processStat(pid: number, folder?: string): ProcessStat | null {
+  if (IS_MACOS && folder === undefined) return psRowOf(pid)
   const stat = readProc(`${pid}/stat`, folder)
   if (stat === null) return null
   // The command name in parentheses may contain spaces, so split only the text after it. In proc(5), field 3 is the state, 14 and 15 are
@@ -56,15 +58,26 @@ export function listProcIds(folder: string): number[] {
 }
 
 /** Returns these processes and their descendants, parents first. The search ends once it has found more than `limit`. */
-export function withDescendants(roots: readonly number[], limit = Number.POSITIVE_INFINITY): number[] {
+export function withDescendants(roots: readonly number[], limit = Number.POSITIVE_INFINITY, table = currentPsTable()): number[] {
   const pids = new Set(roots)
   for (const pid of pids) {
     if (pids.size > limit) break
-    // Linux lists a child under the thread that forked it.
-    for (const thread of listProcIds(`${pid}/task`))
-      for (const child of readProc(`${pid}/task/${thread}/children`)?.match(/\d+/g) ?? []) pids.add(Number(child))
+    for (const child of childrenOf(pid, table)) pids.add(child)
   }
   return [...pids]
+}
+
+function childrenOf(pid: number, table: PsTable | null): number[] {
+  if (table !== null) return [...table.keys()].filter((child) => table.get(child)?.parent === pid)
+  // Linux lists a child under the thread that forked it.
+  const lists = listProcIds(`${pid}/task`).map((thread) => readProc(`${pid}/task/${thread}/children`))
+  return lists.flatMap((list) => list?.match(/\d+/g) ?? []).map(Number)
+}
+
+/** Returns a process's resident memory, or only its anonymous part. `ps` reports only the whole. */
+export function residentKb(pid: number, field: 'VmRSS' | 'RssAnon', table: PsTable | null): number {
+  if (table !== null) return table.get(pid)?.rssKb ?? 0
+  return Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readProc(`${pid}/status`) ?? '')?.[1] ?? 0)
 }
 
 export interface ProcessUsage {
@@ -77,15 +90,16 @@ const TICK_US = 10_000
 /** Bounds the cost of reading a program that forks without end. */
 const MAX_TREE_PROCESSES = 16
 
-/** Sums the usage of a process and its descendants, such as a wrapper script and its program. Returns null if /proc lacks the process. */
+/** Sums the usage of a process and its descendants, such as a wrapper script and its program. Returns null if the process is unknown. */
 export function processTreeUsage(root: number): ProcessUsage | null {
+  const table = sampledPsTable()
   let rssKb = 0
   let ticks = 0
-  for (const pid of withDescendants([root], MAX_TREE_PROCESSES).slice(0, MAX_TREE_PROCESSES)) {
-    const stat = processStat(pid)
+  for (const pid of withDescendants([root], MAX_TREE_PROCESSES, table).slice(0, MAX_TREE_PROCESSES)) {
+    const stat = table === null ? processStat(pid) : (table.get(pid) ?? null)
     if (stat === null && pid === root) return null
     ticks += stat?.cpuTicks ?? 0
-    rssKb += Number(/^VmRSS:\s*(\d+)/m.exec(readProc(`${pid}/status`) ?? '')?.[1] ?? 0)
+    rssKb += residentKb(pid, 'VmRSS', table)
   }
   return { rssBytes: rssKb * 1024, cpuUs: ticks * TICK_US }
 }

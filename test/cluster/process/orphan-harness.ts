@@ -1,9 +1,8 @@
-/** Runs a lab in a separate process, so that tests can kill it and look for orphaned processes. */
-import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { processesOf } from '../../platform.ts'
 import { type Started, start } from '../../start.ts'
 import { scratchDir } from '../stub-cluster.ts'
 import { isAlive } from '../wait-until.ts'
@@ -43,18 +42,7 @@ export function startLab(program: string): LabProcess {
   return { process: lab, runDir, ready }
 }
 
-/** Returns the lab's surviving nodes: other live processes with the run folder in their command line. Needs /proc. */
+/** Returns the lab's surviving nodes: other live processes with the run folder in their command line. */
 export function leftBehind({ runDir, process: lab }: LabProcess): number[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name) && Number(name) !== lab.pid && commandLine(name).includes(runDir))
-    .map(Number)
-    .filter(isAlive)
-}
-
-function commandLine(pid: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-  } catch {
-    return ''
-  }
+  return processesOf(runDir).filter((pid) => pid !== lab.pid && isAlive(pid))
 }

@@ -163,7 +163,7 @@ describe('the socket folder', () => {
     expect(existsSync(join(folder, 'notes.txt'))).toBe(true)
   })
 
-  it('works on Linux even if its path exceeds the socket path limit', async () => {
+  it.runIf(process.platform === 'linux')('works on Linux even if its path exceeds the socket path limit', async () => {
     const dashboard = await openDashboardEndpoint(lab(), join(folder, 'd'.repeat(100)))
     const [socket] = liveSockets(join(folder, 'd'.repeat(100)))
     const heard: string[] = []

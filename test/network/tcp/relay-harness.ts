@@ -8,6 +8,7 @@ import { onTestFinished, vi } from 'vitest'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import { listen } from '../../../src/network/tcp/listen.ts'
 import { TcpRelay } from '../../../src/network/tcp/tcp-relay.ts'
+import { skipUnlessLinux } from '../../platform.ts'
 
 export const until = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { interval: 2, timeout: 10_000 })
 
@@ -35,6 +36,7 @@ export class Peer {
 
 export async function openRelay() {
   const warnings: string[] = []
+  skipUnlessLinux('the relay uses all of 127.0.0.0/8')
   const relay = await TcpRelay.open({ seed: 'test', nowMs: () => performance.now(), onWarning: (text) => warnings.push(text) })
   onTestFinished(() => relay.close())
   const port = await relay.addresses.freePort(17_000)

@@ -1,6 +1,7 @@
-/** Samples a process and its descendants: their memory, their number, and how long their threads were kept from a CPU. Linux only. */
+/** Samples a process and its descendants: their memory, their number, and on Linux how long their threads were kept from a CPU. */
 import { runQueueWaitMs, watchThrottling } from '../../../util/io/cpu-wait.ts'
-import { listProcIds, readProc, withDescendants } from '../../../util/io/procfs.ts'
+import { sampledPsTable } from '../../../util/io/macos.ts'
+import { listProcIds, residentKb, withDescendants } from '../../../util/io/procfs.ts'
 
 export const MAX_PROCESSES = 256
 
@@ -27,14 +28,15 @@ export class UsageMeter {
   }
 
   sample(): { readonly processes: number; readonly memoryMb: number } {
-    const pids = withDescendants([this.#root], MAX_PROCESSES)
+    const table = sampledPsTable()
+    const pids = withDescendants([this.#root], MAX_PROCESSES, table)
     const totals = new Map<number, number>()
     const waitedMs = new Map<number, number>()
     let [memoryKb, longestMs] = [0, 0]
     for (const pid of pids) {
       const isLab = this.#isRootOurs && pid === this.#root
       // Anonymous memory leaves out the program and its libraries, which all nodes share.
-      if (!isLab) memoryKb += Number(/^RssAnon:\s*(\d+)/m.exec(readProc(`${pid}/status`) ?? '')?.[1] ?? 0)
+      if (!isLab) memoryKb += residentKb(pid, 'RssAnon', table)
       for (const thread of isLab ? [pid] : listProcIds(`${pid}/task`)) {
         const total = runQueueWaitMs(`${pid}/task/${thread}`) ?? 0
         const ms = total - (this.#totals.get(thread) ?? 0)
