@@ -169,6 +169,26 @@ export class NetworkPlan {
     for (const impairments of this.#impairments.values()) impairments.clear()
   }
 
+  /** Returns a plan with the same endpoints, and only the user's faults. */
+  copyUserFaults(): NetworkPlan {
+    const copy = new NetworkPlan()
+    copy.#endpoints.push(...this.#endpoints)
+    copy.restoreUserFaults(this)
+    return copy
+  }
+
+  /** Replaces the user's faults with those in `saved`. The faults of other owners remain. */
+  restoreUserFaults(saved: NetworkPlan): void {
+    const isUsers = ({ owner }: { readonly owner: string }): boolean => owner === USER
+    this.healOwnedBy(USER)
+    this.#partition = saved.#partition
+    this.#isolated.push(...saved.#isolated.filter(isUsers))
+    this.#cuts.push(...saved.#cuts.filter(isUsers))
+    this.#disconnections.push(...saved.#disconnections.filter(isUsers))
+    this.#holds = [...saved.#holds]
+    this.#impairments.set(USER, saved.#impairments.get(USER)?.copy() ?? new LinkImpairments())
+  }
+
   rules(from: EndpointId, to: EndpointId): LinkRules {
     if (isExempt(from, to)) return OPEN_LINK
     const { cut, hold } = this.#blockState(from, to)

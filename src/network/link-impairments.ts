@@ -73,6 +73,12 @@ export class LinkImpairments {
     })
   }
 
+  copy(): LinkImpairments {
+    const copy = new LinkImpairments()
+    copy.#list = [...this.#list]
+    return copy
+  }
+
   clear(): void {
     this.#list = []
   }

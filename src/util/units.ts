@@ -4,15 +4,21 @@
  */
 
 const DAY_MS = 86_400_000
-const DURATION = /^(\d+(?:\.\d+)?)(ms|s|m)$/
-const DURATION_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000 }
+const DURATION = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/
+const DURATION_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 
-/** Parses a duration such as `250ms`, `1.5s` or `2m` to milliseconds, with microsecond precision. Null for more than a day. */
+/** Parses a duration such as `250ms`, `1.5s`, `2m` or `1h` to milliseconds, with microsecond precision. Null for more than a day. */
 export function parseDuration(text: string): number | null {
   const match = DURATION.exec(text)
   if (match === null) return null
   const ms = round(Number(match[1]) * (DURATION_MS[match[2] ?? ''] ?? 0), 3)
   return ms <= DAY_MS ? ms : null
+}
+
+/** Returns the error for a duration or clock jump that is well formed but too long; otherwise undefined. */
+export function durationLimitError(text: string): string | undefined {
+  const unsigned = text.replace(/^[+-]/, '')
+  return DURATION.test(unsigned) && parseDuration(unsigned) === null ? `"${text}" is too long; the limit is 24h` : undefined
 }
 
 export function formatDuration(ms: number): string {
@@ -34,7 +40,7 @@ export interface DurationRange {
 
 /** Parses `300-600`, `300-600ms`, `300ms-600ms` or `1s-2s`. The default unit is milliseconds, and the bounds may be equal. */
 export function parseDurationRange(text: string): DurationRange | null {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m)?-(\d+(?:\.\d+)?)(ms|s|m)?$/.exec(text)
+  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?-(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text)
   if (match === null) return null
   const highUnit = match[4] ?? match[2] ?? 'ms'
   const lowMs = parseDuration(`${match[1]}${match[2] ?? highUnit}`)

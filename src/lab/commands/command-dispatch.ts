@@ -16,7 +16,9 @@ import { executeNetwork } from './faults/network-commands.ts'
 import { afterRetransmissions, withPacketLossNote } from './faults/packet-loss.ts'
 import { executeProcess } from './faults/process-commands.ts'
 import { executeRecover } from './faults/recover-command.ts'
+import { executeUndo } from './faults/undo-command.ts'
 import { executeInspection } from './inspection-commands.ts'
+import { executeKeys } from './keys-command.ts'
 import { executeMembership } from './membership/membership-commands.ts'
 import { executeModeCommand } from './mode-commands.ts'
 import { executeTime } from './scheduling-commands.ts'
@@ -66,6 +68,8 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
       return afterRetransmissions(scope, await executeChaos(scope, command, (line) => lab.typeAs('chaos', line)))
     case 'load':
       return executeLoad(scope, command)
+    case 'undo':
+      return afterRetransmissions(scope, await executeUndo(scope))
     case 'recover':
       return afterRetransmissions(scope, await executeRecover(scope))
     case 'wait':
@@ -90,6 +94,8 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'check':
     case 'report':
       return executeInspection(scope, command)
+    case 'keys':
+      return executeKeys(scope, command.prefix)
     case 'let':
     case 'expect':
     case 'always':

@@ -295,7 +295,7 @@ export type DisturbanceCommand =
           }
         | { readonly kind: 'stop' }
     }
-  | { readonly name: 'recover' }
+  | { readonly name: 'recover' | 'undo' }
   /**
    * A null `nodes` or `mode` keeps the current node count or mode. `settings` are overrides, including `preset`, `seed`, `sync` and `bug`.
    */
@@ -378,7 +378,13 @@ export interface ExecCommand {
   readonly timeoutMs: number
 }
 
+export interface KeysCommand {
+  readonly name: 'keys'
+  readonly prefix: string
+}
+
 export type CommandBody =
+  | KeysCommand
   | ExecCommand
   | LieCommand
   | DataCommand

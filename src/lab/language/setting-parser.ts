@@ -20,7 +20,7 @@ import {
 } from '../../util/units.ts'
 import type { SettingChange } from './command-ast.ts'
 import type { ProtocolLookup } from './parse-context.ts'
-import { type ParseOutcome, reject, tryParse } from './parser/parse-errors.ts'
+import { type ParseOutcome, reject, rejectIfDurationTooLong, tryParse } from './parser/parse-errors.ts'
 import { nearestWord } from './spelling-suggestions.ts'
 
 export type Setting = SettingSpec
@@ -180,6 +180,7 @@ function normalise(setting: Setting, value: string, column: number): string {
       return String(checkRange(bounds, parseNumber(value), value, column, 'a number', String))
     }
     case 'duration':
+      rejectIfDurationTooLong(value, column)
       return `${checkRange(setting, parseDuration(value), value, column, 'a duration like 250ms or 3s', formatDuration)}ms`
     case 'counts':
     case 'durations': {

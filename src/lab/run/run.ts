@@ -43,6 +43,7 @@ import { SceneTracker } from './recording/view-model-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
+import { UndoStack } from './undo-stack.ts'
 
 /** If the lab stalls for this long, it is competing for CPU and not merely busy, so the priority of the node processes is lowered. */
 const LONG_STALL_MS = 200
@@ -72,6 +73,7 @@ export class Run implements RunPort {
   judged = false
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
+  readonly undoStack = new UndoStack()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
   /** The clock skew or disk delay that chaos injected on each node, and the value that it replaced. */

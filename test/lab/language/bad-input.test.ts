@@ -10,7 +10,9 @@ describe('bad input', () => {
     // Commands.
     ['kil n1', 'column 1: unknown command kil. Did you mean kill?'],
     ['KILL n1', 'column 1: unknown command KILL. Did you mean kill?'],
-    ['flurble', 'column 1: unknown command flurble'],
+    ['flurble', 'column 1: unknown command flurble; type help for a list'],
+    ['unpowercut n1', 'column 1: unknown command unpowercut; type help for a list'],
+    ['top', 'column 1: unknown command top. Did you mean splitbrain top, in another terminal?'],
     ['| n1', 'column 1: a line begins with a command, not with |'],
     ['city=Oslo', 'column 1: a line begins with a command, not with city=Oslo. Did you mean put city Oslo?'],
     ['heartbeat=50ms', 'column 1: a line begins with a command, not with heartbeat=50ms. Did you mean set heartbeat=50ms?'],
@@ -88,7 +90,10 @@ describe('bad input', () => {
     // Time.
     ['wait', 'column 5: a duration is missing: wait T'],
     ['wait 3', 'column 6: "3" is no duration; write 250ms, 3s or 2m'],
-    ['wait 3h', 'column 6: "3h" is no duration; write 250ms, 3s or 2m'],
+    ['wait 25h', 'column 6: "25h" is too long; the limit is 24h'],
+    ['clock n1 +2000m', 'column 10: "+2000m" is too long; the limit is 24h'],
+    ['sleep n1 for=25h', 'column 14: "25h" is too long; the limit is 24h'],
+    ['wait 3d', 'column 6: "3d" is no duration; write 250ms, 3s or 2m'],
     ['at kill n1', 'column 4: here stands a duration: 250ms, 3s or 2m'],
     ['at 3s', 'column 6: a command is missing: at T CMD'],
     ['at 3s quit', 'column 7: at cannot run quit'],
@@ -138,6 +143,12 @@ describe('bad input', () => {
     ['drop 10%', 'link A | B loss=10%'],
     ['slow n1', 'link A | B delay=50ms, or speed 1/20'],
     ['history', 'ops'],
+    ['revive n1', 'restart'],
+    ['leader', 'status'],
+    ['unpartition', 'heal'],
+    ['elect n2', 'transfer'],
+    ['latency 200ms', 'link A | B delay=200ms'],
+    ['mode dynamo', 'reset mode=NAME'],
   ])('%s, a command of other tools, gets a suggestion of the equivalent', (line, habit) => {
     expect(refused(line)).toBe(`column 1: unknown command ${line.split(' ')[0]}. Did you mean ${habit}?`)
     expect(() => parsed(habit.replace('A | B', 'n1 | n2').replace(/^(kill|sleep|wake|restart|del)$/, '$1 n1'))).not.toThrow(

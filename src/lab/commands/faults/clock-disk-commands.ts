@@ -8,6 +8,8 @@ import type { Run } from '../../run/run.ts'
 import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal, value } from '../command-outcome.ts'
 import { faultRecord } from './fault-classification.ts'
+import { HALT_TIMEOUT_MS } from './recover-command.ts'
+import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
 type ClockCommand = Extract<DisturbanceCommand, { name: 'clock' }>
 type DiskCommand = Extract<DisturbanceCommand, { name: 'disk' }>
@@ -18,6 +20,7 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   const { run } = scope
   const { ids } = await resolveNodes(scope, command.nodes)
   const names = ids.join(' ')
+  const before = new Map(ids.map((id) => [id, usersClockFault(run, id)]))
   for (const id of ids) {
     const current = run.cluster.clockOf(id)
     const wanted = changedClockFault(current, command.change)
@@ -28,6 +31,16 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   if (command.change.kind === 'ok')
     return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'true again'}`)
   rememberLastTargets(scope, ids)
+  recordNodeFault(scope, {
+    text: `clock ${names} ${command.change.kind}`,
+    ids,
+    stateOf: (id) => usersClockFault(run, id),
+    async reverse(affected) {
+      for (const id of affected) run.cluster.setClock([id], before.get(id) ?? NO_CLOCK_FAULT)
+      run.recordFault(faultRecord('undo', affected, `clock ${affected.join(' ')}`))
+      return `restored the previous clock of ${affected.join(' ')}`
+    },
+  })
   return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
 }
 
@@ -41,6 +54,22 @@ function layerChaosValue({ chaosOverrides: chaosBends }: Run, target: string, cu
   if (wanted === 0) return before?.injected === current ? before.previous : current
   chaosBends.set(target, { previous: current, injected: wanted })
   return wanted
+}
+
+/** Returns the value that chaos has replaced with `current`, or else `current`. */
+function withoutChaos({ chaosOverrides }: Run, target: string, current: number): number {
+  const override = chaosOverrides.get(target)
+  return override?.injected === current ? override.previous : current
+}
+
+function usersClockFault(run: Run, id: EndpointId): ClockFault {
+  const fault = run.cluster.clockOf(id)
+  return { ...fault, skewMs: withoutChaos(run, `clock ${id}`, fault.skewMs) }
+}
+
+function usersDiskFault(run: Run, id: EndpointId): DiskFault {
+  const fault = run.cluster.diskOf(id)
+  return { ...fault, slowMs: withoutChaos(run, `disk ${id}`, fault.slowMs) }
 }
 
 function changedClockFault(current: ClockFault, change: ClockCommand['change']): ClockFault {
@@ -67,7 +96,7 @@ export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCo
   }
   const text =
     change.kind === 'flip' || change.kind === 'truncate' || change.kind === 'restore'
-      ? await run.turns.runExclusive(ids, () => damageFiles(run, ids, change))
+      ? await run.turns.runExclusive(ids, () => damageFiles(scope, ids, change))
       : changeDisks(scope, ids, change)
   run.recordFault(faultRecord('disk', ids, `${names} ${change.kind}`))
   if (change.kind !== 'ok') rememberLastTargets(scope, ids)
@@ -76,7 +105,10 @@ export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCo
 
 function changeDisks(scope: CommandScope, ids: readonly EndpointId[], change: DeviceChange): string {
   const names = ids.join(' ')
+  const reverse = diskRestorer(scope, ids)
   for (const id of ids) applyDiskChange(scope, id, change)
+  if (change.kind !== 'ok')
+    recordNodeFault(scope, { text: `disk ${names} ${change.kind}`, ids, stateOf: (id) => usersDiskFault(scope.run, id), reverse })
   switch (change.kind) {
     case 'ok':
       return `the disks of ${names} ${scope.author === 'chaos' ? 'are as others left them' : repairText(scope.run, ids)}`
@@ -88,6 +120,28 @@ function changeDisks(scope: CommandScope, ids: readonly EndpointId[], change: De
   }
 }
 
+/** Returns a function that restores the present state of the disks, and restarts the nodes that have halted since. */
+function diskRestorer({ run, session }: CommandScope, ids: readonly EndpointId[]): (ids: readonly EndpointId[]) => Promise<string> {
+  const { cluster } = run
+  const isDead = (id: EndpointId): boolean => run.processViews().some((view) => view.id === id && view.state === 'dead')
+  const before = new Map(ids.map((id) => [id, usersDiskFault(run, id)]))
+  const deadBefore = ids.filter(isDead)
+  return async (affected) => {
+    const failing = affected.filter((id) => cluster.diskOf(id).full || cluster.diskOf(id).fail)
+    for (const id of affected) cluster.setDisk([id], before.get(id) ?? NO_DISK_FAULT)
+    run.recordFault(faultRecord('undo', affected, `disk ${affected.join(' ')}`))
+    // A node may be halting on a disk error right now, so wait until it answers or exits.
+    await Promise.all(failing.map((id) => cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
+    const halted = failing.filter((id) => isDead(id) && !deadBefore.includes(id))
+    const restored = `restored the previous disk state of ${affected.join(' ')}`
+    if (halted.length === 0) return restored
+    session.noteUsed('restart')
+    await cluster.restart(halted)
+    run.recordFault(faultRecord('restart', halted))
+    return `${restored}, and restarted ${halted.join(' ')}`
+  }
+}
+
 function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {
   const flipped = ids.filter((id) => cluster.fileDamageOf(id) === 'flip').join(' ')
   if (flipped !== '') return `work, but that does not repair the flipped bit in the log of ${flipped}; only wipe ${flipped} does`
@@ -96,7 +150,8 @@ function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {
 }
 
 /** Damages each node's files, and says how. The caller must hold the nodes' locks, so that none restarts before the damage is recorded. */
-async function damageFiles(run: Run, ids: readonly EndpointId[], fault: FileFault): Promise<string> {
+async function damageFiles(scope: CommandScope, ids: readonly EndpointId[], fault: FileFault): Promise<string> {
+  const { run } = scope
   const names = ids.join(' ')
   // The lab knows which part of its own log is synced, so it can damage that part while the node runs.
   const isOwnLog = run.mode.driver === undefined && fault.kind === 'flip' && fault.file === null && fault.byte === null
@@ -106,6 +161,7 @@ async function damageFiles(run: Run, ids: readonly EndpointId[], fault: FileFaul
         .then(() => `flipped one bit in the log of ${names}; it shows at the next restart, and wipe is the only cure`)
     : `${(await run.cluster.damageFiles(ids, fault)).join('; ')}; next: restart ${names}`
   for (const id of ids) run.damaged.set(id, `disk ${fault.kind}`)
+  recordForUndo(scope, { text: `disk ${names} ${fault.kind}`, whyIrreversible: 'the files are permanently changed' })
   return text
 }
 

@@ -26,6 +26,7 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
     case 'release':
     case 'honest':
     case 'recover':
+    case 'undo':
       return 'undone'
     case 'disk':
       if (command.change.kind === 'files' || command.change.kind === 'snapshot') return null
@@ -70,6 +71,7 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
     case 'log':
     case 'stderr':
     case 'peek':
+    case 'keys':
     case 'before':
     case 'offset':
     case 'check':
@@ -95,6 +97,7 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
 export function resolvedFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
   // Use the command as entered, because the history's record of these faults omits their amount (such as the delay).
   if (command.name === 'clock' || command.name === 'disk' || command.name === 'link') return command.text
+  if (command.name === 'undo') return recorded[0]?.text ?? command.text
   return recorded.findLast(({ kind }) => kind === command.name)?.text ?? command.text
 }
 

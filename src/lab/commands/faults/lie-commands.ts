@@ -3,6 +3,7 @@ import type { LieCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
 import { faultRecord } from './fault-classification.ts'
+import { recordNodeFault } from './undo-command.ts'
 
 export async function executeLie(scope: CommandScope, command: LieCommand): Promise<CommandOutcome> {
   const { run } = scope
@@ -18,7 +19,24 @@ export async function executeLie(scope: CommandScope, command: LieCommand): Prom
   const helper = ids.find((id) => !run.cluster.ids.includes(id))
   if (helper !== undefined) return refused(`only nodes can lie, and ${helper} is not one`)
   const names = ids.join(' ')
+  const lieOf = (id: string): string | undefined => run.views().find((view) => view.id === id)?.lie
+  const before = new Map(ids.map((id) => [id, lieOf(id)]))
   for (const id of ids) run.setLie(id, command.how)
+  recordNodeFault(scope, {
+    text: `lie ${names} ${command.how}`,
+    ids,
+    stateOf: lieOf,
+    async reverse(liars) {
+      scope.session.noteUsed('honest')
+      for (const id of liars) {
+        const lie = before.get(id)
+        run.setLie(id, lie ?? null)
+        run.recordFault(lie === undefined ? faultRecord('honest', [id]) : faultRecord('lie', [id], `${id} ${lie}`))
+      }
+      await run.refresh()
+      return `restored the previous behaviour of ${liars.join(' ')}`
+    },
+  })
   run.recordFault(faultRecord('lie', ids, `${names} ${command.how}`))
   rememberLastTargets(scope, ids)
   // A node that has answered a later query has received the lie, so the next command cannot overtake it.

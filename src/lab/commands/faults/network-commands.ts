@@ -1,9 +1,11 @@
 /** Executes network fault commands such as `partition`: updates the set of link faults, then applies it to the relay at once. */
 import type { Fault } from '../../../history/event-types.ts'
+import type { NetworkPlan } from '../../../network/fault-plan.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { faultRecord } from './fault-classification.ts'
+import { classifyFaultChange, faultRecord } from './fault-classification.ts'
+import { recordNetworkFault } from './undo-command.ts'
 
 export async function executeNetwork(scope: CommandScope, command: NetworkCommand): Promise<CommandOutcome> {
   const { run } = scope
@@ -11,40 +13,35 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
   switch (command.name) {
     case 'partition': {
       const fault = await partition(scope, command.shape)
-      await run.applyNetwork(fault)
       return ok(`${fault.text}; undo: heal`)
     }
     case 'isolate': {
       const { ids } = await resolveNodes(scope, command.nodes)
       for (const id of ids) await ensureClient(scope, id)
-      run.plan.isolate(ids, scope.author)
+      await inject(scope, faultRecord('isolate', ids), () => run.plan.isolate(ids, scope.author))
       rememberLastTargets(scope, ids)
-      await run.applyNetwork(faultRecord('isolate', ids))
       return ok(`isolated ${ids.join(' ')}; undo: heal`)
     }
     case 'cut': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      run.plan.cut(as, bs, command.link.oneWay, scope.author)
-      await run.applyNetwork(faultRecord('cut', [...as, ...bs], text))
+      await inject(scope, faultRecord('cut', [...as, ...bs], text), () => run.plan.cut(as, bs, command.link.oneWay, scope.author))
       const stallsBoth = command.link.oneWay && run.mode.faults?.transport === 'tcp'
       return ok(`cut ${text}${stallsBoth ? '; both directions stall, because TCP needs acknowledgements' : ''}; undo: heal`)
     }
     case 'disconnect': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      run.plan.disconnect(as, bs, scope.author)
-      await run.applyNetwork(faultRecord('disconnect', [...as, ...bs], text))
+      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), () => run.plan.disconnect(as, bs, scope.author))
       return ok(`disconnected ${text}; undo: heal`)
     }
     case 'hold': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      run.plan.hold(as, bs, command.link.oneWay)
-      await run.applyNetwork(faultRecord('hold', [...as, ...bs], text))
+      await inject(scope, faultRecord('hold', [...as, ...bs], text), () => run.plan.hold(as, bs, command.link.oneWay))
       return ok(`holding ${text}; undo: release`)
     }
     case 'release': {
       // Release the held datagrams first, to get their count. Updating the link faults would also deliver them, but without counting them.
       const { passed = 0, ...dropped } = await run.network.release()
-      run.plan.clearHolds()
+      repair(scope, (plan) => plan.clearHolds())
       await run.applyNetwork(faultRecord('release'))
       const lost = Object.entries(dropped).map(([why, count]) => `; dropped ${count} (${why})`)
       return ok(`delivered ${passed} held ${run.mode.faults?.transport === 'tcp' ? 'chunks of data' : 'datagrams'}${lost.join('')}`)
@@ -56,10 +53,29 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
   }
 }
 
+const REPAIR_COMMANDS: Readonly<Record<string, string>> = { hold: 'release', link: 'link' }
+
+async function inject(scope: CommandScope, fault: Fault, changePlan: () => void): Promise<void> {
+  const before = scope.run.plan.copyUserFaults()
+  changePlan()
+  recordNetworkFault(scope, fault.text, before, REPAIR_COMMANDS[fault.kind] ?? 'heal')
+  await scope.run.applyNetwork(fault)
+}
+
+function repair({ run }: CommandScope, change: (plan: NetworkPlan) => void): void {
+  change(run.plan)
+  run.undoStack.repairNetwork((saved) => {
+    // The repair may name an endpoint that is newer than the saved state.
+    for (const id of run.plan.endpoints) saved.addEndpoint(id)
+    change(saved)
+  })
+}
+
 /** Executes `heal`. When issued by chaos, it removes only chaos's own partitions and blocked links, not the user's. */
-async function heal({ run, author }: CommandScope): Promise<CommandOutcome> {
+async function heal(scope: CommandScope): Promise<CommandOutcome> {
+  const { run, author } = scope
   if (author === 'chaos') run.plan.healOwnedBy('chaos')
-  else run.plan.heal()
+  else repair(scope, (plan) => plan.heal())
   await run.applyNetwork(faultRecord('heal'))
   if (author === 'chaos') return ok('its own cuts are mended')
   const left = run.plan.describe()
@@ -69,26 +85,33 @@ async function heal({ run, author }: CommandScope): Promise<CommandOutcome> {
 async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { name: 'partition' }>['shape']): Promise<Fault> {
   const { run } = scope
   if (shape.kind === 'named') {
-    run.plan.partitionAs(shape.topology, run.cluster.ids)
-    return faultRecord('partition', [], shape.topology)
+    const fault = faultRecord('partition', [], shape.topology)
+    await inject(scope, fault, () => run.plan.partitionAs(shape.topology, run.cluster.ids))
+    return fault
   }
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
-  run.plan.partition(groups)
+  const fault = faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
+  await inject(scope, fault, () => run.plan.partition(groups))
   rememberLastTargets(scope, groups[0] ?? [])
-  return faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
+  return fault
 }
 
 async function link(scope: CommandScope, change: Extract<NetworkCommand, { name: 'link' }>['change']): Promise<CommandOutcome> {
   const { run } = scope
   if (change.kind === 'clear') {
-    run.plan.clearLinks()
+    repair(scope, (plan) => plan.clearLinks())
     await run.applyNetwork(faultRecord('link', [], 'clear'))
     return ok('all links straight')
   }
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
-  run.plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
-  await run.applyNetwork(faultRecord('link', [...as, ...bs], text))
+  const fault = faultRecord('link', [...as, ...bs], text)
+  const setRules = (plan: NetworkPlan): void => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
+  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, () => setRules(run.plan))
+  else {
+    repair(scope, setRules)
+    await run.applyNetwork(fault)
+  }
   return ok(`bent ${text}; undo: link clear`)
 }
 

@@ -9,6 +9,7 @@ import type { Run } from '../../run/run.ts'
 import { type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { classifyFaultChange, faultRecord } from './fault-classification.ts'
+import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
 type State = NodeView['state']
 
@@ -35,10 +36,34 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   const lossText = await apply(run, command, targets)
   // Record the fault only after it has taken effect, so that the history never shows a fault before it happened.
   run.recordFault(faultRecord(command.name, targets))
-  if (classifyFaultChange(command) === 'fault') rememberLastTargets(scope, targets)
+  if (classifyFaultChange(command) === 'fault') {
+    rememberLastTargets(scope, targets)
+    recordReversal(scope, command, targets)
+  }
   if (command.name === 'sleep' && command.forMs !== null) void wakeLater(run, targets, command.forMs)
   const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
   return ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
+}
+
+function recordReversal(scope: CommandScope, { name }: ProcessCommand, targets: readonly EndpointId[]): void {
+  const { run, session } = scope
+  const { text } = faultRecord(name, targets)
+  if (name === 'wipe') {
+    recordForUndo(scope, { text, whyIrreversible: 'the data is deleted, and restart starts with an empty disk' })
+    return
+  }
+  const inverse = name === 'sleep' ? 'wake' : 'restart'
+  recordNodeFault(scope, {
+    text,
+    ids: targets,
+    stateOf: (id) => run.cluster.stateTokenOf(id),
+    async reverse(ids) {
+      session.noteUsed(inverse)
+      await run.cluster[inverse](ids)
+      run.recordFault(faultRecord(inverse, ids))
+      return `${PAST_TENSE[inverse]} ${ids.join(' ')}${name === 'powercut' ? '; any unsynced writes stay lost' : ''}`
+    },
+  })
 }
 
 /** Applies the command to the nodes. Returns a description of the data lost by `powercut`, or else an empty string. */

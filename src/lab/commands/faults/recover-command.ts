@@ -14,7 +14,7 @@ const RECOVER_TIMEOUT_MS = 20_000
 /** How long to wait for the cluster to become healthy if the protocol does not guarantee recovery from the current state. */
 const EXCUSED_TIMEOUT_MS = 5_000
 /** How long to wait for a node that is halting on a disk error to exit, even on a busy host. */
-const HALT_TIMEOUT_MS = 3_000
+export const HALT_TIMEOUT_MS = 3_000
 
 /** Undoes every fault, then waits until the cluster is healthy again, or as healthy as lost disks allow. */
 export async function executeRecover({ run, session, signal }: CommandScope): Promise<CommandOutcome> {
@@ -145,6 +145,7 @@ async function undoFaults(run: Run, { disks, liars }: ActiveFaults): Promise<voi
   run.cluster.setClock(processesOf(run), NO_CLOCK_FAULT)
   run.cluster.setDisk(processesOf(run), NO_DISK_FAULT)
   await run.cluster.wake(inState(run, 'asleep'))
+  run.undoStack.clear()
   run.plan.heal()
   run.plan.clearLinks()
   run.plan.clearHolds()

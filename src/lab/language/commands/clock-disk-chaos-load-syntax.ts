@@ -137,6 +137,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     },
   ]),
   ...inGroup('recovery', [
+    plainCommand('undo', 'reverses your last fault that is still active; repeat it for earlier ones'),
     plainCommand('recover', 'undoes every fault and waits until the cluster is healthy'),
     {
       name: 'reset',

@@ -48,6 +48,7 @@ type PlainCommandName =
   | 'heal'
   | 'release'
   | 'recover'
+  | 'undo'
   | 'mark'
   | 'quit'
 type NodeSetCommandName = 'kill' | 'restart' | 'wake' | 'log' | 'stderr' | 'promote' | 'transfer' | 'honest'

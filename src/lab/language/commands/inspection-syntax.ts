@@ -27,6 +27,15 @@ export const inspectionCommands: readonly CommandDefinition[] = inGroup('look', 
     parse: (cursor) => ({ name: 'peek', key: cursor.key(), nodes: cursor.atEnd ? null : cursor.nodes() }),
   },
   {
+    name: 'keys',
+    usage: ['keys [PREFIX]'],
+    help: 'lists the keys that clients have stored, and the nodes that have each',
+    examples: ['keys', 'keys user'],
+    args: [{ kind: 'key', optional: true }],
+    // Users of Redis type `keys *` and `keys user*`.
+    parse: (cursor) => ({ name: 'keys', prefix: cursor.atEnd ? '' : cursor.key().replace(/\*$/, '') }),
+  },
+  {
     name: 'before',
     usage: ['before A B'],
     help: 'whether event A happened before event B, or neither can have had an influence on the other; view 2 shows their names',

@@ -12,6 +12,7 @@ const FIXED_MEMBERS = 'reset nodes=N starts a cluster of another size'
 const RUNTIME_FEATURES: ReadonlyMap<string, string> = new Map([
   ['log', 'stderr shows what a node printed'],
   ['peek', NO_LOCAL_COPY],
+  ['keys', NO_LOCAL_COPY],
   ['local', NO_LOCAL_COPY],
   ['speed', "they all read this machine's clock, which the lab cannot slow down; link delay=500ms slows their messages"],
   ['offset', "they all read this machine's clock"],

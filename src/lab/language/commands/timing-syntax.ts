@@ -4,7 +4,7 @@ import { formatSpeed, parseSpeed, SLOWEST_SPEED } from '../../../util/lab-time.t
 import { parseCount, parseDuration } from '../../../util/units.ts'
 import type { CommandBody } from '../command-ast.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
-import { reject } from '../parser/parse-errors.ts'
+import { reject, rejectIfDurationTooLong } from '../parser/parse-errors.ts'
 import { type CommandDefinition, inGroup, type NestedParser } from './command-definition.ts'
 import type { ArgSpec } from './command-spec.ts'
 
@@ -83,6 +83,7 @@ function speedArgument(cursor: ArgumentCursor): number {
 function parseTimedCommand(inner: NestedParser, usage: string): { ms: number; command: ReturnType<NestedParser['command']> } {
   const [time, ...rest] = inner.tokens
   if (time === undefined) reject(`a duration is missing: ${usage}`, inner.end + 1)
+  if (time.kind === 'word') rejectIfDurationTooLong(time.text, time.start + 1)
   const ms = time.kind === 'word' ? parseDuration(time.text) : null
   if (ms === null) reject('here stands a duration: 250ms, 3s or 2m', time.start + 1)
   if (rest.length === 0) reject(`a command is missing: ${usage}`, inner.end + 1)

@@ -6,7 +6,7 @@ import { isModePath } from '../../../modes/mode-path.ts'
 import { appSettingName, appSettingsOf } from '../../../protocol/application/app-description.ts'
 import { AppSpecError, isAppSetting, NEEDS_REAL_SERVERS } from '../../../protocol/application/app-spec.ts'
 import type { Mode } from '../../../protocol/mode.ts'
-import { parseDuration } from '../../../util/units.ts'
+import { durationLimitError, parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
 import type { ProtocolLookup } from '../parse-context.ts'
 import { tryParse } from '../parser/parse-errors.ts'
@@ -151,7 +151,11 @@ function limitAt(entries: readonly Entry[], report: ProblemReporter): number {
   const entry = entries.find(({ key }) => key === 'limit')
   if (entry === undefined) return DEFAULT_LIMIT_MS
   const ms = parseDuration(scalarText(entry.node) ?? '')
-  if (ms === null || ms === 0) report(entry.line, `limit takes a duration like 60s or 2m, not "${scalarText(entry.node) ?? ''}"`)
+  if (ms === null || ms === 0)
+    report(
+      entry.line,
+      durationLimitError(scalarText(entry.node) ?? '') ?? `limit takes a duration like 60s or 2m, not "${scalarText(entry.node) ?? ''}"`,
+    )
   return ms ?? DEFAULT_LIMIT_MS
 }
 

@@ -12,7 +12,7 @@ import { joinWithOr } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { parseSet, type SetRules, variableName } from './node-set-parser.ts'
 import { type OptionToken, readOption } from './option-values.ts'
-import { reject, rejectIfUnavailable } from './parse-errors.ts'
+import { reject, rejectIfDurationTooLong, rejectIfUnavailable } from './parse-errors.ts'
 import { quote, type Token, type TokenizedLine } from './tokenizer.ts'
 import { normalizeKey, toAsciiPunctuation } from './unicode-normalizer.ts'
 
@@ -169,6 +169,7 @@ export class ArgumentCursor {
   durationWord(): number {
     const column = this.column
     const token = this.next('a duration')
+    if (token.kind === 'word') rejectIfDurationTooLong(token.text, column)
     const ms = token.kind === 'word' ? parseDuration(token.text) : null
     if (ms === null) reject(`${quoteToken(token)} is no duration; write 250ms, 3s or 2m`, column)
     return ms
@@ -177,6 +178,7 @@ export class ArgumentCursor {
   skew(): number {
     const column = this.column
     const token = this.next('a jump of the clock')
+    if (token.kind === 'word') rejectIfDurationTooLong(token.text, column)
     const ms = token.kind === 'word' ? parseSkew(token.text) : null
     if (ms === null) reject(`${quoteToken(token)} is no jump of a clock; write +60s or -250ms`, column)
     return ms

@@ -95,7 +95,7 @@ function unknownCommand(name: string, column: number, context: LanguageContext):
   if (isOperation(name)) reject(`${name} is no command of ${mode.name}`, column)
   const names = commandsOf(context.mode).map((spec) => spec.name)
   const near = name === 'rollback' && names.includes('abort') ? 'abort' : nearestCommand(name, names)
-  rejectDefinitely(`unknown command ${abbreviate(name)}`, column, near)
+  rejectDefinitely(`unknown command ${abbreviate(name)}${near === undefined ? '; type help for a list' : ''}`, column, near)
 }
 
 const NEVER_INSIDE = ['at', 'quit']

@@ -27,7 +27,7 @@ import { nearestCommand, nearestWord } from '../spelling-suggestions.ts'
 import { parseLamport, parseOrder, parseSent } from './event-references.ts'
 import { ExpressionLexer, type ExprToken } from './expression-lexer.ts'
 import { exampleNodeSet, parseBracketSet, type SetRules, variableName } from './node-set-parser.ts'
-import { reject, rejectIfUnavailable } from './parse-errors.ts'
+import { reject, rejectIfDurationTooLong, rejectIfUnavailable } from './parse-errors.ts'
 import { parseSubjectCall } from './subject-call-parser.ts'
 import { normalizeKey } from './unicode-normalizer.ts'
 
@@ -363,6 +363,7 @@ function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim
 function takeDuration(expression: ExpressionLexer): number {
   const { text } = expression.next()
   const duration = expression.next()
+  rejectIfDurationTooLong(duration.text, duration.column)
   const given = duration.text === '' ? '' : `, not "${duration.text}"`
   return parseDuration(duration.text) ?? reject(`${text} takes a duration like 250ms or 3s${given}`, duration.column)
 }

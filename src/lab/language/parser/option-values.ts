@@ -15,7 +15,7 @@ import { transactionMixRefusal } from '../commands/transaction-support.ts'
 import { joinWithOr } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { parseSet, type SetRules } from './node-set-parser.ts'
-import { reject, rejectIfUnavailable, rejectUnavailable } from './parse-errors.ts'
+import { reject, rejectIfDurationTooLong, rejectIfUnavailable, rejectUnavailable } from './parse-errors.ts'
 import type { Token } from './tokenizer.ts'
 
 export type OptionToken = Extract<Token, { kind: 'option' }>
@@ -26,6 +26,7 @@ export function readOption(spec: OptionSpec, token: OptionToken, source: string,
   const rejectValue = (what: string): never => reject(`${spec.name}= takes ${what}, not "${value}"`, column)
   switch (spec.kind) {
     case 'duration':
+      rejectIfDurationTooLong(value, column)
       return checkRange(spec, parseDuration(value) ?? rejectValue('a duration like 250ms or 3s'), column, formatDuration)
     case 'count':
       return checkRange(spec, parseCount(value) ?? rejectValue('a whole number'), column, String)

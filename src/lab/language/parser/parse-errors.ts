@@ -1,3 +1,5 @@
+import { durationLimitError } from '../../../util/units.ts'
+
 /** A syntax error in a command line, worded for the user. */
 export interface ParseProblem {
   /** A one-line message that names the offending word. */
@@ -40,6 +42,11 @@ export function rejectUnavailable(message: string, column: number): never {
 
 export function rejectIfUnavailable(refusal: string | undefined, column: number): void {
   if (refusal !== undefined) rejectUnavailable(refusal, column)
+}
+
+export function rejectIfDurationTooLong(text: string, column: number): void {
+  const error = durationLimitError(text)
+  if (error !== undefined) reject(error, column)
 }
 
 /** Strips control characters and shortens long words, because messages quote user input. */

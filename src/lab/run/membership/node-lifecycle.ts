@@ -20,6 +20,7 @@ export async function addNode(run: RunPort, id: EndpointId): Promise<void> {
 export async function retireNode(run: RunPort, id: EndpointId): Promise<void> {
   await run.cluster.retire(id)
   run.plan.removeEndpoint(id)
+  run.undoStack.repairNetwork((saved) => saved.removeEndpoint(id))
   run.last = run.last.filter((other) => other !== id)
   run.damaged.delete(id)
   await run.applyNetwork({ kind: 'retired', nodes: [id], text: `${id} is gone` })

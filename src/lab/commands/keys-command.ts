@@ -1,0 +1,45 @@
+/** Executes `keys`: looks up each key of the history in the nodes' own copies, without a client operation. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import { plural } from '../../util/plural.ts'
+import { tableLines } from '../../util/text-table.ts'
+import { peekLocalCopy } from '../expect/fact-reader.ts'
+import { newestKeys } from '../expect/history-queries.ts'
+import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
+import type { CommandScope } from './command-context.ts'
+import { type CommandOutcome, refused, value } from './command-outcome.ts'
+
+/** Each key costs one query to every node, and a load may write millions of keys. */
+const MAX_LISTED_KEYS = 50
+
+export async function executeKeys(scope: CommandScope, prefix: string): Promise<CommandOutcome> {
+  const { run, signal } = scope
+  const candidates = newestKeys(run.history.events(), Number.POSITIVE_INFINITY)
+    .filter((key) => key.startsWith(prefix))
+    .sort(new Intl.Collator('en', { numeric: true }).compare)
+  const silent = new Map<EndpointId, string>()
+  const rows: { key: string; 'stored on': string }[] = []
+  let unchecked = candidates.length
+  for (const key of candidates) {
+    if (rows.length === MAX_LISTED_KEYS || signal.aborted) break
+    const holders = await holdersOf(scope, key, silent)
+    if (silent.size >= run.cluster.ids.length) return refused(`no node can list its keys: ${[...silent.values()][0]}`)
+    if (holders.length > 0) rows.push({ key: quoteIfNeeded(key), 'stored on': holders.join(' ') })
+    unchecked--
+  }
+  const lines = rows.length === 0 ? ['no keys found'] : [...tableLines(rows, ['key', 'stored on'])]
+  if (unchecked > 0) lines.push(`up to ${plural(unchecked, 'more key')}; add a prefix to narrow the list`)
+  if (silent.size > 0) lines.push(`not checked: ${[...silent.values()].join(', ')}`)
+  return value(lines.join('\n'))
+}
+
+/** Returns the nodes that store the key. A node that does not answer is added to `silent`, and is not asked again. */
+async function holdersOf(scope: CommandScope, key: string, silent: Map<EndpointId, string>): Promise<EndpointId[]> {
+  const asked = scope.run.cluster.ids.filter((id) => !silent.has(id))
+  const copies = await Promise.all(asked.map(async (id) => ({ id, copy: await peekLocalCopy(scope, id, key) })))
+  const holders: EndpointId[] = []
+  for (const { id, copy } of copies) {
+    if (copy.state === 'silent') silent.set(id, `${id} ${copy.why}`)
+    else if (copy.value !== null || copy.hinted !== null) holders.push(id)
+  }
+  return holders
+}
