@@ -26,7 +26,7 @@ import { unknownWordMessage } from './spelling-suggestions.ts'
 import { onStopSignal } from './stop-signals.ts'
 
 /** The subcommands that take a mode's settings as flags. */
-const SETTING_FLAG_COMMANDS = new Set(['sim', 'debug'])
+const SETTING_FLAG_COMMANDS = new Set(['sim', 'debug', 'explore'])
 
 /** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
 export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
@@ -104,6 +104,10 @@ function checkWorkingDirectory(): void {
 /** Loads the mode if the subcommand takes its settings. */
 async function subcommandStartOf(name: string, argv: readonly string[]): Promise<LabStart | null> {
   if (!SETTING_FLAG_COMMANDS.has(name)) return null
+  if (name === 'explore' && flagValue('--from', argv) !== null) {
+    if (flagValue('--set', argv) !== null) throw new UsageError('--from takes the settings from the file. Leave out --set')
+    return null
+  }
   try {
     return { mode: await modeFromFlag(flagValue('--mode', argv) ?? DEFAULT_MODE) }
   } catch (error) {

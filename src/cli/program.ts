@@ -1,7 +1,6 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
 
 import { Command } from 'commander'
-import { type ModeEntry, modeTable } from '../modes/mode-table.ts'
 import { packageVersion } from '../package.ts'
 import { isMachineMode, usesProtocolApi } from '../protocol/machine-mode.ts'
 import { invocationNote } from '../util/io/command-hint.ts'
@@ -16,69 +15,19 @@ import { addRunFlags } from './flags/run-flags.ts'
 import { addPlayFlags, addReplayFlags, addTopFlags } from './flags/screen-flags.ts'
 import { SettingFlags } from './flags/setting-flags.ts'
 import { addSimFlags } from './flags/sim-flags.ts'
-
-function modeHelp(kind: ModeEntry['kind']): string[] {
-  return modeTable.filter((entry) => entry.kind === kind).map(({ name, summary }) => `  splitbrain --mode ${name.padEnd(15)} ${summary}`)
-}
-
-const [, DYNAMO_HELP, ...MORE_MODELS_HELP] = modeHelp('core')
-
-const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can break, and checkers that say whether the store kept its promise
-
-Start here
-  splitbrain                        open the lab: five servers, Raft
-${DYNAMO_HELP}
-  splitbrain learn                  the lessons, how far you are, and which comes next
-
-More models
-${MORE_MODELS_HELP.join('\n')}
-
-Systems from the papers
-${modeHelp('bundled').join('\n')}
-
-Real servers, and your own systems
-${modeHelp('external').join('\n')}
-  splitbrain --mode ./mine.ts       your own protocol, from a TypeScript or JavaScript file
-  splitbrain --mode ./nats.yaml     any TCP service, described in a small file
-
-Commands
-  splitbrain --nodes 3 --preset paper
-  splitbrain --resume latest        the last cluster goes on, with the data it left
-  splitbrain play election/first-leader
-                                    a lesson beside the live cluster, step by step
-  splitbrain labs                   the labs that come with it
-  splitbrain run smoke              run a lab without a terminal; run - reads standard input
-  splitbrain new my-lab.md          a lab of your own
-  splitbrain replay --at broke      the latest run again, from the moment before it broke
-  splitbrain clocks latest n1:42 n3:7
-                                    which of two events happened before the other
-  splitbrain top                    the dashboard of a lab that runs in another terminal
-  splitbrain report                 the last run as one page to send
-  splitbrain mark SOLUTIONS --key LAB.md --csv marks.csv
-  splitbrain join part-* --report all
-                                    what several machines did with --shard, as one page
-  splitbrain check HISTORY.jsonl --model kv
-  splitbrain sim --seeds 1..100     the simulator: faults in virtual time, the same for each seed
-  splitbrain debug --seed 7         step through a simulated run, forward and back
-  splitbrain explore --mode ./mine.ts
-                                    your own protocol in every order of events, within bounds
-  splitbrain maelstrom test -w echo --bin ./node
-                                    test nodes in any language, as Maelstrom does
-  splitbrain bench                  measure how fast it is on this machine
-  printf 'put city Oslo\\nget city\\n' | splitbrain
-
-Settings of the mode are flags. At the prompt: help. More: splitbrain run --help, splitbrain --help-flags
-`
+import { HELP_LAYOUT } from './output/commander-output.ts'
+import { rootHelp } from './root-help.ts'
 
 const CHECK_HELP = `
-Reads JSON Lines, a JSON list, EDN and history.txt as Jepsen and Knossos write them, in UTF-8 or UTF-16.
+Reads JSON Lines, a JSON list, EDN and history.txt as Jepsen and Knossos write
+them, in UTF-8 or UTF-16.
 
   splitbrain check latest --model kv
   splitbrain check store/latest/history.edn --model register
-  splitbrain check history.edn --model list-append --consistency snapshot-isolation
+  splitbrain check history.edn --model list-append --consistency serializable
   cat client-*.jsonl | splitbrain check - --model queue
 
-Exit codes: 0 valid, 1 invalid, 2 the history or the model cannot be read, 4 nobody can say.
+Exit codes: 0 valid, 1 invalid, 2 unreadable history or model, 4 undecided.
 `
 
 export interface ProgramOptions {
@@ -101,8 +50,10 @@ export function buildProgram(parts: ProgramOptions): BuiltProgram {
   const program = new Command('splitbrain').version(packageVersion()).enablePositionalOptions().helpCommand(false)
   const settingFlags = new Map<string, SettingFlags>()
   if (start !== null) settingFlags.set(program.name(), addLabFlags(program, start.mode))
-  const fullHelp = program.createHelp()
-  program.configureHelp({ formatHelp: (command, helper) => (command.parent === null ? ROOT_HELP : fullHelp.formatHelp(command, helper)) })
+  const fullHelp = program.configureHelp(HELP_LAYOUT).createHelp()
+  program.configureHelp({
+    formatHelp: (command, helper) => (command.parent === null ? rootHelp(command) : fullHelp.formatHelp(command, helper)),
+  })
   program.addHelpText('afterAll', invocationNote())
   program.action(async () => {
     const settings = settingFlags.get(program.name())?.values
@@ -221,7 +172,12 @@ function addVerificationCommands(
   )
   const explore = program.command('explore').description('search every interleaving of your own protocol, within bounds')
   addExploreFlags(explore)
-  explore.action(async () => done(await (await import('./commands/explore.ts')).exploreCommand(context, explore.opts())))
+  const protocol = start !== null && usesProtocolApi(start.mode) ? start.mode : undefined
+  const exploreSettings = new SettingFlags(explore, protocol?.settings ?? [])
+  settingFlags.set(explore.name(), exploreSettings)
+  explore.action(async () =>
+    done(await (await import('./commands/explore.ts')).exploreCommand(context, explore.opts(), exploreSettings.values, protocol)),
+  )
   // Only for the list of commands: `main` passes Maelstrom's words to a parser of their own.
   program.command('maelstrom').description('test nodes in any language, as Maelstrom does')
   program

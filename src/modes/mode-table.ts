@@ -27,7 +27,12 @@ export type ModeEntry = Entry &
   )
 
 export const modeTable: readonly ModeEntry[] = [
-  { name: 'raft', kind: 'core', summary: 'open the lab: five servers, Raft', loadSimulation: () => import('./raft/sim/simulation.ts') },
+  {
+    name: 'raft',
+    kind: 'core',
+    summary: 'Raft consensus with five nodes (default)',
+    loadSimulation: () => import('./raft/sim/simulation.ts'),
+  },
   {
     name: 'dynamo',
     kind: 'core',

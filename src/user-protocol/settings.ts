@@ -24,6 +24,15 @@ export function typedSettings({ settings }: Program, given: TextSettings): Setti
   return Object.fromEntries(Object.entries(settings).map(([name, spec]) => [name, toTypedValue(spec, given[kebabCase(name)])]))
 }
 
+/** Returns the program with the given values as the defaults of its settings. */
+export function withSettings(program: Program, given: TextSettings): Program {
+  const settings = Object.entries(program.settings).map(([name, spec]) => [
+    name,
+    { ...spec, default: toTypedValue(spec, given[kebabCase(name)]) },
+  ])
+  return { ...program, settings: Object.fromEntries(settings) }
+}
+
 /** Returns what `Definition.validate` finds wrong with the node count and the settings, or null. */
 export function findSettingsConflict(program: Program, nodes: number, given: TextSettings): string | null {
   return complaintOf(() => program.definition.validate?.(nodes, typedSettings(program, given)))

@@ -1,12 +1,16 @@
 /** `splitbrain explore`: loads a user's protocol and searches its reachable states, showing a progress line. */
 
+import { type BoundFlags, boundsAmong } from '../../explore/bound-flags.ts'
 import { planSearches } from '../../explore/bounds.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
 import type { Search } from '../../explore/search.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
 import { checkOutFolder } from '../../report/recording/simulated-run-writer.ts'
-import { shellQuote } from '../../util/io/command-hint.ts'
+import type { Program } from '../../user-protocol/resolved-definition.ts'
+import { findSettingsConflict, withSettings } from '../../user-protocol/settings.ts'
+import { setFlag, shellQuote } from '../../util/io/command-hint.ts'
 import { IS_INSPECTOR_OPEN } from '../../util/io/inspector-state.ts'
 import { type CliContext, printLine, withStopSignal } from '../context.ts'
 import type { ExploreFlags } from '../flags/explore-flags.ts'
@@ -20,24 +24,30 @@ const FIRST_LINE_MS = 10_000
 
 export async function exploreCommand(
   context: CliContext,
-  { mode: named, bug: namedBug, from, step, time, memory, out, save, ...flags }: ExploreFlags,
+  { mode: named, bug: namedBug, from, step, time, memory, out, save, ...others }: ExploreFlags,
+  settings: Settings = {},
+  loadedMode?: Mode,
 ): Promise<number> {
+  const flags = boundsAmong(others)
   if (from === undefined && step !== undefined) throw new UsageError('--step needs --from FILE')
   if (from !== undefined && flags.nodes !== undefined) throw new UsageError('--from takes the nodes from the file. Leave out --nodes')
   if (from === undefined && named === undefined)
     throw new UsageError('explore needs --mode FILE, such as --mode ./mine.ts, or --from FILE.schedule')
   const saved =
     from === undefined ? undefined : await (await import('../../modes/load-schedule.ts')).loadSchedule(from, { mode: named, bug: namedBug })
-  const mode = saved?.mode ?? (await modeFromFlag(named ?? ''))
+  const mode = saved?.mode ?? loadedMode ?? (await modeFromFlag(named ?? ''))
   const [name, bug] = [named ?? mode.name, saved?.bug ?? namedBug ?? 'none']
   if (!isMachineMode(mode)) throw new UsageError(needsMachinesMessage(mode, 'explore'))
-  const program = programToExplore(mode)
-  if (program === undefined)
+  const declared = programToExplore(mode)
+  if (declared === undefined)
     throw new UsageError(
       `explore needs a protocol file, such as ./mine.ts: the state of ${name} is not plain data that it can compare. Use sim --mode ${name}`,
     )
+  const program = withSettings(declared, settings)
   const problem = findUsageProblem({ program, bug, flags })
   if (problem !== null) throw new UsageError(problem)
+  const setFlags = Object.entries(settings).map(([setting, value]) => setFlag(setting, value))
+  if (setFlags.length > 0) checkSettings(program, flags)
   if (out !== undefined) checkOutFolder(out)
   if (save !== undefined) checkWritable([save])
   const count = Math.max(...planSearches(program, flags).map(({ scripts }) => scripts.length))
@@ -60,13 +70,21 @@ export async function exploreCommand(
     if (failure === null) {
       for (const path of [out, save]) if (path !== undefined) print(`${path} was not written, because no trace failed`)
     } else if (out !== undefined || save !== undefined) {
-      const reproduce = commandOf({ mode: named, from, step, bug: bug === (saved?.bug ?? 'none') ? undefined : bug, ...flags })
+      const command = commandOf({ mode: named, from, step, bug: bug === (saved?.bug ?? 'none') ? undefined : bug, ...flags })
+      const reproduce = [command, ...setFlags].join(' ')
       const simulated = await (await import('../../modes/load-simulation.ts')).withSimulation(mode)
       const { saveTrace } = await import('../../explore/output/save-trace.ts')
       saveTrace(failure, { mode: simulated, program, bug, reproduce, out, save, print })
     }
     return code
   })
+}
+
+function checkSettings(program: Program, flags: BoundFlags): void {
+  for (const { nodes } of planSearches(program, flags)) {
+    const conflict = findSettingsConflict(program, nodes, {})
+    if (conflict !== null) throw new UsageError(conflict)
+  }
 }
 
 function commandOf(flags: Readonly<Record<string, unknown>>): string {

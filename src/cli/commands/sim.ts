@@ -22,7 +22,8 @@ const NOT_FOR_SEARCH = ['trace', 'allBugs', 'coverage', 'scenario', 'transcript'
 const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save']
 
 export async function simCommand(context: CliContext, sim: Command, settings?: Settings, loadedMode?: Mode): Promise<number> {
-  const flags = sim.opts<SimFlags>()
+  const { seed, ...others } = sim.opts<SimFlags>()
+  const flags = seed === undefined ? others : { ...others, seeds: seed }
   const { transcript, bug, nodes, scenario, out, save, json, jobs, shard, trace = false, minimise = false, allBugs = false } = flags
   const print = (text: string): void => printLine(flags.json === '-' ? context.stderr : context.stdout, text)
   const conflict = flags.for === undefined ? undefined : NOT_FOR_SEARCH.find((name) => flags[name] !== undefined)

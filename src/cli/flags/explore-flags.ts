@@ -21,10 +21,12 @@ export interface ExploreFlags extends BoundFlags {
 
 const EXPLORE_HELP = `
   splitbrain explore --mode ./mine.ts
-  splitbrain explore --mode ./mine.ts --operations put/get,get --crashes 0 --depth 30
+  splitbrain explore --mode ./mine.ts --operations put/get,get --crashes 0
+  splitbrain explore --mode ./mine.ts --set quorum=2 --depth 30
   splitbrain explore --from view-change.schedule --step 40
 
-Exit codes: 0 no violation within the bounds, 1 a violation or a mistake in the protocol, 2 usage, 4 out of time or memory.
+Exit codes: 0 no violation within the bounds, 1 a violation or a mistake in the
+protocol, 2 usage error, 4 out of time or memory.
 `
 
 function parseOperations(text: string): number | string[][] {

@@ -10,6 +10,7 @@ import { parseSchedulePath } from './shared-flags.ts'
 
 export interface SimFlags {
   readonly mode: string
+  readonly seed?: string
   readonly seeds?: string
   readonly for?: number
   readonly bug: string
@@ -38,6 +39,7 @@ export function addSimFlags(command: Command): void {
   command
     .option('--mode <name>', 'the protocol: a built-in one, or a file of yours', DEFAULT_MODE)
     .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
+    .addOption(new Option('--seed <seed>', 'the same as --seeds').argParser(parseSeedRangeFlag).conflicts('seeds'))
     .option('--for <time>', 'search for a violation this long, such as 60s, and shrink it; --seeds N repeats a search', parseTime)
     .option('--bug <name>', 'a deliberate bug', 'none')
     .option('--nodes <count>', 'the number of nodes of a protocol file', parseNodeCount)
@@ -66,11 +68,11 @@ export function addSimFlags(command: Command): void {
 /** Returns the flags that `sim` would refuse beside the other arguments. If one of them is there, it can only be a setting. */
 export function excludedSimFlags(argv: readonly string[]): string[] {
   const has = (...flags: string[]): boolean => flags.some((flag) => flagValue(flag, argv) !== null)
-  const [first, last] = parseSeedRange(flagValue('--seeds', argv) ?? '') ?? []
+  const [first, last] = parseSeedRange(flagValue('--seeds', argv) ?? flagValue('--seed', argv) ?? '') ?? []
   const isRange = first !== last
   const runsAllBugs = has('--all-bugs', '--mutants')
   const excluded: string[] = []
-  if (runsAllBugs || has('--seeds', '--stage', '--for')) excluded.push('--schedule')
+  if (runsAllBugs || has('--seeds', '--seed', '--stage', '--for')) excluded.push('--schedule')
   if (runsAllBugs || isRange || has('--trace', '--coverage', '--scenario')) excluded.push('--for')
   if (isRange) excluded.push('--minimise-time')
   return excluded

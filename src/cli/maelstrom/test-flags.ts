@@ -45,17 +45,19 @@ const MAX_TIME_LIMIT_S = 2_000_000
 const MAX_LATENCY_MS = 3_600_000
 
 const HELP = `
-Words that are no option become arguments of the node. So does everything after --.
-Jepsen's SSH options (--username, --password, --ssh-private-key, --strict-host-key-checking, --no-ssh)
-and --leave-db-running are accepted and unused.
+Other arguments, and everything after --, are passed to the node.
+Jepsen's SSH options (--username, --password, --ssh-private-key, --no-ssh,
+--strict-host-key-checking) and --leave-db-running are accepted and ignored.
 
   splitbrain maelstrom test -w echo --bin ./node --node-count 1 --time-limit 10
   splitbrain maelstrom test --challenge 3d --bin ./node
 
-Each run is kept in store/WORKLOAD/TIME/, and store/latest links to it. It holds results.edn, history.edn,
-history.txt, jepsen.log, node-logs/ and report.html. splitbrain replay, report and check open that folder.
+Each run is saved in store/WORKLOAD/TIME/, and store/latest links to it. It
+contains results.edn, history.edn, history.txt, jepsen.log, node-logs/ and
+report.html. splitbrain replay, report and check can open that folder.
 
-Exit codes: 0 valid, 1 invalid, 2 unknown, 254 a bad option, 255 the run crashed, 130 ctrl-c.
+Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid option, 255 the run
+crashed, 130 interrupted.
 `
 
 export function addMaelstromTestFlags(command: Command): Command {

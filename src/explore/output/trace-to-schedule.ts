@@ -11,6 +11,7 @@ import type { ScheduleRun } from '../../sim/schedule/schedule-run.ts'
 import type { SimulatedMode } from '../../sim/simulation.ts'
 import { toModeRequest } from '../../user-protocol/mode.ts'
 import { isClientId, type Program } from '../../user-protocol/resolved-definition.ts'
+import { settingSpecsOf } from '../../user-protocol/settings.ts'
 import { formatCause } from '../../user-protocol/step-text.ts'
 import { fromWire } from '../../user-protocol/wire-messages.ts'
 import type { FailingTrace } from '../explore.ts'
@@ -27,8 +28,9 @@ export function scheduleOfTrace(mode: SimulatedMode, program: Program, bug: stri
   const ownDraws = (process: number): number[] => trace.flatMap((one) => (one.from.process === process ? (one.draws ?? []) : []))
   const draws = ids.map((id, at) => [id, [...(saved?.draws?.[id] ?? []), ...ownDraws(at)]] as const)
   const drawn = draws.filter(([, values]) => values.length > 0)
+  const settings = defaultSettings({ ...mode, settings: [...mode.settings, ...settingSpecsOf(program)] })
   const changes = {
-    ...(saved ?? { nodes, clients: ids.filter(isClientId), settings: defaultSettings(mode), clockSpreadMs: 0 }),
+    ...(saved ?? { nodes, clients: ids.filter(isClientId), settings, clockSpreadMs: 0 }),
     clocks: sharesClock ? ('shared' as const) : ('separate' as const),
     ...(trace.some(({ sends }) => sends.some(({ from, to }) => from === to)) && { sendsToSelf: true }),
     ...(drawn.length > 0 && { draws: Object.fromEntries(drawn) }),

@@ -91,7 +91,55 @@ describe('a mistyped argument: one-line error with a suggestion, exit 2', () => 
   })
 })
 
+it('sim takes --seed for --seeds, but not both', async () => {
+  const simulate = vi.fn(async () => 0)
+  await cli(['sim', '--seed', '4'], { simulate })
+  expect(simulate).toHaveBeenCalledWith(expect.objectContaining({ seeds: '4' }))
+  expect((await cli(['sim', '--seed', '4', '--seeds', '5'])).code).toBe(2)
+})
+
+it('explore searches with the settings of --set, and saves them', async () => {
+  const file = join(folder, 'counter.ts')
+  const schedule = join(folder, 'counter.schedule')
+  writeFileSync(
+    file,
+    `import { protocol } from 'splitbrain/protocol'
+const p = protocol()
+const n = p.role({ memory: { count: 0 } }, {
+  start: (me) => me.send('n1', { type: 'note' }),
+  note: (me) => void (me.memory.count = me.settings.stepSize),
+})
+export default p.define({
+  operations: [],
+  roles: { n },
+  settings: { stepSize: 1 },
+  always: { small: (w) => w.all(n).every(({ memory }) => memory.count < 2) },
+})`,
+  )
+  const explore = (...flags: string[]) => cli(['explore', '--mode', file, '--depth', '2', ...flags])
+  expect(await explore()).toMatchObject({ code: 0, stderr: '' })
+  expect((await explore('--set', 'step-size=2', '--save', schedule)).code).toBe(1)
+  expect(readFileSync(schedule, 'utf8')).toMatch(/step-size\W+2/)
+  expect((await explore('--set', 'stepsize=2')).stderr).toContain('did you mean step-size?')
+})
+
 describe('help and version', () => {
+  it('begin with a usage line, and fit 80 columns', async () => {
+    const { commands } = buildProgram({ context: testContext().context, start: null, done: () => {} }).program
+    const names = [...commands.map((command) => command.name()), 'maelstrom test']
+    const lines = ['--help', ...names.map((name) => `${name} --help`), ...MODE_NAMES.map((mode) => `--mode ${mode} --help-flags`)]
+    for (const line of lines) {
+      const { stdout } = await cli(line.split(' '))
+      expect(stdout, line).toMatch(/^Usage: /)
+      expect
+        .soft(
+          stdout.split('\n').filter(({ length }) => length > 80),
+          line,
+        )
+        .toEqual([])
+    }
+  })
+
   it('list every mode and every command', async () => {
     const { stdout } = await cli(['--help'])
     for (const mode of MODE_NAMES) expect(stdout).toContain(mode === 'raft' ? 'Raft' : `--mode ${mode} `)
