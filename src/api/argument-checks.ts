@@ -14,14 +14,16 @@ export function checkOperands(command: string, operands: readonly unknown[]): vo
 
 /** Throws a TypeError unless `options` is an object whose properties are all among `known`. */
 export function checkOptionNames(method: string, options: unknown, known: readonly string[]): void {
-  if (typeof options !== 'object' || options === null) throw new TypeError(`the options of ${method} are an object, not ${String(options)}`)
+  if (typeof options !== 'object' || options === null)
+    throw new TypeError(`the options of ${method} must be an object, not ${String(options)}`)
   const unknown = Object.keys(options).find((name) => !known.includes(name))
   if (unknown !== undefined) throw new TypeError(`${method} has no option ${unknown}; it has ${known.join(', ')}`)
 }
 
 /** Throws a TypeError unless `options` is an object whose values can be written as text. Undefined stands for an option that is left out. */
 export function checkOptionValues(method: string, options: unknown): void {
-  if (typeof options !== 'object' || options === null) throw new TypeError(`the options of ${method} are an object, not ${String(options)}`)
+  if (typeof options !== 'object' || options === null)
+    throw new TypeError(`the options of ${method} must be an object, not ${String(options)}`)
   for (const [name, value] of Object.entries(options)) if (value !== undefined) checkOperands(`${name} of ${method}`, [value])
 }
 

@@ -38,7 +38,7 @@ const idleTimer = setTimeout(() => {
 
 function labOf(id: number): Lab {
   const lab = labs.get(id)
-  assert(lab !== undefined, 'a call names a lab that was opened')
+  assert(lab !== undefined, 'the call refers to a lab that is not open')
   return lab
 }
 

@@ -43,8 +43,8 @@ export async function runTransaction<T>(
   checkOptionNames('transaction', options, OPTION_NAMES)
   const { isolation, readOnly, timeout, retries = DEFAULT_RETRIES } = options
   if (readOnly !== undefined && typeof readOnly !== 'boolean')
-    throw new TypeError(`readOnly is true or false, not ${JSON.stringify(readOnly)}`)
-  if (!Number.isSafeInteger(retries) || retries < 0) throw new RangeError(`retries is a whole number from 0, not ${retries}`)
+    throw new TypeError(`readOnly must be true or false, not ${JSON.stringify(readOnly)}`)
+  if (!Number.isSafeInteger(retries) || retries < 0) throw new RangeError(`retries must be a non-negative integer, not ${retries}`)
   for (let retry = 0; ; retry++) {
     const { answer, run } = await client.begin({ isolation, 'read-only': readOnly, timeout })
     if (answer.status !== 'ok') throw failureOf('begin', answer)
@@ -136,5 +136,5 @@ function failureOf(command: string, { status, code, text }: Api.Answer): Transac
 }
 
 function endedFailure(command: string): TransactionFailure {
-  return new TransactionFailure('fail', 'no-transaction', `${command}: the transaction has ended already`)
+  return new TransactionFailure('fail', 'no-transaction', `${command}: the transaction has already ended`)
 }

@@ -81,7 +81,7 @@ export async function untilInterrupt(
     unsubscribe = context.onInterrupt(() => {
       if (isInterrupted) return context.exit(exit.interrupted)
       isInterrupted = true
-      printLine(context.stderr, `stopped; ${describeProgress?.() ?? 'what is printed above stands'}`)
+      printLine(context.stderr, `stopped; ${describeProgress?.() ?? 'the results above are still valid'}`)
       resolve(exit.interrupted)
     })
   })
@@ -99,7 +99,7 @@ export async function withStopSignal<T>(context: CliContext, work: (signal: Abor
   const unsubscribe = context.onStop(() => {
     if (abort.signal.aborted) context.exit(exit.interrupted)
     abort.abort()
-    printLine(context.stderr, 'stopping; ctrl-c again leaves at once')
+    printLine(context.stderr, 'stopping; ctrl-c again quits at once')
   })
   try {
     return await work(abort.signal)

@@ -54,7 +54,7 @@ function decodeLine(bytes: Buffer, number: number): string {
   if (isUtf8(bytes)) return number === 1 ? bytes.toString().replace(/^\ufeff/, '') : bytes.toString()
   const decoded = fromWindows1252(bytes)
   if (decoded.trimStart().startsWith('#')) return decoded
-  throw new UsageError(`line ${number} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`)
+  throw new UsageError(`line ${number} is not valid UTF-8: ${SAVE_AS_UTF8}`)
 }
 
 export async function readAll(input: Readable): Promise<string> {

@@ -126,7 +126,7 @@ class LineSession {
     const { stderr, isInteractive: attended } = this.#options.context
     // Start a new line after the ^C that the terminal has echoed.
     if (attended === true) printLine(stderr, '')
-    printLine(stderr, running ? 'stopped; ctrl-c again leaves' : 'ctrl-c again leaves')
+    printLine(stderr, running ? 'stopped; ctrl-c again quits' : 'ctrl-c again quits')
   }
 
   /** Ends the session on a stop signal. The lab still closes normally and saves its result. */

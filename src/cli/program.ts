@@ -70,21 +70,21 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   const run = program.command('run').description('run labs without a terminal')
   addRunFlags(run)
   run.action(async (paths: readonly string[]) => done(await (await import('./commands/run.ts')).runCommand(context, paths, run.opts())))
-  const play = program.command('play').description('a lab beside the live cluster, step by step')
+  const play = program.command('play').description('follow a lesson step by step, beside a live cluster')
   addPlayFlags(play)
   play.action(async (file: string | undefined) => done(await (await import('./commands/play.ts')).playCommand(context, file, play.opts())))
   program
     .command('learn')
-    .description('the lessons, how far you are, and which comes next')
-    .argument('[topic...]', 'a week, a theme, a word of the course, or all: 5, elections, split brain')
+    .description('list the lessons and show your progress')
+    .argument('[topic...]', 'a week (5), a topic (elections), a term (split brain), or all')
     .action(async (words: string[]) => done((await import('./commands/learn.ts')).learnCommand(context, words)))
   program
     .command('labs')
-    .description('the labs that come with this package')
+    .description('list the bundled labs')
     .action(async () => done(await (await import('./commands/list-labs.ts')).labsCommand(context)))
   program
     .command('new')
-    .description('write a lab, a protocol or an exercise to start from')
+    .description('create a lab, protocol or exercise from a template')
     .argument('<file>', 'the file to write; for --exercise and --applications, the folder; for --autograder, the key')
     .option('--protocol', 'a small protocol in TypeScript or JavaScript, with a bug to switch on')
     .option('--service', 'a YAML file that describes your own TCP server, with a toy server and client')
@@ -94,36 +94,36 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .action(async (file: string, flags) => done(await (await import('./commands/new.ts')).newCommand(context, file, flags)))
   program
     .command('report')
-    .description('the page of a run again, to send or to print')
-    .argument('[run]', 'a run folder, its name, or how its name begins', 'latest')
-    .option('--out <file>', 'where to; report.html in the run folder by default')
+    .description('write the HTML report of a run')
+    .argument('[run]', 'a run folder, its name, or a prefix of its name', 'latest')
+    .option('--out <file>', 'the output file; report.html in the run folder by default')
     .action(async (run: string, { out }: { readonly out?: string }) =>
       done(await (await import('./commands/report.ts')).reportCommand(context, run, out ?? null)),
     )
   program
     .command('join')
-    .description('one table and one page of what several machines did with --shard')
+    .description('merge the results of runs that used --shard')
     .argument('<results...>', 'folders of run --report, files of run --json and sim --json, and tables of mark')
-    .option('--report <folder>', 'the pages of all labs, with one index, result.json and junit.xml')
+    .option('--report <folder>', 'write the reports of all labs, an index, result.json and junit.xml')
     .option('--csv <file>', 'the marks of all students; - is standard output')
     .action(async (results: readonly string[], flags: JoinFlags) =>
       done(await (await import('./commands/join.ts')).joinCommand(context, results, flags)),
     )
-  const replay = program.command('replay').description('a recorded run on the same screen, with time under the arrow keys')
+  const replay = program.command('replay').description('replay a recorded run')
   addReplayFlags(replay)
   replay.action(async (run: string) => done(await (await import('./commands/replay.ts')).replayCommand(context, run, replay.opts())))
   program
     .command('clocks')
-    .description('which of two events of a run happened before the other; or all of them for ShiViz')
+    .description('show the causal order of events, or export to ShiViz')
     .argument('[words...]', 'a run (latest if left out) and two events, as the messages view names them: n1:42 n3:7')
-    .option('--shiviz <file>', 'write the events of the run as ShiViz reads them')
+    .option('--shiviz <file>', 'write the events of the run in ShiViz format')
     .action(async (words: readonly string[], flags: { readonly shiviz?: string }) =>
       done(await (await import('./commands/clocks.ts')).clocksCommand(context, words, flags)),
     )
-  const top = program.command('top').description('a dashboard beside a lab that runs in another terminal')
+  const top = program.command('top').description('show a dashboard of a lab in another terminal')
   addTopFlags(top)
   top.action(async () => done(await (await import('./commands/top.ts')).topCommand(context, top.opts())))
-  const mark = program.command('mark').description("students' solutions against a key")
+  const mark = program.command('mark').description("mark students' solutions against an answer key")
   addMarkFlags(mark)
   mark.action(async (files: readonly string[]) => done(await (await import('./commands/mark.ts')).markCommand(context, files, mark.opts())))
 }
@@ -140,9 +140,9 @@ function addVerificationCommands(
 ): void {
   program
     .command('check')
-    .description('judge a recorded history')
+    .description('check a recorded history against a consistency model')
     .argument('<history>', 'a file, a run (folder, name or latest), or - for standard input')
-    .requiredOption('--model <name>', 'what it promised: kv, register, queue, nothing-lost, list-append, rw-register, …')
+    .requiredOption('--model <name>', 'the model to check: kv, register, queue, nothing-lost, list-append, rw-register, …')
     .option(
       '--consistency <models>',
       'for transactions: read-committed, snapshot-isolation, serializable, … (default strict-serializable)',
@@ -156,21 +156,21 @@ function addVerificationCommands(
     .option('--report <file.html>', 'also write the verdict as a web page')
     .addHelpText('after', CHECK_HELP)
     .action(async (file: string, flags: CheckFlags) => done(await (await import('./commands/check.ts')).checkCommand(context, file, flags)))
-  const sim = program.command('sim').description('many nodes in virtual time under one seed, with invariants')
+  const sim = program.command('sim').description('simulate faults in virtual time, and check invariants')
   addSimFlags(sim)
   // The simulation of a core mode chooses the settings itself.
   const takesSettings = start !== null && (usesProtocolApi(start.mode) || !isMachineMode(start.mode))
   const simSettings = new SettingFlags(sim, takesSettings ? start.mode.settings : [])
   settingFlags.set(sim.name(), simSettings)
   sim.action(async () => done(await (await import('./commands/sim.ts')).simCommand(context, sim, simSettings.values, start?.mode)))
-  const debug = program.command('debug').description('step through a simulated run, and make other choices')
+  const debug = program.command('debug').description('step through a simulated run, forward and back')
   addDebugFlags(debug)
   const debugSettings = new SettingFlags(debug, start?.mode.settings ?? [])
   settingFlags.set(debug.name(), debugSettings)
   debug.action(async (saved: string | undefined) =>
     done(await (await import('./commands/debug.ts')).debugCommand(context, saved, debug.opts(), debugSettings.values, start?.mode)),
   )
-  const explore = program.command('explore').description('search every interleaving of your own protocol, within bounds')
+  const explore = program.command('explore').description('check every interleaving of a protocol, within bounds')
   addExploreFlags(explore)
   const protocol = start !== null && usesProtocolApi(start.mode) ? start.mode : undefined
   const exploreSettings = new SettingFlags(explore, protocol?.settings ?? [])
@@ -182,7 +182,7 @@ function addVerificationCommands(
   program.command('maelstrom').description('test nodes in any language, as Maelstrom does')
   program
     .command('bench')
-    .description('measure how fast it is on this machine')
+    .description('run benchmarks on this machine')
     .argument('[names...]', benchNames.join(', '))
     .action(async (names: readonly string[]) => {
       const print = (text: string): void => printLine(context.stdout, text)

@@ -126,7 +126,10 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
   const stoppedBy = results.at(-1)?.stoppedBy ?? null
   const depths = results.flatMap(({ search }) => (search.cuts.includes('states') ? [search.depth] : []))
   if (depths.length > 0)
-    say('note', `traces of more than ${Math.min(...depths)} steps were not all searched. To search on, give a bound, such as --depth 30`)
+    say(
+      'note',
+      `traces of more than ${Math.min(...depths)} steps were not all searched. To search deeper, give a bound, such as --depth 30`,
+    )
   if (stoppedBy === null) say('passed', `no violation within these bounds. Checked: ${checkedRules(program).join(', ')}`)
   else say('unknown', `no violation so far. Lower a bound${stoppedBy === 'signal' ? '' : `, or raise --${stoppedBy}`}`)
   return { code: stoppedBy === null ? exit.passed : stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null }
@@ -171,8 +174,10 @@ function notesOf({ definition, checks, file }: Program, results: readonly Search
   return [
     ...unanswered.map((f) => `no ${f} succeeded in any run, so its results were not checked`),
     ...(results.some(({ features }) => features.has('clock')) ? [clock] : []),
-    ...(results.some(({ search }) => search.space.processes.hasSampled) ? ['of a wide random range, only the ends were tried'] : []),
-    ...(definition.lies === undefined ? [] : ['no node lies here; only sim makes nodes lie']),
+    ...(results.some(({ search }) => search.space.processes.hasSampled)
+      ? ['only the lowest and highest values of a large random range were tried']
+      : []),
+    ...(definition.lies === undefined ? [] : ['Byzantine faults (lies) are not explored; use sim for them']),
     ...(file?.unproven ? [`assumes that ${file.unproven} keeps no state between handlers; that was tested, not proved`] : []),
     ...(skipped.length > 0 ? [`only sim checks ${skipped.join(', ')}`] : []),
   ]

@@ -37,15 +37,15 @@ export function ciSliceFromEnvironment(env: Environment, total?: number): CiSlic
   const [split, ...others] = found.filter(({ of }) => of > 1)
   const other = others.find(({ part, of }) => part !== split?.part || of !== split.of)
   if (split !== undefined && other !== undefined)
-    return `${split.name} says ${formatCiSlice(split)}, but ${other.name} says ${formatCiSlice(other)}. Write the part yourself, as in 2/5.`
+    return `${split.name} says ${formatCiSlice(split)}, but ${other.name} says ${formatCiSlice(other)}. Specify the shard, such as 2/5.`
   if (split !== undefined) return { part: split.part, of: split.of }
   // A new array starts at 0 or 1. A lone task with a higher index is a repeated one, and must not take all the work.
   if (isSet(SLURM.index) && (total ?? Number(env[SLURM.index])) > 1) return describePartialArray(env, 1, total)
   const isSingleJob = found.length > 0 || SYSTEMS.some(({ marker }) => isSet(marker))
   if (isSingleJob && (total ?? 1) === 1) return WHOLE
-  if (found[0] !== undefined) return `${found[0].name} runs one job, not ${total}. Write the part yourself, as in 1/${total}.`
-  if (isSet('GITHUB_ACTIONS')) return 'GitHub Actions has no variable for it. Write the part from your matrix, as in 2/5.'
-  return `none of these variables is set: ${SYSTEMS.map(({ index }) => index).join(', ')}. Write the part yourself, as in 2/5.`
+  if (found[0] !== undefined) return `${found[0].name} runs one job, not ${total}. Specify the shard, such as 1/${total}.`
+  if (isSet('GITHUB_ACTIONS')) return 'GitHub Actions has no variable for it. Specify the shard from your matrix, such as 2/5.'
+  return `none of these variables is set: ${SYSTEMS.map(({ index }) => index).join(', ')}. Specify the shard, such as 2/5.`
 }
 
 /** Slurm counts only the tasks that were submitted again, and does not tell where the first array began. */
@@ -57,14 +57,14 @@ function describePartialArray(env: Environment, tasks: number, total: number | u
     const slice = `${id - first + 1}/${total}`
     return parseCiSlice(slice) === null ? [] : [`${slice} for task ${id} of --array=${first}-${first + total - 1}`]
   })
-  return `${size}, not ${total}. Write ${choices.join(', or ') || `the part yourself, as in 1/${total}`}.`
+  return `${size}, not ${total}. Write ${choices.join(', or ') || `the shard explicitly, such as 1/${total}`}.`
 }
 
 function sliceOf(system: CiSystem, env: Environment, given: number | undefined): CiSlice | string {
   const { name, index, total } = system
   const numberIn = (variable: string): number => (/^\d+$/.test(env[variable]?.trim() ?? '') ? Number(env[variable]) : Number.NaN)
   if (total === undefined && given === undefined)
-    return `${name} does not tell the number of jobs. Add it, as in auto/5 for completions: 5.`
+    return `${name} does not provide the number of jobs. Add it, as in auto/5 for completions: 5.`
   const of = total === undefined || !env[total] ? (given ?? Number.NaN) : numberIn(total)
   if (system === SLURM && given !== undefined && of > 1 && of < given) return describePartialArray(env, of, given)
   // A CI job that is not parallel may hold the system that is.
@@ -72,12 +72,12 @@ function sliceOf(system: CiSystem, env: Environment, given: number | undefined):
   let position = numberIn(index) - system.first
   if (system === SLURM) {
     const [min, max, step] = [numberIn('SLURM_ARRAY_TASK_MIN'), numberIn('SLURM_ARRAY_TASK_MAX'), numberIn('SLURM_ARRAY_TASK_STEP') || 1]
-    if ((max - min) / step + 1 !== of) return 'this Slurm array is not one range, such as --array=1-5. Write the part yourself, as in 2/5.'
+    if ((max - min) / step + 1 !== of) return 'this Slurm array is not one range, such as --array=1-5. Specify the shard, such as 2/5.'
     position = (position - min) / step
   }
   const shown = [index, ...(total === undefined ? [] : [total])].map((variable) => `${variable}=${JSON.stringify(env[variable] ?? '')}`)
   return (
     parseCiSlice(`${position + 1}/${of}`) ??
-    `${shown.join(' with ')} is no part of ${Number.isNaN(of) ? 'a whole' : of}; ${name} counts from ${system.first}. Write the part yourself, as in 2/5.`
+    `${shown.join(' with ')} is not a valid shard${Number.isNaN(of) ? '' : ` of ${of}`}; ${name} counts from ${system.first}. Specify the shard, such as 2/5.`
   )
 }

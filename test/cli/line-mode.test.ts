@@ -71,7 +71,7 @@ describe('line mode on a plain terminal', () => {
     const { test, ended } = start(['put a 1'], lab, undefined, true)
     await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
     test.interrupt()
-    expect(test.stderr).toBe('\nstopped; ctrl-c again leaves\n')
+    expect(test.stderr).toBe('\nstopped; ctrl-c again quits\n')
     test.interrupt()
     expect(await ended).toBe(130)
   })

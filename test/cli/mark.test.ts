@@ -130,8 +130,8 @@ it('--memory does not warn on a platform, whose script always passes it', async 
 
 it.each([
   [[], 'whose solutions?'],
-  [['a.md', '--csv', '-'], '--key LAB.md names the'],
-  [['a.md', '--key', 'k'], '--csv FILE says where'],
+  [['a.md', '--csv', '-'], '--key is required'],
+  [['a.md', '--key', 'k'], '--csv FILE is required'],
   [['a.md', '--blank', 'k'], '--blank KEY writes a handout'],
   [['--blank', 'paxos'], 'splitbrain new --exercise paxos handout'],
   [['--blank', 'gossip-glomers'], 'splitbrain new --exercise gossip-glomers handout'],

@@ -39,7 +39,8 @@ export async function checkCommand(
   }
   validateModelOptions(model, options)
   if (report !== undefined) validateReportPath(report)
-  if (history === '-' && context.isInteractive === true) printLine(context.stderr, 'reads a history from the keyboard; ctrl-D ends it')
+  if (history === '-' && context.isInteractive === true)
+    printLine(context.stderr, 'reading a history from standard input; press ctrl-D to finish')
   const verdict = await checkInSubprocess(history === '-' ? context.stdin : findHistory(process.cwd(), history), model, options)
   for (const note of verdict.notes ?? []) printLine(context.stderr, `note: ${note}`)
   printLine(context.stdout, `${model}: ${verdict.verdict}: ${verdict.why}`)

@@ -41,7 +41,7 @@ export async function clocksCommand(
     printLine(context.stdout, explainCausalOrder(requireEvent(book, first, folder), requireEvent(book, second, folder), book.all()).text)
   if (shiviz === undefined) return exit.passed
   const all = book.all()
-  if (all.length === 0) throw new UsageError(`${folder} holds no event with a name: an older version recorded it`)
+  if (all.length === 0) throw new UsageError(`${folder} has no event ids: an older version recorded it`)
   try {
     writeFileAtomically(shiviz, shivizLog(all))
   } catch (error) {

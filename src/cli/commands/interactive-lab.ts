@@ -43,16 +43,12 @@ export function addLabFlags(program: Command, mode: Mode): SettingFlags {
       mode.source?.path ?? mode.name,
     )
     .option('--nodes <count>', 'how many servers', parseNodeCount)
-    .option('--seed <seed>', 'decides every random choice', parseSeedFlag)
-    .option('--plain', 'line mode, also on a terminal')
-    .option(
-      '--resume <run>',
-      'the cluster of an earlier run goes on, with a copy of its data: latest, a name or a folder',
-      parseNonEmptyPath,
-    )
+    .option('--seed <seed>', 'the seed for all random choices', parseSeedFlag)
+    .option('--plain', 'use line mode instead of the full screen')
+    .option('--resume <run>', 'resume an earlier run from a copy of its data: latest, a name or a folder', parseNonEmptyPath)
   addFolderFlag(program)
   addThemeFlag(program)
-  program.option('--help-flags', 'every flag of the lab')
+  program.option('--help-flags', 'list all options and settings')
   const settings = allSettings(mode).filter(({ name }) => !OWN_FLAG_SETTINGS.includes(name))
   // Opening the lab checks the values.
   return new SettingFlags(program, settings, { defersCheck: true })

@@ -45,9 +45,9 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
   const sims = simFiles.map((one) => one.report)
   const tables = files.filter(({ text }) => parseRunResult(text) === null && parseSimReport(text).length === 0)
   const marks = tables.length === 0 ? null : joinMarks(tables, readExistingTable(csv))
-  if (marks !== null && csv === undefined) throw new UsageError('--csv FILE says where the marks of all students go; - is standard output')
+  if (marks !== null && csv === undefined) throw new UsageError('--csv FILE is required for the merged marks; - is standard output')
   if (runs.length === 0 && report !== undefined)
-    throw new UsageError(`--report makes pages of labs that ran, and there are none in ${paths.join(' ')}`)
+    throw new UsageError(`--report requires lab results, and there are none in ${paths.join(' ')}`)
   checkWritable([...(csv === undefined ? [] : [csv]), ...(report === undefined ? [] : [join(report, 'result.json')])])
   const humanOutput = csv === '-' ? context.stderr : context.stdout
   const codes: number[] = []

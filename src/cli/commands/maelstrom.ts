@@ -36,17 +36,19 @@ export async function maelstromCommand(baseContext: CliContext, argv: readonly s
   const output = outputOf(progress)
   let code: number = EXIT_CODES.valid
   const program = new Command('splitbrain maelstrom').description("test nodes in any language that speak Maelstrom's protocol")
-  const test = addMaelstromTestFlags(program.command('test').description('run the nodes under a workload and judge the history'))
+  const test = addMaelstromTestFlags(program.command('test').description('run the nodes under a workload and check the history'))
   test.action(async () => {
     const plan = planTest(test)
     code = await withStopSignal(context, (signal) => runPlan(plan, context, output, signal))
   })
   program
     .command('analyze')
-    .description('judge a stored run again, and rewrite its result files')
+    .description('check a stored run again, and rewrite its result files')
     .argument('[folder]', 'the folder of the run', 'store/latest')
-    .option('--consistency-models <names>', 'transactions: check these models instead, with commas', (text) => splitList(parseModels(text)))
-    .option('--strict', 'a fault that Maelstrom lets pass makes the run invalid')
+    .option('--consistency-models <names>', 'transactions: check these models instead, comma-separated', (text) =>
+      splitList(parseModels(text)),
+    )
+    .option('--strict', 'fail the run on errors that Maelstrom tolerates')
     .action(async (folder: string, changes: Partial<TestOptions>) => {
       const validity = await analyseStoredRun(folder, changes, output)
       output.print(LAST_LINES[validity])
@@ -124,8 +126,8 @@ function challengeLines(options: TestOptions, outcome: Extract<TestOutcome, { an
   // The lab's own lag, or partitions without effect, say nothing against the nodes.
   if (outcome.ending === 'unknown' && open.every((check) => check.name === 'challenge' || check.name === 'partitions'))
     return [`${name} is not judged, for the reason above. Run it again.`]
-  if (outcome.ending !== 'valid') return [`${name} is not passed.`]
-  const verdict = overridden.length === 0 ? `${name} is passed.` : `${name} is not judged, because you changed ${overridden.join(' and ')}.`
+  if (outcome.ending !== 'valid') return [`${name} did not pass.`]
+  const verdict = overridden.length === 0 ? `${name} passed.` : `${name} is not judged, because you changed ${overridden.join(' and ')}.`
   const { improvesOn } = challenge
   const now = outcome.analysis.figures.messagesPerOperation
   if (improvesOn === undefined || now === null) return [verdict]

@@ -22,15 +22,14 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (flags.blank !== undefined) return printHandout(baseContext, flags.blank, solutions)
   const { key, csv } = flags
   if (solutions.length === 0) throw new UsageError(`whose solutions? ${commandHint('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
-  if (key === undefined)
-    throw new UsageError('--key LAB.md names the lab that checks the solutions. It may also name an exercise, or a list of challenges')
+  if (key === undefined) throw new UsageError('--key is required: the lab, exercise or list of challenges that checks the solutions')
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
   if (flags.timeLimit !== undefined) throw new UsageError('--time-limit is for --gradescope and --classroom50')
   // A platform gets no warning, because the generated autograder passes --memory for every kind of key.
   if (flags.memory !== undefined && isLabKey(key))
     printLines(baseContext.stderr, ['warning: --memory has no effect here. It limits programs, and the solutions of a lab are commands'])
-  if (csv === undefined) throw new UsageError('--csv FILE says where the marks go; - is standard output')
+  if (csv === undefined) throw new UsageError('--csv FILE is required for the marks; - is standard output')
   checkWritable([csv])
   if (MARKING_WARNING !== null) printLines(baseContext.stderr, [`warning: ${MARKING_WARNING}`])
   const progress = new ProgressLine(baseContext, csv === '-')

@@ -27,7 +27,7 @@ export async function replayCommand(context: CliContext, run: string, flags: Rep
   const screenless = terminal === null || usesScreenReader(env)
   if (screenless && flags.once !== true)
     throw new UsageError(
-      `replay wants a terminal; without one: ${commandHint(`splitbrain replay ${shellQuote(run)} --once --at ${flags.at ?? '12.5s'}`)} prints one picture`,
+      `replay needs a terminal; without one: ${commandHint(`splitbrain replay ${shellQuote(run)} --once --at ${flags.at ?? '12.5s'}`)} prints one frame`,
     )
   const at = parseReplayPosition(flags.at)
   const size = parseSize(flags.size)
@@ -35,7 +35,7 @@ export async function replayCommand(context: CliContext, run: string, flags: Rep
   const folder = await context.modules.findRun(run)
   const recording = await openWithProgress(context, join(folder, 'events.jsonl'))
   try {
-    if (recording.end.nowNs === 0) throw new UsageError(`${folder} holds no event that can be shown`)
+    if (recording.end.nowNs === 0) throw new UsageError(`${folder} has no events to show`)
     const atNs = resolvePositionNs(recording, at)
     const style = { ...styleFromEnvironment(env), ...(flags.ascii === true && { ascii: true }) }
     if (terminal === null || screenless || flags.once === true) {
@@ -51,9 +51,7 @@ export async function replayCommand(context: CliContext, run: string, flags: Rep
     )
     printLines(
       context.stdout,
-      fitToTerminal(context, [
-        `left at ${formatRunTime(cursorNs)} of ${formatRunTime(recording.end.nowNs)}; again from there: ${resumeCommand}`,
-      ]),
+      fitToTerminal(context, [`left at ${formatRunTime(cursorNs)} of ${formatRunTime(recording.end.nowNs)}; to resume: ${resumeCommand}`]),
     )
     return await flushAfterScreen(context, terminal.output, code)
   } finally {
@@ -79,13 +77,13 @@ function parseSize(text: string): Area {
   const [, columns, rows] = /^(\d{1,3})x(\d{1,3})$/.exec(text) ?? []
   const size = { columns: Number(columns), rows: Number(rows) }
   if (columns === undefined || size.columns < 20 || size.rows < 6 || size.columns > MAX_SIZE.columns || size.rows > MAX_SIZE.rows)
-    throw new UsageError(`--size is columns x rows, from 20x6 to ${MAX_SIZE.columns}x${MAX_SIZE.rows}; not ${text}`)
+    throw new UsageError(`--size must be COLUMNSxROWS, from 20x6 to ${MAX_SIZE.columns}x${MAX_SIZE.rows}; not ${text}`)
   return size
 }
 
 function parseView(text: string): string {
   const digits = ['1', ...views.map(({ digit }) => digit)]
-  if (!digits.includes(text)) throw new UsageError(`--view is one of ${digits.join(', ')}; not ${text}`)
+  if (!digits.includes(text)) throw new UsageError(`--view must be one of ${digits.join(', ')}; not ${text}`)
   return text
 }
 
@@ -107,7 +105,7 @@ async function openWithProgress({ stderr, terminal }: CliContext, path: string):
 function omissionNotice({ left }: Recording): string | null {
   const parts = [
     left.lines === 0 ? '' : `${plural(left.lines, 'line')} of events.jsonl could not be read`,
-    left.landmarks === 0 ? '' : `${left.landmarks} more events than can be stepped to`,
+    left.landmarks === 0 ? '' : `${left.landmarks} events are beyond the limit for stepping`,
   ].filter((part) => part !== '')
   return parts.length > 0 ? parts.join('; ') : null
 }

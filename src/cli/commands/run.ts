@@ -50,7 +50,7 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
   ).finally(() => progress.end())
   // Finding no labs is an error, except with `--shard`: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
-  printLines(humanOutput, run.suites.length === 0 ? ['no lab is left for this part'] : formatVerdictTable(run))
+  printLines(humanOutput, run.suites.length === 0 ? ['this shard has no labs'] : formatVerdictTable(run))
   // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.
   const reportsCode = writeReports(context, run, outputs)
   const pagesCode = pages === null ? 0 : await finishPages(context, run, pages)
@@ -76,7 +76,7 @@ function suiteName({ file, mode }: Pick<SuiteResult, 'file' | 'mode'>): string {
 }
 
 async function toRequest(context: CliContext, paths: readonly string[], flags: RunFlags): Promise<RunLabsRequest> {
-  if (flags.update === true && flags.check === true) throw new UsageError('--check and --update exclude each other')
+  if (flags.update === true && flags.check === true) throw new UsageError('--check and --update cannot be combined')
   if (flags.update === true && paths.includes('-')) throw new UsageError('--update cannot rewrite standard input')
   if (flags.json === '-' && flags.junit === '-') throw new UsageError('only one of --json and --junit can go to standard output')
   return {
@@ -110,7 +110,7 @@ async function listOnly(context: CliContext, request: RunLabsRequest, humanOutpu
   const all = await context.modules.listLabs(request)
   const labs = ciSliceOf(all, request.shard)
   if (all.length === 0) throw new UsageError(noLabsMessage(request))
-  printLines(humanOutput, names ? formatLabList(labs) : [`${plural(labs.length, 'lab')} parsed, nothing wrong`])
+  printLines(humanOutput, names ? formatLabList(labs) : [`${plural(labs.length, 'lab')} parsed, no errors`])
   return 0
 }
 

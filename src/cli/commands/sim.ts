@@ -61,13 +61,13 @@ export async function simCommand(context: CliContext, sim: Command, settings?: S
   // only when all of the stage's seeds run.
   const coverage = flags.coverage ?? (stageCoverage && flags.seeds === undefined && isPlainRange)
   if (json !== undefined && !isPlainRange && flags.for === undefined)
-    sim.error('error: --json tells of a range of seeds, and of nothing else')
+    sim.error('error: --json cannot be combined with --trace, --minimise or --all-bugs')
   if (coverage && !isPlainRange) sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --all-bugs')
   if ((out ?? save) !== undefined && allBugs)
     sim.error(`error: --${out === undefined ? 'save' : 'out'} saves one seed; use --bug NAME in place of --all-bugs`)
   checkOutputs()
   const progress = new ProgressLine(context, false)
-  let seedsSoFar = isPlainRange ? 'no seed has ended' : undefined
+  let seedsSoFar = isPlainRange ? 'no seed has finished' : undefined
   const simulate = async (signal?: AbortSignal): Promise<number> => {
     const mode = loadedMode !== undefined && flags.stage === undefined ? loadedMode : await modeFromFlag(modeName)
     if (!isMachineMode(mode)) {

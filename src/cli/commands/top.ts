@@ -20,8 +20,7 @@ type DashboardModule = typeof import('../../dashboard/main.ts')
 export async function topCommand(context: CliContext, flags: TopFlags): Promise<number> {
   const { env, terminal, stdout } = context
   const target = parseLabTarget(flags.lab)
-  if (target === null)
-    throw new UsageError(`--lab is the number of a process, as the lab says it, or the path of a socket; not ${flags.lab}`)
+  if (target === null) throw new UsageError(`--lab must be the process id of a lab, or the path of a socket; not ${flags.lab}`)
   const theme = new TerminalTheme(withTheme(env, flags.theme), terminal?.output ?? {}, flags.ascii === true ? { ascii: true } : {})
   const options = { target, folder: socketsFolder(stateFolder(env)), wait: flags.wait === true }
   if (flags.once === true || terminal === null || usesScreenReader(env)) {

@@ -32,19 +32,19 @@ protocol, 2 usage error, 4 out of time or memory.
 function parseOperations(text: string): number | string[][] {
   if (/^\d+$/.test(text)) return integerParser(0, MAX_OPERATIONS)(text)
   const scripts = text.split('/').map((script) => script.split(',').map((name) => name.trim()))
-  if (scripts.flat().includes('')) throw new InvalidArgumentError("a number is wanted, or each client's list, such as put/get,get.")
+  if (scripts.flat().includes('')) throw new InvalidArgumentError('expected a number, or one list for each client, such as put/get,get.')
   return scripts
 }
 
 export function parseTime(text: string): number {
   const ms = parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text)
-  if (!ms) throw new InvalidArgumentError('a time such as 30s or 5m is wanted, up to a day.')
+  if (!ms) throw new InvalidArgumentError('expected a duration such as 30s or 5m, at most 24h.')
   return ms
 }
 
 function parseMemory(text: string): number {
   const bytes = /[mg]b$/i.test(text) ? parseSize(text.replace(/gb$/i, 'mb')) : null
-  if (!bytes) throw new InvalidArgumentError('a size such as 500mb or 2gb is wanted.')
+  if (!bytes) throw new InvalidArgumentError('expected a size such as 500mb or 2gb.')
   return /gb$/i.test(text) ? bytes * 1024 : bytes
 }
 
@@ -56,10 +56,10 @@ export function addExploreFlags(command: Command): void {
     .option('--step <number>', 'with --from: start after this step', integerParser(0, 1_000_000))
     .option('--nodes <count>', 'how many nodes', parseNodeCount)
     .option('--clients <count>', 'how many clients', integerParser(0, MAX_CLIENTS))
-    .option('--operations <count|lists>', "how many each client makes, or each client's list: put/get,get", parseOperations)
-    .option('--crashes <count>', 'the most crashes in a trace; 1 by default', integerParser(0, MAX_BUDGET))
-    .option('--timers <count>', 'the most timers that fire in a trace; 2 by default', integerParser(0, MAX_BUDGET))
-    .option('--depth <steps>', 'the most steps in a trace; by default as many as take a few seconds', integerParser(1, 1_000_000))
+    .option('--operations <count|lists>', 'operations per client, or one list for each client: put/get,get', parseOperations)
+    .option('--crashes <count>', 'maximum crashes in a trace; 1 by default', integerParser(0, MAX_BUDGET))
+    .option('--timers <count>', 'maximum timers that fire in a trace; 2 by default', integerParser(0, MAX_BUDGET))
+    .option('--depth <steps>', 'maximum steps in a trace; by default the search stops after a few seconds', integerParser(1, 1_000_000))
     .addOption(new Option('--time <limit>', 'stop after this time').argParser(parseTime).default(parseTime('10m'), '10m'))
     .addOption(new Option('--memory <limit>', 'stop at this much memory').argParser(parseMemory).default(parseMemory('1gb'), '1gb'))
     .option('--out <folder>', 'save a failing trace for replay, report and debug')

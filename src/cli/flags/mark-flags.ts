@@ -25,24 +25,32 @@ export function addMarkFlags(command: Command): void {
   command
     .argument('[solutions...]', "students' files, and folders of them")
     .option('--key <lab>', "the teacher's lab, a programming exercise, or a YAML list of challenges")
-    .option('--csv <file>', 'where the marks go; a file that is there is continued; - is standard output')
+    .option('--csv <file>', 'the output file for the marks; an existing file is resumed; - is standard output')
     .option('--gradescope <file>', "mark one student's upload, and write Gradescope's results.json")
     .option('--classroom50 <file>', "mark one student's repository, and write Classroom 50's result.json")
-    .option('--time-limit <seconds>', 'for a platform: what is unfinished then is not marked; 540 by default', integerParser(1, 86_400))
+    .option(
+      '--time-limit <seconds>',
+      'time limit on a grading platform; unfinished parts are not marked; 540 by default',
+      integerParser(1, 86_400),
+    )
     .option(
       '--memory <mb>',
       "the memory limit of a student's program, not for labs; 1024 by default, 512 for nodes or Gradescope",
       integerParser(128, 65_536),
     )
-    .option('--excel', 'write the marks so that Excel opens them as they are')
+    .option('--excel', 'write the CSV file in a format for Excel')
     .addOption(
-      new Option('--separator <name>', 'between the cells; with --excel that of your language').choices(['comma', 'semicolon', 'tab']),
+      new Option('--separator <name>', 'the CSV separator; with --excel, the default depends on your locale').choices([
+        'comma',
+        'semicolon',
+        'tab',
+      ]),
     )
-    .addOption(new Option('--seed-from <what>', 'a seed from the name of each file, the same for ever').choices(['name']))
-    .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', parseSeedCount)
-    .option('--shard <part/of>', 'only this part of the students, 2/5 or auto, for one of several machines', parseCiSliceFlag)
-    .option('--jobs <count>', 'students at once; by default as many as the machine has room for', parseJobCount)
-    .option('--patience <factor>', 'multiplies within, operation timeouts and the time limits of a stage', parsePatienceFlag, 1)
-    .option('--blank <lab>', 'print the handout of a key: todos empty, predictions open')
+    .addOption(new Option('--seed-from <what>', 'derive a fixed seed from each file name').choices(['name']))
+    .option('--seeds <count>', 'run each solution with this many seeds; two or three by default', parseSeedCount)
+    .option('--shard <part/of>', 'mark one shard of the students, such as 2/5 or auto', parseCiSliceFlag)
+    .option('--jobs <count>', 'students to mark in parallel; the default depends on the machine', parseJobCount)
+    .option('--patience <factor>', 'multiply the time limits of expect, operations and stages by this factor', parsePatienceFlag, 1)
+    .option('--blank <lab>', 'print a student handout: the answer key without its answers')
   addFolderFlag(command)
 }

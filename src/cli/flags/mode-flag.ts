@@ -8,7 +8,7 @@ import { unknownWordMessage } from '../spelling-suggestions.ts'
 export async function modeFromFlag(name: string): Promise<Mode> {
   if (namesMode(name)) return (await import('../../modes/load-mode.ts')).loadMode(name)
   const file = ['ts', 'js', 'yaml'].map((extension) => `./${name}.${extension}`).find((path) => existsSync(path))
-  if (file !== undefined) throw new UsageError(`${name} is no built-in mode. For your own file, write --mode ${file}`)
+  if (file !== undefined) throw new UsageError(`${name} is not a built-in mode. For your own file, write --mode ${file}`)
   const meant = modeWithSynonym(name)
   if (meant !== undefined) throw new UsageError(`${name} is called ${meant} here: write --mode ${meant}`)
   throw new UsageError(`${unknownWordMessage('mode', name, MODE_NAMES)} (${MODE_NAMES.join(', ')})`)

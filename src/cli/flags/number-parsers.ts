@@ -9,7 +9,7 @@ export function integerParser(min: number, max: number): (text: string) => numbe
   return (text) => {
     const value = Number(text)
     if (!/^\d+$/.test(text) || value < min || value > max) {
-      throw new InvalidArgumentError(`a whole number from ${min} to ${max} is wanted.`)
+      throw new InvalidArgumentError(`expected a whole number from ${min} to ${max}.`)
     }
     return value
   }
@@ -23,20 +23,21 @@ export const parseSeedCount = integerParser(1, 20)
 export function parseCiSliceFlag(text: string): CiSlice {
   const [isAuto, total] = /^auto(?:\/([1-9]\d{0,3}))?$/.exec(text) ?? []
   const slice = isAuto ? ciSliceFromEnvironment(process.env, total === undefined ? undefined : Number(total)) : parseCiSlice(text)
-  if (slice === null) throw new InvalidArgumentError('a part is written 2/5: the second of five. With auto, the CI system tells it.')
+  if (slice === null)
+    throw new InvalidArgumentError('expected a shard such as 2/5 (the second of five), or auto to read it from the CI system.')
   if (typeof slice === 'string') throw new InvalidArgumentError(slice)
   return slice
 }
 
 /** Validates a seed but keeps it as text, because the lab parses it like any other setting. */
 export function parseSeedFlag(text: string): string {
-  if (parseSeed(text) === null) throw new InvalidArgumentError(`a whole number from ${MIN_SEED} to ${MAX_SEED} is wanted.`)
+  if (parseSeed(text) === null) throw new InvalidArgumentError(`expected a whole number from ${MIN_SEED} to ${MAX_SEED}.`)
   return text
 }
 
 export function parsePatienceFlag(text: string): number {
   const value = Number(text)
-  if (!/^\d+(\.\d+)?$/.test(text) || value < 1 || value > 100) throw new InvalidArgumentError('a number from 1 to 100 is wanted.')
+  if (!/^\d+(\.\d+)?$/.test(text) || value < 1 || value > 100) throw new InvalidArgumentError('expected a number from 1 to 100.')
   return value
 }
 

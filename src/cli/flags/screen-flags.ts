@@ -13,12 +13,12 @@ export interface ReplayFlags extends ThemeFlag {
 
 export function addReplayFlags(command: Command): void {
   command
-    .argument('[run]', 'a run folder, its name, or how its name begins', 'latest')
+    .argument('[run]', 'a run folder, its name, or a prefix of its name', 'latest')
     .option('--at <when>', 'where to begin: 12.5s, 3:05.2, end, or broke: the moment before the first failure')
-    .option('--once', 'print that picture as text and leave')
+    .option('--once', 'print one frame as text and exit')
     .option('--view <digit>', 'with --once: 2 messages, 3 links, 4 log, ring, shards or tasks, 5 events, 6 invariants', '1')
-    .option('--size <columns>x<rows>', 'with --once: how large the picture is', '120x40')
-    .option('--ascii', 'only ASCII signs')
+    .option('--size <columns>x<rows>', 'with --once: the size of the frame', '120x40')
+    .option('--ascii', 'use only ASCII characters')
   addThemeFlag(command)
 }
 
@@ -31,10 +31,10 @@ export interface TopFlags extends ThemeFlag {
 
 export function addTopFlags(command: Command): void {
   command
-    .option('--lab <which>', 'by its process, as the lab says it, or the path of its socket; the newest one that runs by default')
-    .option('--wait', 'wait for a lab where none is running')
-    .option('--once', 'print the picture once, as text, and leave; so does a pipe')
-    .option('--ascii', 'only ASCII signs')
+    .option('--lab <which>', 'the process id or socket path of the lab; the newest running lab by default')
+    .option('--wait', 'wait for a lab if none is running')
+    .option('--once', 'print one frame as text and exit (the default in a pipe)')
+    .option('--ascii', 'use only ASCII characters')
   addThemeFlag(command)
 }
 
@@ -49,11 +49,11 @@ export interface PlayFlags extends FolderFlag, ThemeFlag {
 export function addPlayFlags(command: Command): void {
   command
     .argument('[file]', 'a lab file, or a name that splitbrain learn lists')
-    .option('--mode <name>', 'which store, for a lab of several; the first it names by default')
-    .option('--until <heading>', 'run everything before this heading, then hand over')
-    .option('--seed <seed>', "instead of the lab's own", parseSeedFlag)
-    .option('--patience <factor>', 'multiplies within and operation timeouts', parsePatienceFlag, 1)
-    .option('--plain', 'no pictures: says how to run it instead')
+    .option('--mode <name>', 'the mode, if the lab supports several; its first by default')
+    .option('--until <heading>', 'run everything before this heading, then start the lesson there')
+    .option('--seed <seed>', "override the lab's seed", parseSeedFlag)
+    .option('--patience <factor>', 'multiply the time limits of expect and operations by this factor', parsePatienceFlag, 1)
+    .option('--plain', 'print the command that runs the lesson without the full screen')
   addFolderFlag(command)
   addThemeFlag(command)
 }

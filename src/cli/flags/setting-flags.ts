@@ -27,7 +27,7 @@ export class SettingFlags {
     this.#command = command
     this.#settings = settings
     const change = (name: string, text: string): SettingChange => ({ name, value: defersCheck ? text : this.#normalise(name, text) })
-    this.#add('--set <name=value>', 'a setting of the mode, even one with the name of a flag (again for more)', (text) => {
+    this.#add('--set <name=value>', 'change a setting of the mode, even one named like a flag (repeatable)', (text) => {
       const { name, value } = this.#splitAssignment(text)
       return change(name, value)
     })
@@ -95,7 +95,7 @@ export class SettingFlags {
 
   #splitAssignment(text: string): SettingChange {
     const [name, value] = splitAtEquals(text)
-    if (name === '' || value === undefined) throw new InvalidArgumentError('a name and a value are wanted, such as quorum=2.')
+    if (name === '' || value === undefined) throw new InvalidArgumentError('expected NAME=VALUE, such as quorum=2.')
     const names = this.#settings.map((setting) => setting.name)
     if (names.includes(name)) return { name, value }
     if (findOption(this.#command, `--${name}`) !== undefined) throw new InvalidArgumentError(`${name} is a flag: write --${name}.`)

@@ -10,12 +10,12 @@ export interface FolderFlag {
 }
 
 export function addFolderFlag(command: Command): void {
-  command.option('--folder <path>', 'where runs are kept, in a folder .splitbrain; here by default', parseNonEmptyPath)
+  command.option('--folder <path>', 'save runs in <path>/.splitbrain; the current folder by default', parseNonEmptyPath)
 }
 
 /** Validates a path flag. Rejects the empty string, which is what a shell passes for an unset variable. */
 export function parseNonEmptyPath(path: string): string {
-  if (path === '') throw new InvalidArgumentError('a folder is wanted.')
+  if (path === '') throw new InvalidArgumentError('expected a folder.')
   return path
 }
 
@@ -35,6 +35,6 @@ export function addThemeFlag(command: Command): void {
 /** `splitbrain run` knows a schedule by its extension. Requiring it also keeps a slip from overwriting the protocol's own file. */
 export function parseSchedulePath(path: string): string {
   if (!isSchedulePath(path))
-    throw new InvalidArgumentError(`a name that ends in ${SCHEDULE_EXTENSION} is wanted, such as bug${SCHEDULE_EXTENSION}.`)
+    throw new InvalidArgumentError(`expected a name that ends in ${SCHEDULE_EXTENSION}, such as bug${SCHEDULE_EXTENSION}.`)
   return path
 }

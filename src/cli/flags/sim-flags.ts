@@ -38,7 +38,7 @@ export const ALL_BUGS_SEEDS = '1..1000'
 export function addSimFlags(command: Command): void {
   command
     .option('--mode <name>', 'the protocol: a built-in one, or a file of yours', DEFAULT_MODE)
-    .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
+    .option('--seeds <A..B>', 'a range of seeds, or a single seed', parseSeedRangeFlag)
     .addOption(new Option('--seed <seed>', 'the same as --seeds').argParser(parseSeedRangeFlag).conflicts('seeds'))
     .option('--for <time>', 'search for a violation this long, such as 60s, and shrink it; --seeds N repeats a search', parseTime)
     .option('--bug <name>', 'a deliberate bug', 'none')
@@ -48,19 +48,19 @@ export function addSimFlags(command: Command): void {
     .option('--save <file>', "save that seed's shrunk schedule, as a test for splitbrain run", parseSchedulePath)
     .option('--schedule <file>', 'replay a schedule file, and print its steps')
     .option('--jobs <count>', 'worker threads; all cores by default', parseJobCount)
-    .option('--shard <part/of>', 'only this part of the seeds or the search, 2/5 or auto, for one of several machines', parseCiSliceFlag)
-    .option('--json <file>', 'what the seeds came to, for splitbrain join; - is standard output')
+    .option('--shard <part/of>', 'run one shard of the seeds or the search, such as 2/5 or auto', parseCiSliceFlag)
+    .option('--json <file>', 'write the results as JSON, for splitbrain join; - is standard output')
     .option('--coverage', "count the mode's rare situations, and exit 1 if one never occurred")
     .option('--stage <number>', 'run the file of --mode under the rules and seeds of this stage of an exercise')
     .option('--key <exercise>', 'the exercise of --stage; by default the rules.ts beside the file')
-    .option('--trace', 'every row of a single seed')
+    .option('--trace', 'print every event of a single seed')
     .option('--minimise', 'shrink a failing seed to a few steps that break the same rule')
     .addOption(
       new Option('--minimise-time <limit>', 'stop shrinking after this time; 30s by default')
         .argParser(parseTime)
         .implies({ minimise: true }),
     )
-    .option('--transcript <file>', 'play a text file of commands, and say where it tells something else than what happens')
+    .option('--transcript <file>', 'run a transcript of commands, and report where the output differs')
     .option('--all-bugs', `run every deliberate bug until a rule catches it (seeds ${ALL_BUGS_SEEDS} by default)`)
     .addOption(new Option('--mutants', 'the earlier name of --all-bugs').implies({ allBugs: true }))
 }

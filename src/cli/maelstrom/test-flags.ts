@@ -72,34 +72,34 @@ export function addMaelstromTestFlags(command: Command): Command {
     .addOption(new Option('--run <command>', 'a shell command that starts a node in the current folder').conflicts('bin'))
     .addOption(choice('-w, --workload <name>', 'what the nodes implement', WORKLOAD_NAMES, 'lin-kv'))
     .option('--node-count <n>', 'run nodes n0, n1 …; overrides other names (default: five nodes, n1 to n5)', parseNodeCount)
-    .option('--nodes <names>', 'the names of the nodes, with commas', splitList)
+    .option('--nodes <names>', 'the names of the nodes, comma-separated', splitList)
     .option('-n, --node <name>', 'the name of one node; may be repeated', (name, names: readonly string[] = []) => [...names, name])
     .option('--nodes-file <file>', 'a file with the name of a node on each line')
-    .option('--concurrency <n>', 'how many workers send requests: a number, or 2n for two a node (default: 1n; lin-kv: 2n)')
+    .option('--concurrency <n>', 'how many workers send requests: a number, or 2n for two per node (default: 1n; lin-kv: 2n)')
     .option('--time-limit <seconds>', 'how long the workers send requests', cappedCountParser(MAX_TIME_LIMIT_S), 60)
-    .option('--rate <per-second>', 'requests a second, of all workers together', decimalParser(0, Number.POSITIVE_INFINITY), 5)
+    .option('--rate <per-second>', 'total requests per second', decimalParser(0, Number.POSITIVE_INFINITY), 5)
     .option('--latency <ms>', 'the mean delay of a message between servers', integerParser(0, MAX_LATENCY_MS), 0)
     .addOption(choice('--latency-dist <kind>', 'how the delay varies around its mean', LATENCY_DISTRIBUTIONS, 'constant'))
-    .option('--nemesis <faults>', `the faults to inject, with commas: ${NEMESIS_FAULTS.join(', ')}`, parseFaults)
-    .option('--nemesis-interval <seconds>', 'the mean time between the start of a fault and its end, and back', interval, 10)
+    .option('--nemesis <faults>', `the faults to inject, comma-separated: ${NEMESIS_FAULTS.join(', ')}`, parseFaults)
+    .option('--nemesis-interval <seconds>', 'the mean duration of a fault, and of the pause between faults', interval, 10)
     .addOption(choice('--topology <name>', 'broadcast: the neighbours that are suggested to the nodes', TOPOLOGIES, 'grid'))
     .option('--availability <fraction>', 'how many operations must succeed: total, or a number from 0 to 1', parseAvailability)
-    .option('--consistency-models <names>', 'transactions: the models to check, with commas', parseModels, DEFAULT_CONSISTENCY_MODEL)
+    .option('--consistency-models <names>', 'transactions: the models to check, comma-separated', parseModels, DEFAULT_CONSISTENCY_MODEL)
     .option('--key-count <n>', 'transactions and kafka: how many keys are in use at a time', anyCount, 10)
-    .option('--max-txn-length <n>', 'transactions: the most reads and writes in one', parseRepeatCount, 4)
+    .option('--max-txn-length <n>', 'transactions: maximum reads and writes in each', parseRepeatCount, 4)
     .option('--max-writes-per-key <n>', 'transactions and kafka: the writes after which a key is replaced', anyCount, 16)
     .option('--test-count <n>', 'repeat the test, and stop at the first run that is not valid', anyCount, 1)
     .option('--log-stderr', 'print what the nodes write to standard error')
     .option('--log-net-send', 'print each message when it is sent')
     .option('--log-net-recv', 'print each message when it is delivered')
-    .option('--logging-json', 'write jepsen.log as one JSON object a line')
+    .option('--logging-json', 'write jepsen.log as one JSON object per line')
     .addOption(
-      new Option('--challenge <step>', 'take the options from a step of Gossip Glomers, and judge its figures').choices([
+      new Option('--challenge <step>', 'take the options from a step of Gossip Glomers, and check its performance targets').choices([
         ...challenges.keys(),
       ]),
     )
     .option('--seed <n>', 'repeat the operations and the schedule of faults of an earlier run (default: random)', parseSeedFlag)
-    .option('--strict', 'a fault that Maelstrom lets pass makes the run invalid, instead of giving a warning')
+    .option('--strict', 'fail the run on errors that Maelstrom tolerates, instead of giving a warning')
     .option('--init-timeout <seconds>', 'how long a node may take to answer init', (text) => seconds(text.replace(/s$/, '')), 10)
     .addHelpText('after', HELP)
   const unused = ['--username <name>', '--password <text>', '--ssh-private-key <file>', '--strict-host-key-checking', '--no-ssh']
@@ -121,7 +121,7 @@ export function parseModels(text: string): string {
 /** Maelstrom takes any positive integer, and its users write a huge one for "never". No run reaches `cap`, so that stands for all above it. */
 function cappedCountParser(cap: number): (text: string) => number {
   return (text) => {
-    if (!/^\+?0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('a whole number from 1 is wanted.')
+    if (!/^\+?0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('expected a whole number from 1.')
     return Math.min(Number(text), cap)
   }
 }
@@ -133,7 +133,7 @@ function decimalParser(min: number, max: number): (text: string) => number {
     const [dividend = Number.NaN, divisor = 1] = isNumber ? text.split('/').map(Number) : []
     const value = dividend / divisor
     if (Number.isFinite(value) && value >= min && value <= max) return value
-    throw new InvalidArgumentError(`a number from ${min}${Number.isFinite(max) ? ` to ${max}` : ''} is wanted.`)
+    throw new InvalidArgumentError(`expected a number from ${min}${Number.isFinite(max) ? ` to ${max}` : ''}.`)
   }
 }
 
@@ -141,7 +141,7 @@ function parseAvailability(text: string): number {
   try {
     return text === 'total' ? 1 : decimalParser(0, 1)(text)
   } catch {
-    throw new InvalidArgumentError('total, or a number from 0 to 1, is wanted.')
+    throw new InvalidArgumentError('expected total, or a number from 0 to 1.')
   }
 }
 

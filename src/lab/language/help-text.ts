@@ -42,17 +42,18 @@ export function helpFor(topic: string | null, context: LanguageContext): HelpRes
   const word = topic.trim().toLowerCase()
   if (word === 'start') return { ok: true, lines: overview(context.mode) }
   if (word === 'faults') return { ok: true, lines: faultsHelp(context.mode) }
+  const spec = commandsOf(context.mode).find(({ name }) => name === word)
   if (SCREEN_TOPICS.includes(word))
     return {
       ok: true,
       lines: [
+        ...(spec === undefined ? [] : commandHelp(spec, context)),
         `on the full screen, ? on an empty line shows ${word}: left and right turn the pages`,
         ...findScreenTerms(context.mode, word).map(formatTerm),
       ],
     }
   if (word === 'settings') return { ok: true, lines: settingsHelp(allSettings(context.mode, modesOf(context))) }
   if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
-  const spec = commandsOf(context.mode).find(({ name }) => name === word)
   if (spec?.name === 'expect') return { ok: true, lines: [...commandHelp(spec, context), '', ...subjectsHelp(context)] }
   if (spec !== undefined) return { ok: true, lines: [...commandHelp(spec, context), ...glossaryLinesFor(spec, context)] }
   const group = groupsOf(context.mode).find((item) => item === word || item.replaceAll(' ', '-') === word)

@@ -31,9 +31,9 @@ export function parseQuizQuestion(body: readonly string[], report: (index: numbe
     else if (choices.length === 0) question.push(line)
     else if (reason !== null && reasonLines === undefined) {
       reasons.set(choices.length - 1, [reason])
-      if (choices.at(-1)?.right === true) report(i, 'no: says why a choice is wrong, and this one is right')
+      if (choices.at(-1)?.right === true) report(i, '"no:" explains a wrong choice, but this choice is marked correct')
     } else if (reasonLines !== undefined) reasonLines.push(line)
-    else if (line !== '') report(i, 'after the choices comes because: and the explanation')
+    else if (line !== '') report(i, 'expected "because:" and an explanation after the choices')
   }
   const withReasons = choices.map((choice, at) => {
     const why = joinLines(reasons.get(at) ?? [])

@@ -70,7 +70,7 @@ it('the lab takes settings that have the names of its flags', async () => {
 })
 
 it.each([
-  ['--set quorum', /a name and a value/],
+  ['--set quorum', /expected NAME=VALUE/],
   ['--set quorom=2', /unknown setting.*quorum/],
   ['--set nodes=2', /write --nodes/],
   ['--all-bugs many', /all-bugs=many.* is invalid/],

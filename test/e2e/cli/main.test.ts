@@ -55,17 +55,17 @@ describe('a mistyped argument: one-line error with a suggestion, exit 2', () => 
     [['--nodse', '3'], "splitbrain: unknown option '--nodse' (Did you mean --nodes?)\n"],
     [['--pre-vot', 'off'], "splitbrain: unknown option '--pre-vot' (Did you mean --pre-vote?)\n"],
     [['--mode', 'rfat'], `splitbrain: unknown mode "rfat", did you mean raft? (${MODE_NAMES.join(', ')})\n`],
-    [['--nodes', '0'], "splitbrain: option '--nodes <count>' argument '0' is invalid. a whole number from 1 to 128 is wanted.\n"],
-    [['--nodes', 'five'], "splitbrain: option '--nodes <count>' argument 'five' is invalid. a whole number from 1 to 128 is wanted.\n"],
+    [['--nodes', '0'], "splitbrain: option '--nodes <count>' argument '0' is invalid. expected a whole number from 1 to 128.\n"],
+    [['--nodes', 'five'], "splitbrain: option '--nodes <count>' argument 'five' is invalid. expected a whole number from 1 to 128.\n"],
     [['--nodes'], "splitbrain: option '--nodes <count>' argument missing\n"],
     [['run'], "splitbrain: missing required argument 'paths'\n"],
     [['run', 'labs', '--jbos', '2'], "splitbrain: unknown option '--jbos' (Did you mean --jobs?)\n"],
     [
       ['run', 'labs', '--patience', '0.5'],
-      "splitbrain: option '--patience <factor>' argument '0.5' is invalid. a number from 1 to 100 is wanted.\n",
+      "splitbrain: option '--patience <factor>' argument '0.5' is invalid. expected a number from 1 to 100.\n",
     ],
-    [['run', 'labs', '--folder', ''], "splitbrain: option '--folder <path>' argument '' is invalid. a folder is wanted.\n"],
-    [['run', 'labs', '--check', '--update'], 'splitbrain: --check and --update exclude each other\n'],
+    [['run', 'labs', '--folder', ''], "splitbrain: option '--folder <path>' argument '' is invalid. expected a folder.\n"],
+    [['run', 'labs', '--check', '--update'], 'splitbrain: --check and --update cannot be combined\n'],
     [
       ['sim', '--seeds', '9..3'],
       "splitbrain: option '--seeds <A..B>' argument '9..3' is invalid. seeds are written A..B, with A at most B.\n",
@@ -73,18 +73,18 @@ describe('a mistyped argument: one-line error with a suggestion, exit 2', () => 
     [['check', 'h.jsonl'], "splitbrain: required option '--model <name>' not specified\n"],
     [['new'], "splitbrain: missing required argument 'file'\n"],
     // Misplaced flags are rejected, because ignoring them would run something other than what the user asked for.
-    [['--mode', 'raft', 'sim', '--seeds', '1'], 'splitbrain: --mode belongs behind sim\n'],
+    [['--mode', 'raft', 'sim', '--seeds', '1'], 'splitbrain: --mode must come after sim\n'],
     [['--nodes', '3', 'run', 'a.md'], 'splitbrain: --nodes is for the lab itself; run does not take it\n'],
     [['play'], 'splitbrain: which lesson? splitbrain learn lists them, and says which comes next\n'],
     [
       ['play', 'labs/smoke.md'],
-      'splitbrain: play needs a terminal that shows pictures; here the same lab runs with: splitbrain run labs/smoke.md\n',
+      'splitbrain: play needs an interactive terminal; to run the lab without one: splitbrain run labs/smoke.md\n',
     ],
     [['play', 'zzzzzzzz'], 'splitbrain: there is no lesson zzzzzzzz; splitbrain learn all lists them\n'],
     [['play', 'split-vote'], 'splitbrain: there is no split-vote. Did you mean election/split-vote?\n'],
     [
       ['replay', 'r7', '--at', 'broke'],
-      'splitbrain: replay wants a terminal; without one: splitbrain replay r7 --once --at broke prints one picture\n',
+      'splitbrain: replay needs a terminal; without one: splitbrain replay r7 --once --at broke prints one frame\n',
     ],
   ])('%j', async (argv, stderr) => {
     expect(await cli(argv)).toEqual({ code: 2, stdout: '', stderr })
@@ -298,7 +298,7 @@ describe('run', () => {
     const ended = main(['run', 'labs'], test.context)
     await vi.waitFor(() => {
       test.interrupt()
-      expect(test.stderr).toBe('stopping; ctrl-c again leaves at once\n')
+      expect(test.stderr).toBe('stopping; ctrl-c again quits at once\n')
     })
     expect(await ended).toBe(130)
   })
@@ -312,8 +312,8 @@ it.each(['--all-bugs', '--mutants'])('sim %s runs every deliberate bug', async (
 
 describe('ctrl-c', () => {
   it.each([
-    ['sim', ['sim', '--seeds', '1..1000'], 'no seed has ended'],
-    ['bench', ['bench', 'start'], 'what is printed above stands'],
+    ['sim', ['sim', '--seeds', '1..1000'], 'no seed has finished'],
+    ['bench', ['bench', 'start'], 'the results above are still valid'],
   ])('ends %s with exit code 130 and a one-line message', async (_, argv, progress) => {
     const never = (): Promise<number> => new Promise(() => {})
     const test = testContext({ simulate: never, bench: never })
@@ -338,7 +338,7 @@ describe('labs, new, check', () => {
     const listLabs: CliModules['listLabs'] = async () => [info]
     expect((await cli(['labs'], { listLabs })).stdout).toMatch(/^a {2}First leader {2}\[raft\]\n/)
     expect((await cli(['run', 'labs', '--list'], { listLabs })).stdout).toBe('labs/a.md  First leader  [raft]\n')
-    expect((await cli(['run', 'labs', '--check'], { listLabs })).stdout).toBe('1 lab parsed, nothing wrong\n')
+    expect((await cli(['run', 'labs', '--check'], { listLabs })).stdout).toBe('1 lab parsed, no errors\n')
   })
 
   it('an escape sequence in a title is printed escaped, not sent to the terminal', async () => {

@@ -255,11 +255,11 @@ describe('lab file errors are reported with their line numbers', () => {
       'a.md:4: a prediction ends with because: and the explanation',
     ])
     expect(problems(predict('Who?', '- [x] a', '- [ ] b', 'so it is', 'because: x'))).toEqual([
-      'a.md:8: after the choices comes because: and the explanation',
+      'a.md:8: expected "because:" and an explanation after the choices',
     ])
     expect(problems(predict('Who?', '- [ ] a', 'no: that is', 'the old one', '- [x] b', 'because: so'))).toEqual([])
     expect(problems(predict('Who?', '- [ ] a', '- [x] b', 'no: not this', 'because: so'))).toEqual([
-      'a.md:8: no: says why a choice is wrong, and this one is right',
+      'a.md:8: "no:" explains a wrong choice, but this choice is marked correct',
     ])
   })
 

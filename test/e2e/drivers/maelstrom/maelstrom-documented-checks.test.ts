@@ -37,7 +37,7 @@ describe.concurrent('maelstrom test', () => {
   })
 
   test.for([
-    ['broadcast --challenge 3c no-retry', /broadcast: invalid: .* is missing from the last read.*Challenge 3c .* is not passed/s],
+    ['broadcast --challenge 3c no-retry', /broadcast: invalid: .* is missing from the last read.*Challenge 3c .* did not pass/s],
     [`g-set -w g-set ${TWO} no-forwarding`, /g-set: invalid: .* is missing from the last read/],
     [`${COUNTER} maximum-of-totals`, /g-counter: invalid: the final read/],
     [`counter -w pn-counter ${TWO} maximum-of-net-sums`, /pn-counter: invalid: the final read/],
@@ -45,7 +45,7 @@ describe.concurrent('maelstrom test', () => {
     [`${KAFKA} retry-forward`, /kafka: invalid: duplicate/],
     [`${KAFKA} start-late`, /Anomalies found: .*poll-skip/],
     [`${KAFKA} unsorted`, /kafka: invalid: int-nonmonotonic-poll/],
-    ['txn-rw-register --challenge 6c', /availability: invalid: .*Challenge 6c .* is not passed/s],
+    ['txn-rw-register --challenge 6c', /availability: invalid: .*Challenge 6c .* did not pass/s],
     [`echo -w echo ${TWO} changed-text`, /echo: invalid: .* came back as/],
     [`echo -w echo ${TWO} extra-key`, /has the extra key "node".*stats: invalid: echo was tried/s],
     [`unique-ids -w unique-ids ${TWO} counter-only`, /unique-ids: invalid: the id 1 was handed out/],
