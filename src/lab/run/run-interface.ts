@@ -15,6 +15,7 @@ import type { EventStream } from './recording/event-stream.ts'
 import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
 import type { RunOptions } from './run-options.ts'
+import type { UndoStack } from './undo-stack.ts'
 
 /** The part of the class `Run` that its components use. The members are documented in run.ts. */
 export interface RunPort {
@@ -26,6 +27,7 @@ export interface RunPort {
   readonly events: EventStream
   readonly history: HistoryLog
   readonly plan: NetworkPlan
+  readonly undoStack: UndoStack
   readonly network: Network
   readonly driver: Driver
   readonly cluster: Cluster
