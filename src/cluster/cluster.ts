@@ -374,7 +374,7 @@ export class Cluster extends ReadOnlyCluster {
   /** Runs `work` after the member's earlier commands. Rejects if the member was retired in the meantime. */
   #withMemberLock<T>(member: Member, work: () => Promise<T>): Promise<T> {
     return member.lock.run(async () => {
-      if (!this.roster.has(member)) throw new RangeError(`${member.id} was retired meanwhile`)
+      if (!this.roster.has(member)) throw new RangeError(`${member.id} was retired during the operation`)
       return work()
     })
   }

@@ -50,7 +50,7 @@ export async function listEntries({ id, dir }: DataFolder): Promise<Entry[]> {
 export function matcherOf(pattern: string | null): (path: string) => boolean {
   if (pattern === null) return () => true
   if (isAbsolute(pattern) || pattern.split('/').includes('..'))
-    throw new FileFaultRefused(`${pattern} may lead out of the data folder; write a path without .. and without / at its start`)
+    throw new FileFaultRefused(`${pattern} may be outside the data folder; use a relative path that does not contain ".."`)
   const glob = posix.normalize(pattern).replace(/\/$/, '')
   return (path) => glob === '.' || globMatches(glob, path) || globMatches(glob, basename(path)) || globMatches(`${glob}/*`, path)
 }
@@ -74,7 +74,7 @@ export async function withEntry<T>(dir: string, entry: Entry, access: 'read' | '
   const file = await open(join(dir, entry.path), (access === 'read' ? O_RDONLY : O_RDWR) | O_NOFOLLOW | O_NONBLOCK)
   try {
     const { dev, ino } = await file.stat()
-    if (dev !== entry.stats.dev || ino !== entry.stats.ino) throw new FileFaultRefused(`${entry.path} was replaced meanwhile`)
+    if (dev !== entry.stats.dev || ino !== entry.stats.ino) throw new FileFaultRefused(`${entry.path} was replaced during the operation`)
     return await use(file)
   } finally {
     await file.close()

@@ -70,7 +70,7 @@ export async function describeFiles(folder: DataFolder, pattern: string | null):
   const files = (await listEntries(folder)).filter(({ path, stats }) => !stats.isDirectory() && isNamed(path))
   const shown = [...files.filter(isLog), ...files.filter((entry) => !isLog(entry))].slice(0, MAX_LISTED_FILES)
   const lines = shown.map((entry) => {
-    const size = entry.stats.isFile() ? `${entry.stats.size} bytes` : 'no regular file'
+    const size = entry.stats.isFile() ? `${entry.stats.size} bytes` : 'not a regular file'
     return `${folder.id}  ${entry.path}  ${size}${isLog(entry) ? '  log' : ''}`
   })
   if (files.length > shown.length) lines.push(`${folder.id}  and ${files.length - shown.length} more; choose with file=PATTERN`)

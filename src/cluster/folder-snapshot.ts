@@ -25,7 +25,7 @@ export async function takeSnapshot(folder: DataFolder): Promise<FolderSnapshot> 
     const length = await writtenLength(dir, entry)
     total += length
     if (total > MAX_SNAPSHOT_MB * 2 ** 20)
-      throw new FileFaultRefused(`${id} has over ${MAX_SNAPSHOT_MB} MB of data, the most for a snapshot`)
+      throw new FileFaultRefused(`${id} has over ${MAX_SNAPSHOT_MB} MB of data, which is the limit for a snapshot`)
     const bytes = Buffer.alloc(length)
     await withEntry(dir, entry, 'read', (file) => file.read(bytes, 0, length, 0))
     saved.push({ ...entry, bytes })
@@ -37,7 +37,7 @@ export async function takeSnapshot(folder: DataFolder): Promise<FolderSnapshot> 
 export async function planRestore(folder: DataFolder, snapshot: FolderSnapshot | null, pattern: string | null): Promise<PlannedFault> {
   const { id, dir } = folder
   const isNamed = matcherOf(pattern)
-  if (snapshot === null) throw new FileFaultRefused(`there is no older copy of ${id}; make one with: disk ${id} snapshot`)
+  if (snapshot === null) throw new FileFaultRefused(`there is no snapshot of ${id}; make one with: disk ${id} snapshot`)
   const entries = await listEntries(folder)
   const present = new Map(entries.map(({ path, stats }) => [path, stats]))
   const files = snapshot.filter(({ path, bytes }) => bytes !== null && isNamed(path))
@@ -82,6 +82,6 @@ async function recreate(root: string, { path, stats, bytes }: SavedEntry): Promi
 /** Returns the absolute path, after checking that no folder on it has become a link. */
 async function placeOf(root: string, path: string): Promise<string> {
   const place = join(root, path)
-  if ((await realpath(dirname(place))) !== dirname(place)) throw new FileFaultRefused(`${dirname(path)} was replaced meanwhile`)
+  if ((await realpath(dirname(place))) !== dirname(place)) throw new FileFaultRefused(`${dirname(path)} was replaced during the operation`)
   return place
 }

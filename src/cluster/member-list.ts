@@ -69,7 +69,7 @@ export class Roster {
 
   /** Adds a new or previously retired node. Throws RangeError if the id is in use. */
   admit(id: EndpointId): Member {
-    if (this.#members.has(id)) throw new RangeError(`${id} is in this cluster already`)
+    if (this.#members.has(id)) throw new RangeError(`${id} is already in this cluster`)
     const member = this.#retired.get(id) ?? this.#createMember(id)
     this.#retired.delete(id)
     member.resetForJoin()
@@ -79,7 +79,7 @@ export class Roster {
 
   /** Throws RangeError if the member cannot be removed: it is the last node, or an auxiliary process that the settings require. */
   assertRetirable(member: Member): void {
-    if (member.role === 'helper') throw new RangeError(`${member.id} is no node`)
+    if (member.role === 'helper') throw new RangeError(`${member.id} is not a node`)
     if (this.#withRole('node').length === 1) throw new RangeError(`${member.id} is the last node`)
   }
 

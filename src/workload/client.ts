@@ -49,7 +49,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     onPrint: (event) => options.onPrint?.(id, event),
     onEvent: (event) => options.onEvent?.({ id, incarnation: incarnation ?? 1, atMs: options.clock.nowNs() / 1e6 }, event),
     onResult: (result) => queue.finish(result),
-    onFailure: (error) => queue.stop(`the client broke: ${messageOf(error)}; reset starts a new one`),
+    onFailure: (error) => queue.stop(`the client crashed: ${messageOf(error)}; reset starts a new one`),
   })
   queue.start(endpoint)
   return {
@@ -86,7 +86,7 @@ class OperationQueue {
     const { clock } = this.#options
     const refuse = (code: string, why: string): Promise<TimedResult> => Promise.resolve(rejectedResult(code, why, clock.nowNs()))
     if (this.#stopReason !== null) return refuse('stopped', this.#stopReason)
-    if (this.#waiting.length >= MAX_WAITING) return refuse('overloaded', `${MAX_WAITING} operations of this client wait already`)
+    if (this.#waiting.length >= MAX_WAITING) return refuse('overloaded', `${MAX_WAITING} operations of this client are already waiting`)
     return new Promise((resolve) => {
       this.#waiting.push({ request, recorded, until, resolve })
       this.#startNext()

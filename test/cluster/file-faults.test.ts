@@ -55,7 +55,7 @@ test('no path or link leads a fault out of the data folder', async () => {
   fs.rmSync(at('db'))
   fs.linkSync(at('../outside'), at('db'))
   for (const path of ['../outside', 'wal/../../outside', at('../outside')])
-    await expect(flip(path)).rejects.toThrow('out of the data folder')
+    await expect(flip(path)).rejects.toThrow('outside the data folder')
   for (const path of ['soft', 'up/outside']) await expect(flip(path)).rejects.toThrow('symbolic link')
   await expect(flip('db')).rejects.toThrow('hard link outside')
   await expect(flip('none')).rejects.toThrow('n1 has no file for none')

@@ -50,7 +50,7 @@ export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven =
     const why = `${first.id} ${first.up ? 'does not answer' : 'is down'}`
     // As long as one proxy is reachable, the cluster is degraded rather than unhealthy, because clients can fail over to that proxy.
     if (unreachable.length < helpers.length) return { state: 'degraded', why }
-    return { state: 'unhealthy', why: `${why}: clients reach nobody` }
+    return { state: 'unhealthy', why: `${why}: no node is reachable` }
   }
   if (silent.length > 0) return { state: 'degraded', why: explainSilence(silent, concern) }
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }

@@ -98,7 +98,7 @@ export class OrphanWatchdog {
     if (this.#closed || exited !== this.#child) return
     this.#respawns++
     if (this.#respawns > MAX_RESPAWNS) {
-      this.#onLost(`the watchdog died ${MAX_RESPAWNS} times and is not replaced any more`)
+      this.#onLost(`the watchdog died ${MAX_RESPAWNS} times and will not be restarted`)
       return
     }
     try {

@@ -79,7 +79,7 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
    */
   async started(): Promise<number> {
     const timer = setTimeout(
-      () => this.#bound.reject(new NodeDidNotStart(this.id, `no word from it in ${BIND_TIMEOUT_MS / 1000} s`)),
+      () => this.#bound.reject(new NodeDidNotStart(this.id, `it sent no message within ${BIND_TIMEOUT_MS / 1000} s`)),
       BIND_TIMEOUT_MS,
     )
     try {

@@ -58,7 +58,7 @@ export function checkProgramSetting(settings: Settings): void {
 export function relativeArgumentHint({ args, cwd }: NodeProgram): string | null {
   const paths = args.map((arg) => arg.replace(/^--?[\w-]+=/, ''))
   const lost = paths.find((path) => path !== '' && !isAbsolute(path) && existsSync(path) && !existsSync(resolve(cwd, path)))
-  return lost === undefined ? null : `Nodes run in ${cwd}, where the argument ${lost} names no file. Write ${resolve(lost)} instead.`
+  return lost === undefined ? null : `Nodes run in ${cwd}, where the argument ${lost} is not a file. Write ${resolve(lost)} instead.`
 }
 
 function findProblem(bin: string): string | null {

@@ -68,14 +68,14 @@ export class NodeStreams {
       onLines: (lines) => this.#onLines(lines),
       onOverlong: (start) => {
         this.#status.badLines++
-        const limit = `A line may have ${MAX_LINE_BYTES / MIB} MiB, or less while other nodes write long lines too`
+        const limit = `The limit for a line is ${MAX_LINE_BYTES / MIB} MiB, or less while other nodes write long lines too`
         problems.add('long-line', endpoint, () => `${name} wrote a line that is too long. ${limit}. It starts: ${quoteLine(start)}`)
       },
     })
     this.#log = new BoundedLog({
       file: logFile,
       maxBytes: maxLogBytes(nodeCount),
-      onLoss: (why) => problems.add('log-full', endpoint, () => `the log of ${name} leaves out further standard error: ${why}`),
+      onLoss: (why) => problems.add('log-full', endpoint, () => `the log of ${name} omits further standard error: ${why}`),
     })
     this.#stderr = new PipeReader(stderr, (chunk) => this.#onStderr(chunk))
     this.#stderrEnded = new Promise((resolve) => this.#stderr.once('close', resolve))
@@ -171,7 +171,11 @@ export class NodeStreams {
       const sent = router.send(envelope, atMs)
       if (typeof sent !== 'string') this.#status.messagesOut += Number(sent.to.isCounted)
       else
-        this.#reject('unknown-name', line, `sent a message whose ${sent} "${quoteLine(envelope[sent], 40)}" is no node, service or client`)
+        this.#reject(
+          'unknown-name',
+          line,
+          `sent a message whose ${sent} "${quoteLine(envelope[sent], 40)}" is not a node, service or client`,
+        )
     }
     router.flush()
   }

@@ -85,7 +85,7 @@ export class ServerConnection implements ClientConnection {
     if (command !== undefined) return runCommand(() => command(operation), current.signal)
     if (system.connect === undefined) return { outcome: 'fail', code: 'unsupported', why: 'this service has no client program' }
     if (this.#pinned === null) {
-      if (isTooLarge(key, value)) return { outcome: 'fail', code: 'too-large', why: 'keys take 256 bytes and values 64 kB' }
+      if (isTooLarge(key, value)) return { outcome: 'fail', code: 'too-large', why: 'a key is at most 256 bytes and a value 64 kB' }
       const refusal = system.refuseWithoutTransaction?.(operation) ?? null
       if (refusal !== null) return refusal
     }

@@ -19,7 +19,7 @@ export function unprivilegedUser(): ServerUser | null {
   if (process.getuid?.() !== 0) return null
   const [, uid, gid] = /^nobody:[^:]*:(\d+):(\d+):/m.exec(readFileSync('/etc/passwd', 'utf8')) ?? []
   if (uid === undefined)
-    throw new EnvironmentFailure('this server refuses to run as root, and there is no user nobody: run as another user')
+    throw new EnvironmentFailure('this server refuses to run as root, and the user "nobody" does not exist: run as another user')
   return { uid: Number(uid), gid: Number(gid) }
 }
 
@@ -106,7 +106,7 @@ export class DataFolders {
 /** Creates a temporary folder that other users can pass through, but neither list nor change. */
 function makePrivateFolder(): string {
   const parent = [tmpdir(), '/tmp', '/var/tmp'].find(isOpenToAll)
-  if (parent === undefined) throw new Error('the user nobody can reach no temporary folder; set TMPDIR to one')
+  if (parent === undefined) throw new Error('the user "nobody" cannot access any temporary folder; set TMPDIR to one')
   const folder = mkdtempSync(resolve(parent, 'splitbrain-data-'))
   chmodSync(folder, 0o711)
   return folder

@@ -30,7 +30,7 @@ export interface ServerProcessOptions {
   readonly program?: Pick<StartOptions, 'isApplication' | 'onOutput'>
   /** Is applied to the program's output before any of it is quoted. */
   filterOutput?(output: string): string
-  /** Completes "waited in vain for …". */
+  /** Completes "timed out waiting for …". */
   readyText?(): string
   /** Replaces the account of an exit that the lab did not cause. */
   explainExit?(exit: ProgramExit, isStarting: boolean): string

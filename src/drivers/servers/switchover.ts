@@ -44,7 +44,7 @@ async function run(host: ServerHost, steps: SwitchoverSteps, wanted: EndpointId 
   const statuses = new Map(await Promise.all(live.map(async (id) => [id, await steps.status(id).catch(() => null)] as const)))
   const from = newestLeader(live, (id) => statuses.get(id) ?? null)
   if (from === undefined) return refuse(`no ${lead} is running, and a switchover needs one`)
-  if (wanted === from) return refuse(`${wanted} is the ${lead} already`)
+  if (wanted === from) return refuse(`${wanted} is already the ${lead}`)
   if (wanted !== null && !nodes.includes(wanted)) return refuse(`${wanted} cannot be the ${lead}; choose one of ${nodes.join(' ')}`)
   if (wanted !== null && !live.includes(wanted)) return refuse(`${wanted} is not running; restart or wake it first`)
   const offsetOf = (id: EndpointId): number => statuses.get(id)?.offset ?? 0
@@ -53,7 +53,7 @@ async function run(host: ServerHost, steps: SwitchoverSteps, wanted: EndpointId 
     return refuse(`${wanted} ${statuses.get(wanted)?.problem ?? `does not follow ${from}`}, so it cannot take over`)
   // A follower behind a new cut reports no problem yet, and may have the same offset as the others.
   const to = wanted ?? followers.filter((id) => host.isLinked(from, id)).sort((a, b) => offsetOf(b) - offsetOf(a))[0]
-  if (to === undefined) return refuse(`no ${follow} is in touch with ${from}`)
+  if (to === undefined) return refuse(`no ${follow} is connected to ${from}`)
   if (!host.isLinked(from, to)) return refuse(`${to} cannot reach the ${lead} ${from}; heal the network first`)
   const outcome = await steps.handOver(from, to)
   if (outcome.outcome !== 'ok') return outcome

@@ -45,5 +45,5 @@ export async function pollUntil(
     signal.throwIfAborted()
     await pause(POLL_INTERVAL_MS)
   } while (performance.now() < limit)
-  throw new WaitTimeout(`waited ${timeoutMs / 1000} s in vain for ${what}${lastError}`)
+  throw new WaitTimeout(`timed out after ${timeoutMs / 1000} s waiting for ${what}${lastError}`)
 }

@@ -117,7 +117,7 @@ export function judgeSockets({ rows, byInode, unreadable, labInodes }: SocketSna
     const [from, to] = [ownerOf(caller), ownerOf(called)]
     const where = formatAddress(called.local)
     if (from !== undefined && to !== undefined) {
-      if (from !== to) leaks.add(`${from} is connected to ${to} at ${where}, past the relay`)
+      if (from !== to) leaks.add(`${from} is connected to ${to} at ${where}, bypassing the relay`)
     } else if (!isOfOtherRun(called.local.host, addresses)) {
       const callers = from === undefined ? suspects(caller).filter(({ id }) => id !== to) : []
       const callees = to === undefined ? suspects(called).filter(({ id }) => id !== from) : []

@@ -116,8 +116,8 @@ export class PacketLoss {
     let pending = await this.#pendingRetransmissions()
     const longestMs = Math.max(...pending.map(({ dueInMs }) => dueInMs))
     if (longestMs > NOTICEABLE_WAIT_MS) {
-      const action = longestMs < MAX_BACKOFF_WAIT_MS ? 'The lab waits for that' : 'Their connection is silent until then'
-      this.#warn(`TCP sends the packets that the cut lost again in ${Math.ceil(longestMs / 1000)}s. ${action}`)
+      const action = longestMs < MAX_BACKOFF_WAIT_MS ? 'The lab waits until then' : 'Their connection is silent until then'
+      this.#warn(`TCP retransmits the packets lost during the cut in ${Math.ceil(longestMs / 1000)}s. ${action}`)
     }
     while (!signal.aborted && !this.#isClosed && pending.some(({ dueInMs }) => performance.now() + dueInMs < deadlineMs)) {
       await pause(POLL_MS)

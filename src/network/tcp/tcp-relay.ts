@@ -334,7 +334,8 @@ export class TcpRelay implements Network {
   #isFull(): boolean {
     if (this.#connections.size + this.#unidentified.size < MAX_CONNECTIONS) return false
     this.#socketErrors++
-    if (!this.#hasOverflowed) this.#options.onWarning?.(`the relay carries ${MAX_CONNECTIONS} connections, its limit. It resets new ones`)
+    if (!this.#hasOverflowed)
+      this.#options.onWarning?.(`the relay has reached its limit of ${MAX_CONNECTIONS} connections. It resets new ones`)
     this.#hasOverflowed = true
     return true
   }
@@ -369,7 +370,7 @@ export class TcpRelay implements Network {
     this.#heldUnknown.add(connection)
     if (this.#warnedAbout.has(to)) return
     this.#warnedAbout.add(to)
-    this.#options.onWarning?.(`the relay cannot tell who is calling ${to}. It holds such connections until no fault touches ${to}`)
+    this.#options.onWarning?.(`the relay cannot tell who is calling ${to}. It holds such connections until no fault affects ${to}`)
   }
 }
 

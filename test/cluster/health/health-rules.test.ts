@@ -24,7 +24,7 @@ describe('observed health', () => {
     const view = { nowMs: 10_000, members, answeredMs: everyone, concern: { kind: 'none' }, previous: 'healthy' } as const
     expect(classifyHealth({ ...view, helpers: [{ id: 'b0', up: false }] })).toEqual({
       state: 'unhealthy',
-      why: 'b0 is down: clients reach nobody',
+      why: 'b0 is down: no node is reachable',
     })
   })
 
@@ -42,7 +42,7 @@ describe('observed health', () => {
     expect(classifyHealth({ ...view, answeredMs: through(2_000) }).state).toBe('healthy')
     expect(classifyHealth({ ...view, answeredMs: through(2_001) })).toEqual({
       state: 'unhealthy',
-      why: 'b0 does not answer: clients reach nobody',
+      why: 'b0 does not answer: no node is reachable',
     })
   })
 

@@ -314,7 +314,7 @@ test('an added node knows the initial members but is not one; all learn of it, a
   expect(Object.keys((await ask(cluster, 'n3')).addresses)).toContain('n4')
   await cluster.restart(['n1', 'n4'])
   for (const id of ['n1', 'n4']) expect((await ask(cluster, id)).config).toMatchObject({ incarnation: 2, members: ['n1', 'n2', 'n3'] })
-  await expect(cluster.add('n2')).rejects.toThrow('n2 is in this cluster already')
+  await expect(cluster.add('n2')).rejects.toThrow('n2 is already in this cluster')
 })
 
 test('a retired node leaves all views, keeps its folder, and reuses it when it rejoins', async () => {
@@ -378,6 +378,6 @@ test('helpers are supervised like nodes, but are absent from node views and have
   await cluster.restart(['b0', 'n1'])
   await cluster.wipe(['b0'])
   expect([cluster.lostDisk('b0'), existsSync(join(dir, 'data', 'b0'))]).toEqual([false, false])
-  await expect(cluster.retire('b0')).rejects.toThrow('b0 is no node')
+  await expect(cluster.retire('b0')).rejects.toThrow('b0 is not a node')
   expect(events).toEqual([])
 })

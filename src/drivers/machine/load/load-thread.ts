@@ -39,7 +39,7 @@ class LoadThread implements LoadGenerator {
     this.#worker = new Worker(bundlePath('load.js'), { workerData: data, name: 'load', execArgv: [] })
     this.#worker.on('message', (message: FromLoadWorker) => this.#onMessage(message))
     this.#worker.on('error', (error) => this.#fail(error))
-    this.#worker.on('exit', (code) => this.#fail(new Error(`the load worker ended with ${code}`)))
+    this.#worker.on('exit', (code) => this.#fail(new Error(`the load worker exited with code ${code}`)))
   }
 
   setReachable(id: EndpointId, nodes: readonly EndpointId[] | null): void {

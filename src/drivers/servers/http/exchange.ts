@@ -53,7 +53,7 @@ export function exchange(socket: Socket, { method, path, headers, body }: HttpRe
         const raw = Buffer.concat(chunks)
         const content = isWhole
           ? decode(raw, response.headers['content-encoding'] ?? '', maxBytes)
-          : { body: raw.toString(), bytes, defect: 'the answer broke off' }
+          : { body: raw.toString(), bytes, defect: 'the response was incomplete' }
         resolve({ status: response.statusCode ?? 0, headers: response.headers, url: `http://${all.host}${path}`, ...content })
       }
       response.on('data', (chunk: Buffer) => {

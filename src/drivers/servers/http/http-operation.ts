@@ -89,7 +89,8 @@ export class HttpOperation {
     let bytes = 0
     for (let request: HttpRequest | null = fill(template, ''); request !== null; ) {
       const { method, path, body } = request
-      if (asked.has(path + body) || pages.length === MAX_PAGES) throw new UnusableAnswer(`answers with pages that do not end, at ${path}`)
+      if (asked.has(path + body) || pages.length === MAX_PAGES)
+        throw new UnusableAnswer(`answers with an endless sequence of pages, at ${path}`)
       asked.add(path + body)
       const page = await this.#get(request, MAX_ANSWER_BYTES - bytes)
       bytes += page.bytes
@@ -120,7 +121,7 @@ export class HttpOperation {
       redirectOf(answer) === null
         ? (answer.defect ?? this.#excerpt(answer.body))
         : `a redirect to ${this.#excerpt(String(answer.headers.location))}, which the lab does not follow`
-    const why = unclear === undefined ? detail : `${detail}; it may mean success or not: under "write:", add a line such as ${unclear}`
+    const why = unclear === undefined ? detail : `${detail}; its outcome is unknown: under "write:", add a line such as ${unclear}`
     return { outcome: 'info', code: `http-${answer.status}`, why, facts: { answer: detail, ...(unclear !== undefined && { unclear }) } }
   }
 

@@ -71,7 +71,7 @@ export class MultiKeyTransaction {
   step(request: KeyRequest, timeoutMs = this.#timeoutMs): Promise<Outcome> {
     return this.#guard(async () => {
       const { f, key, value } = request
-      if (isTooLarge(key, value)) return tooLarge('keys take 256 bytes and values 64 kB')
+      if (isTooLarge(key, value)) return tooLarge('a key is at most 256 bytes and a value 64 kB')
       if (this.#usedKeys.size === MAX_TRANSACTION_KEYS && !this.#usedKeys.has(key))
         return tooLarge(`a transaction may use ${MAX_TRANSACTION_KEYS} keys, and this one would use more`)
       this.#usedKeys.add(key)

@@ -93,7 +93,7 @@ export class Operator {
 
   /** Promotes `wanted`, or the running standby that has received most. */
   async promote(wanted: EndpointId | null): Promise<Outcome> {
-    if (wanted === this.#primary) return refuse(`${wanted} is the primary already`)
+    if (wanted === this.#primary) return refuse(`${wanted} is already the primary`)
     if (wanted !== null && !this.#host.isLive(wanted)) return refuse(`${wanted} is not running; restart or wake it first`)
     const standbys = [...(await this.#readStandbys()).keys()]
     if (wanted !== null && !standbys.includes(wanted)) return refuse(`${wanted} is an old primary; rejoin ${wanted} makes it a standby`)
@@ -111,7 +111,7 @@ export class Operator {
     const missed = this.#others().filter((id) => !standbys.includes(id) && !this.#diverged.has(id))
     const warning = missed.length === 0 ? '' : `${missed.join(' ')} did not answer, and may have received more; `
     const rejoins = [...this.#diverged].sort().map((id) => `rejoin ${id}`)
-    return { outcome: 'ok', node: this.#primary, note: `${warning}to bring back: ${rejoins.join(', ')}` }
+    return { outcome: 'ok', node: this.#primary, note: `${warning}to restore replication: ${rejoins.join(', ')}` }
   }
 
   /** Fences the primary, waits until the standby `to` has all of its WAL, and promotes that standby. */
@@ -142,7 +142,7 @@ export class Operator {
     const stale = [...(staysUp ? [] : [from]), ...following.filter((id) => this.#diverged.has(id))]
     for (const id of stale) if (host.isLinked(id, to)) await this.#rebuild(id)
     const note = this.#diverged.has(from)
-      ? `${from} is read-only and keeps its sessions; to bring back: rejoin ${from}`
+      ? `${from} is read-only and keeps its sessions; to restore replication: rejoin ${from}`
       : `${from} is a standby`
     return { outcome: 'ok', note }
   }
@@ -152,7 +152,7 @@ export class Operator {
     if (id === primary) return refuse(`${id} is the primary; promote another server first`)
     if (!this.#host.isLive(primary)) return refuse(`the primary ${primary} is not running; restart it, or promote a standby`)
     if (!(await this.#reachesPrimary(id))) return refuse(`${id} cannot reach the primary ${primary}; heal the network first`)
-    if (!this.#diverged.has(id) && this.#host.isLive(id) && (await this.#follows(id))) return { outcome: 'ok', note: 'it was one already' }
+    if (!this.#diverged.has(id) && this.#host.isLive(id) && (await this.#follows(id))) return { outcome: 'ok', note: 'nothing was changed' }
     return { outcome: 'ok', note: await this.#rebuild(id) }
   }
 

@@ -202,7 +202,9 @@ export class ProgramRunner {
     const path = name.includes('/') ? resolve(cwd, name) : findProgram({ names: [name] }, {}, searchPath)
     if (!isExecutableFile(path)) throw new EnvironmentFailure(`cannot run ${path}: it is missing, or not executable`)
     if (!isUnprivileged || isOpenToAll(path)) return path
-    throw new EnvironmentFailure(`${path} refuses to run as root, and the user nobody cannot reach it: install it in a folder such as /opt`)
+    throw new EnvironmentFailure(
+      `${path} refuses to run as root, and the user "nobody" cannot access it: install it in a folder such as /opt`,
+    )
   }
 
   /** A member's main process is its server, or a tool that runs while the server does not. */

@@ -101,7 +101,7 @@ export class ClientPool {
       this.#startup.allowanceMs > 0
         ? 'It may start slowly, so its next start gets more time'
         : 'Make sure that it starts within a minute, and flushes each answer'
-    this.#report(node, `the client program gave no first answer in time. ${advice}`)
+    this.#report(node, `the client program timed out before its first answer. ${advice}`)
   }
 
   #startupMsOf(program: ClientProgram): number {

@@ -10,7 +10,7 @@ export const REFUSALS: ReadonlyMap<unknown, string> = new Map([
   ['held', 'another client has it'],
   ['not-held', 'this client does not hold it'],
   ['old-token', 'that is not the newest token of the lock'],
-  ['old-receipt', 'the job is done already, or was given out again'],
+  ['old-receipt', 'the job is already done, or was delivered again'],
 ])
 
 /** Reads an `ok` answer. Returns a phrase that says how it breaks the protocol, or null if `f` is none of these operations. */
@@ -29,7 +29,7 @@ export function parseCoordinationAnswer(f: string, answer: Answer, asked: Json |
     case 'take':
       if (value === null) return { outcome: 'ok', value: 'none' }
       if (typeof value !== 'string' || (typeof receipt !== 'string' && !isCount(receipt)))
-        return 'answered take without a "value" (the text of the job, or null) and its "receipt", a text'
+        return 'answered take without a "value" (the text of the job, or null) and its "receipt" (a string)'
       return { outcome: 'ok', facts: { text: value, receipt: String(receipt) } }
     case 'queue':
       if (!isCount(value)) return 'answered queue without a "value" that is the number of jobs that are not done'

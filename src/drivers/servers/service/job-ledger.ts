@@ -28,7 +28,7 @@ export class JobLedger {
 
   async push(operation: Operation, perform: Perform): Promise<Outcome> {
     const job = this.#jobOf(String(operation.value))
-    if (job.isPushed) return { outcome: 'fail', code: 'conflict', why: `job ${job.id} has this text; give each job a text of its own` }
+    if (job.isPushed) return { outcome: 'fail', code: 'conflict', why: `job ${job.id} already has this text; each job needs a unique text` }
     job.isPushed = true
     const atMs = Math.floor(performance.now())
     const outcome = await perform(operation)
@@ -53,7 +53,7 @@ export class JobLedger {
 
   async done(operation: Operation, perform: Perform): Promise<Outcome> {
     const value = this.#receipts.get(String(operation.value))
-    if (value === undefined) return { outcome: 'fail', code: 'old-receipt', why: `no job was given out with receipt ${operation.value}` }
+    if (value === undefined) return { outcome: 'fail', code: 'old-receipt', why: `no job was delivered with receipt ${operation.value}` }
     return perform({ ...operation, value })
   }
 

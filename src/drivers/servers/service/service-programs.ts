@@ -63,7 +63,7 @@ function requireExecutable(path: string): string {
     return path
   } catch (error) {
     const advice =
-      (error as NodeJS.ErrnoException).code === 'EACCES' ? 'Allow it with chmod +x' : 'A path starts at the folder of that file'
+      (error as NodeJS.ErrnoException).code === 'EACCES' ? 'Allow it with chmod +x' : 'Paths are relative to the folder of that file'
     throw new EnvironmentFailure(`cannot run ${displayPath(path)}, which the service file names: ${systemReasonOf(error)}. ${advice}`)
   }
 }

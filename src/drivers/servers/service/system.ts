@@ -94,7 +94,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
   async function awaitFirstLeader(role: AssignedRole): Promise<void> {
     const { leader, name, ids } = role
     if (leader === null) return
-    const text = `the leader probe of the service file holds on no node${name && ` of the role ${name}`} yet`
+    const text = `the leader probe of the service file has not succeeded on any node${name && ` of the role ${name}`} yet`
     await host
       .waitUntil('a leader', async () => (await ask(leader, role)).includes(true), FIRST_LEADER_WAIT_MS)
       .catch(() => host.emit(ids[0] ?? '', { type: 'problem', text }))

@@ -107,7 +107,7 @@ no answer
       'floods its output, and never listens',
       `${DAEMON}yes flood`,
       '1s',
-      /waited 1 s in vain for the application to listen on port \d+.*flood/s,
+      /timed out after 1 s waiting for the application to listen on port \d+.*flood/s,
     ],
   ])('that %s gets a message, and leaves nothing', async (_, command, within, message) => {
     const { env, living } = mark()

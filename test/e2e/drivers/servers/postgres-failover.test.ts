@@ -22,9 +22,9 @@ describeWith('postgres', 'failover in a real PostgreSQL cluster', () => {
   }
 
   it('refuses commands that cannot work, and says what to do', async () => {
-    expect(await say(lab, 'promote n1')).toMatch(/n1 is the primary already/)
+    expect(await say(lab, 'promote n1')).toMatch(/n1 is already the primary/)
     expect(await say(lab, 'rejoin n1')).toMatch(/promote another server first/)
-    expect(await say(lab, 'rejoin n2')).toMatch(/^ok n2 is a standby; it was one already/)
+    expect(await say(lab, 'rejoin n2')).toMatch(/^ok n2 is a standby; nothing was changed/)
     await must(lab, 'sleep n2 n3')
     expect(await say(lab, 'promote')).toMatch(/no standby is running/)
     expect(await say(lab, 'promote n2')).toMatch(/restart or wake it first/)

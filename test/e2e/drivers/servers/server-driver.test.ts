@@ -80,7 +80,7 @@ describe.runIf(process.platform === 'linux')('the server driver', () => {
 
   test('a server that never becomes ready, and a tool that fails, show their logs', async () => {
     const neverReady = (): Partial<ServerSystem> => ({ readyTimeoutMs: 1_000, isReady: async () => false })
-    await expect(openToys({ system: neverReady })).rejects.toThrow(/waited 1 s in vain.*\n +toy starts/)
+    await expect(openToys({ system: neverReady })).rejects.toThrow(/timed out after 1 s.*\n +toy starts/)
     const { host } = await open()
     await expect(host.run('n1', { argv: ['sh', '-c', 'echo no space; exit 2'] })).rejects.toThrow(/exit code 2.*\n +no space/)
     await expect(host.run('n1', { argv: ['sleep', '600'] }, { timeoutMs: 50 })).rejects.toThrow('did not finish within')

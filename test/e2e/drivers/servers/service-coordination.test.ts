@@ -33,7 +33,7 @@ describe.runIf(process.platform === 'linux')('the client of a service file', () 
   it('passes every check with a correct service, at the prompt and in a load', async () => {
     const typed = [...LATE_WRITE, 'lock door as=c1', ...TWO_TAKES, 'done jobs 1.1', 'push jobs mail', 'txn append 1 7', 'get list1']
     const out = await run('none', ...typed, 'load start keys=2 timeout=20s', ...LOAD_TIME, 'check')
-    expect(out).toMatch(/token 2.*fail old-token.*fail held.*job 1.*receipt 1\.1: mail.*none.*a text of its own.*7 /s)
+    expect(out).toMatch(/token 2.*fail old-token.*fail held.*job 1.*receipt 1\.1: mail.*none.*a unique text.*7 /s)
     for (const check of ['nothing-lost', 'linearizable', 'locks', 'queue', 'serializable']) expect(out).toContain(`${check}: valid`)
     expect(out).toMatch(/lock1, lock2|lock2, lock1/)
     expect(out).not.toMatch(/scope:/)

@@ -54,7 +54,7 @@ describe.runIf(process.platform === 'linux')('a service', () => {
     const keys = `${CLIENT}\nleader: { run: [node, -e, "${probe}", "./{name}.sock", "{real}", "{port.client}"] }`
     const { out } = await run('relay', DURING_PARTITION.toSpliced(3, 0, 'wait 2s'), keys)
     expect(out).toMatch(/^linearizable: valid/m)
-    expect(out).not.toMatch(/past the relay/)
+    expect(out).not.toMatch(/bypassing the relay/)
   })
 
   it('whose client calls an advertised address has that client on its side of a partition', async () => {

@@ -90,7 +90,7 @@ describeWith('postgres', 'switchover of PostgreSQL', () => {
   test('is refused if it could lose writes, and the primary stays writable', async () => {
     await must('isolate n3')
     expect(await lab.do('switchover n3')).toMatchObject({ status: 'fail', text: expect.stringContaining('n3') })
-    expect(await lab.do('switchover n2')).toMatchObject({ status: 'fail', text: 'n2 is the primary already' })
+    expect(await lab.do('switchover n2')).toMatchObject({ status: 'fail', text: 'n2 is already the primary' })
     await must('put city Oslo')
     await must('heal')
   })

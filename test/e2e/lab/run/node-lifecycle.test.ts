@@ -37,7 +37,7 @@ test('a node that fails to start is reported in one line and leaves the cluster 
   writeFileSync(join(data, 'lock'), `${process.pid} unknown\n`)
   const before = [run.cluster.ids, run.plan.nodes, run.faults()]
   await expect(addNode(run, 'n6')).rejects.toThrow(/^n6 did not start: .*n6 belongs to process \d+, which is running$/)
-  await expect(addNode(run, 'n1')).rejects.toThrow('n1 is in this cluster already')
+  await expect(addNode(run, 'n1')).rejects.toThrow('n1 is already in this cluster')
   expect([run.cluster.ids, run.plan.nodes, run.faults()]).toEqual(before)
   expect(await lab.do('get city timeout=10s')).toMatchObject({ status: 'ok', value: 'Oslo' })
 })

@@ -1,8 +1,10 @@
 /** Joins the tables of reworded phrases, one for each area of the source. */
+import { DRIVER_PHRASES } from './driver-phrases.ts'
 import { LAB_PHRASES } from './lab-phrases.ts'
 import type { PhraseChange } from './phrase-rewriter.ts'
 
 export const PHRASE_CHANGES: readonly PhraseChange[] = [
   // Each table also applies to the results of those above it.
   ...LAB_PHRASES,
+  ...DRIVER_PHRASES,
 ]

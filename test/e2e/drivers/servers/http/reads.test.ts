@@ -85,7 +85,7 @@ describe('a read', () => {
 
   it.each([
     ['GET /', 200, `{"has_more":true,"rows":[${A}]}`, /one page of several/],
-    ['GET /', 200, '{"next":"/"}', /do not end/],
+    ['GET /', 200, '{"next":"/"}', /endless sequence of pages/],
     ['GET /', 500, 'cannot use secret', /cannot use \*\*\*/],
     ['GET /', 302, '', /does not follow/],
     ['GET /{id}', 200, 'fine', /without the id/],
