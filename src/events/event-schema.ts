@@ -34,6 +34,8 @@ const statusRow = fields({
   cpuPercent: nullable(number),
   disk: nullable(text),
   clock: nullable(text),
+  electionTimer: optional(fields({ leftMs: number, maxMs: number })),
+  quorums: optional(list(fields({ request: text, quorum: oneOf('R', 'W'), needed: upTo(MAX_NODES), replies: list(text) }))),
 })
 const answer = fields({
   status: oneOf('ok', 'fail', 'unknown', 'refused'),

@@ -7,6 +7,7 @@ import type { InvariantRow, JobProgress, NodeStatusRow, RingLayout, ShardLayout 
 import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
+import type { NodeProgress } from '../protocol/node-progress.ts'
 import type { StyledRange } from './view-styles.ts'
 
 /** One line of events.jsonl. `time` is in nanoseconds since the run began. */
@@ -20,7 +21,7 @@ export interface LabEvent {
 }
 
 /** A node's status row: its protocol state from the mode, and its process state from the lab. */
-export interface SampledStatusRow extends NodeStatusRow {
+export interface SampledStatusRow extends NodeStatusRow, NodeProgress {
   readonly id: EndpointId
   readonly state: 'starting' | 'live' | 'asleep' | 'dead' | 'restarting'
   readonly rssMb: number | null
@@ -78,6 +79,8 @@ export interface RecordedValuePath {
 
 /** A message that was sent in slow motion. */
 export interface MessageInFlight {
+  /** The number by which `pending` and `drop` name it. Absent if it is routine, or lost from the start. */
+  readonly number?: number
   readonly from: EndpointId
   readonly to: EndpointId
   /** Its type, with `yes` or `no` if it grants or refuses a request. */
@@ -86,6 +89,8 @@ export interface MessageInFlight {
   readonly dueNs: number
   /** Set for heartbeats and the like, and for what the health probe causes. */
   readonly isRoutine?: true
+  /** Set if the health probe caused it. The screen hides it. */
+  readonly isProbe?: true
   /** Where it is lost: on its link, or at a receiver that is down. */
   readonly lostAt?: 'link' | 'receiver'
 }

@@ -5,7 +5,9 @@
  * reads a clock, uses a global random source or blocks: time, seed and completed disk writes are inputs; messages, records and the next
  * deadline are outputs.
  */
+
 import type { Json, JsonObject } from '../util/exact-json.ts'
+import type { NodeProgress } from './node-progress.ts'
 
 /** An endpoint of the network: `n1` a node, `c0` a client, `l1` a load client, `p0` the health probe. */
 export type EndpointId = string
@@ -222,6 +224,8 @@ export interface Machine {
   shownState?(): object
   /** Returns the timers that make up the machine's deadline, in any order. A timer that is not set may be listed as due at Infinity. */
   pendingTimers?(): readonly MachineTimer[]
+  /** Returns what the machine is waiting for at `nowUs`, which may be later than its last input. */
+  progress?(nowUs: number): NodeProgress
   /** How many inputs the machine has ignored, by reason. */
   readonly dropped?: ReadonlyMap<string, number>
 }

@@ -323,7 +323,7 @@ export interface ModeDisplay {
   readonly banner?: ModeBanner
   /** The protocol's technical terms with their definitions, in teaching order. */
   readonly glossary?: readonly GlossaryEntry[]
-  /** The types of keyless messages between nodes that the health probe's reads cause. Slow motion shows them like routine messages. */
+  /** The types of keyless messages between nodes that the health probe's reads cause. Slow motion hides them. */
   readonly probeMessages?: readonly string[]
   /** The message types that flow all the time, and are hidden until asked for. With `when`, only some messages of the type are routine. */
   readonly routineMessages?: readonly (string | { readonly type: string; when(message: Message): boolean })[]

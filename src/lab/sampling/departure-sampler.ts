@@ -1,19 +1,19 @@
 /** In slow motion, emits each message as it departs, so that the screen can show it on its way. */
+
 import type { MessageInFlight } from '../../events/event-types.ts'
 import type { Departure } from '../../network/types.ts'
-import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, Message } from '../../protocol/machine.ts'
 import { isRoutineMessage } from '../../protocol/message-display.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { describeDatagram, messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
 import { emitSample } from '../run/recording/event-emitters.ts'
 import type { RunPort } from '../run/run-interface.ts'
+import { ProbeTraffic } from './probe-traffic.ts'
 
 const POLL_MS = 50
 /** Limits on one event and one datagram, which keep the event file small under load. Routine messages are left out first. */
 const MAX_MESSAGES = 32
 const MAX_PER_DATAGRAM = 8
-const MAX_PROBE_REQUESTS = 256
 
 export class DepartureSampler {
   readonly #run: RunPort
@@ -49,10 +49,10 @@ export class DepartureSampler {
   }
 }
 
-/** Decodes departing datagrams. It remembers the requests that the health probe caused, to recognise their replies. */
+/** Decodes departing datagrams. */
 class DepartureReader {
   readonly #mode: Pick<Mode, 'display'>
-  readonly #probeRequests: string[] = []
+  readonly #probeTraffic = new ProbeTraffic()
 
   constructor(mode: Pick<Mode, 'display'>) {
     this.#mode = mode
@@ -70,18 +70,10 @@ class DepartureReader {
       ...(lostAt !== null && { lostAt }),
     }
     return messages.map((message) => {
-      const isRoutine = this.#isProbeWork(from, to, message) || isRoutineMessage(this.#mode, from, to, message)
-      return { ...flight, label: labelOf(message), ...(isRoutine && { isRoutine }) }
+      const isProbe = this.#probeTraffic.includes(from, to, message) || this.#mode.display?.probeMessages?.includes(message.type) === true
+      const isRoutine = isProbe || isRoutineMessage(this.#mode, from, to, message)
+      return { ...flight, label: labelOf(message), ...(isRoutine && { isRoutine }), ...(isProbe && { isProbe }) }
     })
-  }
-
-  #isProbeWork(from: EndpointId, to: EndpointId, message: Message): boolean {
-    const { key, id, re } = message as { key?: unknown; id?: unknown; re?: unknown }
-    if (this.#mode.display?.probeMessages?.includes(message.type) === true) return true
-    if (typeof key !== 'string' || !key.startsWith(PROBE_KEY))
-      return re !== undefined && this.#probeRequests.includes(`${to} ${from} ${re}`)
-    if (this.#probeRequests.push(`${from} ${to} ${id}`) > MAX_PROBE_REQUESTS) this.#probeRequests.shift()
-    return true
   }
 }
 

@@ -12,7 +12,7 @@ import { ResourceUsageTracker } from './resource-usage.ts'
 export interface StatusRowSource {
   readonly mode: Pick<Mode, 'display' | 'topology'>
   readonly settings: Settings
-  readonly cluster: Pick<Cluster, 'usage' | 'diskOf' | 'clockOf'>
+  readonly cluster: Pick<Cluster, 'usage' | 'diskOf' | 'clockOf' | 'hostStatus'>
   views(): readonly NodeView[]
   processViews(): readonly NodeView[]
   lostForGood(id: EndpointId): boolean
@@ -48,6 +48,7 @@ export class StatusRowSampler {
       id,
       state: state === 'restarting' && !this.#started.has(id) ? 'starting' : state,
       ...row,
+      ...(state === 'live' && cluster.hostStatus(id)?.progress),
       // Every row gets the column, because the table aligns facts by position.
       ...(nodes.some(({ lie }) => lie !== undefined) && { facts: [{ name: 'lie', value: view.lie ?? '' }, ...row.facts] }),
       // A non-node process, such as a load balancer, has a fixed role, so show the role even while the process is down.

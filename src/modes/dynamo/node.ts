@@ -3,6 +3,7 @@
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
+import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { LiveOptions } from '../shared/settings-reader.ts'
 import { serveReplica } from './coordinator/replica-handlers.ts'
 import { serveClientRequests } from './coordinator/request-dispatcher.ts'
@@ -64,6 +65,10 @@ export class DynamoNode implements Machine {
       this.#compactor.compactIfDue()
     }
     return kernel.takeOutput()
+  }
+
+  progress(nowUs: number): NodeProgress {
+    return { quorums: this.#kernel.recentQuorums.progress(nowUs) }
   }
 
   shownState(): object {

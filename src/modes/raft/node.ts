@@ -4,6 +4,7 @@ import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert, unreachable } from '../../protocol/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
+import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { reached } from '../../protocol/situations.ts'
 import { LiveOptions } from '../shared/settings-reader.ts'
 import { campaign, countOwnVote, requestVotes } from './election/election.ts'
@@ -87,6 +88,13 @@ export class RaftNode implements Machine {
     this.reportCommit()
     assert(raft.applied <= raft.log.commit && raft.log.commit <= raft.log.last, 'applied ≤ commit ≤ last')
     return raft.finishStep(this.deadline())
+  }
+
+  progress(nowUs: number): NodeProgress {
+    const { electionDeadlineUs, options } = this.raft
+    if (!Number.isFinite(electionDeadlineUs) || !canCampaign(this.raft)) return {}
+    const leftMs = Math.max(0, Math.ceil((electionDeadlineUs - nowUs) / 1000))
+    return { electionTimer: { leftMs, maxMs: options.electionMaxUs / 1000 } }
   }
 
   shownState(): object {

@@ -1,4 +1,5 @@
 /** Runs a protocol state machine without doing I/O: each turn returns datagrams and disk writes. The host owns sockets, files and time. */
+
 import { assert } from '../../protocol/assert.ts'
 import { encodeTransient } from '../../protocol/codec.ts'
 import type { ClockBug } from '../../protocol/logical-clock-bugs.ts'
@@ -16,6 +17,7 @@ import type {
   Stream,
 } from '../../protocol/machine.ts'
 import { STREAMS } from '../../protocol/machine.ts'
+import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 import { ClockOffsetProbe, type TimeFrame } from './clock-offset-probe.ts'
 import { type CoreCounters, NamedCounters } from './counters.ts'
@@ -194,6 +196,10 @@ export class NodeCore {
 
   inspect(query: ProcessQuery): unknown {
     return query.what === 'offset' ? this.#offsetProbes.sample(query.of, query.fresh) : this.#machine.inspect(query)
+  }
+
+  progress(nowUs: number): NodeProgress {
+    return this.#machine.progress?.(nowUs) ?? {}
   }
 
   get counters(): CoreCounters {

@@ -2,6 +2,7 @@
 
 import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
+import type { NodeProgress } from '../../protocol/node-progress.ts'
 import type { SharedClock } from '../../util/io/run-clock.ts'
 import type { CoreCounters } from '../node/counters.ts'
 
@@ -81,6 +82,8 @@ export interface HostStatus extends CoreCounters {
   /** The longest event-loop stall since the last status, milliseconds. */
   readonly stallMs: number
   readonly kernelDrops: number
+  /** Only in slow motion. */
+  readonly progress?: NodeProgress
 }
 
 /** A node's local copy of the watched key. Long values are truncated. */

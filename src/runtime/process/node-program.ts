@@ -252,6 +252,7 @@ export class NodeProgram {
       tornBytes: this.#tornBytes,
       stallMs: this.#stalls?.take() ?? 0,
       kernelDrops: this.#kernelDrops,
+      ...(this.#runClock.speed < 1 && { progress: core.progress(this.#clock.nowUs()) }),
     }
   }
 

@@ -10,6 +10,7 @@ import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
 import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
 import { type SparkValue, sparkline } from '../draw/sparkline.ts'
+import { formatRunTime } from '../draw/time-format.ts'
 import { glyphFor, HEALTH_WORST_FIRST } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { healthBadge } from './health-badge.ts'
@@ -88,8 +89,12 @@ function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): S
   ]
 }
 
-function modeLabel({ mode, bug, slowMotion }: Scene, style: Style): StyledRow {
-  const speed = slowMotion === undefined ? [] : [span(` speed ${formatSpeed(slowMotion.speed)} `, 'reverse'), span(' ')]
+function speedLabel(speed: number, nowNs: number): string {
+  return speed === 0 ? `time stopped at ${formatRunTime(nowNs, true)}` : `speed ${formatSpeed(speed)}`
+}
+
+function modeLabel({ mode, bug, slowMotion, nowNs }: Scene, style: Style): StyledRow {
+  const speed = slowMotion === undefined ? [] : [span(` ${speedLabel(slowMotion.speed, nowNs)} `, 'reverse'), span(' ')]
   return [
     ...speed,
     ...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]),

@@ -121,6 +121,7 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   if (predicted?.state === 'unhealthy')
     return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few are left to go on'} · recover undoes everything`
   if ((predicted?.spare ?? 0) < 0) return 'recover undoes everything'
+  if (isPartitioned(scene) && scene.slowMotion !== undefined) return 'the network is partitioned · heal reconnects it'
   if (isPartitioned(scene)) return 'each frame shows what a client gets on that side · heal joins them'
   // Say how many more nodes may fail, but not that the next failure stops the store. With per-key replicas it affects only some keys, and
   // others may be unavailable already.

@@ -49,7 +49,7 @@ test('memory and CPU are sampled over two seconds, ignore small changes and rese
 })
 
 function faced(nodes: readonly NodeView[], more: Partial<StatusRowSource> = {}): StatusRowSource {
-  const cluster = { usage: () => HOST, diskOf: () => NO_DISK_FAULT, clockOf: () => NO_CLOCK_FAULT }
+  const cluster = { usage: () => HOST, diskOf: () => NO_DISK_FAULT, clockOf: () => NO_CLOCK_FAULT, hostStatus: () => null }
   return { mode: {}, settings: {}, cluster, views: () => nodes, processViews: () => nodes, lostForGood: () => false, ...more }
 }
 
@@ -72,7 +72,7 @@ test('status rows and ids are published on change; a node is starting on its fir
 })
 
 test('a dead node reports no memory usage', () => {
-  const cluster = { usage: () => host(56, 0), diskOf: () => NO_DISK_FAULT, clockOf: () => NO_CLOCK_FAULT }
+  const cluster = { usage: () => host(56, 0), diskOf: () => NO_DISK_FAULT, clockOf: () => NO_CLOCK_FAULT, hostStatus: () => null }
   const sample = new StatusRowSampler().sample(faced([view('n1'), view('n2', 'dead')], { cluster }), 0)
   expect(sample?.faces.map(({ rssMb }) => rssMb)).toEqual([56, null])
 })

@@ -1,6 +1,6 @@
 /** Tests the pane of slow motion, frame by frame. */
 import { expect, test } from 'vitest'
-import type { MessageInFlight } from '../../../src/events/event-types.ts'
+import type { ImpairedLink, MessageInFlight } from '../../../src/events/event-types.ts'
 import { type NodeScene, startingNode } from '../../../src/events/scene/scene.ts'
 import { flightRows } from '../../../src/tui/panes/messages-in-flight.ts'
 import { screenLayout } from '../../../src/tui/screen/layout.ts'
@@ -10,7 +10,7 @@ const style = { colour: false, ascii: true }
 
 function draw(messages: readonly MessageInFlight[], nowNs: number, count = 3, area = { columns: 48, rows: 4 }): string[] {
   const nodes = Array.from({ length: count }, (_, i): NodeScene => ({ ...startingNode(`n${i + 1}`), state: 'live' }))
-  const scene = { nodes, nowNs, slowMotion: { speed: 0.05, messages } }
+  const scene = { nodes, nowNs, impairedLinks: [], slowMotion: { speed: 0.05, messages } }
   return flightRows({ scene, withRoles: false }, area, style).map((row) => renderRow(row, style).trimEnd())
 }
 
@@ -19,15 +19,79 @@ const vote = (to: string): MessageInFlight => ({ from: 'n1', to, label: 'vote', 
 test('a broadcast has one row, in which each arrow grows to its receiver and stays', () => {
   expect([50, 100, 150, 900].map((nowNs) => draw([vote('n2'), vote('n3')], nowNs)[1])).toEqual([
     '      |           |           |           |',
-    '      |      vote +>          |           |',
-    '      |      vote +----->----->           |',
+    '      |      vote +>......................|',
+    '      |      vote +----->----->...........|',
     '      |      vote +---------->----------->|',
   ])
 })
 
-test('a lost message ends half way, or at a receiver that is down', () => {
-  expect(draw([{ ...vote('n2'), lostAt: 'link' }], 900)[1]).toBe('      |      vote +-----x     |           |')
-  expect(draw([{ ...vote('n2'), lostAt: 'receiver' }], 900)[1]).toBe('      |      vote +----------x|           |')
+function drawNodes(changes: readonly Partial<NodeScene>[], impairedLinks: readonly ImpairedLink[] = []): string[] {
+  const nodes = changes.map((change, i): NodeScene => ({ ...startingNode(`n${i + 1}`), state: 'live', ...change }))
+  const input = { scene: { nodes, nowNs: 0, impairedLinks }, withRoles: false }
+  return flightRows(input, { columns: 52, rows: 8 }, style).map((row) => renderRow(row, style).trimEnd())
+}
+
+function cut(a: string, b: string): ImpairedLink[] {
+  return [
+    { from: a, to: b, cut: true, words: 'cut' },
+    { from: b, to: a, cut: true, words: 'cut' },
+  ]
+}
+
+test('a lost message says why it was lost', () => {
+  expect(draw([vote('n2'), { ...vote('n3'), lostAt: 'link' }], 900)[1]).toBe('      |      vote +---------->.......lost x')
+  expect(draw([{ ...vote('n2'), lostAt: 'receiver' }], 900)[1]).toBe('      |      vote +......down x           |')
+})
+
+test.each([3, 5, 12])('among %i nodes, the cross of a broadcast stands on the line of the node that misses it', (count) => {
+  const area = { columns: 80, rows: 4 }
+  const ids = Array.from({ length: count }, (_, i) => `n${i + 1}`)
+  const lines = [...(draw([], 0, count, area)[1] ?? '').matchAll(/\|/g)].slice(1)
+  for (const from of ids) {
+    const others = ids.filter((id) => id !== from)
+    for (const missed of others) {
+      const messages = others.map((to): MessageInFlight => ({ ...vote(to), from, ...(to === missed && { lostAt: 'link' }) }))
+      expect(draw(messages, 900, count, area)[1]?.indexOf('x')).toBe(lines[ids.indexOf(missed)]?.index)
+    }
+  }
+})
+
+test('a message has its number at its receiver, from its departure until it arrives', () => {
+  const messages = [
+    { ...vote('n2'), number: 7 },
+    { ...vote('n3'), number: 8 },
+  ]
+  expect(draw(messages, 100)[1]).toBe('      |      vote +>..........#7..........#8')
+  expect(draw(messages, 200)[1]).not.toContain('#')
+})
+
+test('a message in flight is shown or counted, however many others follow it', () => {
+  const messages = [{ ...vote('n2'), number: 1, dueNs: 999 }, ...Array.from({ length: 4 }, () => vote('n2'))]
+  expect(draw(messages, 150).at(-1)).toBe(' and 3 more in flight')
+  expect(draw(messages, 200)[1]).toContain('#1')
+})
+
+test('the probe is hidden', () => {
+  expect(draw([{ ...vote('n2'), isRoutine: true, isProbe: true }], 150)).toEqual(draw([], 150))
+})
+
+test('the columns show their side of a partition, or the nodes that they are cut off from', () => {
+  expect(drawNodes([{}, {}, {}], [...cut('n1', 'n2'), ...cut('n2', 'n3')])[0]).toBe('  partition  [-- side 1 -][-- side 2 -][-- side 1 -]')
+  expect(drawNodes([{}, {}, {}], cut('n1', 'n3'))[0]).toMatch(/^cut off from +n3 +n1$/)
+})
+
+test('an election timer is a number and a bar', () => {
+  const timer = (leftMs: number) => ({ electionTimer: { leftMs, maxMs: 600 } })
+  expect(drawNodes([timer(600), {}, timer(90)])[1]).toBe(' election in  600ms######                90ms#.....')
+})
+
+test.each([
+  [['n1'], false, '#o waiting, 1 reply (its own)'],
+  [['n1'], true, '#o no quorum, 1 reply (its own)'],
+  [['n1', 'n4 for n2'], true, '## quorum reached, 2 replies (its own, n4 for n2)'],
+])('a request shows the replies %j against its quorum', (replies, isDecided, text) => {
+  const quorums = [{ request: 'put a', quorum: 'W' as const, needed: 2, replies, isDecided }]
+  expect(drawNodes([{ quorums }]).at(-1)).toBe(` put a at n1: W=2 ${text}`)
 })
 
 test('a routine message moves in the last row, and leaves no trace', () => {

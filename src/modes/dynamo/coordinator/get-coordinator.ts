@@ -6,6 +6,7 @@ import { readCount, readFlag, readList, readNullable } from '../../../util/schem
 import { withFields } from '../../../util/with-fields.ts'
 import { readEndpoint } from '../../shared/message-field-schemas.ts'
 import type { NodeContext } from '../core/node-context.ts'
+import type { QuorumState } from '../core/recent-quorums.ts'
 import type { DynamoReply } from '../rpc/client-messages.ts'
 import { situations } from '../situations.ts'
 import { distinctWrites } from '../versions/siblings.ts'
@@ -46,7 +47,7 @@ class GetCoordinator {
   readonly #spares: EndpointId[]
   #merged: KeyCopy
   #outstanding = 0
-  #hasReplied = false
+  #decidedUs: number | null = null
   #repair: ReadRepair | null = null
 
   constructor(ctx: NodeContext, request: GetRequest, plan: TargetPlan, done: (response: DynamoReply) => void) {
@@ -60,7 +61,13 @@ class GetCoordinator {
     this.#spares = request.terms.strict ? [] : [...plan.spares]
   }
 
+  quorumState(): QuorumState {
+    const { type, key, terms } = this.#request
+    return { type, key, needed: terms.r, counting: this.#counting, decidedUs: this.#decidedUs }
+  }
+
   begin(): void {
+    this.#ctx.recentQuorums.add(this.#request.key, this)
     this.#outstanding = this.#targets.length
     for (const { node } of this.#targets) this.#asked.add(node)
     for (const target of this.#targets) this.#query(target, target, 0)
@@ -147,8 +154,8 @@ class GetCoordinator {
     this.#outstanding--
     if (this.#outstanding === 0) this.#takeLastResort()
     if (this.#request.terms.strict) this.#excludeFormerReplicas()
-    if (!this.#hasReplied && this.#counting.length >= this.#request.terms.r) this.#replyToClient()
-    else if (!this.#hasReplied && this.#outstanding === 0) this.#failQuorum(this.#request.terms.r, this.#counting)
+    if (this.#decidedUs === null && this.#counting.length >= this.#request.terms.r) this.#replyToClient()
+    else if (this.#decidedUs === null && this.#outstanding === 0) this.#failQuorum(this.#request.terms.r, this.#counting)
     if (this.#outstanding === 0) this.#repairStaleReplicas()
   }
 
@@ -164,7 +171,7 @@ class GetCoordinator {
   }
 
   #replyToClient(): void {
-    this.#hasReplied = true
+    this.#decidedUs = this.#ctx.nowUs
     const { options } = this.#ctx
     const copy = this.#merged
     const counting = this.#counting
@@ -186,7 +193,7 @@ class GetCoordinator {
 
   /** Tells the client that the read quorum was not met. The failure is definite, since a read changes nothing. */
   #failQuorum(needed: number, counting: readonly QuorumTarget[]): void {
-    this.#hasReplied = true
+    this.#decidedUs = this.#ctx.nowUs
     const missing = this.#plan.replicas.filter((replica) => !counting.some(({ node }) => node === replica))
     this.#done({ type: 'unmet', ...quorumTallyOf(this.#ctx, counting), needed, missing, maybe: false })
   }

@@ -1,8 +1,10 @@
 /** Coordinates a write (Dynamo §4.5): stores it, sends it to N nodes, and waits for W. Fallback nodes replace silent replicas (§4.6). */
+
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount } from '../../../util/schema.ts'
 import type { NodeContext } from '../core/node-context.ts'
+import type { QuorumState } from '../core/recent-quorums.ts'
 import type { DynamoReply } from '../rpc/client-messages.ts'
 import { MAX_COPY_BYTES, roughWireSizeOf, wireSizeOf } from '../rpc/key-value-batches.ts'
 import { situations } from '../situations.ts'
@@ -103,7 +105,7 @@ class PutCoordinator {
   readonly #spares: EndpointId[]
   /** Number of nodes whose acknowledgement of the write the coordinator is still waiting for. */
   #outstanding: number
-  #hasReplied = false
+  #decidedUs: number | null = null
 
   constructor(
     ctx: NodeContext,
@@ -124,7 +126,13 @@ class PutCoordinator {
     this.#outstanding = plan.targets.length
   }
 
+  quorumState(): QuorumState {
+    const { type, key, terms } = this.#request
+    return { type, key, needed: terms.w, counting: this.#counting(), decidedUs: this.#decidedUs }
+  }
+
   begin(): void {
+    this.#ctx.recentQuorums.add(this.#request.key, this)
     const { targets } = this.#plan
     const durable = this.#pickDurableTarget()
     for (const target of targets) {
@@ -201,14 +209,18 @@ class PutCoordinator {
     this.#replyIfDecided()
   }
 
-  #replyIfDecided(): void {
-    if (this.#hasReplied) return
-    const { terms } = this.#request
-    const counting = terms.strict
+  #counting(): readonly QuorumTarget[] {
+    return this.#request.terms.strict
       ? this.#acknowledged.filter((target) => this.#countable.has(target) && !this.#formerReplicas.has(target.node))
       : this.#acknowledged
+  }
+
+  #replyIfDecided(): void {
+    if (this.#decidedUs !== null) return
+    const { terms } = this.#request
+    const counting = this.#counting()
     if (counting.length < terms.w && this.#outstanding > 0) return
-    this.#hasReplied = true
+    this.#decidedUs = this.#ctx.nowUs
     const tally = quorumTallyOf(this.#ctx, counting)
     if (counting.length >= terms.w) {
       this.#done({ type: 'done', ...tally, context: this.#context, versions: null })

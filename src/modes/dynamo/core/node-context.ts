@@ -1,4 +1,5 @@
 /** The interfaces between the components of a Dynamo node. node.ts builds the components and gives each the same `NodeContext`. */
+
 import type { EndpointId, Message, Stream } from '../../../protocol/machine.ts'
 import type { LeaveProgress } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
@@ -8,6 +9,7 @@ import type { PartitionedRing } from '../ring/ring-builder.ts'
 import type { RingChange } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { KeyCopy, ValueVersion, Versioning } from '../versions/version-types.ts'
+import type { RecentQuorums } from './recent-quorums.ts'
 
 /** A message without its envelope. It is untrusted: each field is validated where it is read. */
 export type MessageBody = Message & Readonly<Record<string, unknown>>
@@ -34,6 +36,7 @@ export interface NodeContext {
   readonly detector: PeerFailureDetector
   readonly transfers: TransferState
   readonly admission: AdmissionControl
+  readonly recentQuorums: RecentQuorums
 
   /**
    * Sends a request, and calls `done` once with the reply or with null on timeout. The failure detector is told of the request and its

@@ -26,6 +26,7 @@ import type {
   RingMembership,
   TransferState,
 } from './node-context.ts'
+import { RecentQuorums } from './recent-quorums.ts'
 
 type Components = Pick<NodeContext, 'membership' | 'copies' | 'hints' | 'detector' | 'transfers' | 'admission'>
 
@@ -41,6 +42,7 @@ export class NodeKernel implements NodeContext {
   readonly versioning: Versioning
   readonly counters = new Map<string, number>()
   readonly dropped = new Map<string, number>()
+  readonly recentQuorums = new RecentQuorums()
   readonly recentRecords = new RecentRecords()
   readonly liveRecords: Readonly<Record<Stream, LiveRecordIndex>> = { log: new LiveRecordIndex(), bulk: new LiveRecordIndex() }
   options: DynamoOptions

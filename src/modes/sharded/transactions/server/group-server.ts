@@ -4,6 +4,7 @@ import { TRANSACTION_STEP } from '../../../../models/operations.ts'
 import { assert } from '../../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../../protocol/mode.ts'
+import type { NodeProgress } from '../../../../protocol/node-progress.ts'
 import { MS } from '../../../../protocol/time.ts'
 import { type RaftExtension, RaftNode } from '../../../raft/node.ts'
 import { isTransferring, type LeaderState, type RaftState } from '../../../raft/node-state.ts'
@@ -88,6 +89,10 @@ export class GroupServer implements Machine, RaftExtension {
       const reply = { ...message, floor }
       sends[index] = { ...send, message: reply }
     }
+  }
+
+  progress(nowUs: number): NodeProgress {
+    return this.#node.progress(nowUs)
   }
 
   shownState(): object {

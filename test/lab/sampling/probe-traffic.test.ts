@@ -1,0 +1,24 @@
+/** Tests which messages slow motion takes for the health probe's. */
+import { expect, test } from 'vitest'
+import { ProbeTraffic } from '../../../src/lab/sampling/probe-traffic.ts'
+import { PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
+
+test("a forwarded read is the probe's to its last acknowledgement, and a client's on the same link is not", () => {
+  const traffic = new ProbeTraffic()
+  const exchange = (key: string, token: string): boolean[] => {
+    const messages = [
+      ['n1', 'n2', { type: 'forward', id: `${token}.1`, token, request: { type: 'get', key } }],
+      ['n2', 'n1', { type: 'taken', re: `${token}.1` }],
+      ['n2', 'n1', { type: 'outcome', id: `${token}.2`, token }],
+      ['n1', 'n2', { type: 'heard', re: `${token}.2` }],
+    ] as const
+    return messages.map(([from, to, message]) => traffic.includes(from, to, message))
+  }
+  expect(exchange(`${PROBE_KEY}7`, 'a')).toEqual([true, true, true, true])
+  expect(exchange('cart', 'b')).toEqual([false, false, false, false])
+})
+
+test("a batch is the probe's only if all of it is", () => {
+  const batches = [[PROBE_KEY], [PROBE_KEY, 'cart'], []].map((keys) => ({ type: 'batch', reads: keys.map((key) => ({ key })) }))
+  expect(batches.map((batch) => new ProbeTraffic().includes('n1', 'n2', batch))).toEqual([true, false, false])
+})
