@@ -79,7 +79,7 @@ test.skipIf(spawner === null)(
     session.type('\r')
     await session.sees(/One more Enter/)
     session.type('\r')
-    await session.sees(/One question comes back/)
+    await session.sees(/One question to try again/)
     session.type(/(\d) yes\b(?![\s\S]*\d yes\b)/.exec(session.text())?.[1] ?? '')
     await session.sees(/✓ linearizable: valid/)
     await session.sees(/1 of 2 steps passed, 0 of 1 predictions right at/)

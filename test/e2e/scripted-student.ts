@@ -36,7 +36,7 @@ export async function playThrough(session: Session, parts: readonly LabPart[], r
     if (/your guess|a guess is enough|type the command|^ ?Enter runs/.test(keys)) await pause(readMs)
     if (/your guess|a guess is enough/.test(keys)) await press(session, wrongOf(rows, questions))
     // The question is being repeated with shuffled choices. Try the digits in turn, like a student who does not read.
-    else if (/Enter leaves it open/.test(keys)) await press(session, String((tries++ % 4) + 1))
+    else if (/Enter skips it/.test(keys)) await press(session, String((tries++ % 4) + 1))
     else if (/type the command/.test(keys)) {
       // Alternate between typing the task's command and letting the lesson run it.
       const command = tasks[task]?.command.text
@@ -48,7 +48,8 @@ export async function playThrough(session: Session, parts: readonly LabPart[], r
         await pause(COMMAND_MS)
       }
       await press(session, '\r')
-    } else if (/^ ?(?:Enter (?:reads on|runs|checks the run|undoes it)|type it, or Enter)/.test(keys)) await press(session, '\r')
+    } else if (/^ ?(?:Enter (?:shows more|runs|checks the run|undoes your changes)|type it, or Enter)/.test(keys))
+      await press(session, '\r')
     await pause(LOOK_MS)
   }
 }

@@ -73,7 +73,7 @@ export function clusterBody(session: DebugSession, scroll: number, { columns, ro
   const wanted = 1 + blocks.reduce((sum, block) => sum + block.rows.length, 0)
   const stateRows = Math.max(2, Math.min(wanted, free - Math.round(free * STEP_SHARE)))
   const steps = stepRows(session, { columns, rows: Math.max(1, free - stateRows) }, style)
-  const title = shown.length === 0 ? 'state (* changed by this step)' : `state of ${shown.join(' ')} (show all ends this)`
+  const title = shown.length === 0 ? 'state (* changed by this step)' : `state of ${shown.join(' ')} (undo: show all)`
   const all = shown.length === 0 ? shareRows(blocks, stateRows - 1) : blocks.flatMap((block) => block.rows)
   const states = scrolled(title, all, scroll, { columns, rows: stateRows }, style)
   return { ...states, rows: [...steps, ...violation, ...states.rows, ...below] }

@@ -60,7 +60,7 @@ export class DebugScreen extends ScreenHost {
     else if (nowMs < this.#quitArmedUntilMs) this.leave(SIGNAL_EXIT_CODES.SIGINT)
     else {
       this.#quitArmedUntilMs = nowMs + DOUBLE_INTERRUPT_MS
-      this.#hint = { text: 'ctrl-c again leaves', tone: 'warn' }
+      this.#hint = { text: 'ctrl-c again quits', tone: 'warn' }
     }
     this.scheduleDraw()
   }

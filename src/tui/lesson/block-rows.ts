@@ -129,7 +129,7 @@ function todoRows(progress: BlockProgress | undefined, columns: number, style: S
   if (progress?.status === 'skipped')
     return hangingIndent(`${MARGIN}${glyphFor('dot', style)} `, [[span('You typed nothing here.', 'dim')]], 'dim')
   const mark = blockMark(progress?.status)
-  const text = mark === null ? 'Your turn: type the commands at the prompt. An empty Enter says that you are done.' : 'This part is done.'
+  const text = mark === null ? 'Your turn: type the commands at the prompt. When done, press Enter on an empty line.' : 'This part is done.'
   return hangingIndent(
     `${MARGIN}${glyphFor(mark?.sign ?? 'chosen', style)} `,
     inlineRows(text, columns - 4, style, 'accent'),

@@ -104,10 +104,10 @@ export class LessonGuide implements Guide {
     this.#renderIfStale()
     const { phase, notice } = this.#player.state
     const back = this.#top > 0 ? ' · alt-up back' : ''
-    if (!this.#atEnd && phase.kind !== 'running') return `Enter reads on${back}`
+    if (!this.#atEnd && phase.kind !== 'running') return `Enter shows more${back}`
     switch (phase.kind) {
       case 'asking':
-        if (phase.again !== undefined) return `${formatChoiceKeys(this.#player.state, phase.at)}: your answer · Enter leaves it open${back}`
+        if (phase.again !== undefined) return `${formatChoiceKeys(this.#player.state, phase.at)}: your answer · Enter skips it${back}`
         return `${formatChoiceKeys(this.#player.state, phase.at)}: ${notice === null ? 'your guess' : 'a guess is enough'}${back}`
       case 'ready':
         if (beginsWithTask(this.#player.state, phase.at)) return `type the command · Enter shows it${back}`
@@ -117,11 +117,11 @@ export class LessonGuide implements Guide {
       case 'turn':
         return phase.shown ? 'type it, or Enter does it' : `type the command · Enter shows it${back}`
       case 'changed':
-        return 'Enter undoes it and goes on · g Enter goes on as it is'
+        return 'Enter undoes your changes · g Enter keeps them'
       case 'doing':
-        return phase.warned ? 'nothing typed yet: Enter again judges it as it is' : `Enter when you are done${back}`
+        return phase.warned ? 'nothing typed yet: Enter again checks it anyway' : `Enter when you are done${back}`
       case 'failed':
-        return `Enter goes on · r Enter tries again · e Enter ${phase.explained ? 'hides' : 'explains'}`
+        return `Enter continues · r Enter tries again · e Enter ${phase.explained ? 'hides' : 'explains'}`
       case 'done':
         return 'lesson finished: type any command you like'
       default:
@@ -162,7 +162,7 @@ export class LessonGuide implements Guide {
     const place = phase.kind === 'broken' ? ([...blocks.keys()].at(-1) ?? 0) : currentPartIndex(state)
     const on = steps === 0 ? null : resumeCommand(lesson, place)
     return [
-      `${steps} of ${of} steps of "${lesson.title}"; ${on === null ? 'again from the beginning' : 'on from here'}:`,
+      `${steps} of ${of} steps of "${lesson.title}"; ${on === null ? 'to start again' : 'to continue'}:`,
       `${commandHint(on ?? lesson.command)}${this.#flags}`,
     ]
   }

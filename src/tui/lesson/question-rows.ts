@@ -86,7 +86,7 @@ export function retryQuestionRows(
   const reason = part.choices[wrong ?? -1]?.why
   const why = wrong === null ? null : `Not that one. ${reason === undefined ? 'The lesson above has the answer.' : capitalise(reason)}`
   return [
-    [span(state.predictions.has(at) ? 'One question comes back' : 'One question from an earlier part', 'bold')],
+    [span(state.predictions.has(at) ? 'One question to try again' : 'One question from an earlier part', 'bold')],
     ...questionRows(state, at, true, wrong, columns, style),
     ...(why === null ? [] : hangingIndent(`${glyphFor('failed', style)} `, inlineRows(why, columns - 2, style), 'bad')),
   ]

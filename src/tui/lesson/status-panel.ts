@@ -35,7 +35,7 @@ export function lessonPanelRows(state: PlayState, columns: number, style: Style)
     return [
       ...retryQuestionRows(state, phase, columns, style),
       [],
-      ...inlineRows(`Press ${formatChoiceKeys(state, phase.at)}. Enter leaves it open.`, columns, { ...style, colour: true }, 'accent'),
+      ...inlineRows(`Press ${formatChoiceKeys(state, phase.at)}. Enter skips it.`, columns, { ...style, colour: true }, 'accent'),
     ]
   if (phase.kind === 'asking' && notice !== null)
     return inlineRows(
@@ -55,7 +55,7 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly St
     inlineRows(withAsciiFallback(text, style), columns, { ...style, colour: true }, tone)
   switch (phase.kind) {
     case 'opening':
-      return message('The cluster starts …', 'dim')
+      return message('Starting the cluster …', 'dim')
     case 'asking':
       return message(`What do you expect? Press ${formatChoiceKeys(state, phase.at)}.`)
     case 'ready':
@@ -65,8 +65,8 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly St
         ...message(`You ${joinWithAnd(phase.changes.words)}.`, 'warn'),
         ...message(
           phase.changes.commands === null
-            ? 'Only a fresh cluster undoes that. Start one and go on (Enter), or keep it as it is (g Enter).'
-            : 'Undo that and go on (Enter), or keep it (g Enter).',
+            ? 'Only a fresh cluster undoes that. Start one (Enter), or keep your changes (g Enter).'
+            : 'Undo that and continue (Enter), or keep it (g Enter).',
         ),
       ]
     case 'mending':
@@ -74,11 +74,11 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly St
     case 'running':
       return []
     case 'turn':
-      return message(phase.shown ? 'Type it, or press Enter: then the lesson does it.' : TASK_PROMPT)
+      return message(phase.shown ? 'Type the command, or press Enter to run it.' : TASK_PROMPT)
     case 'doing':
       return phase.warned
-        ? message('You have typed nothing yet: Enter again judges it as it is.', 'warn')
-        : message('Type the commands; Enter on an empty line says that you are done.')
+        ? message('You have typed nothing yet: Enter again checks it anyway.', 'warn')
+        : message('Type the commands; when done, press Enter on an empty line.')
     case 'failed':
       return failedRows(state, phase, columns, style)
     case 'rebuilding':
@@ -88,7 +88,7 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly St
     case 'done':
       return doneRows(state, phase.outcome, columns, style)
     case 'broken':
-      return message(`The lab cannot go on: ${printable(phase.why)}`, 'bad')
+      return message(`The lab cannot continue: ${printable(phase.why)}`, 'bad')
   }
 }
 
@@ -122,7 +122,7 @@ function failedRows(
   const result = state.blocks.get(at)?.result ?? null
   const why = result?.why ?? 'it did not pass'
   const from = state.lesson.parts[retryStartIndex(state.lesson, at)] as LabBlock | undefined
-  const keys = `Enter goes on · r Enter tries again from "${from?.heading ?? ''}" on a fresh cluster · e Enter ${explained ? 'hides' : 'explains'}`
+  const keys = `Enter continues · r Enter tries again from "${from?.heading ?? ''}" on a fresh cluster · e Enter ${explained ? 'hides' : 'explains'}`
   const userChanges = [...state.meddled, ...state.dataChanges]
   return [
     ...(userChanges.length === 0
@@ -198,7 +198,7 @@ export function lessonSummaryLines(state: PlayState, next: LessonOutcome['next']
     : '. Your teacher marks the predictions'
   return [
     `${steps} of ${of} steps passed${asked === 0 ? '' : predictionNote}.`,
-    ...(learnt < asked && !lessonHasTodo(state) ? ['Not learnt yet: a question is still open. Play the lesson again to answer it.'] : []),
+    ...(learnt < asked && !lessonHasTodo(state) ? ['Not complete: a question is still open. Play the lesson again to answer it.'] : []),
     ...(other === undefined
       ? []
       : [

@@ -78,7 +78,7 @@ function withReason(
 }
 
 function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): StyledRow {
-  if (heldSeconds !== null) return [span(` frozen, ${heldSeconds} s behind; Space goes on `, 'reverse')]
+  if (heldSeconds !== null) return [span(` frozen, ${heldSeconds} s behind; Space resumes `, 'reverse')]
   const { nodes, tolerates } = scene
   const servers = nodes.filter(({ id }) => isNode(id)).length
   const dot = ` ${glyphFor('dot', style)} `

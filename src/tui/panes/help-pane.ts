@@ -25,16 +25,16 @@ export interface HelpInput {
 
 function startTopic(banner: ModeBanner | null): HelpTopic {
   const [first, last] = banner?.triesHelp ?? ['writes a key', 'reads the key: is it still there?']
-  const descriptions = [first, 'a fault: it names nodes, n3, or what they are; help sets has the words', last]
+  const descriptions = [first, 'a fault; name nodes by id (n3) or by role: see help sets', last]
   return {
     name: 'start',
     lines: [
       ...descriptions.flatMap((description, at) => (banner?.tries[at] === undefined ? [] : [[banner.tries[at], description] as const])),
       ['recover', 'undoes every fault and waits until it is healthy'],
-      ['check', 'was every promise of the store kept?'],
+      ['check', 'checks the store for violated guarantees'],
       ['load start', 'clients that write and read all the time; load stop'],
-      ['help TOPIC', 'every command, setting and fact in words'],
-      ['save FILE', 'what you typed, as a lab that others can run'],
+      ['help TOPIC', 'explains a command, setting or fact'],
+      ['save FILE', 'saves your commands as a lab file'],
     ],
   }
 }
@@ -43,16 +43,16 @@ const KEYS_TOPIC: HelpTopic = {
   name: 'keys',
   lines: [
     ['Tab', 'completes; again for the next candidate'],
-    ['right arrow', 'accepts the grey suggestion behind the cursor'],
-    ['up, down, ctrl-r', 'what was typed before; search in it'],
+    ['right arrow', 'accepts the grey suggestion after the cursor'],
+    ['up, down, ctrl-r', 'command history; ctrl-r searches it'],
     ['PgUp, PgDn, wheel', 'scroll; End on an empty line: back to now'],
     ['1 to 6', 'views, on an empty line; 1 is the lab'],
-    ['Space', 'freezes the screen; the servers go on. Again: back to now'],
+    ['Space', 'freezes or resumes the screen; the nodes keep running'],
     ['-, +', 'slow motion, which shows each message on its way; faster again'],
-    ['/', 'shows only what has these words; !word only what has it not'],
-    ['Esc', 'to the nodes: arrows choose, k kills, r restarts, s, p, h; i comes back'],
-    ['ctrl-c', 'stops the newest command, or the step of a lesson; twice leaves'],
-    ['ctrl-d, ctrl-l', 'leaves; repaints'],
+    ['/', 'filters rows by these words; !word excludes a word'],
+    ['Esc', 'node list: arrows select, k kills, r restarts, s, p, h; i returns'],
+    ['ctrl-c', 'stops the newest command, or the step of a lesson; twice quits'],
+    ['ctrl-d, ctrl-l', 'quits; redraws'],
   ],
 }
 
@@ -66,19 +66,19 @@ function faultsTopic(refused: readonly string[]): HelpTopic {
   return {
     name: 'faults',
     lines: [
-      ['kill, restart', ['the process', ...offer('powercut', 'powercut also takes what was not synced')].join('; ')],
-      ['sleep, wake', 'freezes a server, like a long garbage collection, and lets it go on'],
+      ['kill, restart', ['the process', ...offer('powercut', 'powercut also loses unsynced writes')].join('; ')],
+      ['sleep, wake', 'freezes a server, like a long garbage collection, and resumes it'],
       ['partition, isolate', 'a network partition; cut A -> B one way; heal. A ring partition is something else: a range of keys'],
       ...offer('link', ['link A | B delay=50ms', `${impairments.join(', ')}; link clear`] as const),
       ...(refused.includes('clock') ? offer('disk', disk) : [clock]),
-      ['chaos start', 'faults at random, as many as the store promises to survive'],
+      ['chaos start', 'random faults, as many as the store should tolerate'],
     ],
   }
 }
 
 function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopic {
   const glyphs = (...names: readonly Parameters<typeof glyphFor>[0][]): string => names.map((name) => glyphFor(name, style)).join(' ')
-  const roles = [glyphs('lead', 'seek', 'plain'), 'a node that leads, that wants to, that follows'] as const
+  const roles = [glyphs('lead', 'seek', 'plain'), 'leader, candidate, follower'] as const
   const entries = (term: string) =>
     [glyphs('solid', 'hollow', 'lost'), `an entry of the log: committed, not yet, overwritten; coloured by ${term}`] as const
   const numbered = (term: string) =>
@@ -93,9 +93,9 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
       [glyphs('starting', 'asleep', 'dead'), 'starting, asleep, dead'],
       ...(leaderLabels === null ? [] : [entries(leaderLabels.term), numbered(leaderLabels.term)]),
       [glyphs('healthy', 'degraded', 'unhealthy'), 'works; works, but servers or links are missing; does not work'],
-      [glyphs('fault', 'undone'), 'something was broken, or mended'],
-      [style.ascii ? '+--+' : '╭──╮', 'a frame around servers that reach each other; red: clients get no answer there'],
-      ['f=2', 'in the top row: the store is made to work while so many nodes are down'],
+      [glyphs('fault', 'undone'), 'a fault was injected, or undone'],
+      [style.ascii ? '+--+' : '╭──╮', 'a box around nodes that can communicate; red: clients get no answer there'],
+      ['f=2', 'in the top row: the number of node failures that the store tolerates'],
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
     ],
   }

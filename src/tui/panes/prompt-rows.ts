@@ -84,9 +84,9 @@ export interface KeyHintsInput {
 export type KeyHint = readonly [key: string, action: string]
 
 export const FILTER_HINTS: readonly KeyHint[] = [
-  ['Enter', 'keeps it'],
+  ['Enter', 'applies it'],
   ['Esc', 'shows everything'],
-  ['!word', 'must not occur'],
+  ['!word', 'excludes it'],
 ]
 
 /** Width reserved for the other key hints, including the quit key. */
@@ -154,7 +154,7 @@ function hintsOf(
       ]
     case 'prompt': {
       if (editor.search !== null)
-        return [['ctrl-r', 'older'], ...(isSearchFailing(editor) ? [] : [['Enter', 'runs it'] as const]), ['Esc', 'gives up']]
+        return [['ctrl-r', 'older'], ...(isSearchFailing(editor) ? [] : [['Enter', 'runs it'] as const]), ['Esc', 'cancels']]
       if (answer !== null)
         return [
           [`${arrows} PgUp PgDn`, 'scroll'],

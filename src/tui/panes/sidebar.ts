@@ -74,7 +74,7 @@ function chartRows({ throughput }: SidebarScene, columns: number, height: number
 function faultRows(faults: readonly string[], columns: number, style: Style): readonly StyledRow[] {
   if (faults.length === 0) return []
   return [
-    [span('broken now', 'bold'), span('  recover undoes it', 'dim')],
+    [span('active faults', 'bold'), span('  undo: recover', 'dim')],
     ...faults.map((text) => fitRow([span(`${glyphFor('fault', style)} ${printable(text)}`, 'warn')], columns)),
   ]
 }

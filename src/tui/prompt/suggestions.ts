@@ -101,9 +101,9 @@ export function ghostText({ line, cursor, history, at, search, choice }: EditorS
 }
 
 const VERDICT_TIPS = {
-  valid: 'the store kept its promises',
-  invalid: 'the store broke a promise: check says which',
-  unknown: 'nobody can say whether it kept its promises',
+  valid: 'the store kept its guarantees',
+  invalid: 'a guarantee was violated: check says which',
+  unknown: 'the check could not reach a verdict',
 } as const
 
 /** Returns a tip on what to do next that fits in 80 columns, or an empty string. */
@@ -111,18 +111,18 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   const { observed, predicted, faults, faultCount, banner } = scene
   if (observed === null) return ''
   if (faults.length === 0) {
-    const checkTip = faultCount > 0 && !checked ? 'check says whether the store kept its promises' : ''
+    const checkTip = faultCount > 0 && !checked ? 'check tests the guarantees of the store' : ''
     const tip = verdict === null ? checkTip : VERDICT_TIPS[verdict]
     return tip === '' ? '' : `${tip} · save FILE keeps this as a lab`
   }
-  if (conflictingWriteSteps(scene).length > 0) return 'each side goes on alone: write on both, as two people; heal lets them meet'
+  if (conflictingWriteSteps(scene).length > 0) return 'both sides accept writes: write on each with its own client, then heal'
   if (observed.state === 'unhealthy') return 'restart, wake or heal what is missing, one by one; recover undoes everything'
   // Use the predicted health, because the observed health lags: it still counts responses from before the fault.
   if (predicted?.state === 'unhealthy')
-    return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few are left to go on'} · recover undoes everything`
+    return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few nodes are available'} · recover undoes everything`
   if ((predicted?.spare ?? 0) < 0) return 'recover undoes everything'
   if (isPartitioned(scene) && scene.slowMotion !== undefined) return 'the network is partitioned · heal reconnects it'
-  if (isPartitioned(scene)) return 'each frame shows what a client gets on that side · heal joins them'
+  if (isPartitioned(scene)) return 'each box shows what a client gets on that side · heal reconnects them'
   // Say how many more nodes may fail, but not that the next failure stops the store. With per-key replicas it affects only some keys, and
   // others may be unavailable already.
   const tolerance = `it ${formatFaultTolerance(predicted?.spare ?? 0, 'broken')}`

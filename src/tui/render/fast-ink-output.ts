@@ -29,7 +29,7 @@ export default class RowOutput {
   }
 
   clip(): never {
-    throw new Error('a pane of this screen asked to be clipped; its rows are cut to their area before')
+    throw new Error('a pane cannot be clipped here; cut its rows to its area before rendering')
   }
 
   unclip(): void {}

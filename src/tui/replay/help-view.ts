@@ -17,7 +17,7 @@ export function replayHelpView(views: readonly BodyView[]): BodyView {
     help: '',
     begins: 'top',
     sheet: ({ scene, area, style }) => ({
-      head: [sheetTitle('help', ['a recorded run; nothing here can be broken any more'], style), []],
+      head: [sheetTitle('help', ['a recorded run; you cannot inject faults here'], style), []],
       body: helpEntries(views, scene, style).flatMap(([keys, description]) => definitionRows(keys, description, KEY_CELLS, area.columns)),
       foot: [],
     }),
@@ -29,17 +29,17 @@ function helpEntries(views: readonly BodyView[], { banner, leaderLabels }: Scene
   const [horizontal, vertical] = style.ascii ? ['left, right', 'up, down'] : ['← →', '↑ ↓']
   return [
     ['Space', 'plays and pauses; from the end it begins again'],
-    [horizontal, `to the event before or after: a fault, a change of health, a new ${leaderLabels.lead}, a failure`],
-    ['n p', 'to the next or the last fault or failure'],
+    [horizontal, `to the previous or next event: a fault, a change of health, a new ${leaderLabels.lead}, a failure`],
+    ['n p', 'to the next or previous fault or failure'],
     ['b', 'to the moment before it broke: a failed expectation, a broken rule, an invalid check'],
-    [', .', 'back and on by 100 ms; so do ctrl and alt with an arrow'],
+    [', .', 'back or forward by 100 ms; also ctrl or alt with an arrow'],
     [vertical, 'faster and slower, from a quarter to sixteen times'],
     ['Home End', 'the beginning and the end'],
-    [glyphs, `below the band: a fault, undone, a new ${leaderLabels.lead}, a failure`],
-    ['/', 'shows only what has these words; !word only what has it not'],
+    [glyphs, `below the timeline: a fault, undone, a new ${leaderLabels.lead}, a failure`],
+    ['/', 'filters rows by these words; !word excludes a word'],
     ['PgUp PgDn', 'scroll'],
-    ['q Esc ctrl-c', 'leave; Esc in a view goes back to the lab'],
-    ['1 lab', 'nodes, transcript and curves as they were'],
+    ['q Esc ctrl-c', 'quit; Esc in a view goes back to the lab'],
+    ['1 lab', 'nodes, transcript and charts at that time'],
     ...views.map((view) => viewHelpEntry(view, banner)),
   ]
 }

@@ -117,7 +117,7 @@ function handleCharacter(state: PlaybackState, char: string, context: PlaybackCo
     case 'q':
       return { ...state, action: 'leave' }
     default:
-      return withHint(state, `${char} does nothing here; ? says which keys do`)
+      return withHint(state, `${char} does nothing here; ? lists the keys`)
   }
 }
 

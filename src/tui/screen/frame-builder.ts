@@ -99,7 +99,7 @@ const ALL_ROWS = 1_000_000
 /** Returns the tip below the prompt. `hidden` is the number of rows of the newest result that have scrolled off the top. */
 function currentTip({ scene, state, done, guide }: ScreenModel, hidden: number, { ascii }: Style): string {
   const { filter } = viewState(state)
-  if (filter !== '' && state.focus !== 'filter') return `only what has: ${filter} · / changes it, Esc there shows everything`
+  if (filter !== '' && state.focus !== 'filter') return `filter: ${filter} · / edits it, / then Esc clears it`
   if (hidden > 0) return `${ascii ? '^' : '↑'} ${plural(hidden, 'more row')} above: PgUp`
   if (guide === null) return tipText(scene, done)
   if (state.view === LAB_VIEW || visibleView(state) !== guide.view) return ''

@@ -40,7 +40,7 @@ const TICK_MS = 1000
 const ANIMATION_FRAME_MS = 50
 /** Delay before a node hotkey (such as `k` for kill) takes effect. The next key cancels it if the user turns out to be typing a command. */
 const HOTKEY_DELAY_MS = 500
-const QUIT_HINT: PromptHint = { text: 'ctrl-c again leaves', tone: 'warn' }
+const QUIT_HINT: PromptHint = { text: 'ctrl-c again quits', tone: 'warn' }
 
 export class LabScreen extends ScreenHost {
   readonly #lab: LabPort

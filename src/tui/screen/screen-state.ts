@@ -292,7 +292,7 @@ function nodeHotkey(state: ScreenState, char: string, context: KeyContext): Scre
   const command = hotkeyCommand(state.node, char, context)
   const waiting = { ...state, letter: { ...pending, command } }
   if (command !== null && !isCommandPrefix(char, context)) return commitHotkey(waiting)
-  if (command !== null) return { ...waiting, hint: { text: `${command}; Esc takes it back`, tone: 'dim' } }
+  if (command !== null) return { ...waiting, hint: { text: `${command}; Esc cancels`, tone: 'dim' } }
   const hot = globalHotkey(state, char, context)
   if (hot !== null) return hot
   if (isCommandPrefix(char.toLowerCase(), context)) return handleText({ ...state, focus: 'prompt' }, char, context)

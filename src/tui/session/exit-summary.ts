@@ -69,17 +69,17 @@ export function exitSummaryOf(
 /** Returns the summary lines: session activity, verdict, and the commands to replay and rerun the session. */
 export function exitSummaryLines({ counts, scene, nowMs, run, setup, judged, again, where = '' }: ExitSummaryInput): readonly string[] {
   const state = isStarting(scene) ? null : (scene.observed?.state ?? null)
-  const shortStatus = `${describeActivity(counts, nowMs)}; left ${state ?? 'starting'}`
+  const shortStatus = `${describeActivity(counts, nowMs)}; final state: ${state ?? 'starting'}`
   const fullStatus = [shortStatus, ...(state === null ? [] : leaderOrFacts(scene))].join(', ')
   const broken = invariantsNotChecked(scene.invariants, judged).filter(({ holds }) => holds === false)
   const hasViolation = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')
   const verdict = verdictOf(judged, broken) ?? uncheckedVerdict(scene.invariants, counts)
-  const replayHint = `look back: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
+  const replayHint = `replay it: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
   const oneLine = `${verdict} · ${replayHint}`
   return [
     fits(fullStatus) ? fullStatus : shortStatus,
     ...(run === null ? [verdict] : fits(oneLine) ? [oneLine] : [verdict, replayHint]),
-    ...(setup === null ? [] : [`the same again: ${commandHint(again === '' ? rerunLine(setup) : again)}${where}`]),
+    ...(setup === null ? [] : [`run it again: ${commandHint(again === '' ? rerunLine(setup) : again)}${where}`]),
   ]
 }
 
@@ -91,7 +91,7 @@ function describeActivity(counts: SessionCounts, nowMs: number): string {
   const commands = counts.ok + counts.fail + counts.unknown + counts.refused
   const parts = (['ok', 'fail', 'unknown', 'refused'] as const).filter((status) => counts[status] > 0)
   // Show an unknown outcome as `unsure`. Users would read `3 unknown` as three unrecognised commands, but those count as `refused`.
-  const split = parts.map((status) => `${counts[status]} ${status === 'unknown' ? 'unsure' : status}`).join(', ')
+  const split = parts.map((status) => `${counts[status]} ${status}`).join(', ')
   return `${plural(commands, 'command')}${split === '' ? '' : ` (${split})`} in ${formatMinutes(nowMs - counts.startMs)}, ${plural(counts.faults, 'fault')}`
 }
 
@@ -123,7 +123,7 @@ function verdictOf(judged: readonly VerdictCoverage[], broken: readonly Invarian
  * during the run cover only some guarantees.
  */
 function uncheckedVerdict(invariants: readonly InvariantRow[], { ok }: SessionCounts): string {
-  if (ok === 0) return 'not checked: nothing was asked of the store'
+  if (ok === 0) return 'not checked: there were no operations'
   if (!invariants.some(({ holds }) => holds === true)) return 'not checked'
   return 'no rule was broken; next time, type check for a full verdict'
 }

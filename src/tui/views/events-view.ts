@@ -43,7 +43,7 @@ function sheet({ scene, state, area, style, need }: SheetRequest): Sheet {
     for (const line of rest.reverse()) rows.push([span(' '.repeat(indent)), span(line, tone)])
     rows.push([...stamp, ...kind, span(first, tone), ...(name === '' ? [] : [span(name, 'dim')])])
   }
-  const empty = scene.events.length === 0 ? 'nothing happened yet' : 'nothing fits the filter'
+  const empty = scene.events.length === 0 ? 'no events yet' : 'nothing matches the filter'
   return {
     head: [sheetTitle('events', [filterLabel(state.filter)], style)],
     body: rows.length > 0 ? rows.reverse() : [[span(empty, 'dim')]],

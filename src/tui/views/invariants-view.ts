@@ -13,7 +13,7 @@ const MAX_NAME_CELLS = 34
 export const invariantsView = sheetView({
   digit: '6',
   name: 'invariants',
-  help: 'the rules that must hold at every moment: a tick each, red with evidence once broken',
+  help: 'the rules that must hold at every moment: a violated rule turns red, with evidence',
   begins: 'top',
   sheet,
 })
@@ -24,7 +24,7 @@ function sheet({ scene, state, area, style }: SheetRequest): Sheet {
   const longest = rows.reduce((max, { name }) => Math.max(max, name.length), MIN_NAME_CELLS)
   const nameCells = Math.min(MAX_NAME_CELLS, longest, Math.max(8, Math.floor(area.columns * 0.55)))
   const body = rows.flatMap((row) => invariantRows(row, nameCells, area.columns, style))
-  const empty = scene.invariants.length === 0 ? 'nothing is watched yet' : 'nothing fits the filter'
+  const empty = scene.invariants.length === 0 ? 'no rules checked yet' : 'nothing matches the filter'
   return {
     head: [sheetTitle('invariants', [summarise(rows), filterLabel(state.filter)], style)],
     body: body.length > 0 ? body : [[span(empty, 'dim')]],
@@ -37,7 +37,7 @@ function summarise(rows: readonly InvariantRow[]): string {
   const parts = [
     `${count(true)} hold`,
     count(false) > 0 ? `${count(false)} broken` : '',
-    count(null) > 0 ? `${count(null)} not judged yet` : '',
+    count(null) > 0 ? `${count(null)} not checked yet` : '',
   ]
   return rows.length === 0 ? '' : parts.filter((part) => part !== '').join(', ')
 }

@@ -47,11 +47,11 @@ function sheet({ scene, state, area, style }: SheetRequest): Sheet {
   ]
   const matrix =
     grid.ids.length === 0 ? [] : [headRow(grid, state.node), ...grid.ids.map((from) => matrixRow(from, grid, scene, state.node, style))]
-  const left = grid.left > 0 ? [[span(`and ${grid.left} more, for whom there is no room`, 'dim')] as StyledRow] : []
+  const left = grid.left > 0 ? [[span(`and ${grid.left} more that do not fit`, 'dim')] as StyledRow] : []
   const faultList =
     faultRows.length > 0
       ? faultRows
-      : [[span(scene.impairedLinks.length > 0 ? 'nothing fits the filter' : 'all links work normally', 'dim')] as StyledRow]
+      : [[span(scene.impairedLinks.length > 0 ? 'nothing matches the filter' : 'all links work normally', 'dim')] as StyledRow]
   return {
     head: [sheetTitle('links', legend, style)],
     body: [...matrix, ...left, [], ...faultList],
@@ -169,7 +169,7 @@ function formatCompactRate(perSecond: number): string {
 
 function legendEntries({ ascii }: Style): readonly LegendEntry[] {
   return [
-    [ascii ? 'x' : '✗', 'cut, with what it drops', 'bad'],
+    [ascii ? 'x' : '✗', 'cut, with drop count', 'bad'],
     [ascii ? 'x>' : '✗→', 'one way', 'bad'],
     [ascii ? '=' : '‖', 'held', 'warn'],
     ['~', 'slow or lossy', 'warn'],

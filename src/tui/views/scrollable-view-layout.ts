@@ -94,7 +94,7 @@ function withScrollIndicator(
   return [...cut, span(`${' '.repeat(room - rowWidth(cut))}  ${words}`, 'dim')]
 }
 
-/** Renders a view's title: its name in bold, then dim notes such as `repeated ones folded · only /vote`. */
+/** Renders a view's title: its name in bold, then dim notes such as `repeats are grouped · only /vote`. */
 export function sheetTitle(name: string, words: readonly string[], style: Style): StyledRow {
   const subtitle = words.filter((word) => word !== '').join(style.ascii ? ', ' : ' · ')
   return [span(name, 'bold'), span(subtitle === '' ? '' : `  ${subtitle}`, 'dim')]

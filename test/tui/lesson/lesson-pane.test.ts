@@ -193,7 +193,7 @@ test('a failed block shows the reason and the options; e shows expected, actual,
   expect(rows().slice(-5)).toEqual([
     '✗ expect linearizable: fail: expected it is',
     '  invalid',
-    'Enter goes on · r Enter tries again from',
+    'Enter continues · r Enter tries again from',
     '"Second" on a fresh cluster · e Enter',
     'explains',
   ])
@@ -208,7 +208,7 @@ test('a failed block shows the reason and the options; e shows expected, actual,
     '  the last events',
     '  # +2.000s n3 became leader',
     '',
-    'Enter goes on · r Enter tries again from',
+    'Enter continues · r Enter tries again from',
     '"Second" on a fresh cluster · e Enter hides',
   ])
   expect(guide.line('r')).toBe(true)
@@ -305,9 +305,9 @@ test('a todo without a command is reported on the first Enter, and is not ticked
   player.take({ type: 'opened' })
   const guide = new LessonGuide(player)
   const rows = (): string[] => guide.rows({ columns: 80, rows: 40 }, colour).map((row) => row.map(({ text }) => text).join(''))
-  expect(rows().at(-1)).toBe('Type the commands; Enter on an empty line says that you are done.')
+  expect(rows().at(-1)).toBe('Type the commands; when done, press Enter on an empty line.')
   guide.key(enter)
-  expect(rows().at(-1)).toBe('You have typed nothing yet: Enter again judges it as it is.')
+  expect(rows().at(-1)).toBe('You have typed nothing yet: Enter again checks it anyway.')
   guide.key(enter)
   player.take({ type: 'block-ended', at: 1, result: passed })
   expect(rows()).toContain('  · You typed nothing here.')
@@ -317,7 +317,7 @@ test('a todo without a command is reported on the first Enter, and is not ticked
 test("the student's changes are listed, with a choice to undo or keep them", () => {
   const changes = { words: ['killed n3', 'made cut n1 | n2'], commands: ['heal', 'restart n3'] }
   const { player, guide, rows } = guided(...answered, { type: 'go-on', changes })
-  expect(rows(40, 60).slice(-2)).toEqual(['You killed n3 and made cut n1 | n2.', 'Undo that and go on (Enter), or keep it (g Enter).'])
+  expect(rows(40, 60).slice(-2)).toEqual(['You killed n3 and made cut n1 | n2.', 'Undo that and continue (Enter), or keep it (g Enter).'])
   expect(['k', 'r', 'e'].map((line) => guide.line(line))).toEqual([false, false, false])
   guide.line('g')
   expect(player.state.phase).toEqual({ kind: 'running', at: FIRST })
@@ -367,7 +367,7 @@ test('Enter at a question repeats the request without adding rows', () => {
 test('in a small pane Enter scrolls down before it acts, and alt-up scrolls back', () => {
   const { player, guide, rows } = guided(...answered)
   expect(rows(4)).toEqual(['', '▸ First', '  ❯ put city Oslo', '↓ 2 more rows: Enter'])
-  expect(guide.keys).toBe('Enter reads on · alt-up back')
+  expect(guide.keys).toBe('Enter shows more · alt-up back')
   guide.key(enter)
   expect(rows(4)).toEqual(['▸ First', '  ❯ put city Oslo', '  ❯ get city', '  ❯ 1 check (ctrl-o shows it)'])
   expect(guide.keys).toBe('Enter runs the step · alt-up back')
@@ -395,7 +395,7 @@ test('a digit scrolls an off-screen question into view before it can answer it',
   guide.key(letter('2'))
   expect(player.said).toEqual(['choose'])
   // The screen reads `keys` before it draws the rows, so the hint must be correct without another call to `rows`.
-  expect(guide.keys).toBe('Enter reads on · alt-up back')
+  expect(guide.keys).toBe('Enter shows more · alt-up back')
 })
 
 test('rows fit every pane size, also in ASCII, and the summary says how to resume', () => {
@@ -407,7 +407,7 @@ test('rows fit every pane size, also in ASCII, and the summary says how to resum
       expect(Math.max(...drawn.map(rowWidth))).toBeLessThanOrEqual(columns)
     }
   expect(rows(60, 60, { colour: false, ascii: true }).join('\n')).toMatch(/^[ -~\n]+$/)
-  expect(guide.summary()).toEqual(['1 of 2 steps of "The title"; on from here:', 'splitbrain play lesson.md --until Second'])
+  expect(guide.summary()).toEqual(['1 of 2 steps of "The title"; to continue:', 'splitbrain play lesson.md --until Second'])
   const elsewhere = new LessonGuide(guided(...wrong).player, ' --folder /runs')
   expect(elsewhere.summary()[1]).toBe('splitbrain play lesson.md --until Second --folder /runs')
 })
@@ -432,7 +432,7 @@ test('the resume command can be pasted as is, whatever the headings contain, and
   expect(left(named('One', 'Two', 'Three'), ...step(1), { type: 'go-on', changes: null }, { type: 'broke', why: 'x' })[1]).toBe(
     until('Two'),
   )
-  const anew = ['1 of 2 steps of "T"; again from the beginning:', 'splitbrain play lesson.md']
+  const anew = ['1 of 2 steps of "T"; to start again:', 'splitbrain play lesson.md']
   expect(left(block + block, ...step(0))).toEqual(anew)
   expect(left(`# T\n${block}${block}`, ...step(1))).toEqual(anew)
 })
@@ -461,12 +461,12 @@ because: a majority has voted.
   expect(rows()).toEqual(expect.arrayContaining(['  ✗ You said: nobody', '    A majority is up.', '    Right answer: one']))
   guide.key(enter)
   expect(rows().slice(-6)).toEqual([
-    'One question comes back',
+    'One question to try again',
     '? Who leads?',
     '   1 nobody',
     '   2 one',
     '',
-    'Press 1 or 2. Enter leaves it open.',
+    'Press 1 or 2. Enter skips it.',
   ])
   guide.key(letter('1'))
   expect(rows()).toContain('✗ Not that one. A majority is up.')

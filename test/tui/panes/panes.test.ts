@@ -99,7 +99,7 @@ describe('the header', () => {
   })
 
   it('a frozen display says so and shows how far behind it is', () => {
-    expect(header(busy, 100, 12)[0]).toMatch(/ frozen, 12 s behind; Space goes on$/)
+    expect(header(busy, 100, 12)[0]).toMatch(/ frozen, 12 s behind; Space resumes$/)
   })
 
   it('names the active deliberate bug', () => {

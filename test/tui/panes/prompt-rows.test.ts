@@ -45,8 +45,8 @@ describe('the prompt', () => {
       text(promptRow(of, null, 80, style).row),
       text(keysRow({ state: of, views, banner: null, guide: null }, 80, style)),
     ]
-    expect(rows(searching('res'))).toEqual(['(search "res") reset', ' ctrl-r older  Enter runs it  Esc gives up'])
-    expect(rows(searching('restart n3'))).toEqual(['(no "restart n3") reset', ' ctrl-r older  Esc gives up'])
+    expect(rows(searching('res'))).toEqual(['(search "res") reset', ' ctrl-r older  Enter runs it  Esc cancels'])
+    expect(rows(searching('restart n3'))).toEqual(['(no "restart n3") reset', ' ctrl-r older  Esc cancels'])
   })
 
   it('shows the filter while it is typed', () => {
@@ -57,9 +57,9 @@ describe('the prompt', () => {
 
 describe('the hint row', () => {
   it('prefers candidates to a hint and a hint to a tip, and keeps the selected candidate visible', () => {
-    const hint = { text: 'ctrl-c again leaves', tone: 'warn' as const }
+    const hint = { text: 'ctrl-c again quits', tone: 'warn' as const }
     expect(text(hintRow(state(), 'a tip', 80))).toBe('  a tip')
-    expect(text(hintRow(state({ hint }), 'a tip', 80))).toBe('  ctrl-c again leaves')
+    expect(text(hintRow(state({ hint }), 'a tip', 80))).toBe('  ctrl-c again quits')
     const choosing = state({ hint })
     const candidates = Array.from({ length: 40 }, (_, at) => `node${at}`)
     for (const chosen of [-1, 0, 7, 39]) {
@@ -76,7 +76,7 @@ describe('the key hints', () => {
     expect(row(state())).toMatch(/^ \? help {2}Esc nodes {2}1 lab {2}2 messages .* {2}ctrl-d leaves .* PgUp scrolls$/)
     for (const columns of [60, 80, 100, 110, 120]) expect(row(state(), columns)).toContain('ctrl-d leaves')
     expect(row(state({ focus: 'nodes' }))).toBe(' ↑↓ node  k kill  r restart  s sleep  p isolate  h heal  i prompt  ? help')
-    expect(row(state({ focus: 'filter' }))).toMatch(/^ Enter keeps it/)
+    expect(row(state({ focus: 'filter' }))).toMatch(/^ Enter applies it/)
     expect(row(state({ help: 0 }))).toMatch(/^ Esc closes help/)
     expect(row(state(), 80)).toBe(' ? help  Esc nodes  1-6 views  ctrl-d leaves  Space freezes  Tab completes')
     const reading = keysRow({ state: state(), views, banner: null, guide: '1, 2 or 3: your guess · alt-up back' }, 80, style)
@@ -90,6 +90,8 @@ describe('the key hints', () => {
   })
 
   it("list a guide's keys first", () => {
-    expect(text(keysRow({ state: state(), views, banner: null, guide: 'Enter goes on' }, 80, style))).toMatch(/^ Enter goes on {2}\? help/)
+    expect(text(keysRow({ state: state(), views, banner: null, guide: 'Enter continues' }, 80, style))).toMatch(
+      /^ Enter continues {2}\? help/,
+    )
   })
 })

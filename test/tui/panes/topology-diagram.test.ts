@@ -88,7 +88,7 @@ test('a partly connected node is linked only to those it reaches, and nodes that
   const ring = (plan: NetworkPlan): void => plan.partitionAs('ring', nodeIds(5))
   expect(drawn({ cut: ring })[0]).toContain('● n1 ─ ★ n2 ─ ● n3 ─ ● n4 ─ ● n5 ─ n1')
   const wide = (plan: NetworkPlan): void => plan.partitionAs('ring', nodeIds(7))
-  expect(drawn({ nodes: 7, cut: wide }, 60, 5).join('\n')).toContain('n1 ✗ n4, 6 pairs more; 3 shows all')
+  expect(drawn({ nodes: 7, cut: wide }, 60, 5).join('\n')).toContain('n1 ✗ n4, 6 more; see view 3')
 })
 
 describe("the client's view", () => {
@@ -150,7 +150,7 @@ describe("the client's view", () => {
     const held = ['n1', 'n2', 'n3'].map((id) => [id, 'Oslo'] as const)
     const copies = { key: 'city', readsFrom: 'lead', held } as const
     const rows = drawn({ nodes: 6, leads: ['n2', 'n6'], cut, more: { copies, facts: [] } }, 70, 4)
-    expect(rows.join('\n')).toContain('no server here keeps city')
+    expect(rows.join('\n')).toContain('no node here stores city')
     expect(rows.at(-1)).toMatch(/get city → Oslo .*get city → no answer/)
   })
 })

@@ -42,7 +42,7 @@ describe('the next tour step', () => {
       observed: { state: 'degraded', why: '', sinceNs: 0 },
     } as const
     expect(nextTourStep(halves, { ...fresh, tried: new Set(done) })).toBe('heal')
-    expect(tipText(halves, fresh)).toMatch(/^each frame shows what a client gets/)
+    expect(tipText(halves, fresh)).toMatch(/^each box shows what a client gets/)
     const healed = { ...broken, faults: [] }
     expect(nextTourStep(healed, { ...fresh, tried: new Set([...done, 'heal']) })).toBe('check')
     expect(nextTourStep(healed, { ...fresh, checked: true, tried: new Set([...done, 'heal']) })).toBeNull()
@@ -76,7 +76,7 @@ describe('the next tour step', () => {
       if (step === 'heal') scene = { ...apart, impairedLinks: [], faults: [], predicted: { ...predicted, state: 'unhealthy' } }
     }
     expect(steps).toEqual(['put trip Rome as=c1 via=n1', 'put trip Oslo as=c2 via=n3', 'heal', 'get trip', 'check'])
-    expect(tipText(apart, fresh)).toMatch(/^each side goes on alone/)
+    expect(tipText(apart, fresh)).toMatch(/^both sides accept writes/)
     const oneLink = { ...apart, impairedLinks: [cut('n1', 'n4'), cut('n4', 'n1')] }
     expect([nextTourStep(oneLink, fresh), tipText(oneLink, fresh)], 'the others still talk with both').toEqual([
       'recover',
@@ -108,17 +108,17 @@ describe('the tip', () => {
     const lost = { ...healthyScene, ...broken, predicted: { state: 'unhealthy', uncertain: false, spare: 0, why: '2 of 5 up' } } as const
     for (const state of ['degraded', 'healthy'] as const)
       expect(tipText({ ...lost, observed: { state, why: '', sinceNs: 0 } }, fresh)).toBe(
-        'too few are left to go on · recover undoes everything',
+        'too few nodes are available · recover undoes everything',
       )
-    expect(tipText({ ...broken, faults: [] }, fresh)).toContain('check says')
+    expect(tipText({ ...broken, faults: [] }, fresh)).toContain('check tests')
     expect(tipText(healthyScene, fresh)).toBe('')
   })
 
   it('explains each verdict in plain words', () => {
     const tip = (verdict: TourProgress['verdict']): string => tipText({ ...broken, faults: [] }, { ...fresh, checked: true, verdict })
-    expect(tip('valid')).toMatch(/^the store kept its promises ·/)
-    expect(tip('invalid')).toMatch(/^the store broke a promise/)
-    expect(tip('unknown')).toMatch(/^nobody can say/)
+    expect(tip('valid')).toMatch(/^the store kept its guarantees ·/)
+    expect(tip('invalid')).toMatch(/^a guarantee was violated/)
+    expect(tip('unknown')).toMatch(/^the check could not reach/)
     expect(tip(null)).toBe('')
   })
 

@@ -434,7 +434,7 @@ describe('a guide', () => {
     const guide: Guide = {
       rows: () => [[{ text: 'Read this.', tone: 'bold' }]],
       ghost: null,
-      keys: 'Enter goes on',
+      keys: 'Enter continues',
       key: (key) => {
         if (key.type !== 'key' || key.name !== 'enter') return false
         heard.push(key.name)
@@ -446,7 +446,7 @@ describe('a guide', () => {
       summary: () => [],
     }
     const { lab, terminal, sees } = start(undefined, guide)
-    await sees(/Read this\.[\s\S]*Enter goes on/)
+    await sees(/Read this\.[\s\S]*Enter continues/)
     terminal.type('\r')
     terminal.type('get x\r')
     terminal.type('r\r')
@@ -482,7 +482,7 @@ describe('ctrl-c, ctrl-d, ctrl-z', () => {
     expect(running).toBe(true)
     for (const key of ['x', '\x7f', '\x03']) terminal.type(key)
     expect(running).toBe(false)
-    await sees(/❯ put a 1 {2}…[\s\S]*ctrl-c again leaves/)
+    await sees(/❯ put a 1 {2}…[\s\S]*ctrl-c again quits/)
     for (const key of ['x', '\x7f', '\x03']) terminal.type(key)
     await sees(/❯ put a 1 {2}→ unknown stopped/)
     terminal.type('\x03')
@@ -493,7 +493,7 @@ describe('ctrl-c, ctrl-d, ctrl-z', () => {
     const { lab, terminal, ended, sees } = start()
     terminal.type('half a line')
     terminal.type('\x03')
-    await sees(/❯ put city Oslo\n {2}ctrl-c again leaves/)
+    await sees(/❯ put city Oslo\n {2}ctrl-c again quits/)
     expect(lab.closed).toBe(0)
     terminal.type('\x03')
     expect(await ended).toBe(130)
@@ -506,7 +506,7 @@ describe('ctrl-c, ctrl-d, ctrl-z', () => {
     terminal.type('\x03')
     terminal.type('x')
     terminal.type('\x03')
-    await sees(/ctrl-c again leaves/)
+    await sees(/ctrl-c again quits/)
     expect(lab.closed).toBe(0)
   })
 

@@ -134,7 +134,7 @@ describe('Esc', () => {
     ['h', ['heal']],
   ])('%s runs its hotkey command only if no further text follows', (keys, lines) => {
     const pressed = type(keys, type('\x1b'))
-    expect([submitted(pressed), pressed.hint?.text]).toEqual([[], `${lines.join()}; Esc takes it back`])
+    expect([submitted(pressed), pressed.hint?.text]).toEqual([[], `${lines.join()}; Esc cancels`])
     expect(submitted(commitHotkey(pressed))).toEqual(lines)
     expect(submitted(commitHotkey(type('\x1b', pressed)))).toEqual([])
     expect(submitted(type('\x1b[A', pressed))).toEqual(lines)

@@ -66,7 +66,7 @@ describe('the screen', () => {
     const guide = {
       rows: () => [[{ text: 'The lesson', tone: 'bold' as const }]],
       ghost: 'kill leader',
-      keys: 'Enter goes on',
+      keys: 'Enter continues',
       key: () => false,
       line: () => false,
       interrupt: () => false,
@@ -77,7 +77,7 @@ describe('the screen', () => {
     expect(rows[0]).toBe('The lesson')
     expect(rows[10]).toMatch(/^ ● healthy/)
     expect(rows[23]).toBe('❯ kill leader')
-    expect(rows[25]).toMatch(/^ Enter goes on/)
+    expect(rows[25]).toMatch(/^ Enter continues/)
     const { props } = buildFrame(model(healthyScene, { guide }), { columns: 120, rows: 30 }, style)
     expect(props.layout).toMatchObject({ beside: true, columns: 65 })
   })
@@ -126,7 +126,7 @@ describe('row-based output without a cell grid', () => {
     const output = new RowOutput({ width: 10, height: 1 })
     output.write(0, 0, 'a\nb', { transformers: [(line) => line.toUpperCase()] })
     expect(output.get().output).toBe('A')
-    expect(() => output.clip()).toThrow(/cut to their area/)
+    expect(() => output.clip()).toThrow(/cannot be clipped/)
   })
 
   it('style codes have zero width, and repeated measurements stay correct', () => {

@@ -34,15 +34,15 @@ describe('the summary after a session', () => {
     expect(verdict([true, null])).toBe(kept)
     expect(verdict([true, false])).toBe('rule 2: broken, evidence 2')
     expect(verdict([false, true, false])).toBe('rule 1: broken (and 1 more rule), evidence 1')
-    expect(verdict([true], 0)).toBe('not checked: nothing was asked of the store')
+    expect(verdict([true], 0)).toBe('not checked: there were no operations')
     expect(verdict([])).toBe('not checked')
   })
 
   it('reports a cluster that had no time to answer as starting, not unhealthy', () => {
     const begun = { ...healthyScene, healthTimeline: [{ state: 'unhealthy', fromNs: 0 }], nowNs: 5e8, marks: [] } as const
     const scene = { ...begun, observed: { state: 'unhealthy', why: 'no answer yet', sinceNs: 0 }, leader: null, term: 0 } as const
-    expect(exitSummaryLines({ ...input, scene })[0]).toBe('2 commands (2 ok) in 42 s, 0 faults; left starting')
-    expect(exitSummaryLines({ ...input, scene: { ...scene, nowNs: 60e9 } })[0]).toMatch(/left unhealthy, no leader, term 0$/)
+    expect(exitSummaryLines({ ...input, scene })[0]).toBe('2 commands (2 ok) in 42 s, 0 faults; final state: starting')
+    expect(exitSummaryLines({ ...input, scene: { ...scene, nowNs: 60e9 } })[0]).toMatch(/final state: unhealthy, no leader, term 0$/)
   })
 
   it('an earlier check does not hide a later invariant violation', () => {
@@ -61,22 +61,20 @@ describe('the summary after a session', () => {
     const scene = { ...healthyScene, invariants, facts: [{ name: 'siblings', value: 'x'.repeat(40) }] }
     const broken = exitSummaryLines({ ...input, run: '', scene })
     expect(broken).toEqual([
-      '2 commands (2 ok) in 42 s, 0 faults; left healthy',
+      '2 commands (2 ok) in 42 s, 0 faults; final state: healthy',
       expect.stringMatching(/^linearizable so far: broken, x: a stale read .*…$/),
-      'look back: splitbrain replay --at broke',
-      'the same again: splitbrain --mode raft --nodes 5 --seed 13',
+      'replay it: splitbrain replay --at broke',
+      'run it again: splitbrain --mode raft --nodes 5 --seed 13',
     ])
     expect(broken.filter((line) => line.length > 80)).toEqual([])
     expect(exitSummaryLines({ ...input, run: '' })).toHaveLength(3)
-    expect(exitSummaryLines({ ...input, run: '20261218-7' })[1]).toBe('not checked · look back: splitbrain replay 20261218-7')
-    expect(exitSummaryLines({ ...input, run: '' })[1]).toBe('not checked · look back: splitbrain replay')
+    expect(exitSummaryLines({ ...input, run: '20261218-7' })[1]).toBe('not checked · replay it: splitbrain replay 20261218-7')
+    expect(exitSummaryLines({ ...input, run: '' })[1]).toBe('not checked · replay it: splitbrain replay')
   })
 
   it('quotes the settings for a shell', () => {
     const setup = { mode: 'redis', nodes: 3, seed: '1', settings: [{ name: 'app', value: 'npm start' }] }
-    expect(exitSummaryLines({ ...input, setup }).at(-1)).toBe(
-      "the same again: splitbrain --mode redis --nodes 3 --seed 1 --app 'npm start'",
-    )
+    expect(exitSummaryLines({ ...input, setup }).at(-1)).toBe("run it again: splitbrain --mode redis --nodes 3 --seed 1 --app 'npm start'")
   })
 
   it("marks a lesson's intended violation as expected, and gives the command to rerun the lesson", () => {
@@ -84,8 +82,8 @@ describe('the summary after a session', () => {
     const again = 'splitbrain play labs/election/two-leaders.md --seed 13'
     expect(exitSummaryLines({ ...input, judged, again }).slice(1)).toEqual([
       'checked: linearizable invalid, as the lesson expects',
-      `the same again: ${again}`,
+      `run it again: ${again}`,
     ])
-    expect(exitSummaryLines(input)[2]).toBe('the same again: splitbrain --mode raft --nodes 5 --seed 13')
+    expect(exitSummaryLines(input)[2]).toBe('run it again: splitbrain --mode raft --nodes 5 --seed 13')
   })
 })

@@ -43,11 +43,11 @@ describe('every view', () => {
   it('shows an empty-state message before the first event and without nodes', () => {
     for (const scene of [emptyScene('raft', []), emptyScene('dynamo', ['n1', 'n2', 'n3'])]) {
       const said = views.map(({ name }) => drawn(name, scene, { columns: 80, rows: 20 }).join(' '))
-      expect(said[0]).toContain('nothing was said yet')
+      expect(said[0]).toContain('no messages yet')
       expect(said[1]).toContain('all links work normally')
-      expect(said[2]).toContain('no node has told yet what it keeps')
-      expect(said[3]).toContain('nothing happened yet')
-      expect(said[4]).toContain('nothing is watched yet')
+      expect(said[2]).toContain('no node has reported its data yet')
+      expect(said[3]).toContain('no events yet')
+      expect(said[4]).toContain('no rules checked yet')
     }
   })
 

@@ -89,7 +89,7 @@ describe('ring or log', () => {
         " 2 n2          ██▌    25%     1     2",
         " 3 n3     dead ██▌    25%     2     2",
         "",
-        " keys mentioned last, with their replicas",
+        " recently used keys and their replicas",
         "   city  n3 n1  n2 stands in",
       ]
     `)
@@ -116,7 +116,7 @@ describe('ring or log', () => {
         "           333332222111111111",
         "                22221111",
         "",
-        " keys mentioned last, with their replicas",
+        " recently used keys and their replicas",
         "   city  n3 n1  n2 stands in",
       ]
     `)

@@ -40,7 +40,7 @@ describe('events', () => {
       ' events  only /n3 !degraded',
       '    +1.2s command   kill n3',
     ])
-    expect(drawn('events', scene, { columns: 80, rows: 20 }, { filter: 'n33' }).at(-1)).toBe(' nothing fits the filter')
+    expect(drawn('events', scene, { columns: 80, rows: 20 }, { filter: 'n33' }).at(-1)).toBe(' nothing matches the filter')
   })
 })
 
@@ -55,7 +55,7 @@ describe('invariants', () => {
   it('shows a status mark for each, and the full evidence for a violation', () => {
     expect(drawn('invariants', raft(3, { invariants }), { columns: 60, rows: 20 })).toMatchInlineSnapshot(`
       [
-        " invariants  1 hold, 1 broken, 1 not judged yet",
+        " invariants  1 hold, 1 broken, 1 not checked yet",
         " ✗ at most one leader in each term  broken",
         "     n1 and n4 both led term 3: n1 since +1.2 s, n4 since",
         "       +1.9 s, which no election can give",
@@ -65,7 +65,7 @@ describe('invariants', () => {
     `)
     expect(drawn('invariants', raft(3, { invariants }), { columns: 60, rows: 20 }, {}, ascii).slice(0, 2)).toMatchInlineSnapshot(`
       [
-        " invariants  1 hold, 1 broken, 1 not judged yet",
+        " invariants  1 hold, 1 broken, 1 not checked yet",
         " x at most one leader in each term  broken",
       ]
     `)

@@ -35,7 +35,7 @@ describe('links', () => {
         " n1 → n3  cut, this way only",
         " n2 → n3  held",
         " n3 → n2  50 ms ± 10, 5 % loss",
-        " ✗ cut, with what it drops  ✗→ one way  ‖ held  ~ slow or lossy  ▁▃▆█ traffic",
+        " ✗ cut, with drop count  ✗→ one way  ‖ held  ~ slow or lossy  ▁▃▆█ traffic",
       ]
     `)
     expect(drawn('links', scene, { columns: 80, rows: 20 }, {}, ascii)).toMatchInlineSnapshot(`
@@ -50,7 +50,7 @@ describe('links', () => {
         " n1 -> n3  cut, this way only",
         " n2 -> n3  held",
         " n3 -> n2  50 ms ~ 10, 5 % loss",
-        " x cut, with what it drops  x> one way  = held  ~ slow or lossy  .:#@ traffic",
+        " x cut, with drop count  x> one way  = held  ~ slow or lossy  .:#@ traffic",
       ]
     `)
   })
@@ -80,7 +80,7 @@ describe('links', () => {
         " n2   ▁  ╲  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·  ·",
       ]
     `)
-    expect(drawn('links', raft(100), { columns: 80, rows: 140 })).toContain(' and 76 more, for whom there is no room')
+    expect(drawn('links', raft(100), { columns: 80, rows: 140 })).toContain(' and 76 more that do not fit')
   })
 
   it('a cell keeps its symbol when the number does not fit beside it', () => {

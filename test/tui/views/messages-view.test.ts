@@ -25,31 +25,31 @@ const election: readonly MessageRecord[] = [
 describe('messages', () => {
   it('says when it shows a sample, with the sample size and the total', () => {
     const scene = raft(4, { messages: [election.slice(0, 3), election.slice(3)], unseen: [0, 1_494] })
-    expect(drawn('messages', scene, { columns: 80, rows: 24 })[0]).toBe(' messages  a sample, 6 of 1500 · repeated ones folded')
+    expect(drawn('messages', scene, { columns: 80, rows: 24 })[0]).toBe(' messages  a sample, 6 of 1500 · repeats are grouped')
   })
 
   it('shows an election as rows: vote requests, replies, first heartbeat', () => {
     const scene = raft(4, { messages: [election.slice(0, 3), election.slice(3)] })
     expect(drawn('messages', scene, { columns: 80, rows: 24 })).toMatchInlineSnapshot(`
       [
-        " messages  repeated ones folded",
+        " messages  repeats are grouped",
         "                            n1        n2        n3        n4",
-        "   +1.000s vote              ✗╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌●         │      ✗ nobody there",
+        "   +1.000s vote              ✗╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌●         │      ✗ no receiver",
         "   +1.000s vote ×2           │         ◀─────────●─────────▶      1.2ms",
         "   +1.002s vote-reply ×2     │         ●─────────◆─────────●      900us",
         "   +1.004s append            │         ◀─────────●         │",
-        " │ a node, time runs down  ●─▶ who to whom  ✗ dropped, and why  ×3 three alike",
+        " │ a node, time runs down  ●─▶ from, to  ✗ dropped, and why  ×3 3 repeats",
       ]
     `)
     expect(drawn('messages', scene, { columns: 80, rows: 24 }, {}, ascii)).toMatchInlineSnapshot(`
       [
-        " messages  repeated ones folded",
+        " messages  repeats are grouped",
         "                            n1        n2        n3        n4",
-        "   +1.000s vote              x...................o         |      x nobody there",
+        "   +1.000s vote              x...................o         |      x no receiver",
         "   +1.000s vote x2           |         <---------o--------->      1.2ms",
         "   +1.002s vote-reply x2     |         o---------#---------o      900us",
         "   +1.004s append            |         <---------o         |",
-        " | a node, time runs down  o-> who to whom  x dropped, and why  x3 three alike",
+        " | a node, time runs down  o-> from, to  x dropped, and why  x3 3 repeats",
       ]
     `)
   })
@@ -60,8 +60,8 @@ describe('messages', () => {
         columns,
         rows,
       }).at(-1)
-    expect(last(80, 12)).toBe(' │ a node, time runs down  ●─▶ who to whom  ✗ dropped, and why  ×3 three alike')
-    expect(last(150, 12)).toMatch(/2ms the longest under way {2}◆ reached from both sides$/)
+    expect(last(80, 12)).toBe(' │ a node, time runs down  ●─▶ from, to  ✗ dropped, and why  ×3 3 repeats')
+    expect(last(150, 12)).toMatch(/2ms longest transit time {2}◆ reached from both sides$/)
     expect(last(80, 11)).toMatch(/^ +\+3\.000s vote ×10/)
   })
 
@@ -75,12 +75,12 @@ describe('messages', () => {
     const scene = raft(25, { messages: [election] })
     expect(drawn('messages', scene, { columns: 80, rows: 24 })).toMatchInlineSnapshot(`
       [
-        " messages  repeated ones folded",
-        "   +1.000s vote          n3 → n1  ✗ nobody there",
+        " messages  repeats are grouped",
+        "   +1.000s vote          n3 → n1  ✗ no receiver",
         "   +1.000s vote ×2       n3 → n2 n4  1.2ms",
         "   +1.002s vote-reply ×2 n2 n4 → n3  900us",
         "   +1.004s append        n3 → n2",
-        " ✗ dropped, and why  ×3 three alike  2ms the longest under way",
+        " ✗ dropped, and why  ×3 3 repeats  2ms longest transit time",
       ]
     `)
   })
@@ -128,11 +128,9 @@ describe('messages', () => {
         .map((row) => row.trim().split(/ +/).slice(1, 2).join())
     expect(kinds('reply')).toEqual(['vote-reply'])
     expect(kinds('n3 !vote')).toEqual(['append'])
-    expect(kinds('nobody')).toEqual(['vote'])
+    expect(kinds('receiver')).toEqual(['vote'])
     expect(kinds('!n3')).toEqual(['append'])
-    expect(drawn('messages', scene, { columns: 80, rows: 24 }, { filter: 'gossip' })[2]).toBe(
-      ' nothing in the last seconds fits the filter',
-    )
+    expect(drawn('messages', scene, { columns: 80, rows: 24 }, { filter: 'gossip' })[2]).toBe(' no recent message matches the filter')
   })
 
   it('the newest is at the bottom, and scrolling stops at the oldest', () => {

@@ -18,7 +18,7 @@ describe('the shards', () => {
   it('are shown by group, with those still to migrate marked', () => {
     expect(drawn('ring or log', scene, { columns: 70, rows: 12 })).toMatchInlineSnapshot(`
       [
-        " shards  4 in 2 groups · » has still to move: 1",
+        " shards  4 in 2 groups · » still to move: 1",
         " 1───»───1───2───",
         "",
         " group share      shards  leader    entries  servers",

@@ -71,13 +71,13 @@ function blockedPairLabels({ shape, groups, apart }: NetworkSide, { ascii }: Sty
   const [first] = apart
   if (shape !== 'mesh' || first === undefined) return []
   const [a, b] = first.map((at) => abbreviateIds(groups[at] ?? []))
-  const more = apart.length > 1 ? `, ${apart.length - 1} pairs more; 3 shows all` : ''
+  const more = apart.length > 1 ? `, ${apart.length - 1} more; see view 3` : ''
   return [[[span(`${a} ${ascii ? 'x' : '✗'} ${b}${more}`, 'warn')], [span('not all linked', 'warn')]]]
 }
 
 function oneWayLabels({ oneWaySenders: hears }: NetworkSide): readonly LabelVariants[] {
   if (hears.length === 0) return []
-  return [[[span(`hears ${abbreviateIds(hears)}, who do not hear it`, 'warn')], [span(`hears ${abbreviateIds(hears)}`, 'warn')]]]
+  return [[[span(`hears ${abbreviateIds(hears)}, but cannot reply`, 'warn')], [span(`hears ${abbreviateIds(hears)}`, 'warn')]]]
 }
 
 function readLabel({ answers, asking, except, key }: SideAvailability, style: Style): ReadLabel | null {
@@ -96,7 +96,7 @@ function readLabel({ answers, asking, except, key }: SideAvailability, style: St
 
 function unreadableKeyLabels({ key, reads, copies, isElsewhere }: SideKeyView): readonly LabelVariants[] {
   if (reads !== null) return []
-  if (isElsewhere) return [[[span(`no server here keeps ${truncate(key)}`)], [span('kept elsewhere')]]]
+  if (isElsewhere) return [[[span(`no node here stores ${truncate(key)}`)], [span('kept elsewhere')]]]
   if (copies.every((value) => value === null)) return []
   const value = span(formatValues(copies))
   return [

@@ -36,7 +36,7 @@ export function topologyHint({ nodes, impairedLinks }: TopologyScene, { ascii }:
     impairedLinks,
   )
   const isPartlyConnected = sides.some(({ shape }) => shape === 'chain' || shape === 'circle')
-  return isPartlyConnected ? `${ascii ? '-' : '─'} joins those that reach each other` : 'in one frame: they reach each other'
+  return isPartlyConnected ? `${ascii ? '-' : '─'} joins nodes that can communicate` : 'nodes in one box can communicate'
 }
 
 interface LabelledSide {

@@ -30,7 +30,7 @@ export function ringSheet(request: SheetRequest): Sheet {
   const beside = area.columns - Math.max(...table.map(rowWidth)) - GAP
   const room = Math.min(MAX_CIRCLE_ROWS, area.rows - 1 - keys.length, Math.floor(beside / 2))
   if (ring === null || ring.owners.length === 0)
-    return { head: [sheetTitle('ring', ['nobody has told its map yet'], style)], body: table, foot: keys }
+    return { head: [sheetTitle('ring', ['no node has reported a ring yet'], style)], body: table, foot: keys }
   const head = sheetTitle('ring', [partitions], style)
   if (room < MIN_CIRCLE_ROWS)
     return {
@@ -195,7 +195,7 @@ function preferenceListRows({ keys, nodes, ring }: Scene): readonly StyledRow[] 
         ...(fallbacks.length === 0 ? [] : [span(` ${fallbacks.join(' ')} ${fallbacks.length === 1 ? 'stands' : 'stand'} in`, 'warn')]),
       ],
     )
-  return [[], [span('keys mentioned last, with their replicas', 'dim')], ...rows]
+  return [[], [span('recently used keys and their replicas', 'dim')], ...rows]
 }
 
 function replicaTone(id: EndpointId, nodes: readonly NodeScene[], ring: RingLayout | null): Tone {

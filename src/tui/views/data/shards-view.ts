@@ -25,7 +25,7 @@ export function shardsSheet({ scene, area, style }: SheetRequest, shards: ShardL
   })
   const subtitle = [
     `${owners.length} in ${groups.length} groups`,
-    ...(moving.length === 0 ? [] : [`${glyphFor('moving', style)} has still to move: ${moving.length}`]),
+    ...(moving.length === 0 ? [] : [`${glyphFor('moving', style)} still to move: ${moving.length}`]),
   ]
   const heads = [
     fitColumn('group', GROUP_CELLS),

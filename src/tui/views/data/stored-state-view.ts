@@ -16,7 +16,7 @@ const NO_TASKS = 'no tasks yet; try: job count lines="aba abc"'
 const view = sheetView({
   digit: '4',
   name: 'ring or log',
-  help: 'what the nodes keep: the ring by owners, or the logs side by side',
+  help: 'stored data: the ring and its owners, or the logs side by side',
   begins: 'top',
   sheet(request) {
     const { scene } = request
@@ -32,7 +32,7 @@ const view = sheetView({
     if (scene.nodes.some(({ strip }) => strip !== null)) return logSheet(request)
     return {
       head: [sheetTitle(scene.banner?.keeps?.word ?? 'ring or log', [], request.style)],
-      body: [[span(scene.banner?.keeps?.word === 'tasks' ? NO_TASKS : 'no node has told yet what it keeps', 'dim')]],
+      body: [[span(scene.banner?.keeps?.word === 'tasks' ? NO_TASKS : 'no node has reported its data yet', 'dim')]],
       foot: [],
     }
   },

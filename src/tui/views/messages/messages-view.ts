@@ -35,7 +35,7 @@ const LEGEND_FROM_ROWS = 12
 export const messagesView = sheetView({
   digit: '2',
   name: 'messages',
-  help: 'who said what to whom: arrows by type, dropped ones crossed out; / filters: vote, n3, !append; /n1:42 marks what was before and after that message',
+  help: 'messages as arrows, by type, dropped ones crossed out; / filters: vote, n3, !append; /n1:42 marks what was before and after that message',
   begins: 'bottom',
   sheet,
 })
@@ -46,7 +46,7 @@ function sheet({ scene, state, area, style, need }: SheetRequest): Sheet {
   const summaryRows = summary === null ? [] : wrapLine(summary, area.columns).map((line) => [span(line)])
   const words =
     summary === null
-      ? [filterLabel(state.filter), samplingLabel(scene, examined), 'repeated ones folded', ...(style.colour ? ['colour by type'] : [])]
+      ? [filterLabel(state.filter), samplingLabel(scene, examined), 'repeats are grouped', ...(style.colour ? ['colour by type'] : [])]
       : [filterLabel(state.filter), samplingLabel(scene, examined)]
   const head = [
     sheetTitle('messages', words, style),
@@ -64,14 +64,14 @@ function sheet({ scene, state, area, style, need }: SheetRequest): Sheet {
 function legendEntries({ lanes }: DiagramLayout, { ascii }: Style): readonly LegendEntry[] {
   const laneEntries: readonly LegendEntry[] = [
     [ascii ? '|' : '│', 'a node, time runs down', 'dim'],
-    [ascii ? 'o->' : '●─▶', 'who to whom', 'plain'],
+    [ascii ? 'o->' : '●─▶', 'from, to', 'plain'],
   ]
   const crossing: LegendEntry = [ascii ? '#' : '◆', 'reached from both sides', 'plain']
   return [
     ...(lanes === null ? [] : laneEntries),
     [ascii ? 'x' : '✗', 'dropped, and why', 'bad'],
-    [ascii ? 'x3' : '×3', 'three alike', 'plain'],
-    ['2ms', 'the longest under way', 'dim'],
+    [ascii ? 'x3' : '×3', '3 repeats', 'plain'],
+    ['2ms', 'longest transit time', 'dim'],
     ...(lanes === null ? [] : [crossing]),
   ]
 }
@@ -225,9 +225,9 @@ export function messageTone(kind: string): Tone {
 
 const FATE_LABELS: Readonly<Record<string, string>> = {
   loss: 'lost',
-  rate: 'over the rate',
+  rate: 'rate limited',
   'queue-full': 'queue full',
-  unmapped: 'nobody there',
+  unmapped: 'no receiver',
   'send-error': 'send failed',
 }
 
@@ -261,5 +261,5 @@ function formatSendTime(us: number): string {
 
 function emptyRow(scene: Scene, filter: string): StyledRow {
   const hasMessages = scene.messages.some((batch) => batch.length > 0)
-  return [span(hasMessages && filter.trim() !== '' ? 'nothing in the last seconds fits the filter' : 'nothing was said yet', 'dim')]
+  return [span(hasMessages && filter.trim() !== '' ? 'no recent message matches the filter' : 'no messages yet', 'dim')]
 }

@@ -4,9 +4,9 @@ import { wrapShellCommands } from '../../../../src/tui/session/shell-command-wra
 
 it('a command that does not fit after its label moves to its own line', () => {
   const command = 'splitbrain --mode sharded --nodes 6 --seed 1234567890 --placement range'
-  expect(wrapShellCommands([`the same again: ${command}`], 80)).toEqual(['the same again:', command])
+  expect(wrapShellCommands([`run it again: ${command}`], 80)).toEqual(['run it again:', command])
   expect(wrapShellCommands([`    again     ${command}`], 80)).toEqual(['    again', command])
-  const others = [`the same again: ${command}`, `no command ${'x '.repeat(60)}`]
+  const others = [`run it again: ${command}`, `no command ${'x '.repeat(60)}`]
   expect(wrapShellCommands(others, 100)).toEqual(others)
 })
 
