@@ -43,7 +43,9 @@ async function cli(argv: readonly string[], result: Partial<MarkResult> = {}, me
   }
   const test = testContext(rooms)
   const code = await main(['mark', ...argv], test.context)
-  return { code, stdout: test.stdout, stderr: test.stderr, asked }
+  // smoke/macos.test.ts tests the warning that each marking gets on macOS.
+  const stderr = process.platform === 'darwin' ? test.stderr.replace(/^warning: on macOS.*\n/m, '') : test.stderr
+  return { code, stdout: test.stdout, stderr, asked }
 }
 
 const PEOPLE = `✗ ada  2 of 3  1.2s
@@ -115,7 +117,7 @@ it('--blank prints only the handout', async () => {
 
 it.each([
   ['key.md', /^warning: --memory has no effect/],
-  ['paxos', /^(?!.*warning: --memory)/s],
+  ['paxos', /^(?!.*warning)/s],
 ])('--memory warns only if the key is a lab (%s)', async (key, stderr) => {
   expect(await cli(['a.md', '--key', key, '--csv', '-', '--memory', '256'])).toMatchObject({
     code: 0,
