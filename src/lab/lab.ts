@@ -288,6 +288,7 @@ export class Lab implements LabPort {
   async #reset(options: RunOptions, names: 'kept' | 'forgotten'): Promise<void> {
     this.#refuseClosed()
     if (names === 'forgotten') this.always.disarm()
+    await this.#run.endSlowMotion()
     await this.always.acrossReset(async () => {
       this.#unsubscribe()
       this.#subscribedRun = null
@@ -336,6 +337,7 @@ export class Lab implements LabPort {
     await this.#resets.drained()
     // If a reset failed, the old run has already ended and written its result.
     const ended = this.#run.ending.aborted
+    await this.#run.endSlowMotion()
     let judged: readonly AlwaysResult[] = []
     const closers = new CleanupStack()
     closers.push(

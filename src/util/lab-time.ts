@@ -1,6 +1,6 @@
 /**
- * Lab time as a function of host time: continuous, increasing, and linear between two changes of speed. Both count nanoseconds since the
- * run began, and they are equal until the first change.
+ * Lab time as a function of host time: it never decreases, and is linear between two changes of speed. It jumps only at speed 0, for `step`.
+ * Both count nanoseconds since the run began, and they are equal until the first change.
  */
 
 /** From `hostNs` on, lab time advances by `speed` nanoseconds for each nanosecond of the host. */
@@ -11,8 +11,10 @@ export interface SpeedChange {
 }
 
 export const SLOWEST_SPEED = 1 / 1000
+/** The speed at which messages are easy to follow. Stopped time resumes at it, since a slower one would still look stopped. */
+const WATCHING_SPEED = 1 / 20
 /** The speeds that the screen's keys step through, fastest first. */
-const SPEED_STEPS = [1, 1 / 20, 1 / 100]
+const SPEED_STEPS = [1, WATCHING_SPEED, 1 / 100]
 
 const START: SpeedChange = { hostNs: 0, labNs: 0, speed: 1 }
 
@@ -22,10 +24,12 @@ export function labNsAt(changes: readonly SpeedChange[], hostNs: number): number
   return change.labNs + Math.floor((hostNs - change.hostNs) * change.speed)
 }
 
-/** The inverse of `labNsAt`. */
+/** Returns the first host time at which lab time is at least `labNs`; Infinity if it stops before that. */
 export function hostNsAt(changes: readonly SpeedChange[], labNs: number): number {
-  const change = changes.findLast((each) => each.labNs <= labNs) ?? START
-  return change.hostNs + Math.ceil((labNs - change.labNs) / change.speed)
+  const index = changes.findLastIndex((each) => each.labNs < labNs)
+  const change = changes[index] ?? START
+  const reachedNs = change.hostNs + Math.ceil((labNs - change.labNs) / change.speed)
+  return Math.min(reachedNs, changes[index + 1]?.hostNs ?? Number.POSITIVE_INFINITY)
 }
 
 export function speedAt(changes: readonly SpeedChange[], hostNs: number): number {
@@ -38,6 +42,7 @@ function changeAt(changes: readonly SpeedChange[], hostNs: number): SpeedChange 
 
 /** Returns the next step in that direction, or the same speed if there is none. */
 export function nextSpeed(speed: number, direction: 'slower' | 'faster'): number {
+  if (speed === 0 && direction === 'faster') return WATCHING_SPEED
   return (direction === 'slower' ? SPEED_STEPS.find((step) => step < speed) : SPEED_STEPS.findLast((step) => step > speed)) ?? speed
 }
 

@@ -150,7 +150,7 @@ async function awaitLeader({ run, session, signal }: CommandScope): Promise<void
   const endNs = run.clock.nowNs() + LEADER_WAIT_MS * session.patience * 1e6
   do {
     await run.refresh()
-    if (run.summary().leader !== null) return
+    if (run.summary().leader !== null || run.clock.speed === 0) return
     await abortableDelay(25, signal)
   } while (run.clock.nowNs() < endNs && !signal.aborted)
 }

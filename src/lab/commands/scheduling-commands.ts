@@ -56,6 +56,7 @@ async function executeSpeed(run: Run, speed: number | null): Promise<CommandOutc
   } catch (error) {
     return refused(`the speed stays ${formatSpeed(run.clock.speed)}: ${messageOf(error)}`)
   }
+  if (speed === 0) return ok('time is stopped; step goes to the next event, speed 1 resumes')
   return ok(
     speed === 1 ? 'normal speed' : `slow motion: one second of the lab takes ${Number((1 / speed).toPrecision(4))} s; back: speed 1`,
   )

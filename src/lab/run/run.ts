@@ -258,7 +258,7 @@ export class Run implements RunPort {
 
   /** Ends slow motion, so that the last checks and the shutdown take their usual time. If that fails, they are only slower. */
   async endSlowMotion(): Promise<void> {
-    if (this.clock.speed < 1) await this.setSpeed(1).catch(() => {})
+    if (this.clock.speed < 1 || this.clock.isStopping) await this.setSpeed(1).catch(() => {})
   }
 
   /** Keeps the time that a message takes in slow motion well below the mode's failure timeout, so that no node is suspected because of it. */

@@ -202,14 +202,22 @@ function globalHotkey(state: ScreenState, char: string, context: KeyContext): Sc
     case '/':
       return { ...state, focus: 'filter' }
     case '-':
-    case '+': {
-      if (context.speed === undefined) return null
-      const line = `speed ${formatSpeed(nextSpeed(context.speed, char === '-' ? 'slower' : 'faster'))}`
-      return { ...state, editor: withEffect(state.editor, { type: 'submit', line, follows: false }) }
+    case '+':
+    case '0':
+    case '.': {
+      const line = context.speed === undefined ? null : timeCommandOf(char, context.speed)
+      return line === null ? null : { ...state, editor: withEffect(state.editor, { type: 'submit', line, follows: false }) }
     }
     default:
       return null
   }
+}
+
+/** Returns the command of a key that controls lab time, or null if the key is ordinary text at this speed. */
+function timeCommandOf(key: '-' | '+' | '0' | '.', speed: number): string | null {
+  if (key === '.') return speed < 1 ? 'step' : null
+  if (key === '0') return 'speed 0'
+  return `speed ${formatSpeed(nextSpeed(speed, key === '-' ? 'slower' : 'faster'))}`
 }
 
 function helpKey(state: ScreenState, topic: number, key: Key, context: KeyContext): ScreenState {

@@ -4,8 +4,9 @@
  *
  * A change is written NOTICE_NS before it takes effect, and no clock is read with a copy of the file older than REFRESH_NS. So everybody
  * knows a change by the time that it applies. A message could not ensure that: a paused process runs its timers before it reads its input.
+ * A jump of stopped time needs no notice, because a stopped clock looks at the file whenever it is read.
  */
-import { appendFileSync, readFileSync, statSync } from 'node:fs'
+import { appendFileSync, closeSync, openSync, readSync, statSync } from 'node:fs'
 import { hostNsAt, labNsAt, type SpeedChange, speedAt } from '../lab-time.ts'
 
 const REFRESH_NS = 50e6
@@ -31,11 +32,12 @@ export class RunClock {
   readonly startNs: bigint
   readonly #read: () => bigint
   readonly #speedFile: string | null
-  #changes: readonly RecordedChange[] = []
+  readonly #changes: RecordedChange[] = []
   #fileBytes = 0
   /** The host time at which the speed file must be looked at again. */
   #refreshAtNs = 0
   #lastNs = 0
+  readonly #jumpListeners = new Set<() => void>()
 
   static join({ startNs, speedFile }: SharedClock): RunClock {
     return new RunClock(BigInt(startNs), undefined, speedFile)
@@ -90,17 +92,41 @@ export class RunClock {
   async setSpeed(speed: number): Promise<void> {
     const last = this.#changes.at(-1)
     const change = speed === (last?.speed ?? 1) ? last : this.#announce(speed)
-    if (change !== undefined && this.nowNs() < change.labNs) await new Promise<void>((resolve) => this.#at(change.labNs / 1e6, resolve))
+    const effectiveMs = (change?.hostNs ?? 0) / 1e6
+    while (this.hostMs() < effectiveMs) await new Promise((resolve) => setTimeout(resolve, Math.max(1, effectiveMs - this.hostMs())))
+  }
+
+  /** Whether the newest change, which may not be in effect yet, is to speed 0. */
+  get isStopping(): boolean {
+    return this.#changes.at(-1)?.speed === 0
+  }
+
+  /** Moves stopped time forward for the whole run. Does nothing if time runs or is about to. Only the caller of `setSpeed` may call this. */
+  jumpTo(labMs: number): void {
+    if (!this.isStopping || this.speed !== 0) return
+    const labNs = Math.max(this.nowNs(), Math.ceil(labMs * 1e6))
+    this.#record({ hostNs: this.#hostNs(), labNs, speed: 0, wallMs: this.wallMs() })
+  }
+
+  /** Calls the listener when a reading of this clock finds that stopped time may have jumped. Returns a function that removes it. */
+  onJump(listener: () => void): () => void {
+    this.#jumpListeners.add(listener)
+    return () => this.#jumpListeners.delete(listener)
   }
 
   #announce(speed: number): SpeedChange {
-    if (this.#speedFile === null) throw new Error('this clock has no speed file')
     const hostNs = this.#hostNs() + NOTICE_NS
     // `Date.now` rounds down, so one more millisecond keeps the wall clock from stepping back.
     const change: RecordedChange = { hostNs, labNs: labNsAt(this.#changes, hostNs), speed, wallMs: Date.now() + 1 + NOTICE_NS / 1e6 }
+    this.#record(change)
+    return change
+  }
+
+  #record(change: RecordedChange): void {
+    if (this.#speedFile === null) throw new Error('this clock has no speed file')
     appendFileSync(this.#speedFile, `${JSON.stringify(change)}\n`)
     this.#refreshAtNs = 0
-    return change
+    this.#hostNs()
   }
 
   /**
@@ -151,18 +177,31 @@ export class RunClock {
   #at(labMs: number, onDue: () => void): CancelTimer {
     let timer: NodeJS.Timeout
     const wait = (): void => {
-      timer = setTimeout(
-        () => (this.nowMs() >= labMs ? onDue() : wait()),
-        Math.max(0, Math.min(MAX_TIMEOUT_MS, Math.ceil(this.hostMsUntil(labMs)))),
-      )
+      timer = setTimeout(check, Math.max(0, Math.min(MAX_TIMEOUT_MS, Math.ceil(this.hostMsUntil(labMs)))))
     }
+    const check = (): void => {
+      clearTimeout(timer)
+      if (this.nowMs() < labMs) wait()
+      else {
+        unlisten()
+        onDue()
+      }
+    }
+    const unlisten = this.onJump(check)
     wait()
-    return () => clearTimeout(timer)
+    return () => {
+      clearTimeout(timer)
+      unlisten()
+    }
+  }
+
+  #notifyOfJump(): void {
+    for (const listener of [...this.#jumpListeners]) if (this.#jumpListeners.has(listener)) listener()
   }
 
   #hostNs(): number {
     const hostNs = Number(this.#read() - this.startNs)
-    if (hostNs >= this.#refreshAtNs) this.#refresh(hostNs)
+    if (hostNs >= this.#refreshAtNs || this.isStopping) this.#refresh(hostNs)
     return hostNs
   }
 
@@ -171,16 +210,28 @@ export class RunClock {
     this.#refreshAtNs = hostNs + REFRESH_NS
     if (this.#speedFile === null) return
     try {
-      if ((statSync(this.#speedFile, { throwIfNoEntry: false })?.size ?? 0) <= this.#fileBytes) return
-      const text = readFileSync(this.#speedFile, 'latin1')
+      const size = statSync(this.#speedFile, { throwIfNoEntry: false })?.size ?? 0
+      if (size <= this.#fileBytes) return
+      const text = readRange(this.#speedFile, this.#fileBytes, size)
       const lines = text.split('\n').slice(0, -1)
       const changes = lines.map((line) => JSON.parse(line) as RecordedChange)
       // If the writer stalled for longer than its notice, this clock may be ahead already. It then waits for the others.
       this.#lastNs = Math.max(this.#lastNs, labNsAt(this.#changes, knownUntilNs))
-      this.#changes = changes
-      this.#fileBytes = text.length
+      if (this.isStopping) queueMicrotask(() => this.#notifyOfJump())
+      for (const change of changes) this.#changes.push(change)
+      this.#fileBytes += text.lastIndexOf('\n') + 1
     } catch {
       // The run folder was removed or is unreadable. The known changes still apply.
     }
+  }
+}
+
+function readRange(file: string, start: number, end: number): string {
+  const bytes = Buffer.alloc(end - start)
+  const fd = openSync(file, 'r')
+  try {
+    return bytes.toString('latin1', 0, readSync(fd, bytes, 0, bytes.length, start))
+  } finally {
+    closeSync(fd)
   }
 }

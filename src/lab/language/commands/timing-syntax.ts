@@ -61,8 +61,8 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
     name: 'speed',
     usage: ['speed [FRACTION]'],
     help: 'slows all clocks down, and shows each message on its way; alone, it tells the speed',
-    examples: ['speed 1/20', 'speed 1', 'speed'],
-    args: [{ kind: 'number', choices: ['1', '1/5', '1/20', '1/100'], optional: true }],
+    examples: ['speed 1/20', 'speed 0', 'speed 1', 'speed'],
+    args: [{ kind: 'number', choices: ['1', '1/5', '1/20', '1/100', '0'], optional: true }],
     parse: (cursor) => ({ name: 'speed', speed: cursor.atEnd ? null : speedArgument(cursor) }),
   },
 ])
@@ -76,7 +76,7 @@ function speedArgument(cursor: ArgumentCursor): number {
   const speed = parseSpeed(text)
   if (speed === null) reject(`"${text}" is no speed; write 1/20 or 0.05 for slow motion, and 1 for normal speed`, column)
   if (speed > 1) reject(`the lab cannot run faster than speed 1; speed ${formatSpeed(1 / speed)} makes it slower`, column)
-  if (speed < SLOWEST_SPEED) reject(`the slowest speed is ${formatSpeed(SLOWEST_SPEED)}; Space freezes the screen`, column)
+  if (speed > 0 && speed < SLOWEST_SPEED) reject(`the slowest speed is ${formatSpeed(SLOWEST_SPEED)}; speed 0 stops time`, column)
   return speed
 }
 
