@@ -62,7 +62,7 @@ const methods: LabThreadMethods = {
     await labOf(id).ready()
     return labOf(id).folder
   },
-  do: (id, line) => labOf(id).do(line),
+  do: (id, line) => labOf(id).do(line, { blocksInput: true }),
   async expect(id, expectation) {
     const lab = labOf(id)
     const { status, text } = await lab.expect(expectation)
@@ -72,11 +72,11 @@ const methods: LabThreadMethods = {
   env: (id, client) => inProcessEnvironment(labOf(id), client),
   async begin(id, client, line) {
     const lab = labOf(id)
-    return { answer: await lab.do(line), transaction: transactionOf(lab, client) }
+    return { answer: await lab.do(line, { blocksInput: true }), transaction: transactionOf(lab, client) }
   },
   async doInTransaction(id, client, transaction, line) {
     const lab = labOf(id)
-    return transaction !== 0 && transactionOf(lab, client) === transaction ? lab.do(line) : null
+    return transaction !== 0 && transactionOf(lab, client) === transaction ? lab.do(line, { blocksInput: true }) : null
   },
   pause: (id, ms) => labOf(id).run.clock.delay(ms),
   subscribe(id, subscription, name) {

@@ -111,6 +111,8 @@ class LineSession {
   }
 
   async waitForBackground(): Promise<void> {
+    const { lab } = this.#options
+    if (this.#background.size > 0 && lab.scene.slowMotion?.speed === 0) await lab.do(`${lab.builtInName?.('speed') ?? 'speed'} 1`)
     await Promise.all(this.#background)
   }
 
@@ -165,7 +167,7 @@ class LineSession {
     if (!isBackgroundCommand(text)) this.#running = abort
     try {
       const stopped = new Promise<null>((resolve) => abort.signal.addEventListener('abort', () => resolve(null), { once: true }))
-      const answer = await Promise.race([this.#options.lab.do(text, { signal: abort.signal }), stopped])
+      const answer = await Promise.race([this.#options.lab.do(text, { signal: abort.signal, blocksInput: true }), stopped])
       this.#printAnswer(text, answer ?? stoppedAnswer(text))
     } catch (error) {
       if (!isUsageError(error)) throw error

@@ -3,7 +3,7 @@
  * clients reach them. `Mode.driver` names a driver in `drivers/registry.ts`. Each run opens its own.
  */
 import type { LauncherContext, NodeLauncher } from '../cluster/node-handle.ts'
-import type { Departure, Network } from '../network/types.ts'
+import type { Network, TransitReport } from '../network/types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import type { SyncMode } from '../runtime/process/ipc-messages.ts'
@@ -109,9 +109,10 @@ export interface Driver {
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */
   verdictCaveat?(): Promise<VerdictCaveat | null>
-  /** For slow motion: see `UdpRelay`. Only our own runtime has these two. */
+  /** For slow motion: see `UdpRelay`. Only our own runtime has these three. */
   setTransitTime?(ms: number): Promise<void>
-  departures?(): Promise<readonly Departure[]>
+  transitReport?(): Promise<TransitReport>
+  dropInFlight?(id: number): Promise<boolean>
   /** Closes the network and whatever else the driver holds. The nodes have been killed, and the connections closed. */
   close(): Promise<void>
 }

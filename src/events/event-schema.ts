@@ -109,6 +109,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     path: optional(fields({ summary: text, hops: list(fields({ text, record: nullable(number) })) })),
   }),
   speed: fields({ speed: number }),
+  'lost-in-flight': fields({ numbers: list(number) }),
   departures: fields({ messages: list(fields({ from: text, to: text, label: text, sentNs: number, dueNs: number })) }),
   invariants: fields({ rows: list(fields({ name: text, holds: nullable(boolean), why: text })) }),
   ring: fields({

@@ -179,6 +179,8 @@ export type SampleEvent =
   /** The speed of lab time has changed. All times in events and histories are lab time. */
   | { readonly type: 'speed'; readonly speed: number }
   | { readonly type: 'departures'; readonly messages: readonly MessageInFlight[] }
+  /** Numbered messages were lost after their departure. */
+  | { readonly type: 'lost-in-flight'; readonly numbers: readonly number[] }
   | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
   | { readonly type: 'ring'; readonly ring: RingLayout | null; readonly keys: readonly KeyPlacement[] }
   | { readonly type: 'parts'; readonly parts: ShardLayout | null }
@@ -253,6 +255,7 @@ const SAMPLES: Readonly<Record<SampleType, true>> = {
   evidence: true,
   speed: true,
   departures: true,
+  'lost-in-flight': true,
   invariants: true,
   ring: true,
   parts: true,

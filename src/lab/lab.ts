@@ -18,6 +18,7 @@ import type { CommandAuthor, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
 import { classifyFaultChange, NOTHING_BROKEN, resolvedFaultText } from './commands/faults/fault-classification.ts'
+import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
@@ -27,6 +28,7 @@ import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
 import { innermostCommand, mayStillHappenSuffix, typedNameOf } from './language/command-classification.ts'
+import { builtInName } from './language/commands/command-table.ts'
 import type { SessionToSave as SavedSession } from './language/lab-file/session-export.ts'
 import type { LanguageContext } from './language/parse-context.ts'
 import { errorInPartialLine, parseLine } from './language/parser/command-parser.ts'
@@ -49,6 +51,8 @@ export interface ExecuteOptions {
   readonly author?: CommandAuthor
   /** Whether the command comes from a lab file instead of the user. The command's events carry this flag too. */
   readonly scripted?: boolean
+  /** Whether no other command can be given until this one ends. It then rejects with UsageError if it waits for stopped time. */
+  readonly blocksInput?: boolean
   /** An id for this command. If the command has effects after it has answered, their events (of type `late`) carry the id. */
   readonly commandId?: number
 }
@@ -160,18 +164,28 @@ export class Lab implements LabPort {
     return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }
   }
 
-  async #execute(command: ParsedCommand, { signal, author = 'person', scripted = false, commandId }: ExecuteOptions): Promise<Answer> {
+  async #execute(
+    command: ParsedCommand,
+    { signal, author = 'person', scripted = false, blocksInput, commandId }: ExecuteOptions,
+  ): Promise<Answer> {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
     const { run } = this
-    const line = { text: command.text, startNs: run.clock.nowNs(), endNs: null as number | null, answer: null as Answer | null }
+    const line = {
+      text: command.text,
+      speed: run.clock.speed,
+      startNs: run.clock.nowNs(),
+      endNs: null as number | null,
+      answer: null as Answer | null,
+    }
     if (author === 'person') this.session.transcript.push(line)
     const by = scripted ? { author, scripted } : { author }
     run.events.emit('command', command.text, { ...by, time: line.startNs })
     run.sceneTracker.noteMentionedKeys(keysMentionedIn(command))
     const key = accessedKeyOf(command)
     if (key !== null) run.sceneTracker.noteAccessedKey(key)
-    const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal)
+    const guard = blocksInput === true ? new EndlessWaitGuard(run, command) : null
+    const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal, guard?.signal)
     try {
       const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, author, commandId), author)
       const done = await Promise.race([work, linkedSignal.whenAborted.then(() => interrupted(command))])
@@ -180,8 +194,10 @@ export class Lab implements LabPort {
       line.answer = answer
       this.#emitAnswer(run, { command: command.text, answer, ...by, sinceNs: line.startNs })
       if (author === 'person') run.sceneTracker.refreshView()
+      guard?.signal.throwIfAborted()
       return answer
     } finally {
+      guard?.release()
       linkedSignal.release()
     }
   }
@@ -246,6 +262,10 @@ export class Lab implements LabPort {
       events: this.#run.sceneTracker.book.newestNames(),
       files: /^\s*(play|run)\s/.test(line) ? (this.services.course?.lessonNames() ?? []) : [],
     })
+  }
+
+  builtInName(name: string): string {
+    return builtInName(this.#run.mode, name)
   }
 
   wrongSoFar(line: string, cursor: number): string | null {

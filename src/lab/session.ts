@@ -8,6 +8,8 @@ export type VariableValue = readonly EndpointId[] | string | number | null
 export interface TranscriptLine {
   readonly text: string
   readonly startNs: number
+  /** The speed of lab time when the command started. */
+  readonly speed: number
   endNs: number | null
   answer: Answer | null
 }

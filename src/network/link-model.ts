@@ -175,6 +175,17 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     return held.flatMap((datagram) => this.#applyCutAndHold(datagram))
   }
 
+  /** Loses a delayed or held datagram, which is counted when it would have left. Returns false if it has left already. */
+  lose(datagram: LinkDatagram<P>): boolean {
+    if (datagram.fate !== 'travels') return false
+    datagram.fate = 'loss'
+    return true
+  }
+
+  get held(): readonly LinkDatagram<P>[] {
+    return this.#held
+  }
+
   get heldCount(): number {
     return this.#held.length
   }
@@ -199,12 +210,13 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
   }
 
   #applyCutAndHold(datagram: LinkDatagram<P>): LinkDatagram<P>[] {
-    if (this.#rules.cut) return [this.#drop('cut', datagram.bytes, datagram.arrivedMs)]
+    if (datagram.fate === 'loss') return [this.#dropInFlight('loss', datagram)]
+    if (this.#rules.cut) return [this.#dropInFlight('cut', datagram)]
     if (!this.#rules.hold) {
       datagram.fate = 'passed'
       return [datagram]
     }
-    if (!this.#holdBudget.enter(datagram.bytes.length)) return [this.#drop('queue-full', datagram.bytes, datagram.arrivedMs)]
+    if (!this.#holdBudget.enter(datagram.bytes.length)) return [this.#dropInFlight('queue-full', datagram)]
     this.countHeld()
     this.#held.push(datagram)
     return []
@@ -232,6 +244,11 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     const sentBytes = ((nowMs - this.#backlogAtMs) / 1000) * this.#rules.rate
     this.#backlogBytes = Math.max(0, this.#backlogBytes - sentBytes)
     this.#backlogAtMs = nowMs
+  }
+
+  #dropInFlight(reason: DropReason, datagram: LinkDatagram<P>): LinkDatagram<P> {
+    datagram.fate = reason
+    return this.#drop(reason, datagram.bytes, datagram.arrivedMs)
   }
 
   #drop(reason: DropReason, bytes: P, arrivedMs: number): LinkDatagram<P> {

@@ -40,6 +40,12 @@ export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
     return this.#queue.nextAt
   }
 
+  /** Yields the datagrams that are delayed or held, in no particular order. */
+  *inFlight(): Iterable<readonly [Link<P>, LinkDatagram<P>]> {
+    for (const { item } of this.#queue.entries) if (item.passage !== null) yield [item.wire.link, item.passage]
+    for (const { link } of this.#wires.values()) for (const passage of link.held) yield [link, passage]
+  }
+
   all(): Iterable<W> {
     return this.#wires.values()
   }

@@ -85,6 +85,8 @@ export interface NetworkTrace {
 
 /** A datagram that was sent in slow motion. Times are milliseconds since the run began. */
 export interface Departure {
+  /** Identifies the datagram in this run. */
+  readonly id: number
   readonly from: EndpointId
   readonly to: EndpointId
   readonly sentMs: number
@@ -92,6 +94,17 @@ export interface Departure {
   readonly dueMs: number
   readonly isDropped: boolean
   readonly bytes: Uint8Array
+}
+
+export interface TransitReport {
+  /** The datagrams that were sent in slow motion since the last report, up to a limit. In stopped time, also earlier ones still in flight. */
+  readonly departures: readonly Departure[]
+  /** The departures that have left their link since the last report. */
+  readonly ended: readonly { readonly id: number; readonly isDropped: boolean }[]
+  /** The lab time of the next delivery; Infinity if there is none. */
+  readonly nextMs: number
+  /** How many packets the relay has received so far. */
+  readonly packets: number
 }
 
 export interface NetworkReport {
@@ -136,7 +149,9 @@ export interface UdpRelay extends Network {
   detach(id: EndpointId): Promise<void>
   /** Sets the least time that a datagram takes in slow motion. The health probe's own datagrams take none. */
   setTransitTime(ms: number): Promise<void>
-  /** Returns the datagrams that were sent in slow motion since the last call, oldest first, up to a limit. */
-  departures(): Promise<readonly Departure[]>
+  /** Delivers the datagrams that are due, and reports on those in flight. */
+  transitReport(): Promise<TransitReport>
+  /** Loses the departure with this id. Resolves to false if it is no longer in flight. */
+  dropInFlight(id: number): Promise<boolean>
   close(): Promise<void>
 }

@@ -214,6 +214,18 @@ export type ProcessQuery =
   | InspectQuery
   /** Measures the clock offset of the endpoint `of` once more. If `fresh` is true, earlier measurements are discarded. */
   | { readonly what: 'offset'; readonly of: EndpointId; readonly fresh: boolean }
+  /** Lets a real process do all that is due in stopped time. It then answers with its `NextWork`. */
+  | { readonly what: 'next-work' }
+
+export interface NextWork {
+  /** Whether the process still has work that needs no lab time, such as an fsync. */
+  readonly isBusy: boolean
+  /** The lab time of its next deadline, and the name of that timer; null if it has none. */
+  readonly dueMs: number | null
+  readonly timer: string | null
+  /** How many events it has reported so far. */
+  readonly events: number
+}
 
 export interface Machine {
   /** Processes a batch of inputs and returns the output. Throws AssertionFailed if an invariant is violated, which halts the node. */

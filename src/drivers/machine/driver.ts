@@ -1,6 +1,6 @@
 /** The driver of modes whose nodes are state machines: each runs in our own runtime, and all messages pass through the UDP relay. */
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
-import type { Departure, UdpRelay } from '../../network/types.ts'
+import type { TransitReport, UdpRelay } from '../../network/types.ts'
 import { startUdpRelay } from '../../network/udp/relay-thread.ts'
 import { assert } from '../../protocol/assert.ts'
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
@@ -72,8 +72,12 @@ export class MachineDriver implements Driver {
     return this.network.setTransitTime(ms)
   }
 
-  departures(): Promise<readonly Departure[]> {
-    return this.network.departures()
+  transitReport(): Promise<TransitReport> {
+    return this.network.transitReport()
+  }
+
+  dropInFlight(id: number): Promise<boolean> {
+    return this.network.dropInFlight(id)
   }
 
   close(): Promise<void> {

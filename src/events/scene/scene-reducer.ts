@@ -45,6 +45,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return applyMessages(scene, event)
     case 'speed':
       return { slowMotion: event.speed < 1 ? { speed: event.speed, messages: scene.slowMotion?.messages ?? [] } : undefined }
+    case 'lost-in-flight':
+      return applyLosses(scene, event)
     case 'departures':
       return applyDepartures(scene, event)
     case 'invariants':
@@ -141,6 +143,14 @@ function applyDepartures({ slowMotion }: Scene, { messages, time }: EventOf<'dep
   if (slowMotion === undefined) return {}
   const kept = slowMotion.messages.filter(({ isRoutine, dueNs }) => isRoutine !== true || dueNs > time)
   return { slowMotion: { ...slowMotion, messages: [...kept, ...messages].slice(-MAX_KEPT.departures) } }
+}
+
+function applyLosses({ slowMotion }: Scene, { numbers }: EventOf<'lost-in-flight'>): Pick<Scene, 'slowMotion'> {
+  if (slowMotion === undefined) return {}
+  const messages = slowMotion.messages.map((message) =>
+    message.number !== undefined && numbers.includes(message.number) ? { ...message, lostAt: 'link' as const } : message,
+  )
+  return { slowMotion: { ...slowMotion, messages } }
 }
 
 function lastTimeUs(batch: readonly MessageRecord[]): number {

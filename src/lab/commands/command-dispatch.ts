@@ -23,6 +23,7 @@ import { executeMembership } from './membership/membership-commands.ts'
 import { executeModeCommand } from './mode-commands.ts'
 import { executeTime } from './scheduling-commands.ts'
 import { executeHelp, executeLearn, executeReset, executeRunFile, executeSave } from './session-commands.ts'
+import { executeStepCommand } from './stopped-time/step-commands.ts'
 import { clientOfCommand, withTransactionNote } from './transactions/open-transactions.ts'
 import { executeTransaction } from './transactions/transaction-commands.ts'
 
@@ -80,6 +81,10 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'await':
     case 'speed':
       return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope.author, scope.commandId))
+    case 'step':
+    case 'pending':
+    case 'drop':
+      return executeStepCommand(scope, command)
     case 'status':
     case 'nodes':
     case 'links':

@@ -6,6 +6,7 @@ import { formatSpeed } from '../../util/lab-time.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf } from '../language/command-classification.ts'
+import { builtInName } from '../language/commands/command-table.ts'
 import type { Run } from '../run/run.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, ok, refused, value } from './command-outcome.ts'
@@ -56,7 +57,7 @@ async function executeSpeed(run: Run, speed: number | null): Promise<CommandOutc
   } catch (error) {
     return refused(`the speed stays ${formatSpeed(run.clock.speed)}: ${messageOf(error)}`)
   }
-  if (speed === 0) return ok('time is stopped; step goes to the next event, speed 1 resumes')
+  if (speed === 0) return ok(`time is stopped; next event: ${builtInName(run.mode, 'step')}; resume: ${builtInName(run.mode, 'speed')} 1`)
   return ok(
     speed === 1 ? 'normal speed' : `slow motion: one second of the lab takes ${Number((1 / speed).toPrecision(4))} s; back: speed 1`,
   )

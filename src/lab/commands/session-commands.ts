@@ -84,7 +84,7 @@ function refuseOnUsageError<T>(make: () => T): T {
 export async function executeSave(lab: LabPort, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
   const file = resolve(command.file)
   if (existsSync(file) && !command.force) throw new Refusal(`${command.file} exists; save ${command.file} force overwrites it`)
-  const written = lab.handout === null ? await labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
+  const written: SaveResult = lab.handout === null ? await labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
   if (!written.ok) throw new Refusal(written.why)
   try {
     writeFileSync(file, written.text)
@@ -92,8 +92,9 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
     return fail('file', `cannot write ${command.file}: ${systemReasonOf(error)}`)
   }
   const { resumeFrom: goesOnFrom } = lab.run.options
+  const omitted = written.caveat === undefined ? '' : `. ${written.caveat}`
   const start = goesOnFrom === undefined ? '' : `, on a new cluster: what ${goesOnFrom.name} left is not in it`
-  return ok(`wrote ${command.file}; ${commandHint(`splitbrain run ${shellQuote(command.file)}`)} plays it again${start}`)
+  return ok(`wrote ${command.file}; ${commandHint(`splitbrain run ${shellQuote(command.file)}`)} plays it again${start}${omitted}`)
 }
 
 /** Returns the session as the text of a lab file. A user's protocol or program is named by its path relative to `file`. */
@@ -118,7 +119,8 @@ function sessionToSave({ run, session, setup }: LabPort): SavedSession {
     title: `A session of ${new Date().toISOString().slice(0, 10)}`,
     ...setup,
     measured: session.measured,
-    transcript: session.transcript.map(({ text, startNs, endNs, answer }) => ({
+    transcript: session.transcript.map(({ text, speed, startNs, endNs, answer }) => ({
+      speed,
       text,
       startMs: startNs / 1e6,
       endMs: endNs === null ? nowMs : endNs / 1e6,

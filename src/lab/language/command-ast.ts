@@ -301,6 +301,11 @@ export type DisturbanceCommand =
    */
   | { readonly name: 'reset'; readonly nodes: number | null; readonly mode: string | null; readonly settings: readonly SettingChange[] }
 
+export type StepCommand =
+  | { readonly name: 'step'; readonly count: number }
+  | { readonly name: 'pending'; readonly which: number | 'all' | null }
+  | { readonly name: 'drop'; readonly numbers: readonly number[] }
+
 export type TimeCommand =
   | { readonly name: 'wait'; readonly ms: number }
   | { readonly name: 'at' | 'after'; readonly ms: number; readonly command: ParsedCommand }
@@ -394,6 +399,7 @@ export type CommandBody =
   | NetworkCommand
   | DisturbanceCommand
   | TimeCommand
+  | StepCommand
   | InspectionCommand
   | AssertionCommand
   | SessionCommand

@@ -18,7 +18,6 @@ export const COMMAND_SYNONYMS: Readonly<Record<string, string>> = {
   increment: 'add',
   block: 'cut A | B',
   reconnect: 'heal',
-  drop: 'link A | B loss=10%',
   slow: 'link A | B delay=50ms, or speed 1/20',
   history: 'ops',
   assert: 'expect',

@@ -1,13 +1,14 @@
 /** In slow motion, emits each message as it departs, so that the screen can show it on its way. */
 
 import type { MessageInFlight } from '../../events/event-types.ts'
-import type { Departure } from '../../network/types.ts'
+import type { Departure, TransitReport } from '../../network/types.ts'
 import type { EndpointId, Message } from '../../protocol/machine.ts'
 import { isRoutineMessage } from '../../protocol/message-display.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { describeDatagram, messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
 import { emitSample } from '../run/recording/event-emitters.ts'
 import type { RunPort } from '../run/run-interface.ts'
+import { PendingMessages } from './pending-messages.ts'
 import { ProbeTraffic } from './probe-traffic.ts'
 
 const POLL_MS = 50
@@ -16,6 +17,7 @@ const MAX_MESSAGES = 32
 const MAX_PER_DATAGRAM = 8
 
 export class DepartureSampler {
+  readonly pending = new PendingMessages()
   readonly #run: RunPort
   readonly #reader: DepartureReader
   readonly #unlisten: () => void
@@ -27,7 +29,7 @@ export class DepartureSampler {
     this.#unlisten = run.events.listen(({ type }) => {
       if (type !== 'speed') return
       clearInterval(this.#timer)
-      if (run.clock.speed < 1) this.#timer = setInterval(() => void this.#poll(), POLL_MS)
+      if (run.clock.speed < 1) this.#timer = setInterval(() => void this.poll(), POLL_MS)
     })
   }
 
@@ -36,16 +38,24 @@ export class DepartureSampler {
     this.#unlisten()
   }
 
-  async #poll(): Promise<void> {
+  /** Brings `pending` and the screen up to date. Resolves to null if the relay does not answer. */
+  async poll(): Promise<TransitReport | null> {
     const { driver, events, clock } = this.#run
     // Ignore the error: a dead relay is reported through its failure listener.
-    const departures = (await driver.departures?.().catch(() => null)) ?? []
+    const report = (await driver.transitReport?.().catch(() => null)) ?? null
+    if (report === null) return null
     // The relay may still hold departures from the end of an earlier period of slow motion.
     const oldestMs = clock.nowMs() - 2 * POLL_MS
+    const ended = new Set(report.ended.map(({ id }) => id))
     const down = this.#run.processViews().flatMap(({ id, state }) => (state === 'dead' ? [id] : []))
-    const all = departures.filter(({ dueMs }) => dueMs > oldestMs).flatMap((departure) => this.#reader.read(departure, down))
+    const all = report.departures
+      .filter(({ id, dueMs }) => dueMs > oldestMs || !ended.has(id))
+      .flatMap((departure) => this.pending.add(departure, this.#reader.read(departure, down)))
     const messages = (all.length > MAX_MESSAGES ? all.filter(({ isRoutine }) => !isRoutine) : all).slice(0, MAX_MESSAGES)
     if (messages.length > 0) emitSample(events, { type: 'departures', messages })
+    const numbers = this.pending.end(report.ended, down)
+    if (numbers.length > 0) emitSample(events, { type: 'lost-in-flight', numbers })
+    return report
   }
 }
 

@@ -51,7 +51,7 @@ export class RunSampler {
   readonly #copies = new KeyCopySampler()
   readonly #invariants: InvariantSampler
   readonly #messages: MessageSampler
-  readonly #departures: DepartureSampler
+  readonly departures: DepartureSampler
   readonly #unlisten: readonly (() => void)[]
   readonly #changes = new ChangeDetector()
   readonly #queries: PacedTask
@@ -68,7 +68,7 @@ export class RunSampler {
     this.#trafficMs = this.#throughputMs
     this.#invariants = new InvariantSampler({ settings: run.settings, mode: run.mode, damage: (id) => run.damaged.get(id) })
     this.#messages = new MessageSampler(run.network, run.events, run.mode)
-    this.#departures = new DepartureSampler(run)
+    this.departures = new DepartureSampler(run)
     for (const event of run.events.recent()) this.#invariants.onEvent(event)
     this.#unlisten = [
       run.events.listen((event) => this.#invariants.onEvent(event)),
@@ -167,7 +167,7 @@ export class RunSampler {
     this.#isClosed = true
     clearInterval(this.#timer)
     this.#messages.close()
-    this.#departures.close()
+    this.departures.close()
     for (const unlisten of this.#unlisten) unlisten()
   }
 

@@ -77,7 +77,10 @@ export class BlockRunner {
     if (block.over) this.#finish(block)
   }
 
+  /** Waits for the background commands, which need time to run. */
   async settle(): Promise<void> {
+    const { run } = this.#options.lab
+    if (run.clock.isStopping) await run.endSlowMotion()
     await Promise.all(this.#background)
   }
 
@@ -93,7 +96,9 @@ export class BlockRunner {
       if (event.type === 'late' && event.commandId === commandId && typeof event.lateMs === 'number') lateMs = event.lateMs
     })
     try {
-      const answer = await lab.execute(step.command, { signal, scripted: true, commandId })
+      // In interactive play, the student can resume stopped time.
+      const blocksInput = this.#options.before === undefined
+      const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId })
       const lines = formatAnswer(answer, answerFormatOf(innermostCommand(step.command))).map((line) => lab.run.events.redact(line))
       const result = block.judge(step, answer, lines, { ms: clock.nowMs() - startedMs, lateMs }, signal.aborted)
       this.#options.onJudged?.(block, result)

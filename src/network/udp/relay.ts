@@ -6,12 +6,12 @@ import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { readPacket } from '../../runtime/process/udp/packet.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
-import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
+import { afterSocketReads, LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import type { DelaySample } from '../delay-sampler.ts'
 import { DATAGRAMS } from '../link-model.ts'
 import { LinkScheduler, type ScheduledLink } from '../link-scheduler.ts'
 import { PreciseTimer } from '../precise-timer.ts'
-import type { FateCounts, LinkCounters, LinkUpdate } from '../types.ts'
+import type { FateCounts, LinkCounters, LinkUpdate, TransitReport } from '../types.ts'
 import { type PackedTrace, TraceRing } from './datagram-trace.ts'
 import { Egress } from './egress.ts'
 import { ProcessSocket, RelayEndpoint, type RelayLink } from './endpoints.ts'
@@ -36,6 +36,7 @@ export class Relay {
   /** See `NetworkReport`. */
   strangers = 0
   socketErrors = 0
+  #packets = 0
 
   constructor(seed: string, clock: RunClock) {
     this.#links = new LinkScheduler(seed, DATAGRAMS, {
@@ -113,6 +114,13 @@ export class Relay {
     return released
   }
 
+  async transitReport(): Promise<TransitReport> {
+    this.#releaseDue(this.#clock.nowMs())
+    await afterSocketReads()
+    if (this.#clock.speed === 0) for (const [link, passage] of this.#links.inFlight()) this.transit.record(link, [passage])
+    return { ...this.transit.takeChanges(), nextMs: Math.min(this.#links.nextAtMs, this.#egress.nextMs), packets: this.#packets }
+  }
+
   counters(): Record<string, LinkCounters> {
     return this.#links.counters()
   }
@@ -167,6 +175,7 @@ export class Relay {
   }
 
   #onPacket(sender: ProcessSocket, packet: Uint8Array): void {
+    this.#packets++
     const nowMs = this.#clock.nowMs()
     // Release due datagrams first, or an undelayed new datagram would overtake them.
     if (this.#links.nextAtMs <= nowMs) this.#releaseDue(nowMs)

@@ -194,7 +194,12 @@ export class NodeCore {
     return this.#finishTurn()
   }
 
-  inspect(query: ProcessQuery): unknown {
+  /** The name of the machine's timer that is due at `deadlineUs`, if the machine names its timers. */
+  get nextTimerName(): string | null {
+    return this.#machine.pendingTimers?.().find(({ atUs }) => atUs === this.deadlineUs)?.name ?? null
+  }
+
+  inspect(query: Exclude<ProcessQuery, { what: 'next-work' }>): unknown {
     return query.what === 'offset' ? this.#offsetProbes.sample(query.of, query.fresh) : this.#machine.inspect(query)
   }
 

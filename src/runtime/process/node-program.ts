@@ -3,7 +3,7 @@
 import { writeSync } from 'node:fs'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
-import type { EndpointId, HostTask, Machine } from '../../protocol/machine.ts'
+import type { EndpointId, HostTask, Machine, NextWork } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import { incarnationSeed, seededRandom } from '../../protocol/random.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -12,6 +12,7 @@ import { crc32 } from '../../util/io/native-crc32.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
+import { afterSocketReads } from '../../util/io/udp-socket.ts'
 import { EMPTY_STREAM, type Turn } from '../node/host-interface.ts'
 import { NodeCore } from '../node/node-core.ts'
 import { DamagedStream } from '../node/wal/recovery.ts'
@@ -54,6 +55,7 @@ export class NodeProgram {
   #stalls: StallProbe | null = null
   #statusTimer: NodeJS.Timeout | null = null
   #statusCount = 0
+  #eventCount = 0
   #kernelDrops = 0
   #watchedKey: string | null = null
   #tornBytes = 0
@@ -177,10 +179,27 @@ export class NodeProgram {
   /** Answers the lab's query, unless the node has halted: the lab takes a response as proof that the node is alive. */
   #answerInspect({ id, query }: InspectRequest): void {
     if (this.#core === null || this.#halted) return
+    if (query.what === 'next-work') {
+      void this.#answerNextWork(id, this.#core)
+      return
+    }
     const copy = query.what === 'status' ? this.#watchedCopy(this.#core) : null
     this.#parent.send({ type: 'inspected', id, answer: this.#core.inspect(query), ...(copy !== null && { copy }) })
     // To measure its clock offset the node must send a time request, so wake its event loop.
     if (query.what === 'offset') this.#endpoint?.wake()
+  }
+
+  async #answerNextWork(id: number, core: NodeCore): Promise<void> {
+    // Reading the clock makes it notice a jump, and wake the timers that are due.
+    const nowUs = this.#clock.nowUs()
+    await afterSocketReads()
+    const answer: NextWork = {
+      isBusy: core.pending > 0 || core.deadlineUs <= nowUs || this.#disk?.isSyncing === true,
+      dueMs: Number.isFinite(core.deadlineUs) ? this.#clock.labMsAt(core.deadlineUs) : null,
+      timer: core.nextTimerName,
+      events: this.#eventCount,
+    }
+    if (!this.#halted) this.#parent.send({ type: 'inspected', id, answer })
   }
 
   #go(addresses: Addresses, endpoint: UdpEndpoint): void {
@@ -198,6 +217,7 @@ export class NodeProgram {
     for (const drop of drops) this.#disk?.drop(drop)
     // Only a node whose reply waits for the sync may block in it. A Raft leader holds back no message, so no disk delays its heartbeats.
     for (const write of writes) this.#disk?.startWrite(write, this.#core?.holdsMessagesFor(write.stream))
+    this.#eventCount += events.length
     if (events.length > 0) this.#parent.sendEvents(events)
     // The node replays its log in its first step. After a long log, collect the garbage that the replay left.
     if (this.#replayedBytes > LONG_LOG_BYTES) void import('./gc-after-recovery.ts').then(({ collectGarbage }) => collectGarbage())

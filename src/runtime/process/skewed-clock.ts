@@ -7,10 +7,12 @@ export interface HostClock {
   wallMs(): number
   /** Returns the host's milliseconds to sleep for a deadline on this clock; negative if it has passed. In slow motion the sleep may end early. */
   realMsUntil(us: number): number
+  /** See `RunClock.onJump`. */
+  onJump?(listener: () => void): (() => void) | undefined
 }
 
 /** The lab time that a node's clocks are derived from. */
-export type TimeSource = Pick<RunClock, 'nowMs' | 'wallMs' | 'hostMsUntil'>
+export type TimeSource = Pick<RunClock, 'nowMs' | 'wallMs' | 'hostMsUntil'> & Partial<Pick<RunClock, 'onJump'>>
 
 /** Lower bound on the clock rate: a node with a stopped clock could not be told from a dead one. */
 const MIN_RATE = 0.01
@@ -48,7 +50,16 @@ export class SkewedClock implements HostClock {
   }
 
   realMsUntil(us: number): number {
-    return this.#source.hostMsUntil(this.#anchorMs + (us - this.#anchorUs) / (1000 * this.#rate))
+    return this.#source.hostMsUntil(this.labMsAt(us))
+  }
+
+  /** Returns the lab time at which the monotonic clock reads `us`. */
+  labMsAt(us: number): number {
+    return this.#anchorMs + (us - this.#anchorUs) / (1000 * this.#rate)
+  }
+
+  onJump(listener: () => void): (() => void) | undefined {
+    return this.#source.onJump?.(listener)
   }
 
   #skewedUs(labMs: number): number {

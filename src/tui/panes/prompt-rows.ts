@@ -73,7 +73,7 @@ function completionSpans(candidates: readonly string[], chosen: number, cells: n
 }
 
 export interface KeyHintsInput {
-  readonly isSlowMotion?: boolean
+  readonly speed?: number | undefined
   readonly state: ScreenState
   readonly views: readonly BodyView[]
   readonly banner: ModeBanner | null
@@ -100,15 +100,22 @@ function viewHints(views: readonly BodyView[], banner: ModeBanner | null, column
   return width + OTHER_HINTS_CELLS <= columns ? named : [[`1-${views.at(-1)?.digit ?? ''}`, 'views']]
 }
 
-export function keysRow({ state, views, banner, guide, isSlowMotion }: KeyHintsInput, columns: number, style: Style): StyledRow {
-  const speedHints: readonly KeyHint[] =
-    isSlowMotion === true
-      ? [
-          ['+', 'faster'],
-          ['-', 'slower'],
-        ]
-      : []
-  return hintsRow(hintsOf(state, [...speedHints, ...viewHints(views, banner, columns)], guide, style), state.view, columns)
+function speedHints(speed: number): readonly KeyHint[] {
+  if (speed === 1) return []
+  if (speed === 0)
+    return [
+      ['.', 'step'],
+      ['+', 'resume'],
+    ]
+  return [
+    ['+', 'faster'],
+    ['-', 'slower'],
+    ['0', 'stop time'],
+  ]
+}
+
+export function keysRow({ state, views, banner, guide, speed = 1 }: KeyHintsInput, columns: number, style: Style): StyledRow {
+  return hintsRow(hintsOf(state, [...speedHints(speed), ...viewHints(views, banner, columns)], guide, style), state.view, columns)
 }
 
 /** Renders the key hints, with the current view's key highlighted. Hints that do not fit are dropped from the right. */

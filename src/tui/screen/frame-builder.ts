@@ -127,11 +127,7 @@ export function buildFrame(model: ScreenModel, size: Area, style: Style): Screen
   const parts = {
     prompt: prompt.row,
     hint: hintRow(state, currentTip(model, hidden, style), size.columns),
-    keys: keysRow(
-      { state, views, isSlowMotion: scene.slowMotion !== undefined, banner: scene.banner, guide: guide?.keys ?? null },
-      size.columns,
-      style,
-    ),
+    keys: keysRow({ state, views, speed: scene.slowMotion?.speed, banner: scene.banner, guide: guide?.keys ?? null }, size.columns, style),
   }
   const bottom = layout.bottom.map((part) => parts[part])
   const guideRows = guide === null || layout.guide === null ? [] : guide.rows(layout.guide, style)

@@ -195,6 +195,7 @@ export class LabScreen extends ScreenHost {
       nodes: scene.nodes,
       impairedLinks: scene.impairedLinks,
       speed: scene.slowMotion?.speed ?? 1,
+      builtInName: (name) => this.#lab.builtInName?.(name) ?? name,
       nowMs: this.#options.now(),
       ghost: promptSuggestion({ ...model, scene }),
       ...scrollContext(model, this.#currentLayout(), this.#options.style),
@@ -280,7 +281,7 @@ export class LabScreen extends ScreenHost {
 
   #onEvent(event: LabEvent): void {
     if (this.#options.guide?.isRebuilding === true && event.text !== undefined && event.failed !== true) return
-    if (event.type === 'departures') this.scheduleDraw()
+    if (event.type === 'departures' || event.type === 'lost-in-flight') this.scheduleDraw()
     if (event.type === 'fault') this.counts.faults++
     this.#tour.onEvent(event)
     if (this.#transcript.addEvent(event, this.#options.now())) this.scheduleDraw()

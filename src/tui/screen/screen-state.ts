@@ -43,6 +43,7 @@ export interface KeyContext extends HotkeyContext {
   readonly digits: readonly string[]
   /** The speed of lab time. Absent in a replay. */
   readonly speed?: number
+  readonly builtInName?: (name: string) => string
   readonly ghost: string | null
   readonly page: number
   /** Returns whether the current view starts at its top or its bottom, and how many rows it can scroll from there. */
@@ -205,7 +206,7 @@ function globalHotkey(state: ScreenState, char: string, context: KeyContext): Sc
     case '+':
     case '0':
     case '.': {
-      const line = context.speed === undefined ? null : timeCommandOf(char, context.speed)
+      const line = timeCommandOf(char, context)
       return line === null ? null : { ...state, editor: withEffect(state.editor, { type: 'submit', line, follows: false }) }
     }
     default:
@@ -214,10 +215,11 @@ function globalHotkey(state: ScreenState, char: string, context: KeyContext): Sc
 }
 
 /** Returns the command of a key that controls lab time, or null if the key is ordinary text at this speed. */
-function timeCommandOf(key: '-' | '+' | '0' | '.', speed: number): string | null {
-  if (key === '.') return speed < 1 ? 'step' : null
-  if (key === '0') return 'speed 0'
-  return `speed ${formatSpeed(nextSpeed(speed, key === '-' ? 'slower' : 'faster'))}`
+function timeCommandOf(key: '-' | '+' | '0' | '.', { speed, builtInName = (name) => name }: KeyContext): string | null {
+  if (speed === undefined) return null
+  if (key === '.') return speed < 1 ? builtInName('step') : null
+  if (key === '0') return `${builtInName('speed')} 0`
+  return `${builtInName('speed')} ${formatSpeed(nextSpeed(speed, key === '-' ? 'slower' : 'faster'))}`
 }
 
 function helpKey(state: ScreenState, topic: number, key: Key, context: KeyContext): ScreenState {

@@ -24,7 +24,7 @@ export interface LabPort {
    * Runs one command and resolves when it ends, even if the line ends in `&`: the caller decides whether to wait. Rejects only on a usage
    * error (see `isUsageError`) or if the lab itself fails. After `signal` aborts, the result is unspecified.
    */
-  do(line: string, options?: { readonly signal?: AbortSignal }): Promise<Answer>
+  do(line: string, options?: { readonly signal?: AbortSignal; readonly blocksInput?: boolean }): Promise<Answer>
   /** Subscribes to the lab's events. An event with `failed: true` reports that a condition set with the `always` command was violated. */
   on(name: 'event', listener: (event: LabEvent) => void): unknown
   /** The current cluster state for display. Immutable: every change produces a new object. */
@@ -34,6 +34,8 @@ export interface LabPort {
   complete(line: string, cursor: number): Completion
   /** Returns the syntax error in the completed words before the cursor, or null if they could still form a valid command. */
   wrongSoFar?(line: string, cursor: number): string | null
+  /** Returns the word for a built-in command, which differs from its name if the mode has a command of that name. */
+  builtInName?(name: string): string
   close(): Promise<void>
   /** The folder in which this run is recorded; null if it is not recorded. */
   readonly folder?: string | null

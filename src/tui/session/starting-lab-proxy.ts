@@ -66,6 +66,10 @@ export class OpeningLab implements LabPort {
     return this.#lab?.complete(line, cursor) ?? { from: cursor, candidates: [] }
   }
 
+  builtInName(name: string): string {
+    return this.#lab?.builtInName?.(name) ?? name
+  }
+
   wrongSoFar(line: string, cursor: number): string | null {
     return this.#lab?.wrongSoFar?.(line, cursor) ?? null
   }

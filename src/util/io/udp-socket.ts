@@ -45,3 +45,11 @@ function setLargestSize(sizes: readonly number[], set: (bytes: number) => void):
     }
   }
 }
+
+/** One iteration of the event loop may be partly over, the second reads the sockets, and the third sends the replies. */
+const ITERATIONS_TO_REPLY = 3
+
+/** Resolves when this thread has had the chance to read the datagrams that wait in its sockets, and to reply. */
+export async function afterSocketReads(): Promise<void> {
+  for (let i = 0; i < ITERATIONS_TO_REPLY; i++) await new Promise((resolve) => setImmediate(resolve))
+}

@@ -140,7 +140,6 @@ describe('bad input', () => {
     ['start n1', 'restart'],
     ['delete city', 'del'],
     ['block n1', 'cut A | B'],
-    ['drop 10%', 'link A | B loss=10%'],
     ['slow n1', 'link A | B delay=50ms, or speed 1/20'],
     ['history', 'ops'],
     ['revive n1', 'restart'],

@@ -26,6 +26,15 @@ function saved(...transcript: TranscriptEntry[]): string[] {
 }
 
 describe('save', () => {
+  it.each([
+    [1 / 20, 452, ['> wait 450ms']],
+    [1 / 100, 23.2, ['> wait 23ms']],
+    [1 / 20, 20, []],
+    [0, 900, []],
+  ])('at speed %d, saves a pause of %d ms as %j', (speed, ms, waits) => {
+    expect(saved(entry('isolate n1', 0, 0), { ...entry('heal', ms, ms), speed })).toEqual(['> isolate n1', ...waits, '> heal'])
+  })
+
   it('writes the seed in use and the settings', () => {
     const result = saveLab(session(entry('put x 1', 0, 10)), context)
     expect(result).toEqual({

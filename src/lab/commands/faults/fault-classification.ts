@@ -19,6 +19,7 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
     case 'disconnect':
     case 'hold':
     case 'lie':
+    case 'drop':
       return 'fault'
     case 'restart':
     case 'wake':
@@ -60,6 +61,8 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
     case 'every':
     case 'every-stop':
     case 'speed':
+    case 'step':
+    case 'pending':
     case 'await':
     case 'status':
     case 'nodes':

@@ -15,6 +15,7 @@ const RUNTIME_FEATURES: ReadonlyMap<string, string> = new Map([
   ['keys', NO_LOCAL_COPY],
   ['local', NO_LOCAL_COPY],
   ['speed', "they all read this machine's clock, which the lab cannot slow down; link delay=500ms slows their messages"],
+  ...['step', 'pending', 'drop'].map((word) => [word, 'the lab cannot stop their clock; hold and cut stop their messages'] as const),
   ['offset', "they all read this machine's clock"],
   ...['before', 'order', 'lamport', 'sent'].map((word) => [word, NO_TIMESTAMPS] as const),
   ...['join', 'leave', 'remove'].map((word) => [word, FIXED_MEMBERS] as const),

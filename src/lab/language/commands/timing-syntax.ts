@@ -1,4 +1,4 @@
-/** Syntax and help of `wait`, `at`, `after`, `every`, `await` and `speed`. */
+/** Syntax and help of `wait`, `at`, `after`, `every`, `await`, `speed`, `step`, `pending` and `drop`. */
 
 import { formatSpeed, parseSpeed, SLOWEST_SPEED } from '../../../util/lab-time.ts'
 import { parseCount, parseDuration } from '../../../util/units.ts'
@@ -60,12 +60,50 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'speed',
     usage: ['speed [FRACTION]'],
-    help: 'slows all clocks down, and shows each message on its way; alone, it tells the speed',
+    help: 'slows all clocks down, and shows each message on its way; 0 stops time; alone, it tells the speed',
     examples: ['speed 1/20', 'speed 0', 'speed 1', 'speed'],
     args: [{ kind: 'number', choices: ['1', '1/5', '1/20', '1/100', '0'], optional: true }],
     parse: (cursor) => ({ name: 'speed', speed: cursor.atEnd ? null : speedArgument(cursor) }),
   },
+  {
+    name: 'step',
+    usage: ['step [N]'],
+    help: 'stops time, and advances it to the next delivery or timer that is not routine, N times',
+    examples: ['step', 'step 3'],
+    args: [{ kind: 'number', optional: true }],
+    parse: (cursor) => ({ name: 'step', count: cursor.atEnd ? 1 : cursor.count(1) }),
+  },
+  {
+    name: 'pending',
+    usage: ['pending [all]', 'pending N'],
+    help: 'lists the messages in flight with their numbers, or shows message N; needs a speed below 1',
+    examples: ['pending', 'pending all', 'pending 3'],
+    args: [{ kind: 'number', choices: ['all'], optional: true }],
+    parse: (cursor) => ({ name: 'pending', which: cursor.atEnd ? null : cursor.takeWord('all') ? 'all' : messageNumber(cursor) }),
+  },
+  {
+    name: 'drop',
+    usage: ['drop N...'],
+    help: 'the network loses pending message N',
+    examples: ['drop 3', 'drop 3 4'],
+    args: [{ kind: 'number' }],
+    parse: parseDrop,
+  },
 ])
+
+function parseDrop(cursor: ArgumentCursor): CommandBody {
+  const numbers = [messageNumber(cursor)]
+  while (!cursor.atEnd) numbers.push(messageNumber(cursor))
+  return { name: 'drop', numbers }
+}
+
+function messageNumber(cursor: ArgumentCursor): number {
+  const { column } = cursor
+  const text = cursor.word('a message number (without #)')
+  const number = parseCount(text.replace(/^#/, ''))
+  if (number === null) reject(`"${text}" is not a message number; pending lists the messages, and link A | B loss=10% drops random ones`, column)
+  return number
+}
 
 function speedArgument(cursor: ArgumentCursor): number {
   const { column } = cursor

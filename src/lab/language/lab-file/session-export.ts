@@ -14,6 +14,8 @@ export interface TranscriptEntry {
   /** When the command started, on the same clock as the time of its answer. */
   readonly startMs: number
   readonly endMs: number
+  /** The speed of lab time when the command started, and so during the pause before it. Default 1. */
+  readonly speed?: number
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
   readonly answer: readonly string[]
 }
@@ -31,16 +33,20 @@ export interface SessionToSave {
   readonly measured?: ReadonlyMap<string, number>
 }
 
-export type SaveResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
+/** `caveat` tells the user what the saved lab does not repeat. */
+export type SaveResult =
+  | { readonly ok: true; readonly text: string; readonly caveat?: string }
+  | { readonly ok: false; readonly why: string }
 
-/** A shorter pause between two commands counts as typing time, and is not saved as a `wait`. */
+/** A shorter pause between two commands counts as typing time, and is not saved as a `wait`. In host time, as is the rounding. */
 const MIN_PAUSE_MS = 500
+const PAUSE_ROUNDING_MS = 100
 /** The longest pause saved as a `wait`. A longer one only means that the user was away. */
 const MAX_PAUSE_MS = 3_600_000
 /** Added to the lab's time limit, for slower hosts and for startup and checks. */
 const TIME_LIMIT_MARGIN_MS = 60_000
 /** Commands that concern the session and are not part of the experiment. */
-const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit']
+const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit', 'pending']
 /** Commands whose answer is saved as the expected output. Other answers are specific to one run. */
 const WITH_VALUE = ['get', 'add', 'mul', 'append']
 
@@ -60,7 +66,7 @@ export function saveLab(session: SessionToSave, context: LabContext): SaveResult
   const { lines, lengthMs } = scriptOf(steps, measured)
   const text = `${frontMatter(session, lengthMs + TIME_LIMIT_MARGIN_MS)}\n# ${heading(session.title)}\n\n\`\`\`lab\n${lines.join('\n')}\n\`\`\`\n`
   const parsed = parseLab(text, 'saved', context)
-  if (parsed.ok) return { ok: true, text }
+  if (parsed.ok) return { ok: true, text, ...caveatOf(steps) }
   const older = [...measured.keys()].find((name) => text.includes(`$${name}`))
   if (older !== undefined) return { ok: false, why: `$${older} was measured before the last reset, and only what followed it can be saved` }
   const [problem] = parsed.problems
@@ -84,17 +90,49 @@ function scriptOf(
   for (const [i, { entry, command }] of steps.entries()) {
     if (before !== null) {
       const pauseMs = entry.startMs - (overlapped ? before.startMs : before.endMs)
-      const waitMs = Math.min(MAX_PAUSE_MS, Math.round(pauseMs / 100) * 100)
-      if (pauseMs > MIN_PAUSE_MS) lines.push(`> wait ${formatDuration(waitMs)}`)
-      lengthMs += Math.max(0, waitMs)
+      const waitMs = savedPauseMs(pauseMs, entry.speed ?? 1)
+      if (waitMs > 0) lines.push(`> wait ${formatDuration(waitMs)}`)
+      lengthMs += waitMs
     }
     lengthMs += entry.endMs - entry.startMs
     const next = steps[i + 1]?.entry
-    overlapped = command.background || (next !== undefined && next.startMs < entry.endMs && mayOverlap(command))
-    lines.push(...stepLines(entry, command, inlineMeasuredValues(command, measured), overlapped))
+    const outlasts = (next !== undefined && next.startMs < entry.endMs) || waitedInStoppedTime(entry)
+    overlapped = command.background || (outlasts && mayOverlap(command))
+    const omission = omissionOf({ entry, command })
+    if (omission !== null) lines.push(`> # Not saved: ${command.text} (${omission})`)
+    else lines.push(...stepLines(entry, command, inlineMeasuredValues(command, measured), overlapped))
     before = entry
   }
   return { lines, lengthMs }
+}
+
+/** Returns the length of the `wait` for a pause in lab time, or 0 for none. Stopped time passes only by `step`, which is saved itself. */
+function savedPauseMs(pauseMs: number, speed: number): number {
+  if (speed === 0 || pauseMs <= MIN_PAUSE_MS * speed) return 0
+  const unitMs = Math.max(1, Math.round(PAUSE_ROUNDING_MS * speed))
+  return Math.min(MAX_PAUSE_MS, Math.round(pauseMs / unitMs) * unitMs)
+}
+
+function waitedInStoppedTime({ speed, startMs, endMs, status }: TranscriptEntry): boolean {
+  return speed === 0 && (endMs > startMs || status === 'unknown')
+}
+
+/** Returns why a saved lab cannot repeat the command, or null if it can. */
+function omissionOf({ entry, command }: SavedStep): string | null {
+  if (innermostCommand(command).name === 'drop') return 'message numbers differ from run to run'
+  const isWait = command.name === 'wait' || command.name === 'await'
+  return isWait && waitedInStoppedTime(entry) ? 'a script cannot wait while time is stopped' : null
+}
+
+function caveatOf(steps: readonly SavedStep[]): { readonly caveat?: string } {
+  const omitted = new Map<string, string[]>()
+  for (const step of steps) {
+    const reason = step.entry.status === 'refused' ? null : omissionOf(step)
+    if (reason !== null) omitted.set(reason, [...(omitted.get(reason) ?? []), step.command.text])
+  }
+  const sentences = [...omitted].map(([reason, texts]) => `Not saved: ${texts.join(', ')} (${reason}).`)
+  if (steps.some(({ command }) => command.name === 'step')) sentences.push('In a new run, a step may stop at a different event.')
+  return sentences.length === 0 ? {} : { caveat: sentences.join(' ') }
 }
 
 /**
@@ -102,7 +140,7 @@ function scriptOf(
  * line.
  */
 function mayOverlap(command: ParsedCommand): boolean {
-  return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always', 'speed'].includes(command.name)
+  return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always', 'speed', 'step'].includes(command.name)
 }
 
 /**

@@ -4,6 +4,7 @@ import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { initialNodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { DepartureSampler } from '../../sampling/departure-sampler.ts'
 import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
 import type { RunPort } from '../run-interface.ts'
@@ -39,6 +40,11 @@ export class SceneTracker {
   /** Samples immediately, after a fault was injected or undone. */
   sampleNow(): void {
     this.#sampler?.sampleNow()
+  }
+
+  get departures(): DepartureSampler {
+    if (this.#sampler === null) throw new Error('the run is not open yet')
+    return this.#sampler.departures
   }
 
   /** Call this before a change of the network, which may end a partition. */

@@ -64,6 +64,7 @@ export class NodeDisk {
   /** Aborted when the fault changes, so that the delayed fsyncs recompute their delay. */
   #faultChange = new AbortController()
   #syncs = 0
+  #runningSyncs = 0
   #failed = false
   /** The fsync of the data folder itself that is in progress, if any. A new file can vanish in a crash until its folder is fsynced. */
   #folderSync: Promise<void> | null = null
@@ -113,6 +114,11 @@ export class NodeDisk {
     this.#dropNext()
   }
 
+  /** Whether a real fsync is in progress. An injected delay does not count. */
+  get isSyncing(): boolean {
+    return this.#runningSyncs > 0 && !this.#failed
+  }
+
   get syncs(): number {
     return this.#syncs
   }
@@ -159,8 +165,10 @@ export class NodeDisk {
     lane.syncStartedMs = startMs
     await this.#injectDelay(startMs)
     if (this.#fault.fail) throw injectedError('EIO', 'i/o error, fdatasync')
+    this.#runningSyncs++
     await lane.file.sync(mayBlock)
     if (this.#folderSync !== null) await this.#folderSync
+    this.#runningSyncs--
     if (this.#failed) return
     lane.file.writeMark(mark)
     lane.syncedLength = length

@@ -32,6 +32,7 @@ export class UdpEndpoint {
   readonly #clock: HostClock
   readonly #options: UdpEndpointOptions
   readonly #socket: RelaySocket
+  readonly #unlisten: (() => void) | undefined
   readonly #drain = new DrainPolicy()
   readonly #ports = new Map<EndpointId, number>()
   readonly #ids = new Map<number, EndpointId>()
@@ -57,6 +58,9 @@ export class UdpEndpoint {
     this.#core = options.core
     this.#clock = options.clock
     this.#socket = socket
+    this.#unlisten = this.#clock.onJump?.(() => {
+      if (this.#clock.nowUs() >= this.#core.deadlineUs) this.#schedule()
+    })
   }
 
   /** The port that the socket is bound to. Other endpoints reach it through a virtual port of the network relay. */
@@ -103,6 +107,7 @@ export class UdpEndpoint {
   async close(): Promise<void> {
     if (this.#state === 'stopped') return
     this.#state = 'stopped'
+    this.#unlisten?.()
     if (this.#timer !== null) clearTimeout(this.#timer)
     if (this.#virtualPort !== null) this.#socket.listen(this.#virtualPort, null)
     if (this.#options.socket === undefined) await this.#socket.close()
