@@ -36,6 +36,10 @@ export function isDataCommand<T extends CommandBody>(command: T): command is T &
   return Object.hasOwn(DATA_COMMANDS, command.name)
 }
 
+export function isDataCommandLine(line: string): boolean {
+  return Object.hasOwn(DATA_COMMANDS, commandNameOfLine(line))
+}
+
 /** Whether one client runs the command as one operation on data, in a transaction or outside. */
 export function isClientCommand<T extends CommandBody>(command: T): command is T & (DataCommand | TransactionCommand) {
   return command.name === 'transaction' || isDataCommand(command)

@@ -1,7 +1,12 @@
-/** Tracks submitted commands until they end. They run concurrently, except that lines pasted together run in order as a script. */
+/**
+ * Tracks submitted commands until they end. Lines pasted together run one after another. A typed line starts at once, unless an earlier
+ * line has not started yet: then it joins the queue.
+ */
 import type { Answer } from '../../lab/answer-types.ts'
+import { commandNameOfLine, isDataCommandLine } from '../../lab/language/command-classification.ts'
 import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { tokenize } from '../../lab/language/parser/tokenizer.ts'
+import { plural } from '../../util/plural.ts'
 import type { SessionCounts } from '../session/exit-summary.ts'
 import type { LabPort } from '../session/lab-interface.ts'
 import { isQuitCommand } from './input-conventions.ts'
@@ -36,6 +41,8 @@ export interface PendingCommandsOptions {
   started(command: PendingCommand): void
   /** Called exactly once for each started command. */
   ended(command: PendingCommand, outcome: CommandOutcome): void
+  /** Adds a remark to the transcript. */
+  note(text: string): void
   quit(): void
   /** Leaves the lab to start a lesson, unless `signal` aborts first. Rejects with a usage error if there is no such lesson. */
   play(lesson: string, signal: AbortSignal): Promise<void>
@@ -44,6 +51,7 @@ export interface PendingCommandsOptions {
 export class PendingCommands {
   readonly #options: PendingCommandsOptions
   #list: readonly PendingCommand[] = []
+  readonly #begun = new WeakSet<PendingCommand>()
   #scriptCount = 0
   /** Resolves when the most recently submitted group of lines, and any group that it waited for, has ended. */
   #lastScriptDone: Promise<void> = Promise.resolve()
@@ -69,11 +77,27 @@ export class PendingCommands {
    */
   submit(lines: readonly string[], follows = false): number {
     if (!follows) this.#scriptCount++
+    const queued = this.#list.filter((command) => !(this.#opened && this.#begun.has(command)))
     const commands = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#register(line, this.#scriptCount))
-    // Commands typed while the lab is starting wait for each other too, because the user has seen no result yet. Quitting does not wait.
-    const waits = follows || !(this.#opened || lines.every(isQuitCommand))
-    this.#lastScriptDone = (waits ? this.#lastScriptDone : Promise.resolve()).then(() => this.#runInOrder(commands))
+    if (!follows && queued.length > 0 && lines.every((line) => this.#mayOvertake(line))) {
+      this.#options.note(`this runs before ${plural(queued.length, 'waiting command')}, starting with: ${queued[0]?.line}`)
+      void this.#runInOrder(commands)
+    } else if (follows || queued.length > 0) {
+      this.#lastScriptDone = this.#lastScriptDone.then(() => this.#runInOrder(commands))
+    } else {
+      this.#lastScriptDone = this.#runInOrder(commands)
+    }
     return commands.length
+  }
+
+  /** While time is stopped, the queue may never move, so every command may pass it. */
+  #mayOvertake(line: string): boolean {
+    if (isQuitCommand(line)) return true
+    return this.#opened && (this.#isTimeStopped || commandNameOfLine(line) === 'speed')
+  }
+
+  get #isTimeStopped(): boolean {
+    return this.#options.lab.scene.slowMotion?.speed === 0
   }
 
   /** Aborts the newest command, and all pending commands that were submitted together with it. */
@@ -102,7 +126,12 @@ export class PendingCommands {
 
   async #runInOrder(commands: readonly PendingCommand[]): Promise<void> {
     for (const command of commands) {
-      if (!command.abort.signal.aborted) await this.#run(command)
+      if (command.abort.signal.aborted) continue
+      // In stopped time a request ends only through later lines, such as `step`.
+      const needsLaterLines = this.#isTimeStopped && (command.line.endsWith(' &') || isDataCommandLine(command.line))
+      this.#begun.add(command)
+      const running = this.#run(command)
+      if (!needsLaterLines) await running
     }
   }
 

@@ -82,6 +82,7 @@ export class LabScreen extends ScreenHost {
       remember: options.remember,
       started: (operation) => this.#transcript.started(operation),
       ended: (operation, outcome) => this.#showAnswer(this.#transcript.ended(operation, outcome)),
+      note: (text) => this.#transcript.note(text),
       quit: () => this.leave(0),
       play: (lesson, signal) => this.#play(lesson, signal),
     })
@@ -250,7 +251,7 @@ export class LabScreen extends ScreenHost {
     this.#renderedNs = nowNs
   }
 
-  /** Carries out the line editor's requests, such as running a line. Pasted lines run in order; lines typed separately run concurrently. */
+  /** Carries out the line editor's requests, such as running a line. */
   #perform(effects: readonly EditorEffect[]): void {
     const lines: string[] = []
     const first = effects.find((effect) => effect.type === 'submit')

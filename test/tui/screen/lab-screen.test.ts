@@ -219,9 +219,11 @@ describe('the lab on a screen of 100 by 26', () => {
     terminal.type('\r')
     terminal.type('get b\r')
     await sees(/❯ get a {2}…\n❯ get b {2}…/)
-    expect(lab.asked, 'a line of its own waits for nothing').toEqual(['put a 1', 'get b'])
+    expect(lab.asked, 'a line of its own joins the queue').toEqual(['put a 1'])
     lab.answer('put a 1', ok())
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get b', 'get a']))
+    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get a']))
+    lab.answer('get a', ok())
+    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get a', 'get b']))
   })
 
   it('lines typed before the lab opens run in order, and quit does not wait for them', async () => {
