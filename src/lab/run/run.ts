@@ -30,8 +30,9 @@ import { reportInitialLogs } from '../resume/initial-logs.ts'
 import { resumeRun } from '../resume/resume-run.ts'
 import { describeActiveFaults } from './active-faults.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
-import { formatStall, type ThreadStall, watchStalls } from './host/stall-detector.ts'
+import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
+import { StallReporter } from './host/stall-reporter.ts'
 import { LeaveTracker } from './membership/leave-tracker.ts'
 import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
@@ -89,6 +90,7 @@ export class Run implements RunPort {
   /** A random id carried in every datagram, so that datagrams from other processes on the host are rejected. */
   readonly runId = randomInt(1, 0xffffffff)
   readonly #ending = new AbortController()
+  readonly #stalls: StallReporter
   readonly #closers = new CleanupStack()
   #failure: Error | null = null
   #closing: Promise<void> | null = null
@@ -130,6 +132,7 @@ export class Run implements RunPort {
     const onFull = (why: string): void => this.events.emit('note', why)
     const onUnwritable = (error: Error): void => this.#fail(error)
     this.history = new HistoryLog(this.folder.history, { nowNs, onFull, onUnwritable, limit: options.historyEvents })
+    this.#stalls = new StallReporter(this.events, this.ending)
     const stopStalls = watchStalls((stall) => this.#onStall(stall))
     this.#closers.push(
       () => options.holdFolder === true || releaseRunFolder(this.folder.path),
@@ -378,11 +381,15 @@ export class Run implements RunPort {
   }
 
   #onClusterEvent(event: ClusterEvent): void {
+    if (event.type === 'stall') {
+      this.#stalls.onNodeStall(event.node, event.ms)
+      this.#components?.health.onNodeStall(event.ms)
+      return
+    }
     if (event.type === 'node')
       this.observer?.onEvent({ ...this.#originOf(event.node), ...(event.incarnation && { incarnation: event.incarnation }) }, event.event)
     if (event.type === 'exit') this.observer?.onCrash(this.#originOf(event.node))
     emitClusterEvent(this.events, this.mode, event, this.#components === null)
-    if (event.type === 'stall') this.#components?.health.onNodeStall(event.ms)
     if (event.type !== 'exit') return
     if (this.#components === null && this.options.resumeFrom !== undefined) this.damaged.set(event.node, 'an earlier run left its disk so')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
@@ -398,14 +405,9 @@ export class Run implements RunPort {
     this.events.emit('failure', `the lab broke: ${error.message}`, { failed: true })
   }
 
-  #onStall({ ms, stopped }: ThreadStall): void {
-    if (stopped) {
-      const text = `the lab was stopped for ${(ms / 1000).toFixed(1)} s: its servers ran on, but no message between them arrived`
-      this.events.emit('stall', text, { where: 'lab', ms, stopped })
-      return
-    }
-    this.events.emit('stall', formatStall(ms, 'the lab'), { where: 'lab', ms })
-    if (ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
+  #onStall(stall: ThreadStall): void {
+    this.#stalls.onLabStall(stall)
+    if (!stall.stopped && stall.ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
   }
 
   async #close(): Promise<void> {

@@ -9,6 +9,7 @@ import { outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-matching.ts'
 import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
+import { STALL_REPORT_DELAY_MS, watchStalls } from '../run/host/stall-detector.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { BlockRunner, emitBlockStatus, failBlockWithError } from './block-runner.ts'
 import { type AnswerRule, BlockState } from './block-state.ts'
@@ -85,23 +86,31 @@ class SuiteRunner {
     const startedMs = performance.now()
     const { signal, source, run } = this.#options
     let lab: Lab | null = null
-    this.#startLimit(source.lab.limitMs * run.patience, () => performance.now() - startedMs - (lab?.lagMs ?? 0))
+    let suspendedMs = 0
+    const stopWatching = watchStalls(({ ms, stopped }) => {
+      // In slow motion, the rest of the suspension is already part of the lag.
+      if (stopped) suspendedMs += ms * (lab?.run.clock.speed ?? 1)
+    })
+    this.#startLimit(source.lab.limitMs * run.patience, () => performance.now() - startedMs - suspendedMs - (lab?.lagMs ?? 0))
     const interrupt = (): void => this.#stop('interrupted')
     signal.addEventListener('abort', interrupt, { once: true })
     if (signal.aborted) interrupt()
     lab = await this.#open()
     const { checks, healthTimeline } = lab === null ? { checks: [], healthTimeline: [] } : await this.#runInLab(lab)
     clearTimeout(this.#limit)
+    stopWatching()
     signal.removeEventListener('abort', interrupt)
     for (const block of this.#blocks) this.#report(block)
     const result = this.#result(checks, healthTimeline, lab, performance.now() - startedMs)
     return { result, answers: this.#blocks.flatMap((block) => block.answers), readyNs: this.#readyNs, unkept: this.#writeErrors }
   }
 
-  /** The time limit counts lab time, which passes no faster than the host's. */
+  /** The time limit counts lab time, which passes no faster than the host's. A suspension, which is reported just after its end, does not count. */
   #startLimit(limitMs: number, elapsedMs: () => number): void {
     const onTimer = (): void => (elapsedMs() >= limitMs ? this.#stop('time-limit') : this.#startLimit(limitMs, elapsedMs))
-    this.#limit = setTimeout(onTimer, limitMs - elapsedMs())
+    this.#limit = setTimeout(() => {
+      this.#limit = setTimeout(onTimer, STALL_REPORT_DELAY_MS)
+    }, limitMs - elapsedMs())
   }
 
   async #open(): Promise<Lab | null> {

@@ -3,14 +3,19 @@ import { performance } from 'node:perf_hooks'
 
 const TICK_MS = 25
 const STALL_MS = 50
+/** `watchStalls` reports a stall within this time after its end. */
+export const STALL_REPORT_DELAY_MS = 2 * TICK_MS
+/** A sleeping computer or a paused virtual machine sends no signal. It shows as a stall this long, with almost no processor time used. */
+const MIN_UNSIGNALLED_PAUSE_MS = 10_000
+const MAX_CPU_SHARE_IN_PAUSE = 0.01
 
 export interface ThreadStall {
   readonly ms: number
-  /** Whether a signal had suspended the process. */
+  /** Whether the process or the whole computer was suspended. */
   readonly stopped: boolean
 }
 
-/** Time of the last SIGCONT. All labs in a process share one listener, because Node warns about more than ten. */
+/** When the last suspension ended. All labs in a process share one SIGCONT listener, because Node warns about more than ten. */
 let continuedMs = Number.NEGATIVE_INFINITY
 let listening = false
 
@@ -43,19 +48,28 @@ export function watchStalls(onStall: (stall: ThreadStall) => void): () => void {
     })
   }
   let expectedMs = performance.now() + TICK_MS
+  let cpuMs = usedCpuMs()
   let immediate: NodeJS.Immediate | undefined
   const timer = setInterval(() => {
     const nowMs = performance.now()
     const ownMs = Math.max(0, Math.min(nowMs, ownWork.endMs) - Math.max(expectedMs, ownWork.startMs))
     const ms = nowMs - expectedMs - ownMs
     expectedMs = nowMs + TICK_MS
+    const cpuBeforeMs = cpuMs
+    cpuMs = usedCpuMs()
+    if (ms >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE) continuedMs = nowMs
     // Defer the report until it is known whether the process was suspended: Node delivers SIGCONT only after it has run the timers.
-    if (ms > STALL_MS) immediate = setImmediate(() => onStall({ ms, stopped: wasContinuedWithin(performance.now() - nowMs + STALL_MS) }))
+    if (ms > STALL_MS) immediate = setImmediate(() => onStall({ ms, stopped: wasContinuedWithin(performance.now() - nowMs + ms) }))
   }, TICK_MS)
   return () => {
     clearInterval(timer)
     clearImmediate(immediate)
   }
+}
+
+function usedCpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
 }
 
 export function formatStall(ms: number, component: string): string {

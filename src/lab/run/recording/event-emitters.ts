@@ -7,7 +7,6 @@ import type { InvariantRow } from '../../../protocol/display-types.ts'
 import type { DisplayLabels } from '../../../protocol/leader-labels.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
-import { formatStall } from '../host/stall-detector.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { EventStream } from './event-stream.ts'
 
@@ -20,7 +19,12 @@ export function emitViolation(events: EventStream, { name, why }: InvariantRow):
   events.emit('broken', `BROKEN ${name}: ${why}`)
 }
 
-export function emitClusterEvent(events: EventStream, mode: Mode, event: ClusterEvent, isStarting = false): void {
+export function emitClusterEvent(
+  events: EventStream,
+  mode: Mode,
+  event: Exclude<ClusterEvent, { type: 'stall' }>,
+  isStarting = false,
+): void {
   switch (event.type) {
     case 'node':
       events.emit('node', mode.display?.describeEvent?.(event.node, event.event) ?? describeRuntimeEvent(event.node, event.event), {
@@ -32,9 +36,6 @@ export function emitClusterEvent(events: EventStream, mode: Mode, event: Cluster
       return
     case 'exit':
       events.emit('exit', `${event.node} ${event.reason}: ${event.why}`, { node: event.node, reason: event.reason })
-      return
-    case 'stall':
-      events.emit('stall', formatStall(event.ms, event.node), { where: event.node, ms: event.ms })
       return
     case 'watchdog':
       events.emit('note', event.why)

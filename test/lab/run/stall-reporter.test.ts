@@ -1,0 +1,15 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { watchStalls } from '../../../src/lab/run/host/stall-detector.ts'
+import { StallReporter } from '../../../src/lab/run/host/stall-reporter.ts'
+
+test('a pause of all processes is one line, but a longer stall of one node is still reported', async () => {
+  onTestFinished(watchStalls(() => {}))
+  const emit = vi.fn()
+  const reporter = new StallReporter({ emit }, new AbortController().signal)
+  reporter.onNodeStall('n1', 30_056)
+  process.emit('SIGCONT')
+  reporter.onLabStall({ ms: 30_000, stopped: true })
+  reporter.onNodeStall('n2', 29_980)
+  reporter.onNodeStall('n3', 45_000)
+  await expect.poll(() => emit.mock.calls.map(([, , { where }]) => where)).toEqual(['lab', 'n3'])
+})
