@@ -30,6 +30,8 @@ export interface SavedSteps {
   readonly steps: readonly Step[]
   /** The number of steps of the seed's whole run, if `steps` is a shrunk run. It then differs from the folder's events and history. */
   readonly shrunkFrom?: number
+  /** Set if shrinking was ended by its time limit or by the user. */
+  readonly shrinkingStopped?: boolean
   readonly violation: {
     readonly rule: string
     readonly why: string

@@ -139,13 +139,17 @@ function messagesOf(steps: readonly Step[], hidesRoutine: boolean): readonly Tra
   return [...received, ...undelivered]
 }
 
-function captionOf({ shrunkFrom }: SavedSteps, kept: number, skipped: number): string {
+function captionOf({ shrunkFrom, shrinkingStopped }: SavedSteps, kept: number, skipped: number): string {
   const size = plural(kept + skipped, 'step')
   const what =
     shrunkFrom === undefined || shrunkFrom <= kept + skipped
       ? `The ${size} up to the violation.`
       : `The shrunk run: ${size} of the seed's ${shrunkFrom} are enough to break the rule. Its times are its own.`
-  return `${what}${skipped > 0 ? ` Not shown: the first ${skipped}.` : ''}`
+  const warning =
+    shrinkingStopped === true
+      ? 'Shrinking gave up before it finished. For fewer steps, run sim again with --minimise and a longer --minimise-time. '
+      : ''
+  return `${warning}${what}${skipped > 0 ? ` Not shown: the first ${skipped}.` : ''}`
 }
 
 function keyOf({ from, to, type, nth }: MessageName): string {

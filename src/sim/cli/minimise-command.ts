@@ -48,7 +48,7 @@ export async function minimiseOwnScenario(args: SaveArgs, limits: MinimiseLimits
     return UNKNOWN
   }
   printShrunk(args, shrunk, limits.limitMs)
-  saveScheduleRun(args, shrunk.schedule, `splitbrain sim --mode ${mode.name} --bug ${bug} --scenario ${bug} --minimise`, shrunk.stepsBefore)
+  saveScheduleRun(args, shrunk.schedule, `splitbrain sim --mode ${mode.name} --bug ${bug} --scenario ${bug} --minimise`, shrunk)
   return shrunk.ended === 'aborted' ? INTERRUPTED : VIOLATION_FOUND
 }
 

@@ -28,31 +28,32 @@ export async function saveSeed(args: SaveArgs, seed: number, minimised?: ShrunkS
   if (args.out === undefined && args.save === undefined) return
   const { mode, bug = 'none', print } = args
   const command = replayCommandLine(args, seed)
-  if (minimised) return saveScheduleRun(args, minimised.schedule, `${command} --minimise`, minimised.stepsBefore)
+  if (minimised) return saveScheduleRun(args, minimised.schedule, `${command} --minimise`, minimised)
   const { schedule: whole, repeats, violation } = scheduleOfSeed({ mode, seed, bug })
   const shrunk = repeats && violation !== null ? await shrinkSchedule({ mode, bug, schedule: whole, limitMs: SHRINK_LIMIT_MS }) : null
   if (!repeats) print(`sim: no schedule was saved, because the steps of seed ${seed} do not repeat its result when they are replayed`)
   const describe = (): RunDescription => describeSeed({ mode, seed, bug }, `${command} --trace`)
-  write(args, describe, repeats ? (shrunk?.schedule ?? whole) : null, shrunk?.stepsBefore)
+  write(args, describe, repeats ? (shrunk?.schedule ?? whole) : null, shrunk)
 }
 
-export function saveScheduleRun(args: SaveArgs, schedule: Schedule, reproduce: string, shrunkFrom?: number): void {
-  write(args, () => describeScheduleRun({ mode: args.mode, bug: args.bug, schedule }, reproduce), schedule, shrunkFrom)
+export function saveScheduleRun(args: SaveArgs, schedule: Schedule, reproduce: string, shrunk?: ShrunkSchedule): void {
+  write(args, () => describeScheduleRun({ mode: args.mode, bug: args.bug, schedule }, reproduce), schedule, shrunk)
 }
 
 function write(
   { mode, bug, out, save, print }: SaveArgs,
   describe: () => RunDescription,
   schedule: Schedule | null,
-  shrunkFrom?: number,
+  shrunk?: ShrunkSchedule | null,
 ): void {
   const run = schedule && { mode, bug, schedule }
   if (out !== undefined) {
     const description = describe()
-    const steps = run !== null && description.verdict.verdict === 'invalid' ? scheduleSteps(run, shrunkFrom) : null
+    const steps = run !== null && description.verdict.verdict === 'invalid' ? scheduleSteps(run, shrunk?.stepsBefore) : null
     const scheduleText = run && scheduleFileText(run, out.folder)
     const stall = run && steps && explainStall(run)
-    out.save({ ...description, steps: steps && { ...steps, ...(stall && { stall }) }, scheduleText })
+    const unfinished = shrunk && shrunk.ended !== 'finished' && { shrinkingStopped: true }
+    out.save({ ...description, steps: steps && { ...steps, ...unfinished, ...(stall && { stall }) }, scheduleText })
     const hint = (command: string): string => commandHint(`splitbrain ${command} ${shellQuote(out.folder)}`)
     print(`saved seed ${description.seed}: ${hint('replay')}, or ${hint('report')}`)
     if (scheduleText !== null) print(`step by step: ${hint('debug')}`)

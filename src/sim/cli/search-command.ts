@@ -82,7 +82,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
     print('sim: the same steps break no rule when they are replayed. Look for state outside disk and memory, as in a rule or the workload')
   } else {
     printShrunk(args, shrunk, args.minimiseLimits?.limitMs)
-    saveScheduleRun(args, shrunk.schedule, again, shrunk.stepsBefore)
+    saveScheduleRun(args, shrunk.schedule, again, shrunk)
   }
   print(`again: ${commandHint(again)}`)
   return shrunk?.ended === 'aborted' ? INTERRUPTED : VIOLATION_FOUND

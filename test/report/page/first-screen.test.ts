@@ -37,6 +37,11 @@ it('marks the witness and the violation, and joins each message with its steps',
   ])
 })
 
+it('says if shrinking gave up', () => {
+  expect(explainSavedSteps({ ...staleReadSteps(), shrinkingStopped: true }, 400).trace.caption).toMatch(/^Shrinking gave up/)
+  expect(explainSavedSteps(staleReadSteps(), 400).trace.caption).not.toContain('gave up')
+})
+
 it('hides routine steps only in a long run', () => {
   const shown = (beats: number): number => hiddenSteps(explainSavedSteps(staleReadSteps(beats), 400).trace).filter((is) => !is).length
   expect([shown(30), shown(200)]).toEqual([37, 7])
