@@ -13,6 +13,8 @@ import type { NextLesson } from './player/state.ts'
 import { type LessonProgress, learntOf } from './progress-store.ts'
 
 const COLUMNS = 80
+/** The prompt indents an answer, and would wrap a full line a second time. */
+const WRAP_COLUMNS = COLUMNS - 4
 const CONTINUATION_INDENT = ' '.repeat(12)
 
 export interface LessonInfo {
@@ -159,7 +161,12 @@ export function weekOrThemeLines(
   return [
     ...rows,
     '',
-    ...wrapPieces('learn 2 shows week 2, learn all every week, learn THEME a theme:', themesOf(lessons).filter(Boolean), '  '),
+    ...wrapPieces(
+      'learn 2 shows week 2, learn all every week, learn THEME a theme:',
+      themesOf(lessons).filter(Boolean),
+      '  ',
+      WRAP_COLUMNS,
+    ),
     ...progressSummary(lessons, at),
   ]
 }
@@ -192,11 +199,11 @@ function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
   })
 }
 
-function wrapPieces(first: string, pieces: readonly string[], indent: string): readonly string[] {
+function wrapPieces(first: string, pieces: readonly string[], indent: string, columns = COLUMNS): readonly string[] {
   const lines: string[] = []
   let line = first
   for (const piece of pieces) {
-    const fits = line.length + 1 + piece.length <= COLUMNS
+    const fits = line.length + 1 + piece.length <= columns
     if (!fits) lines.push(line.trimEnd())
     line = fits ? `${line} ${piece}` : `${indent}${piece}`
   }

@@ -85,7 +85,7 @@ export class LineChart {
   }
 
   #drawLines(widget: LineWidget, curves: readonly ChartCurve[], top: number): void {
-    widget.options.maxY = top
+    Object.assign(widget.options, yAxis(widget.canvasSize.height, top))
     const seconds = curves[0]?.series.length ?? 0
     const x = Array.from({ length: seconds }, (_, at) => (at === seconds - 1 ? 'now' : `-${seconds - 1 - at}s`))
     widget.setData(
@@ -124,6 +124,18 @@ function fillFrame(widget: LineWidget): void {
     const [columns, rows] = [Number(widget.width) - 2, Number(widget.height) - 2]
     widget.canvasSize = { width: Math.max(1, columns) * 2, height: (Math.max(1, rows) + 1) * 4 }
   }
+}
+
+const DOTS_PER_ROW = 4
+/** The dots of the canvas that the widget keeps for the x-axis and its labels. */
+const X_AXIS_DOTS = 11
+
+/** Extends the y-axis beyond `top`, so that its round labels are a whole number of rows apart. */
+function yAxis(canvasDots: number, top: number): { readonly maxY: number; readonly numYLabels: number } {
+  const rows = Math.max(1, (canvasDots - X_AXIS_DOTS) / DOTS_PER_ROW)
+  const steps = [AXES.numYLabels, 2].find((count) => count <= rows) ?? 1
+  const numYLabels = rows / Math.floor(rows / steps)
+  return { maxY: (top / steps) * numYLabels, numYLabels }
 }
 
 const AXES = {

@@ -120,16 +120,25 @@ function stepRows({ branch, position, moment }: DebugSession, { columns, rows }:
   const handler = handlerText(step)
   const changes = new Set(step.changes.map(formatChange))
   const details = stepDetails(step)
-  const current: StyledRow[] = [
-    ...head.slice(0, 2).map((line, at) => [span(at === 1 && head.length > 2 ? `${line} …` : line, 'bold')]),
+  const currentRows = (headRows: number, linesOf: (text: string) => string[]): StyledRow[] => [
+    ...head.slice(0, headRows).map((line, at) => [span(at === headRows - 1 && head.length > headRows ? `${line} …` : line, 'bold')]),
     ...(handler === '' ? [] : [[span(`${indent}in `, 'dim'), span(handler, 'accent')]]),
-    ...queuedNote(branch, position).map((text) => [span(indent + text, 'dim')]),
-    ...details.map((text) => [span(indent + oneLine(text), changes.has(text) ? 'warn' : 'plain')]),
+    ...queuedNote(branch, position).flatMap((text) => linesOf(text).map((line) => [span(line, 'dim')])),
+    ...details.flatMap((text) => linesOf(oneLine(text)).map((line) => [span(line, changes.has(text) ? 'warn' : 'plain')])),
   ]
+  const whole = currentRows(head.length, (text) => hang(indent, text, NUMBER_COLUMNS + 2, columns))
+  const current = whole.length <= rows ? whole : currentRows(2, (text) => [indent + text])
   if (current.length > rows)
     return rows < 3
       ? current.slice(0, rows)
       : [...current.slice(0, rows - 1), [span(`${indent}… ${current.length - rows + 1} more lines: type step`, 'dim')]]
+  // In a short run there is room to wrap the other steps too.
+  if (branch.length <= rows) {
+    const wrapped = (other: Step): StyledRow[] =>
+      hang(prefix(other), oneLine(other.text), NUMBER_COLUMNS + 2, columns).map((line) => [span(line, 'dim')])
+    const all = branch.frames.flatMap(({ steps }, at) => (at === position ? current : at > 0 ? steps.flatMap(wrapped) : []))
+    if (all.length <= rows) return padded(all, rows)
+  }
   const next = current.length < rows ? brief(position + 1) : []
   const room = rows - current.length - next.length
   const earlier = Array.from({ length: room }, (_, at) => brief(position - room + at)).flat()

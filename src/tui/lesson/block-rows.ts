@@ -114,14 +114,15 @@ function checkRows(group: readonly StepProgress[], options: BlockRowOptions, isU
   const hint: StyledRow =
     isUpcoming && checks > 0 && says !== group[0]?.says ? [span(` (ctrl-o shows ${checks === 1 ? 'it' : 'them'})`, 'dim')] : []
   const withHint = rowWidth([...row, ...hint]) <= columns ? [...row, ...hint] : row
-  return [fitRow(withHint, columns), ...(failedStep === undefined ? [] : stepRows(failedStep, options))]
+  const lines = hangingIndent(`${MARGIN}${glyphFor(sign, style)} `, wrapSpans(withHint.slice(1), columns - 4), tone)
+  return [...lines, ...(failedStep === undefined ? [] : stepRows(failedStep, options))]
 }
 
-/** Describes a `let` step: `$old is n2` once it has run, `saves leader as $old` before. */
+/** Describes a `let` step: `leader is n2 (saved as $old)` once it has run, `saves leader as $old` before. */
 function describeBinding(command: string, answer: readonly string[], status: StepProgress['status']): readonly string[] {
   const value = answer[0]?.replace(/^ok\b ?/, '') ?? ''
-  if (value !== '') return [value]
   const [, name = '', expression = ''] = /^let\s+([^\s=]+)\s*=?\s*(.*)/.exec(command) ?? []
+  if (value !== '') return [status === 'passed' ? `${value.replace(`$${name}`, () => expression)} (saved as $${name})` : value]
   return status === 'passed' ? [] : [`saves ${expression} as $${name}`]
 }
 

@@ -103,7 +103,7 @@ export class LessonGuide implements Guide {
   get keys(): string {
     this.#renderIfStale()
     const { phase, notice } = this.#player.state
-    const back = this.#top > 0 ? ' · alt-up back' : ''
+    const back = this.#top > 0 ? ' · ctrl-b back' : ''
     if (!this.#atEnd && phase.kind !== 'running') return `Enter shows more${back}`
     switch (phase.kind) {
       case 'asking':
@@ -185,6 +185,8 @@ export class LessonGuide implements Guide {
       case 'ctrl-down':
         this.#scrollBy(Math.ceil(this.#height / 2))
         return true
+      // On macOS, Option is not Alt by default, and the system takes ctrl-up.
+      case 'ctrl-b':
       case 'alt-up':
       case 'ctrl-up':
         this.#scrollBy(-Math.ceil(this.#height / 2))

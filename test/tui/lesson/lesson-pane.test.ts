@@ -364,14 +364,14 @@ test('Enter at a question repeats the request without adding rows', () => {
   }
 })
 
-test('in a small pane Enter scrolls down before it acts, and alt-up scrolls back', () => {
+test.each(['ctrl-b', 'alt-up'])('in a small pane Enter scrolls down before it acts, and %s scrolls back', (name) => {
   const { player, guide, rows } = guided(...answered)
   expect(rows(4)).toEqual(['', '▸ First', '  ❯ put city Oslo', '↓ 2 more rows: Enter'])
-  expect(guide.keys).toBe('Enter shows more · alt-up back')
+  expect(guide.keys).toBe('Enter shows more · ctrl-b back')
   guide.key(enter)
   expect(rows(4)).toEqual(['▸ First', '  ❯ put city Oslo', '  ❯ get city', '  ❯ 1 check (ctrl-o shows it)'])
-  expect(guide.keys).toBe('Enter runs the step · alt-up back')
-  guide.key({ type: 'key', name: 'alt-up' })
+  expect(guide.keys).toBe('Enter runs the step · ctrl-b back')
+  guide.key({ type: 'key', name })
   expect(rows(4).at(-1)).toMatch(/^↓/)
   expect(player.said).toEqual([])
   for (let pages = 0; pages < 3 && player.said.length === 0; pages++) {
@@ -395,7 +395,7 @@ test('a digit scrolls an off-screen question into view before it can answer it',
   guide.key(letter('2'))
   expect(player.said).toEqual(['choose'])
   // The screen reads `keys` before it draws the rows, so the hint must be correct without another call to `rows`.
-  expect(guide.keys).toBe('Enter shows more · alt-up back')
+  expect(guide.keys).toBe('Enter shows more · ctrl-b back')
 })
 
 test('rows fit every pane size, also in ASCII, and the summary says how to resume', () => {
