@@ -146,6 +146,8 @@ export type SampleEvent =
        * observation.
        */
       readonly why?: string
+      /** Set while the state `healthy` rests on probes from before the latest fault or repair. */
+      readonly unconfirmed?: boolean
       /** The active faults, one line each. */
       readonly faults: readonly string[]
       /** The endpoints that serve clients. Absent in runs of older versions. */
@@ -227,7 +229,7 @@ type NoticeEvent =
       readonly fromNs?: number
     }
   /** A fault was injected or undone. `command` names the actual nodes: `kill n3` for `kill leader`. */
-  | { readonly type: 'fault' | 'undone'; readonly command?: string }
+  | { readonly type: 'fault' | 'undone'; readonly command?: string; readonly beganNs?: number }
   /** A command was issued. `scripted` is set if it came from a lab file instead of the user. */
   | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
   /** A command was answered. `sinceNs` is the time at which the command was issued. */

@@ -5,6 +5,8 @@ export interface OpenHealthInterval {
   readonly state: HealthState
   /** Nanoseconds since the run began. */
   readonly fromNs: number
+  /** Set if the interval is never hidden for being short. */
+  readonly isKept?: true
 }
 
 export interface ClosedHealthInterval extends OpenHealthInterval {
@@ -42,10 +44,10 @@ export function healthIntervalsSince(
   flickerNs = FLICKER_NS,
 ): ClosedHealthInterval[] {
   const intervals: ClosedHealthInterval[] = []
-  for (const [i, { state, fromNs }] of timeline.entries()) {
+  for (const [i, { state, fromNs, isKept }] of timeline.entries()) {
     const from = Math.max(fromNs, sinceNs)
     const to = timeline[i + 1]?.fromNs ?? nowNs
-    if (to <= from || to - from < flickerNs) continue
+    if (to <= from || (to - from < flickerNs && !(isKept && from === fromNs))) continue
     const last = intervals.at(-1)
     if (last?.state === state) intervals[intervals.length - 1] = { ...last, toNs: to }
     else intervals.push({ state, fromNs: from, toNs: to })

@@ -215,12 +215,13 @@ export class Lab implements LabPort {
     if (run.failure !== null) return refused(`the lab broke: ${run.failure.message}`)
     if (author === 'person') this.session.noteUsed(typedNameOf(command))
     const faults = run.history.recorder.faults().length
+    const beganNs = run.clock.nowNs()
     const done = await dispatchCommand(this, { ...this.#scope(signal, author), commandId }, command).catch(outcomeOfError)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
       const text = author === 'person' ? undefined : `${author}: ${done.text ?? command.text}`
-      run.events.emit(change, text, { command: resolvedFaultText(command, newFaults) })
+      run.events.emit(change, text, { command: resolvedFaultText(command, newFaults), beganNs })
     }
     return done
   }

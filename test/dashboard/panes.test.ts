@@ -35,7 +35,7 @@ describe('the title', () => {
     const observed = { state: 'healthy', why: 'all 3 nodes answer', sinceNs: 0 } as const
     const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '0 of 3 up, 2 needed' } as const
     const killed = dashboardScene({ observed, predicted, marks: [{ atNs: 9e9, kind: 'fault', text: 'kill all' }] })
-    expect(text(titleRows({ ...view, scene: killed }, 90, style))[1]).toMatch(/^ … was healthy {2}0 of 3 up, 2 needed/)
+    expect(text(titleRows({ ...view, scene: killed }, 90, style))[1]).toMatch(/^ … likely unhealthy {2}0 of 3 up, 2 needed/)
   })
 
   it('shows health as a word and a symbol in ASCII mode without colours', () => {

@@ -70,9 +70,11 @@ describe('the fault log', () => {
     ])
   })
 
-  it('orders a health change by when it began, not when it was detected', () => {
+  it('lists a fault above the change of health that it caused', () => {
     const late = { time: 9e9, fromNs: 4e9, type: 'health', text: 'late', which: 'observed', state: 'unhealthy', why: 'no leader' }
-    expect(dashboardScene({ events: [late] }).log.map(({ kind }) => kind)).toEqual(['unhealthy', 'fault'])
+    expect(dashboardScene({ events: [late] }).log.map(({ kind }) => kind)).toEqual(['fault', 'unhealthy'])
+    const slow = { beganNs: 9e9, atNs: 9.1e9, kind: 'fault', text: 'kill all' } as const
+    expect(dashboardScene({ events: [late], marks: [slow] }).log.map(({ kind }) => kind)).toEqual(['fault', 'unhealthy'])
   })
 
   it('keeps health changes however many other events follow', () => {

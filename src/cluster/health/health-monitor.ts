@@ -107,6 +107,11 @@ export class HealthMonitor {
     return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0
   }
 
+  /** Whether the nodes are probed one by one, and none has answered a probe sent after the latest fault or repair. */
+  get awaitsFirstReply(): boolean {
+    return this.#options.mode.health.serviceProbe === undefined && this.#probe.unproven().length === this.#probe.watched.length
+  }
+
   /** The endpoints that currently serve clients: the proxies if there are any, and the nodes otherwise. Null if the probe cannot tell. */
   get answering(): readonly EndpointId[] | null {
     const { mode, cluster, network } = this.#options
@@ -176,7 +181,10 @@ export class HealthMonitor {
 
   #observeNodes(nowMs: number): ObservedHealth | null {
     const { cluster, mode } = this.#options
-    const { watched, answeredMs } = this.#probe
+    const { watched } = this.#probe
+    const down = this.#stoppedProcesses()
+    this.#probe.markStopped(down)
+    const answeredMs = this.#probe.validReplies()
     // Do not evaluate health until each node's first probe has succeeded or failed. A node added later is ignored until its own first probe
     // has.
     const probed = this.#probe.probedOnce()
@@ -190,7 +198,12 @@ export class HealthMonitor {
       return probed.includes(id) ? [{ id, up: true }] : []
     })
     const unproven = this.#probe.unproven().filter((id) => members.includes(id))
-    return classifyHealth({ nowMs, members, helpers, answeredMs, unproven, concern, previous })
+    return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, concern, previous })
+  }
+
+  #stoppedProcesses(): EndpointId[] {
+    const { cluster } = this.#options
+    return [...cluster.views(), ...cluster.helperViews()].flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
   }
 
   #observeService(nowMs: number): ObservedHealth | null {
@@ -198,7 +211,7 @@ export class HealthMonitor {
     const windowMs = answerWindowMs(1)
     const answeredMs = this.#probe.answeredMs.get(SERVICE) ?? Number.NEGATIVE_INFINITY
     const isServed = this.#probe.watched.length === 0 ? null : nowMs - answeredMs <= windowMs
-    const down = [...cluster.views(), ...cluster.helperViews()].flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
+    const down = this.#stoppedProcesses()
     // Record when the set of stopped processes last changed, since earlier replies prove nothing about the new situation. The probe is not
     // always told of a crash or restart.
     if (down.join() !== this.#down.ids) this.#down = { ids: down.join(), sinceMs: nowMs }
@@ -222,6 +235,8 @@ export class HealthMonitor {
   /** Returns when an outage really began: the time of the last probe reply, in nanoseconds since the run began. */
   #silentSinceNs(nowMs: number, timeNs: number): number {
     const lastMs = Math.max(...this.#probe.answeredMs.values())
+    // If that reply is recent, the outage is known from processes that have just stopped.
+    if (nowMs - lastMs <= answerWindowMs(1)) return timeNs
     return Number.isFinite(lastMs) ? Math.round(timeNs - Math.max(0, nowMs - lastMs) * 1e6) : timeNs
   }
 
@@ -229,7 +244,9 @@ export class HealthMonitor {
   #discountOwnStall(nowMs: number): void {
     const gapMs = nowMs - this.#evaluatedMs
     this.#evaluatedMs = nowMs
-    if (gapMs >= STALL_MS) this.#probe.discountStall(gapMs)
+    if (gapMs < STALL_MS) return
+    this.#probe.discountStall(gapMs)
+    this.#outageDetector.discount(gapMs)
   }
 
   close(): Promise<void> {

@@ -60,6 +60,8 @@ export class HealthProbe {
   readonly #lastSentMs = new Map<EndpointId, number>()
   /** Nodes whose last probe failed. They get extra probes, so that recovery is detected quickly. */
   readonly #failing = new Set<EndpointId>()
+  /** Endpoints whose process was dead or paused after their last reply, which therefore says nothing about them now. */
+  readonly #stopped = new Set<EndpointId>()
   /** The error code with which the last probe was refused; null unless it definitely failed. */
   refusal: string | null = null
   #endpoint: ProbeConnection | null = null
@@ -100,6 +102,16 @@ export class HealthProbe {
     this.#endpoint?.set(name, value)
   }
 
+  /** Discards the replies that these processes gave before they stopped. */
+  markStopped(ids: readonly EndpointId[]): void {
+    for (const id of ids) this.#stopped.add(id)
+  }
+
+  /** Returns `answeredMs` without the discarded replies. */
+  validReplies(): ReadonlyMap<EndpointId, number> {
+    return new Map([...this.answeredMs].filter(([id]) => !this.#stopped.has(id)))
+  }
+
   probedOnce(): readonly EndpointId[] {
     return this.watched.filter((id) => this.answeredMs.has(id) || this.#failing.has(id))
   }
@@ -114,6 +126,7 @@ export class HealthProbe {
    * period after that change an older probe also counts, unless a newer one has failed.
    */
   isResponsive(id: EndpointId, windowMs: number): boolean {
+    if (this.#stopped.has(id)) return false
     const nowMs = this.#options.clock.nowMs()
     if (nowMs - (this.answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false
     const isProven = (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.#changedMs
@@ -198,6 +211,7 @@ export class HealthProbe {
       this.answeredMs.set(node, this.#options.clock.nowMs())
       this.#answeredProbeSentMs.set(node, atMs)
       this.#failing.delete(node)
+      this.#stopped.delete(node)
       // The answered probe was sent before the latest fault and proves nothing about it, so send another.
       if (atMs < this.#changedMs) this.#sendProbe(node)
     } else this.#failing.add(node)

@@ -15,7 +15,9 @@ export interface ProbeView {
   readonly nowMs: number
   readonly members: readonly EndpointId[]
   readonly helpers: readonly HelperView[]
-  /** The time of the last probe reply through each node or proxy. Those that never replied are absent. */
+  /** The processes that are dead, paused or restarting. */
+  readonly down?: readonly EndpointId[]
+  /** The time of the last probe reply through each node or proxy. Those that have not replied since they started are absent. */
   readonly answeredMs: ReadonlyMap<EndpointId, number>
   /** Nodes whose last reply was to a probe sent before the latest fault or repair. */
   readonly unproven?: readonly EndpointId[]
@@ -39,10 +41,13 @@ export function answerWindowMs(nodes: number): number {
   return Math.max(ANSWER_WINDOW_MS, WINDOW_ROUNDS * MIN_PROBE_INTERVAL_MS * nodes)
 }
 
-export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven = [], concern, previous }: ProbeView): ObservedHealth {
+export function classifyHealth(view: ProbeView): ObservedHealth {
+  const { nowMs, members, helpers, down = [], answeredMs, unproven = [], concern, previous } = view
+  if (members.every((id) => down.includes(id))) return { state: 'unhealthy', why: 'no node is up' }
   const windowMs = answerWindowMs(members.length)
   const isSilent = (id: EndpointId): boolean => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs
   const silent = members.filter(isSilent)
+  if (answeredMs.size === 0) return { state: 'unhealthy', why: 'no answer through any node yet' }
   if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
   const unreachable = helpers.filter(({ id, up }) => !up || isSilent(id))
   const [first] = unreachable
@@ -170,6 +175,11 @@ export class UnexpectedOutageDetector {
   /** Restarts the outage timer. Called after a server stalled for lack of CPU, since the protocol is not to blame for that. */
   reset(): void {
     this.#sinceMs = null
+  }
+
+  /** Leaves a stall of the lab out of the outage's length. */
+  discount(stallMs: number): void {
+    if (this.#sinceMs !== null) this.#sinceMs += stallMs
   }
 
   /**

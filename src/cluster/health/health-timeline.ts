@@ -20,6 +20,12 @@ export class HealthTimeline {
     this.#intervals = pushHealthInterval(this.#intervals, state, fromNs)
   }
 
+  /** Makes `since` list the current interval, however short it turns out to be. */
+  keepCurrent(): void {
+    const current = this.#intervals.at(-1)
+    if (current !== undefined) this.#intervals = this.#intervals.with(-1, { ...current, isKept: true })
+  }
+
   since(sinceNs: number, nowNs: number, flickerNs = FLICKER_NS): ClosedHealthInterval[] {
     return healthIntervalsSince(this.#intervals, sinceNs, nowNs, flickerNs)
   }

@@ -28,7 +28,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return { nodes: applyStatusRows(scene.nodes, event) }
     case 'cluster': {
       const { leader, term, facts, predicted, faults, why, tolerates = scene.tolerates, answering = null } = event
-      const observed = scene.observed === null || why === undefined ? scene.observed : { ...scene.observed, why }
+      const observed =
+        scene.observed === null || why === undefined ? scene.observed : { ...scene.observed, why, unconfirmed: event.unconfirmed }
       return { leader, term, facts, tolerates, predicted, faults, observed, answering }
     }
     case 'tempo': {
@@ -70,7 +71,12 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return applyHealth(scene, event)
     case 'fault':
     case 'undone': {
-      const mark = { atNs: event.time, kind: event.type, text: event.command ?? event.text ?? event.type }
+      const mark = {
+        ...(event.beganNs !== undefined && { beganNs: event.beganNs }),
+        atNs: event.time,
+        kind: event.type,
+        text: event.command ?? event.text ?? event.type,
+      }
       return { marks: appendBounded(scene.marks, mark, MAX_KEPT.marks), faultCount: scene.faultCount + (event.type === 'fault' ? 1 : 0) }
     }
     case 'command': {

@@ -21,6 +21,8 @@ export type { OpenHealthInterval }
 
 export interface SceneFaultMark {
   readonly atNs: number
+  /** When the command began. Its effects can show before it ends, at `atNs`. */
+  readonly beganNs?: number
   readonly kind: 'fault' | 'undone'
   /** The command, such as `kill n3`. */
   readonly text: string
@@ -65,7 +67,12 @@ export interface Scene {
   readonly term: number | null
   readonly leaderLabels: DisplayLabels
   readonly facts: Extract<SampleEvent, { type: 'cluster' }>['facts']
-  readonly observed: { readonly state: HealthState; readonly why: string; readonly sinceNs: number } | null
+  readonly observed: {
+    readonly state: HealthState
+    readonly why: string
+    readonly sinceNs: number
+    readonly unconfirmed?: boolean | undefined
+  } | null
   readonly predicted: Extract<SampleEvent, { type: 'cluster' }>['predicted'] | null
   readonly faults: readonly string[]
   /** The endpoints that serve clients; null if not reported. */

@@ -92,17 +92,20 @@ function ratesOf({ throughput, nowNs }: Pick<Scene, 'throughput' | 'nowNs'>): re
     .sort(([a, more], [b, less]) => less - more || (a < b ? -1 : 1))
 }
 
+/** Dates a fault by its start, and a change of health by its detection, so that a cause stands above its effect. */
 function logOf({ marks, events }: Pick<Scene, 'marks' | 'events'>): readonly FaultLogLine[] {
   const healthLines = events.flatMap(healthLine)
-  const faults = marks.slice(-LIST_LIMITS.log).map(({ atNs, kind, text }): FaultLogLine => ({ atNs, kind, text: truncate(text) }))
-  return [...healthLines, ...faults].sort((a, b) => a.atNs - b.atNs)
+  const faults = marks
+    .slice(-LIST_LIMITS.log)
+    .map(({ atNs, beganNs = atNs, kind, text }): FaultLogLine => ({ atNs: beganNs, kind, text: truncate(text) }))
+  return [...faults, ...healthLines].sort((a, b) => a.atNs - b.atNs)
 }
 
-function healthLine({ type, time, fromNs, which, state, why, text }: LabEvent): readonly FaultLogLine[] {
+function healthLine({ type, time, which, state, why, text }: LabEvent): readonly FaultLogLine[] {
   if (type === 'finding') return [{ atNs: time, kind: 'finding', text: truncate(text ?? type) }]
   if (type !== 'health' || which !== 'observed') return []
   if (state !== 'healthy' && state !== 'degraded' && state !== 'unhealthy') return []
-  return [{ atNs: typeof fromNs === 'number' ? fromNs : time, kind: state, text: truncate(String(why)) }]
+  return [{ atNs: time, kind: state, text: truncate(String(why)) }]
 }
 
 function truncate(text: string, limit: number = MAX_TEXT_LENGTH): string {

@@ -24,7 +24,9 @@ export interface ClaimEvaluation {
   /** Whether the claim could not be decided, as with an `unknown` verdict or a dead node. This fails both the claim and its negation. */
   readonly undecided: boolean
   /** Set if it is too early to decide the condition, because the observations predate the last fault or repair. */
-  readonly early?: true
+  readonly early?: boolean
+  /** The claim holds, but `within` uses its remaining time to wait for the health probe's confirmation. */
+  readonly provisional?: boolean
   readonly actual: string
   /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
   readonly wanted?: string
@@ -56,7 +58,7 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   for (;;) {
     const { seen: evaluation, elapsedMs } = await evaluateTimed()
     // `for` stops at the first evaluation that fails, `within` at the first that holds; both stop at the deadline.
-    const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds
+    const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds && !evaluation.provisional
     // Extend the deadline of `for` until the effect of a recent fault is known.
     const endMs = time?.kind === 'for' && evaluation.early === true ? ms + FAULT_SETTLE_MS : ms
     if (isDecided || elapsedMs >= endMs) return outcomeOf(text, evaluation, ms > 0 ? elapsedMs : null)
@@ -212,7 +214,12 @@ function statementEvaluator(scope: CommandScope, wanted: Statement): ClaimEvalua
         const { state, why } = run.health.observed
         if (state === 'healthy' && !run.health.healthy)
           return { holds: false, undecided: true, early: true, actual: 'not every node has answered since the last fault' }
-        return { holds: state === wanted.state, undecided: false, actual: `it is ${state}: ${why}` }
+        const holds = state === wanted.state
+        // An outage that a lab has waited for belongs in its timeline, even if the next command ends it at once.
+        if (holds && state === 'unhealthy' && run.health.predicted.state === state) run.health.timeline.keepCurrent()
+        // A dead node shows at once, but only a reply shows that the others still serve.
+        const provisional = state === 'degraded' && run.health.awaitsFirstReply && run.clock.speed > 0
+        return { holds, undecided: false, provisional: holds && provisional, actual: `it is ${state}: ${why}` }
       }
     case 'live':
       return async () => {

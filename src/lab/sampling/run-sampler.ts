@@ -174,7 +174,7 @@ export class RunSampler {
   #sampleCluster(): Extract<SampleEvent, { type: 'cluster' }> | null {
     const { leader, term, facts = null, tolerates } = this.#run.summary()
     const { state, uncertain, spare, why } = this.#run.health.lastPredicted
-    const { answering } = this.#run.health
+    const { answering, observed, healthy } = this.#run.health
     const sample = {
       type: 'cluster',
       leader,
@@ -182,7 +182,8 @@ export class RunSampler {
       facts,
       ...(tolerates !== undefined && { tolerates }),
       predicted: { state, uncertain, spare, why },
-      why: this.#run.health.observed.why,
+      why: observed.why,
+      ...(observed.state === 'healthy' && !healthy && { unconfirmed: true }),
       faults: this.#run.faults(),
       ...(answering !== null && { answering }),
     } as const

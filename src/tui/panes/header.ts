@@ -57,7 +57,8 @@ function healthSpans(
   const { observed, predicted } = scene
   if (observed === null || isStarting(scene)) return { row: [span(` ${glyphFor('starting', style)} starting `, 'reverse')], whole: true }
   const { row, why } = healthBadge({ observed, predicted, sinceChangeNs: scene.nowNs - (scene.changedNs ?? 0) }, style)
-  if (predicted === null || predicted.state === observed.state || observed.state === 'healthy') return withReason(row, why, [], cells)
+  if (predicted === null || predicted.state === observed.state || observed.state === 'healthy' || why === predicted.why)
+    return withReason(row, why, [], cells)
   const isWorse = HEALTH_WORST_FIRST.indexOf(predicted.state) < HEALTH_WORST_FIRST.indexOf(observed.state)
   const expected = isWorse ? `; ${printable(predicted.why)}` : `; it ${predicted.uncertain ? 'may' : 'should'} get better`
   return withReason(row, why, withPrediction ? [span(expected)] : [], cells)

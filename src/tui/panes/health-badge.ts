@@ -1,6 +1,6 @@
 /**
- * Renders the cluster health badge. Right after a fault the cluster may still measure as healthy; the badge then comes with the reason why
- * trouble is predicted.
+ * Renders the cluster health badge. Right after a fault the cluster may still measure as healthy; the badge is then not green, and gives
+ * the reason why trouble is predicted.
  */
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
 import { glyphFor, healthBadges } from '../style/glyphs.ts'
@@ -10,7 +10,7 @@ import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 const DETECTION_DELAY_NS = 3_000_000_000
 
 export interface HealthBadgeInput {
-  readonly observed: { readonly state: HealthState; readonly why: string }
+  readonly observed: { readonly state: HealthState; readonly why: string; readonly unconfirmed?: boolean | undefined }
   readonly predicted: Pick<PredictedHealth, 'state' | 'uncertain' | 'why'> | null
   /** Time since the last fault or repair, or since the start of the run. */
   readonly sinceChangeNs: number
@@ -22,8 +22,11 @@ export function healthBadge(
 ): { readonly row: StyledRow; readonly why: string } {
   const { state, why } = observed
   const badge = span(` ${glyphFor(state, style)} ${state} `, healthBadges[state])
-  if (state !== 'healthy' || predicted === null || predicted.state === 'healthy') return { row: [badge], why }
-  const isOutageImminent = predicted.state === 'unhealthy' && !predicted.uncertain && sinceChangeNs < DETECTION_DELAY_NS
-  const row = isOutageImminent ? [span(` ${glyphFor('pending', style)} was healthy `, 'reverse')] : [badge, span(' so far, but')]
-  return { row, why: predicted.why }
+  const pending = (text: string): StyledRow => [span(` ${glyphFor('pending', style)} ${text} `, 'reverse')]
+  const isOutageImminent = predicted?.state === 'unhealthy' && !predicted.uncertain && sinceChangeNs < DETECTION_DELAY_NS
+  if (state !== 'unhealthy' && isOutageImminent) return { row: pending('likely unhealthy'), why: predicted.why }
+  if (state !== 'healthy') return { row: [badge], why }
+  const trouble = predicted === null || predicted.state === 'healthy' ? null : predicted.why
+  if (observed.unconfirmed === true) return { row: pending('checking'), why: trouble ?? 'waiting for the nodes to answer' }
+  return trouble === null ? { row: [badge], why } : { row: [badge, span(' so far, but')], why: trouble }
 }

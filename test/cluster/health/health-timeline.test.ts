@@ -52,3 +52,14 @@ test('a backdated state replaces the entries recorded since its start', () => {
 test('a backdated state equal to the preceding one leaves a single interval', () => {
   expect(ribbon(['unhealthy', 0], ['degraded', 4], ['unhealthy', 3]).all).toEqual([{ state: 'unhealthy', fromNs: 0 }])
 })
+
+test('a short outage is listed only if it was kept', () => {
+  const timeline = new HealthTimeline()
+  timeline.push('healthy', 0)
+  timeline.push('unhealthy', 2e9)
+  timeline.keepCurrent()
+  timeline.push('healthy', 2.1e9)
+  timeline.push('unhealthy', 4e9)
+  timeline.push('healthy', 4.1e9)
+  expect(timeline.since(0, 6e9).map(({ state }) => state)).toEqual(['healthy', 'unhealthy', 'healthy'])
+})

@@ -15,6 +15,7 @@ import { until } from '../../cluster/wait-until.ts'
 class FakeCluster {
   ids = ['n1', 'n2', 'n3']
   readonly silent = new Set<string>()
+  readonly dead = new Set<string>()
   /** If true, probe requests never complete. */
   mute = false
   readonly asked: { readonly node: string; readonly key: string }[] = []
@@ -24,7 +25,7 @@ class FakeCluster {
   status: object | null = {}
 
   views(): NodeView[] {
-    return this.ids.map((id) => ({ id, state: 'live', status: this.status, statusAgeMs: 0 }))
+    return this.ids.map((id) => ({ id, state: this.dead.has(id) ? 'dead' : 'live', status: this.status, statusAgeMs: 0 }))
   }
 
   helperViews(): NodeView[] {
@@ -113,6 +114,22 @@ test('no answer through any node is unhealthy regardless of node status, and a f
   cluster.silent.clear()
   await until('an unclear return is not taken for health', () => health.observed.state === 'degraded')
   expect(health.observed.why).toBe('nobody says')
+})
+
+test('a dead node counts at once, and after its restart until it answers', async () => {
+  const cluster = new FakeCluster()
+  const { health } = await watched(cluster)
+  const stateWithDead = (...ids: string[]): string => {
+    cluster.dead.clear()
+    for (const id of ids) cluster.dead.add(id)
+    health.evaluate()
+    return health.observed.state
+  }
+  expect(stateWithDead('n2')).toBe('degraded')
+  expect(health.answering).toEqual(['n1', 'n3'])
+  expect(stateWithDead(...cluster.ids)).toBe('unhealthy')
+  expect(stateWithDead()).toBe('unhealthy')
+  await until('healthy again', () => health.healthy)
 })
 
 test('an outage is a finding only after the nodes have read their logs', async () => {

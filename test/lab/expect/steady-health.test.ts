@@ -1,5 +1,6 @@
 /** Tests health expectations when the observed state changes or only appears to, using fake timers. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { HealthTimeline } from '../../../src/cluster/health/health-timeline.ts'
 import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
 import { executeExpect } from '../../../src/lab/expect/expectation-evaluator.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
@@ -21,6 +22,7 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
       return { state, why: 'seen', since: since * 1e6 }
     },
     healthy: true,
+    timeline: new HealthTimeline(),
     predicted: { state: predicted, uncertain, why: '' },
   }
   const run = { health, clock: { nowNs: () => Date.now() * 1e6 }, options: { patience: 1 } }

@@ -53,8 +53,11 @@ describe('the header', () => {
   it('shows the reason for a predicted decline instead of the reason for current health', () => {
     const predicted = { state: 'degraded', uncertain: false, spare: 1, why: '1 of 5 down; can lose 1 more' } as const
     expect(header({ ...healthyScene, predicted })[0]).toMatch(/^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +raft/)
+    const observed = { state: 'healthy', why: 'all 5 nodes answer', sinceNs: 0, unconfirmed: true } as const
+    expect(header({ ...healthyScene, observed, predicted })[0]).toMatch(/^ … checking {2}1 of 5 down/)
+    expect(header({ ...healthyScene, observed })[0]).toMatch(/^ … checking {2}waiting for the nodes/)
     const over = { state: 'unhealthy', uncertain: false, spare: 0, why: '0 of 5 up, 3 needed' } as const
-    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(/^ … was healthy {2}0 of 5 up, 3 needed +raft/)
+    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(/^ … likely unhealthy {2}0 of 5 up, 3 needed +raft/)
     expect(header({ ...healthyScene, nowNs: 60e9, predicted: over })[0]).toMatch(/^ ● healthy {2}so far, but 0 of 5 up/)
   })
 
