@@ -182,7 +182,7 @@ export class HealthMonitor {
   #observeNodes(nowMs: number): ObservedHealth | null {
     const { cluster, mode } = this.#options
     const { watched } = this.#probe
-    const down = this.#stoppedProcesses()
+    const down = this.#trackStopped(nowMs)
     this.#probe.markStopped(down)
     const answeredMs = this.#probe.validReplies()
     // Do not evaluate health until each node's first probe has succeeded or failed. A node added later is ignored until its own first probe
@@ -201,9 +201,13 @@ export class HealthMonitor {
     return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, concern, previous })
   }
 
-  #stoppedProcesses(): EndpointId[] {
+  #trackStopped(nowMs: number): EndpointId[] {
     const { cluster } = this.#options
-    return [...cluster.views(), ...cluster.helperViews()].flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
+    const down = [...cluster.views(), ...cluster.helperViews()].flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
+    // Record when the set of stopped processes last changed, since earlier replies prove nothing about the new situation. The probe is not
+    // always told of a crash or restart.
+    if (down.join() !== this.#down.ids) this.#down = { ids: down.join(), sinceMs: nowMs }
+    return down
   }
 
   #observeService(nowMs: number): ObservedHealth | null {
@@ -211,10 +215,7 @@ export class HealthMonitor {
     const windowMs = answerWindowMs(1)
     const answeredMs = this.#probe.answeredMs.get(SERVICE) ?? Number.NEGATIVE_INFINITY
     const isServed = this.#probe.watched.length === 0 ? null : nowMs - answeredMs <= windowMs
-    const down = this.#stoppedProcesses()
-    // Record when the set of stopped processes last changed, since earlier replies prove nothing about the new situation. The probe is not
-    // always told of a crash or restart.
-    if (down.join() !== this.#down.ids) this.#down = { ids: down.join(), sinceMs: nowMs }
+    const down = this.#trackStopped(nowMs)
     const isProven = isServed === null || (this.#probe.unproven().length === 0 && answeredMs > this.#down.sinceMs)
     // Startup, including the first election, does not count as an outage.
     this.#hasFirstRound ||= (isProven && down.length === 0) || nowMs - this.#openedMs > FINDING_AFTER_MS
@@ -234,9 +235,9 @@ export class HealthMonitor {
 
   /** Returns when an outage really began: the time of the last probe reply, in nanoseconds since the run began. */
   #silentSinceNs(nowMs: number, timeNs: number): number {
-    const lastMs = Math.max(...this.#probe.answeredMs.values())
-    // If that reply is recent, the outage is known from processes that have just stopped.
-    if (nowMs - lastMs <= answerWindowMs(1)) return timeNs
+    const repliedMs = Math.max(...this.#probe.answeredMs.values())
+    // If that reply is recent, the outage began when the process that gave it stopped.
+    const lastMs = nowMs - repliedMs <= answerWindowMs(1) ? Math.max(repliedMs, this.#down.sinceMs) : repliedMs
     return Number.isFinite(lastMs) ? Math.round(timeNs - Math.max(0, nowMs - lastMs) * 1e6) : timeNs
   }
 
