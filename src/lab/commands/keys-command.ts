@@ -1,5 +1,6 @@
 /** Executes `keys`: looks up each key of the history in the nodes' own copies, without a client operation. */
 import type { EndpointId } from '../../protocol/machine.ts'
+import { usesProtocolApi } from '../../protocol/machine-mode.ts'
 import { plural } from '../../util/plural.ts'
 import { tableLines } from '../../util/text-table.ts'
 import { peekLocalCopy } from '../expect/fact-reader.ts'
@@ -24,6 +25,8 @@ export async function executeKeys(scope: CommandScope, prefix: string): Promise<
     const holders = await holdersOf(scope, key, silent)
     if (silent.size >= run.cluster.ids.length) return refused(`no node can list its keys: ${[...silent.values()][0]}`)
     if (holders.length > 0) rows.push({ key: quoteIfNeeded(key), 'stored on': holders.join(' ') })
+    // In a user's protocol, `peek` sees only top-level tables, so a key that it misses may still be stored.
+    else if (usesProtocolApi(run.mode)) rows.push({ key: quoteIfNeeded(key), 'stored on': 'unknown (see state NODE)' })
     unchecked--
   }
   const lines = rows.length === 0 ? ['no keys found'] : [...tableLines(rows, ['key', 'stored on'])]

@@ -11,7 +11,19 @@ import { UsageError } from '../../usage-error.ts'
 const TICK_MS = 100
 const MAX_TICKS = 30
 /** Commands that may take long on the host without needing lab time. */
-const HOST_WORK: readonly ParsedCommand['name'][] = ['step', 'pending', 'drop', 'restart', 'wipe', 'reset', 'run', 'save', 'exec']
+const HOST_WORK: readonly ParsedCommand['name'][] = [
+  'step',
+  'pending',
+  'drop',
+  'restart',
+  'undo',
+  'keys',
+  'wipe',
+  'reset',
+  'run',
+  'save',
+  'exec',
+]
 
 export class EndlessWaitGuard {
   readonly #abort = new AbortController()
