@@ -161,7 +161,7 @@ export class Lab implements LabPort {
    */
   async #afterResets(work: () => Promise<Answer>, { signal, author = 'person' }: ExecuteOptions): Promise<Answer> {
     if (author !== 'person') return work()
-    return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }
+    return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('cancelled before the new cluster was ready'), ms: 0 }
   }
 
   async #execute(
@@ -212,7 +212,7 @@ export class Lab implements LabPort {
   /** Runs a command's effect. Shared by top-level commands and those nested in `at`, `after` or `every`. */
   async perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor, commandId?: number): Promise<CommandOutcome> {
     const { run } = this
-    if (run.failure !== null) return refused(`the lab broke: ${run.failure.message}`)
+    if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
     if (author === 'person') this.session.noteUsed(typedNameOf(command))
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
@@ -412,7 +412,7 @@ function announcementsOf(run: Run): LabEvent[] {
 }
 
 function interrupted({ text }: ParsedCommand): CommandOutcome {
-  return unknown('interrupted', `nobody waits for it any more${mayStillHappenSuffix(text)}`)
+  return unknown('interrupted', `the command was cancelled${mayStillHappenSuffix(text)}`)
 }
 
 function clientOf(run: Run, command: ParsedCommand): string | null {

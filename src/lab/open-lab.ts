@@ -54,7 +54,7 @@ export function runOptionsOf(
 ): RunOptions {
   // A resumed run must keep its mode. If it ran a user's protocol, accept any protocol file, since the file may have been moved or renamed.
   if (goesOnFrom !== undefined && (goesOnFrom.source === undefined ? mode.name !== goesOnFrom.mode : mode.source === undefined)) {
-    throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
+    throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot be resumed as ${mode.name}: omit the mode`)
   }
   const given = Object.entries({ ...request.settings, ...settingsOfApp(request.app) }).map(
     ([name, value]): SettingChange => ({ name, value }),
@@ -89,5 +89,5 @@ async function requireMode(nameOrPath: string): Promise<Mode> {
 
 function rejectUnknownMode(name: string): never {
   const close = nearestWord(name, MODE_NAMES)
-  throw new UsageError(`unknown mode ${name}; there is ${MODE_NAMES.join(', ')}${close === undefined ? '' : `. Did you mean ${close}?`}`)
+  throw new UsageError(`unknown mode ${name}; available: ${MODE_NAMES.join(', ')}${close === undefined ? '' : `. Did you mean ${close}?`}`)
 }

@@ -10,7 +10,7 @@ export const lockQueueCommands: readonly ModeCommandSpec[] = [
   {
     name: 'lock',
     usage: ['lock K [for=T]'],
-    help: 'takes a lock until its lease ends, and answers a token that grows each time; fails while another client has it',
+    help: 'takes a lock until its lease ends, and returns an increasing token; fails while another client has it',
     examples: ['lock printer', 'lock printer for=5s as=c1'],
     ...OF_KEY,
     duration: LEASE,
@@ -18,7 +18,7 @@ export const lockQueueCommands: readonly ModeCommandSpec[] = [
   {
     name: 'renew',
     usage: ['renew K [for=T]'],
-    help: 'begins the lease of a lock anew, for the client that has it',
+    help: 'renews the lease of a lock for the client that holds it',
     examples: ['renew printer for=5s'],
     ...OF_KEY,
     duration: LEASE,
@@ -28,7 +28,7 @@ export const lockQueueCommands: readonly ModeCommandSpec[] = [
     name: 'holder',
     readOnly: true,
     usage: ['holder K'],
-    help: 'who has a lock, with which token, and for how long still',
+    help: 'the holder of a lock, its token, and the time left',
     examples: ['holder printer'],
     ...OF_KEY,
   },
@@ -42,7 +42,7 @@ export const lockQueueCommands: readonly ModeCommandSpec[] = [
   {
     name: 'take',
     usage: ['take K [for=T]'],
-    help: 'takes the job that waits longest, with a receipt; it comes back if it is not done in time. none if no job is free',
+    help: 'takes the oldest job, with a receipt; it comes back if it is not done in time. none if no job is free',
     examples: ['take jobs', 'take jobs for=5s as=c1'],
     ...OF_KEY,
     duration: { defaultValue: '10s', help: 'how long nobody else gets the job; 10s by default' },

@@ -6,12 +6,12 @@ import type { BugSpec } from './mode.ts'
 const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   {
     name: 'merge-without-tick',
-    breaks: 'who gets a message takes over the time of the sender, and does not go beyond it',
+    breaks: 'a receiver copies the received timestamp and does not increment it',
     caughtBy: 'the simulator: a receiver is no later than the sender was; metric(received-before-sent-lamport)',
   },
   {
     name: 'tick-without-merge',
-    breaks: 'who gets a message counts on, and does not look at the time of the sender',
+    breaks: 'a receiver increments its own clock and ignores the received timestamp',
     caughtBy: 'the simulator: a receiver is no later than the sender was; metric(received-before-sent-lamport)',
   },
 ]

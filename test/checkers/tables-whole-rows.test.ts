@@ -74,7 +74,7 @@ test('a table scan concurrent with an update may see it half applied, and the ve
   const answer = history.invoke('update', '1 fname=Eve city=Rome')
   history.invoke('table', '')(holding(row('Eve', 'Oslo')).run('table'))
   answer({ outcome: 'ok' })
-  expect(history.verdict()).toMatch(/^unknown: users: it was written after the last look/)
+  expect(history.verdict()).toMatch(/^unknown: users: it was written after the last read/)
 })
 
 interface Update {

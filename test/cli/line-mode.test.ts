@@ -145,9 +145,9 @@ describe('the exit code of a script', () => {
     lab.close = () => Promise.reject(new Error('history.jsonl cannot be written'))
     const { test, ended } = start(['put a 1', 'get city', 'get none'], lab)
     await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
-    lab.say({ time: 1, type: 'failure', text: 'the lab broke: history.jsonl cannot be written', failed: true })
+    lab.say({ time: 1, type: 'failure', text: 'the lab stopped on an error: history.jsonl cannot be written', failed: true })
     expect(await ended).toBe(3)
-    expect(test.stderr).toBe('splitbrain: the lab broke: history.jsonl cannot be written\n')
+    expect(test.stderr).toBe('splitbrain: the lab stopped on an error: history.jsonl cannot be written\n')
     expect(lab.asked).toEqual(['put a 1'])
   })
 

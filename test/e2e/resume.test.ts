@@ -11,7 +11,7 @@ const FIRST = join(ROOT, 'test', 'fixtures', 'format-1')
 test("the resumed run's mode determines the accepted flags, and one line describes what is resumed", async () => {
   const { code, out, dir } = await runBuilt(['--resume', join(FIRST, 'dynamo'), '--read-repair', 'off'], 'get cart\nput cart tea\n')
   expect(answers(out)).toEqual(['bread,milk', 'ok'])
-  expect(out).toMatch(/^# \+\S+ goes on from dynamo: 5 servers, dynamo, 2 keys$/m)
+  expect(out).toMatch(/^# \+\S+ resumed from dynamo: 5 servers, dynamo, 2 keys$/m)
   expect(code).toBe(0)
   const next = await runBuilt(['--resume', 'latest'], 'get cart\n', dir)
   expect(answers(next.out)).toEqual(['tea'])
@@ -19,7 +19,10 @@ test("the resumed run's mode determines the accepted flags, and one line describ
 
 test('resuming in another mode is refused in one line, and nothing is written', async () => {
   const { code, err, dir } = await runBuilt(['--resume', join(FIRST, 'raft'), '--mode', 'dynamo'])
-  expect([code, err]).toEqual([2, expect.stringMatching(/^splitbrain: raft is a cluster of raft, which cannot go on as dynamo: .*\n$/)])
+  expect([code, err]).toEqual([
+    2,
+    expect.stringMatching(/^splitbrain: raft is a cluster of raft, which cannot be resumed as dynamo: .*\n$/),
+  ])
   expect(readdirSync(dir)).toEqual([])
 })
 

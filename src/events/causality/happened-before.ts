@@ -27,7 +27,7 @@ export function explainCausalOrder(a: StampedEvent, b: StampedEvent, all: readon
     case 'unknown':
       return {
         order,
-        text: `nobody can say how ${a.name} and ${b.name} stand to each other: of the clients of a load only the first ${MAX_TRACKED_LOAD_CLIENTS} are followed. Ask about the message of the server that answered.`,
+        text: `the order of ${a.name} and ${b.name} cannot be decided: only the first ${MAX_TRACKED_LOAD_CLIENTS} clients of a load are traced. Ask about the message of the server that answered.`,
       }
     case 'concurrent':
       return {

@@ -22,7 +22,7 @@ export async function openDashboardEndpoint(
     return { command, words: `${command} (in another terminal)`, close: () => server.close() }
   } catch (error) {
     const path = error instanceof Error && 'path' in error ? `${error.path}: ` : ''
-    const advice = path === '' ? '' : '; XDG_STATE_HOME names another place for it'
+    const advice = path === '' ? '' : '; set XDG_STATE_HOME to use another folder'
     return { command: null, words: `none: ${path}${systemReasonOf(error)}${advice}`, close: () => {} }
   }
 }

@@ -19,7 +19,7 @@ export interface SocketAddress {
 export function socketAddressOf(path: string): SocketAddress {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: () => {} }
   if (!existsSync(procPath('self/fd')))
-    throw new Error(`the path ${path} is too long for a socket (${MAX_PATH_BYTES} bytes); a shorter XDG_STATE_HOME helps`)
+    throw new Error(`the path ${path} is too long for a socket (${MAX_PATH_BYTES} bytes); set XDG_STATE_HOME to a shorter path`)
   const folder = openSync(dirname(path), 'r')
   let open = true
   return {

@@ -15,10 +15,10 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
       return executeExpect(scope, command.expectation)
     case 'always':
       await always.arm(command.expectation)
-      return ok('armed until the end')
+      return ok('checked until the lab ends')
     case 'mark':
       session.setMark(run.clock.nowNs(), await run.passedMessages())
-      return ok('counts and the ribbon start here')
+      return ok('counters and the health timeline start here')
     case 'set':
       refuseInvalidSettings(scope, command.settings)
       for (const { name, value } of command.settings) await run.set(name, value)
@@ -42,7 +42,7 @@ async function executeLet(scope: CommandScope, command: Extract<AssertionCommand
   }
   const [observation, ...more] = await (await createFactReader(scope, command.value.fact))()
   if (observation === undefined || more.length > 0) throw new Refusal('let takes one value; name one node')
-  if (observation.silent !== undefined) throw new Refusal(`${observation.of} cannot be told: ${observation.silent}`)
+  if (observation.silent !== undefined) throw new Refusal(`${observation.of} cannot be determined: ${observation.silent}`)
   session.variables.set(command.variable, observation.ids ?? observation.value)
   return ok(`$${command.variable} is ${observation.value ?? 'none'}`)
 }

@@ -121,7 +121,7 @@ async function readSelections({ run, session }: CommandScope, sets: readonly Set
   for (const item of sets.flatMap(({ items }) => items)) {
     if (item.kind !== 'query') continue
     const result = await readSubject(run, session, findSubject(run.mode, item.call.name, false), item.call.args)
-    if (result.silent !== undefined) throw new Refusal(`${result.of} cannot be told: ${result.silent}`)
+    if (result.silent !== undefined) throw new Refusal(`${result.of} cannot be determined: ${result.silent}`)
     if (result.value === null)
       throw new Refusal(`${result.of} is none now, so it selects no process${result.whyNone === undefined ? '' : `: ${result.whyNone}`}`)
     const ids = result.ids ?? [String(result.value)]

@@ -212,7 +212,7 @@ async function metrics({ run }: CommandScope): Promise<string[]> {
   )
   const report = await run.network.report()
   const { strangers, kernelDrops, stallMs } = report
-  const network = `shim: strangers ${strangers}, kernel drops ${kernelDrops ?? 'not told here'}, longest stall ${stallMs.toFixed(0)} ms`
+  const network = `shim: unknown senders ${strangers}, kernel drops ${kernelDrops ?? 'not reported'}, longest stall ${stallMs.toFixed(0)} ms`
   const hasUdpRelay = (run.mode.driver ?? 'machine') === 'machine'
   const links = [...linkCounters(report)].map(([name, count]): TextTableRow => ({ metric: name, all: count }))
   return [...tableLines(rows, ['metric', ...run.cluster.ids]), ...tableLines(links, ['metric', 'all']), ...(hasUdpRelay ? [network] : [])]

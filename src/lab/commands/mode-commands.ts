@@ -17,7 +17,7 @@ let lastActionId = 0
 export async function executeModeCommand(scope: CommandScope, command: ModeCommand): Promise<CommandOutcome> {
   const { mode } = scope.run
   const spec = findModeCommand(mode, command.kind, command.word)
-  if (spec === undefined) throw new Refusal(`${command.word} is no command of ${mode.name}`)
+  if (spec === undefined) throw new Refusal(`${command.word} is not a command of ${mode.name}`)
   const args = await resolveArguments(scope, spec, command.typed)
   if (spec.kind === 'administration') return executeAdministration(scope, spec, args, command.options ?? {})
   const cluster = clusterPortOf(scope.run)

@@ -124,9 +124,9 @@ export class AlwaysMonitor {
     const { judgement, brokenSinceNs, expectation } = rule
     if (judgement !== null) return judgement
     const { text } = expectation
-    if (brokenSinceNs === null) return { text, verdict: 'valid', why: 'it held at every look', brokenIn: null }
+    if (brokenSinceNs === null) return { text, verdict: 'valid', why: 'it held at every check', brokenIn: null }
     const seconds = ((run.clock.nowNs() - brokenSinceNs) / 1e9).toFixed(1)
-    return { text, verdict: 'unknown', why: `at the end it had been broken for ${seconds} s, less than it may be`, brokenIn: null }
+    return { text, verdict: 'unknown', why: `at the end it had been broken for ${seconds} s, within the allowed time`, brokenIn: null }
   }
 
   async #poll(rule: ArmedRule): Promise<void> {

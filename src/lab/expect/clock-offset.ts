@@ -28,12 +28,12 @@ export async function measureClockOffset(scope: CommandScope, first: SetExpr, se
     await abortableDelay(POLL_MS, scope.signal)
   }
   const [best] = [...samples].sort((a, b) => a.delayMs - b.delayMs)
-  if (best === undefined) throw new Refusal(`${of} did not answer ${from}, so nobody can compare their clocks`)
+  if (best === undefined) throw new Refusal(`${of} did not answer ${from}, so their clocks cannot be compared`)
   return { from, of, ...best }
 }
 
 export function formatClockOffset({ from, of, offsetMs, delayMs }: ClockOffset): string {
-  const bound = `give or take ${delayMs / 2} ms: question and answer took ${delayMs} ms`
+  const bound = `give or take ${delayMs / 2} ms: the round trip took ${delayMs} ms`
   if (offsetMs === 0) return `the clocks of ${from} and ${of} are equal, ${bound}`
   return `the clock of ${of} is ${Math.abs(offsetMs)} ms ${offsetMs > 0 ? 'ahead of' : 'behind'} that of ${from}, ${bound}`
 }

@@ -62,7 +62,7 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
     // Extend the deadline of `for` until the effect of a recent fault is known.
     const endMs = time?.kind === 'for' && evaluation.early === true ? ms + FAULT_SETTLE_MS : ms
     if (isDecided || elapsedMs >= endMs) return outcomeOf(text, evaluation, ms > 0 ? elapsedMs : null)
-    if (signal.aborted) return unknown('interrupted', `${text}: nobody waited to the end`)
+    if (signal.aborted) return unknown('interrupted', `${text}: the wait was cancelled`)
     await abortableDelay(Math.min(pollMs, Math.max(1, endMs - elapsedMs)), signal)
   }
 }
@@ -98,12 +98,12 @@ async function expectSteady(
     } else {
       lastMs = null
       heldMs = 0
-      const actual = longestMs === 0 ? evaluation.actual : `${evaluation.actual}; it was so for ${formatSeconds(longestMs)} at most`
+      const actual = longestMs === 0 ? evaluation.actual : `${evaluation.actual}; it held for at most ${formatSeconds(longestMs)}`
       if (elapsedMs >= byMs) return outcomeOf(text, { ...evaluation, actual }, elapsedMs)
     }
     await abortableDelay(pollMs, signal)
   }
-  return unknown('interrupted', `${text}: nobody waited to the end`)
+  return unknown('interrupted', `${text}: the wait was cancelled`)
 }
 
 /** A health state that lasts less than this is ignored, as it is in the health timeline. */
@@ -171,7 +171,7 @@ async function comparisonEvaluator(
   return async () => {
     const observations = await reading()
     const silent = observations.find((each) => each.silent !== undefined)
-    if (silent !== undefined) return { holds: false, undecided: true, actual: `${silent.of} cannot be told: ${silent.silent}` }
+    if (silent !== undefined) return { holds: false, undecided: true, actual: `${silent.of} cannot be determined: ${silent.silent}` }
     const exact = operand.kind === 'text' && operand.exact
     const wrong = observations.find(({ value }) => (needsValue && value === null) || compareValues(value, op, wanted, exact) === not)
     const shown = wrong ?? observations[0]
@@ -184,7 +184,7 @@ async function comparisonEvaluator(
 function anomalyEvaluator({ run }: CommandScope, { op, operand }: Comparison, not: boolean): ClaimEvaluator {
   return async () => {
     const { names, why, isKnown } = await readAnomalies(run)
-    if (!isKnown) return { holds: false, undecided: true, actual: `anomaly cannot be told: ${why}` }
+    if (!isKnown) return { holds: false, undecided: true, actual: `anomaly cannot be determined: ${why}` }
     const isEqual = operand.kind === 'text' ? namesOneOf(operand.text, names) : names.length === 0
     const holds = isEqual === ((op === '=') !== not)
     if (names.length === 0) return { holds, undecided: false, actual: 'anomaly = none' }

@@ -157,7 +157,7 @@ function latency({ run, session }: CommandScope, of: LatencyName): FactObservati
   const sorted = latenciesNs(run.history.events(), session.mark.ns).sort((a, b) => a - b)
   const [quantile, minSamples] = LATENCY_PERCENTILES[of]
   if (sorted.length < minSamples)
-    return { of: name, value: null, silent: `${sorted.length} answers are too few for it, ${minSamples} are enough` }
+    return { of: name, value: null, silent: `${sorted.length} answers are too few; at least ${minSamples} are needed` }
   const ns = quantile === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, quantile) ?? 0)
   return { of: name, value: Math.round(ns / 1e3) / 1e3 }
 }
@@ -174,7 +174,7 @@ function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind:
   const of = `ratio($${over}, $${under})`
   const [a, b] = [over, under].map((name) => session.variables.get(name))
   if (typeof a !== 'number' || typeof b !== 'number')
-    throw new Refusal(`${of} is of two numbers: $${over} is ${describeVariable(a)}, $${under} ${describeVariable(b)}`)
+    throw new Refusal(`${of} needs two numbers: $${over} is ${describeVariable(a)}, $${under} ${describeVariable(b)}`)
   if (b === 0) return { of, value: null, silent: `$${under} is 0` }
   return { of, value: Math.round((a / b) * 1e3) / 1e3 }
 }

@@ -117,7 +117,7 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
     }
     await run.clock.delay(POLL_MS, signal)
   }
-  const why = signal.aborted ? 'nobody waited to the end' : run.load.running ? 'the history is full' : 'the load was stopped'
+  const why = signal.aborted ? 'the wait was cancelled' : run.load.running ? 'the history is full' : 'the load was stopped'
   return unknown('interrupted', `${text}: ${why}`)
 }
 

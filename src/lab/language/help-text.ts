@@ -168,9 +168,7 @@ function subjectsHelp(context: LanguageContext): string[] {
   return twoColumns([
     ...commonSubjectsOf(context.mode),
     ...context.mode.subjects.map((subject) => [subjectUsage(subject), subject.help] as const),
-    ...describedChecks(context).map(
-      ({ name, help }) => [name, live.includes(name) ? `${help}; asked again until it is so` : help] as const,
-    ),
+    ...describedChecks(context).map(({ name, help }) => [name, live.includes(name) ? `${help}; polled until it holds` : help] as const),
   ])
 }
 

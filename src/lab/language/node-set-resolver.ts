@@ -167,7 +167,7 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
     case 'rest':
       return nonEmpty(
         members.filter((id) => !taken.has(id)),
-        'no node is left for rest',
+        'rest selects no node',
       )
     case 'variable':
       return fromVariable(item.name, context)
@@ -176,7 +176,7 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
     case 'query':
       return nonEmpty(context.selected?.get(item.call) ?? [], `${item.call.name} selects no process now`)
     case 'homes':
-      return nonEmpty(context.homes?.(item.key) ?? [], `nobody knows the replicas of ${item.key} now`)
+      return nonEmpty(context.homes?.(item.key) ?? [], `the replicas of ${item.key} are not known now`)
     case 'fallback':
       return nonEmpty(context.fallbacks?.(item.key) ?? [], `${item.key} has no fallback node now`)
   }
@@ -203,7 +203,7 @@ function pickRole(
   if (all || ids.length <= 1) return nonEmpty(ids, `there is no ${name} under these settings`)
   const active = ids.filter((id) => state(id) === 'live' && isStandby?.(id) !== true)
   if (active.length === 1) return { ids: active }
-  const why = active.length === 0 ? `no ${name} is at work now` : `${active.length} ${name}s are at work`
+  const why = active.length === 0 ? `no ${name} is active now` : `${active.length} ${name}s are active`
   return { why: `${why}; name one of ${ids.join(' ')}` }
 }
 

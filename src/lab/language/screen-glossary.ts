@@ -9,7 +9,7 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'predicted', means: 'the health that follows from the faults in force; what is observed comes a moment later' },
   { word: 'fault', means: 'what you broke: a node, a link, a clock or a disk. Each answer says how to undo it' },
   { word: 'c0', means: 'the client at this prompt; c1, c2 … are others that commands name with as=c1, l1 … those of a load' },
-  { word: 'p50', means: 'half of the operations were faster than this; p99: all but one of a hundred' },
+  { word: 'p50', means: 'half of the operations were faster than this; p99: 99% were faster' },
   { word: 'unknown', means: 'no answer came: the write may have happened, may happen later, or never' },
   { word: 'ribbon', means: 'health over time, with each fault as a mark under it' },
   { word: 'seed', means: 'decides every random choice: the same seed makes the same ones again' },
@@ -19,10 +19,10 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'state', means: 'the column that says whether the process of a node runs: starting, live, asleep, dead or restarting' },
   { word: 'starting', means: 'the process of the node has begun, and is not ready yet' },
   { word: 'live', means: 'the process of the node runs, whether the others can reach it or not' },
-  { word: 'asleep', means: 'the process of the node is stopped and keeps its memory; wake lets it go on' },
+  { word: 'asleep', means: 'the process of the node is stopped and keeps its memory; wake resumes it' },
   { word: 'dead', means: 'the process of the node has ended, and only its disk is left; restart begins a new one' },
   { word: 'restarting', means: 'the process of the node has ended, and a new one is on its way' },
-  { word: 'role', means: 'the column that says what a node is to the others' },
+  { word: 'role', means: 'the column that shows the role of a node' },
   { word: 'memory', means: 'the column that says how much memory the process of a node uses' },
 ]
 

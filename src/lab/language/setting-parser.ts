@@ -252,7 +252,7 @@ export function requireMode(modes: readonly Mode[], name: string, column: number
   const meant = modeWithSynonym(name)
   const hint = meant === undefined ? undefined : `${name} is called ${meant} here: write mode=${meant}`
   reject(
-    hint ?? `unknown mode ${name}; there is ${joinWithOr(MODE_NAMES)}`,
+    hint ?? `unknown mode ${name}; available: ${joinWithOr(MODE_NAMES)}`,
     column,
     hint === undefined ? nearestWord(name, MODE_NAMES) : undefined,
   )

@@ -38,9 +38,9 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
   const folder = findRun(base, run)
   const name = basename(folder)
   const refuse = (why: string): never => {
-    throw new UsageError(`${run === 'latest' ? `the latest run, ${name},` : name} cannot go on: ${why}`)
+    throw new UsageError(`${run === 'latest' ? `the latest run, ${name},` : name} cannot be resumed: ${why}`)
   }
-  if (isRunOpen(folder)) refuse('it is still running. End it first; what it has then is what goes on')
+  if (isRunOpen(folder)) refuse('it is still running. Stop it first')
   const summary = await readEvents(join(folder, 'events.jsonl')).catch((error: unknown) => refuse(messageOf(error)))
   const { started, hasExternalNodes } = summary
   if (started === null) return refuse('its servers never started')
@@ -71,7 +71,9 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
 /** Returns the run's mode as the name or path that `loadMode` takes. Throws UsageError if the protocol's file no longer exists. */
 export function modeToResume({ name, mode, source }: RecordedRun): string {
   if (source === undefined || existsSync(source)) return source ?? mode
-  throw new UsageError(`${name} cannot go on: its protocol ${source} is gone. Put the file back, or say where it is now with --mode FILE`)
+  throw new UsageError(
+    `${name} cannot be resumed: its protocol ${source} is gone. Put the file back, or say where it is now with --mode FILE`,
+  )
 }
 
 interface StartedEvent {

@@ -60,10 +60,10 @@ export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Pr
   const [found] = await Promise.all([readInitialValues(run, [...keys]), cleanUpEarlierRun(run)])
   const unread = new Set([...keys].filter((key) => !found.has(key)))
   run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues }))
-  run.events.emit('note', `goes on from ${name}: ${summary(run, found, unread.size)}`)
+  run.events.emit('note', `resumed from ${name}: ${summary(run, found, unread.size)}`)
   if (!hasHistory) return
   reportLostWrites(run, file, found, endNs).catch((error: unknown) => {
-    run.events.emit('note', `whether all is there that the earlier run had acknowledged, nobody can say: ${messageOf(error)}`)
+    run.events.emit('note', `cannot verify the acknowledged writes of the earlier run: ${messageOf(error)}`)
   })
 }
 
@@ -72,7 +72,7 @@ function summary({ cluster, mode }: RunPort, found: ReadonlyMap<string, Operatio
   const servers = `${cluster.ids.length} ${cluster.ids.length === 1 ? 'server' : 'servers'}`
   const keys = keyCount > 0 || mode.operations.includes('put') ? `, ${keyCount} ${keyCount === 1 ? 'key' : 'keys'}` : ''
   const parts = [`${servers}, ${modeArgument(mode)}${keys}`]
-  if (unread > 0) parts.push(`${unread} more did not answer, so that a check takes any of their earlier values`)
+  if (unread > 0) parts.push(`${unread} more did not answer, so a check accepts any of their earlier values`)
   for (const id of [...cluster.ids, ...cluster.helperIds]) {
     const exit = cluster.lastExit(id)
     if (exit !== null) parts.push(`${id} did not start: ${exit.why}`)
@@ -87,7 +87,7 @@ async function reportLostWrites(run: RunPort, file: string, found: ReadonlyMap<s
   if (verdict !== 'invalid') return
   const caveat =
     missed === true && run.mode.data?.readSource?.(run.settings) === 'several' ? '; a copy that was not read may still have it' : ''
-  run.events.emit('note', `not all is there that the earlier run had acknowledged: ${why}${caveat}`)
+  run.events.emit('note', `acknowledged writes of the earlier run are missing: ${why}${caveat}`)
 }
 
 /**

@@ -33,8 +33,8 @@ export function settingsForResume(from: RecordedRun, mode: Mode, given: readonly
     if (fixed && wanted.ok && previous !== undefined && wanted.value !== previous) {
       throw new UsageError(
         settingName === 'nodes'
-          ? `${name} began with nodes=${previous}, and goes on with the servers that it has now: leave nodes out; join and leave change who belongs to it`
-          : `${name} goes on with ${settingName}=${previous}, as its data were written, not ${value}: leave ${settingName} out`,
+          ? `${name} began with nodes=${previous}, and resumes with its current servers: omit nodes, and use join or leave to change them`
+          : `${name} must resume with its original ${settingName}=${previous}, not ${value}: omit ${settingName}`,
       )
     }
   }

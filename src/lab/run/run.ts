@@ -111,7 +111,9 @@ export class Run implements RunPort {
       // Remove the folder of a failed resume, which would otherwise become the latest run.
       if (goesOnFrom === undefined) throw error
       removeRunFolder(run.folder.path)
-      throw error instanceof NodeDidNotStart ? new EnvironmentFailure(`${goesOnFrom.name} cannot go on: ${error.message}`, error) : error
+      throw error instanceof NodeDidNotStart
+        ? new EnvironmentFailure(`${goesOnFrom.name} cannot be resumed: ${error.message}`, error)
+        : error
     }
     return run
   }
@@ -391,7 +393,8 @@ export class Run implements RunPort {
     if (event.type === 'exit') this.observer?.onCrash(this.#originOf(event.node))
     emitClusterEvent(this.events, this.mode, event, this.#components === null)
     if (event.type !== 'exit') return
-    if (this.#components === null && this.options.resumeFrom !== undefined) this.damaged.set(event.node, 'an earlier run left its disk so')
+    if (this.#components === null && this.options.resumeFrom !== undefined)
+      this.damaged.set(event.node, 'its disk is as an earlier run left it')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
   }
 
@@ -402,7 +405,7 @@ export class Run implements RunPort {
 
   #fail(error: Error): void {
     this.#failure ??= error
-    this.events.emit('failure', `the lab broke: ${error.message}`, { failed: true })
+    this.events.emit('failure', `the lab stopped on an error: ${error.message}`, { failed: true })
   }
 
   #onStall(stall: ThreadStall): void {

@@ -72,7 +72,7 @@ export class IncrementalChecker {
       }
       this.#applyVerdict(await this.#check(request, onStart))
     } catch (error) {
-      this.#setRow(null, `the checker broke: ${messageOf(error)}`)
+      this.#setRow(null, `the checker crashed: ${messageOf(error)}`)
     }
     const nowMs = this.#nowMs()
     this.#nextMs = nowMs + Math.max(MIN_INTERVAL_MS, IDLE_FACTOR * (nowMs - fromMs))
@@ -91,7 +91,7 @@ export class IncrementalChecker {
   #tooLongText(): string {
     const rest = `check ${this.#checker} judges`
     return this.#validOperations === null
-      ? `more than is judged while it runs; ${rest} it`
+      ? `too large to check while running; ${rest} it`
       : `the first ${this.#validOperations} operations are; ${rest} all`
   }
 

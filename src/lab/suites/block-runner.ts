@@ -102,7 +102,8 @@ export class BlockRunner {
       const lines = formatAnswer(answer, answerFormatOf(innermostCommand(step.command))).map((line) => lab.run.events.redact(line))
       const result = block.judge(step, answer, lines, { ms: clock.nowMs() - startedMs, lateMs }, signal.aborted)
       this.#options.onJudged?.(block, result)
-      if (lab.run.failure !== null) failBlockWithError(block, new EnvironmentFailure(`the lab broke: ${lab.run.failure.message}`))
+      if (lab.run.failure !== null)
+        failBlockWithError(block, new EnvironmentFailure(`the lab stopped on an error: ${lab.run.failure.message}`))
     } catch (error) {
       failBlockWithError(block, error)
     } finally {

@@ -79,7 +79,7 @@ export class IncidentCollector {
     const damage = run.damaged.get(node) ?? null
     if (!halted) return run.mode.driver !== undefined || damage === 'disk restore' ? damage : null
     if (this.#amnesiac) return 'wipe amnesiac, which breaks the rules on purpose'
-    if (run.options.sync === 'never') return 'sync=never, which promises what no disk holds'
+    if (run.options.sync === 'never') return 'sync=never, which acknowledges writes before they are on disk'
     return damage
   }
 }

@@ -79,9 +79,7 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection): read
   for (const { file, text, foreign, parsed, protocols = [] } of files) {
     const ambiguousLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (ambiguousLine !== null)
-      problems.push(
-        `${file}:${ambiguousLine}: this line has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`,
-      )
+      problems.push(`${file}:${ambiguousLine}: this line has characters that are not valid UTF-8: ${SAVE_AS_UTF8}`)
     else if (parsed.ok) sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }) })
     else problems.push(...parsed.problems.map(describeLabProblem))
   }
@@ -108,7 +106,7 @@ interface LabFile extends TextFile {
 function readLabFilesAt(named: string, { stdin, note }: LabSelection): readonly LabFile[] {
   if (named === '-') return [{ file: '-', text: stdin ?? '', foreign: false }]
   // An empty path usually comes from an unset shell variable, and would otherwise select every bundled lab.
-  if (named === '') throw new UsageError('a path is empty; which lab?')
+  if (named === '') throw new UsageError('a path is empty; name a lab file or folder')
   const path = resolveLabPath(named)
   try {
     if (!statSync(path).isDirectory()) return labFileAt(path, 'refuse')

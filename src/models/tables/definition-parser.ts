@@ -47,9 +47,9 @@ function refuse(why: string): never {
 export function parseTableDefinitions(text: string): readonly TableDefinition[] | string {
   try {
     const tables = split(tokenize(text), ';').flatMap((tokens) => (tokens.length === 0 ? [] : [parseTable(tokens, text)]))
-    if (tables.length > MAX_TABLES) refuse(`${tables.length} tables are too many; ${MAX_TABLES} are possible`)
+    if (tables.length > MAX_TABLES) refuse(`${tables.length} tables are too many; the limit is ${MAX_TABLES}`)
     const duplicate = tables.find(({ name }, i) => tables.findIndex((table) => table.name === name) < i)
-    return duplicate === undefined ? tables : `${duplicate.name} is there twice`
+    return duplicate === undefined ? tables : `${duplicate.name} is defined twice`
   } catch (error) {
     if (error instanceof DefinitionError) return error.message
     throw error
@@ -80,7 +80,7 @@ function unquoted(text: string): string {
   try {
     return String(JSON.parse(text))
   } catch {
-    return refuse(`${text} is no text: a \\ in quotes stands before a quote or another \\`)
+    return refuse(`${text} is not a valid string: a \\ in quotes must come before a quote or another \\`)
   }
 }
 
@@ -99,7 +99,7 @@ function parseTable(tokens: readonly Token[], source: string): TableDefinition {
   if (first === undefined || first.punctuation !== null || colon?.punctuation !== ':')
     refuse(`a table begins with its name and a colon, like ${EXAMPLE}`)
   const name = first.text
-  if (!TABLE_NAME.test(name)) refuse(`a table has a name in small letters, like orders, not ${formatFieldValue(name)}`)
+  if (!TABLE_NAME.test(name)) refuse(`a table name must be in lower case, like orders, not ${formatFieldValue(name)}`)
   try {
     const columns = parseColumns(fields)
     const [key, fragmentation] = parseClauses(clauses, columns)
@@ -117,17 +117,17 @@ function parseColumns(tokens: readonly Token[]): readonly TableColumn[] {
     const name = expectWord(tokens, at, 'a column')
     let kind: string = 'text'
     if (tokens[at + 1]?.punctuation === '=') {
-      kind = expectWord(tokens, at + 2, `${name}= and then what it is`)
+      kind = expectWord(tokens, at + 2, `${name}= followed by a type`)
       at += 2
     }
     if (!COLUMN_NAME.test(name)) refuse(`a column has a name like city or user_id, not ${formatFieldValue(name)}`)
     if (RESERVED_COLUMN_NAMES.includes(name)) refuse(`a column cannot be called ${name}, since commands have an option of that name`)
-    if (columns.some((column) => column.name === name)) refuse(`the column ${name} is there twice`)
+    if (columns.some((column) => column.name === name)) refuse(`the column ${name} is defined twice`)
     if (!isKind(kind)) refuse(`${name} is ${Object.keys(COLUMN_TYPES).join(', ')}, not ${formatFieldValue(kind)}`)
     columns.push({ name, kind })
   }
   if (columns.length < 2) refuse('a table has two columns or more')
-  if (columns.length > MAX_COLUMNS) refuse(`${columns.length} columns are too many; ${MAX_COLUMNS} are possible`)
+  if (columns.length > MAX_COLUMNS) refuse(`${columns.length} columns are too many; the limit is ${MAX_COLUMNS}`)
   return columns
 }
 
@@ -137,8 +137,7 @@ function isKind(kind: string): kind is TableColumn['kind'] {
 
 function expectWord(tokens: readonly Token[], at: number, wanted: string): string {
   const token = tokens[at]
-  if (token === undefined || token.punctuation !== null)
-    refuse(`here should be ${wanted}${token === undefined ? '' : `, not ${token.text}`}`)
+  if (token === undefined || token.punctuation !== null) refuse(`expected ${wanted}${token === undefined ? '' : `, not ${token.text}`}`)
   return token.text
 }
 
@@ -150,8 +149,8 @@ function parseClauses(
   const byKeyword = new Map<string, readonly Token[]>()
   for (const [word, ...rest] of clauses) {
     const name = word?.punctuation === null && !word.isQuoted ? word.text : ''
-    if (!['key', 'rows', 'columns'].includes(name)) refuse(`after a comma comes key, rows or columns, not ${word?.text ?? 'nothing'}`)
-    if (byKeyword.has(name)) refuse(`${name} is there twice`)
+    if (!['key', 'rows', 'columns'].includes(name)) refuse(`after a comma, expected key, rows or columns, not ${word?.text ?? 'nothing'}`)
+    if (byKeyword.has(name)) refuse(`${name} is defined twice`)
     byKeyword.set(name, rest)
   }
   const [first] = columns
@@ -159,7 +158,7 @@ function parseClauses(
   const key = named === undefined ? [first?.name ?? ''] : parseColumnNames(named, columns, 'the key')
   const [rows, sets] = [byKeyword.get('rows'), byKeyword.get('columns')]
   if ((rows === undefined) === (sets === undefined))
-    refuse('say how it is cut: either rows with a column and its values, or columns, like rows region: Europe | Asia')
+    refuse('missing fragmentation: give either rows with a column and its values, or columns, like rows region: Europe | Asia')
   const fragmentation =
     rows === undefined ? parseVerticalFragmentation(sets ?? [], columns, key) : parseHorizontalFragmentation(rows, columns)
   return [key, fragmentation]
@@ -178,12 +177,12 @@ function parseColumnNames(tokens: readonly Token[], columns: readonly TableColum
 /** Parses `columns city | maker built`. A bare `columns` puts each column in its own fragment. */
 function parseVerticalFragmentation(tokens: readonly Token[], columns: readonly TableColumn[], key: readonly string[]): Fragmentation {
   const others = columns.map(({ name }) => name).filter((name) => !key.includes(name))
-  if (others.length === 0) refuse('all columns belong to the key, so there are none to cut')
+  if (others.length === 0) refuse('all columns belong to the key, so there are none to split')
   if (tokens.length === 0) return { by: 'columns', sets: others.map((name) => [name]) }
   const sets = split(tokens, '|').map((piece) => parseColumnNames(piece, columns, 'a fragment'))
   const all = sets.flat()
   const inKey = all.find((name) => key.includes(name))
-  if (inKey !== undefined) refuse(`${inKey} belongs to the key, which stands in every fragment; leave it out`)
+  if (inKey !== undefined) refuse(`${inKey} belongs to the key, which is in every fragment; leave it out`)
   const duplicate = all.find((name, at) => all.indexOf(name) < at)
   if (duplicate !== undefined) refuse(`${duplicate} is in two fragments`)
   const missing = others.find((name) => !all.includes(name))
@@ -207,14 +206,14 @@ function parseHorizontalFragmentation(tokens: readonly Token[], columns: readonl
 }
 
 function parseRowFragment(tokens: readonly Token[], column: TableColumn): RowFragmentSpec {
-  if (tokens.length === 0) refuse(`a fragment needs a value of ${column.name}; null has a place of its own already`)
+  if (tokens.length === 0) refuse(`a fragment needs a value of ${column.name}; null is placed automatically`)
   const ranges = tokens.map((token) => parseRange(token, column))
   return { name: ranges.map(formatRange).join(' '), ranges }
 }
 
 function parseRange({ punctuation, text, isQuoted }: Token, column: TableColumn): ValueRange {
-  if (punctuation !== null) refuse(`here should be a value of ${column.name}, not ${punctuation}`)
-  if (text === 'null' && !isQuoted) refuse(`null has a place of its own already; leave it out`)
+  if (punctuation !== null) refuse(`expected a value of ${column.name}, not ${punctuation}`)
+  if (text === 'null' && !isQuoted) refuse(`null is placed automatically; leave it out`)
   const at = isQuoted ? -1 : text.indexOf('..')
   const range = at === -1 ? { from: text, to: text } : { from: text.slice(0, at) || null, to: text.slice(at + 2) || null }
   for (const end of [range.from, range.to]) {
@@ -223,7 +222,7 @@ function parseRange({ punctuation, text, isQuoted }: Token, column: TableColumn)
     if (why !== null) refuse(why)
   }
   // Reject an empty range (lower bound above upper bound), detected by the fact that it does not overlap itself.
-  if (!rangesOverlap(range, range)) refuse(`${text} holds nothing: the lower end comes first`)
+  if (!rangesOverlap(range, range)) refuse(`${text} is an empty range: put the lower bound first`)
   return range
 }
 

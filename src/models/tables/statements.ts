@@ -13,7 +13,7 @@ export function parseInsertRow(table: FragmentedTable, text: string): TableRow |
   const duplicate = fields.find(({ name }, i) => name !== null && fields.findIndex((field) => field.name === name) < i)
   if (duplicate !== undefined) return `${duplicate.name} is given twice`
   if (values.length === 0) return new Map(names.map((name) => [name, fields.find((field) => field.name === name)?.value ?? null]))
-  if (values.length < fields.length) return 'either every value has the name of its column before it, or none has'
+  if (values.length < fields.length) return 'give a column name for every value, or for none'
   if (values.length !== names.length) {
     return `${table.name} has ${names.length} columns, ${names.join(' ')}, and here ${values.length === 1 ? 'is 1 value' : `are ${values.length} values`}; null is a value too`
   }
@@ -29,7 +29,7 @@ export function parseRowUpdate(table: FragmentedTable, text: string): RowUpdate 
   const fields = parseNormalizedFields(text)
   const [values, rest] = [fields.slice(0, table.key.length), fields.slice(table.key.length)]
   const key = values.flatMap(({ name, value }) => (name !== null || value === null || value === '' ? [] : [value]))
-  if (key.length < table.key.length) return `which row? update ${table.name} ${exampleKey(table)} column=value`
+  if (key.length < table.key.length) return `missing row key; usage: update ${table.name} ${exampleKey(table)} column=value`
   const changes = new Map<string, string | null>()
   for (const { name, value } of rest) {
     if (name === null) return `update takes column=value, not ${value}`
@@ -39,7 +39,9 @@ export function parseRowUpdate(table: FragmentedTable, text: string): RowUpdate 
     changes.set(name, value)
   }
   const typed = key.map(formatFieldValue).join(' ')
-  return changes.size === 0 ? `what changes? update ${table.name} ${typed} column=value` : { key: encodePrimaryKey(key), changes }
+  return changes.size === 0
+    ? `missing new value; usage: update ${table.name} ${typed} column=value`
+    : { key: encodePrimaryKey(key), changes }
 }
 
 function exampleKey({ key, columns }: FragmentedTable): string {

@@ -19,7 +19,7 @@ import { buildTable, type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } f
  */
 export const tables: ModeStore = {
   name: 'tables',
-  help: 'the fragments of each table, put together, are what was written: no row is lost, doubled, half there or mixed',
+  help: 'the fragments of each table, put together, are what was written: no row is lost, duplicated, partial or mixed',
   operations: TABLE_OPERATIONS,
   readAllOperation: 'table',
   notFoundCode: 'no-table',
@@ -46,7 +46,7 @@ function checkTableHistory(history: readonly RecordedOperation[]): StoreVerdict 
   const name = last?.key ?? history[0]?.key ?? ''
   const table = facts === undefined ? null : tableFromFacts(name, facts)
   if (last === undefined || facts === undefined || table === null) {
-    return { verdict: 'unknown', why: `${name}: nobody could look at all of its fragments`, witness: [] }
+    return { verdict: 'unknown', why: `${name}: not all of its fragments could be read`, witness: [] }
   }
   const written = writeHistoriesByRow(table, operations)
   const fragments = table.fragments.map((_, i) => rowsFromFact(facts[`rows${i}`]))
@@ -60,7 +60,7 @@ function checkTableHistory(history: readonly RecordedOperation[]): StoreVerdict 
   const hasLaterWrite = operations.some(({ f, begin, end, outcome }) => {
     return (f === 'insert' || f === 'update') && outcome !== 'fail' && (begin > last.begin || (outcome === 'ok' && end > last.begin))
   })
-  if (hasLaterWrite) return { verdict: 'unknown', why: `${name}: it was written after the last look at its fragments`, witness: [] }
+  if (hasLaterWrite) return { verdict: 'unknown', why: `${name}: it was written after the last read of its fragments`, witness: [] }
   return {
     verdict: 'valid',
     why: `${name}: ${plural(rows.length, 'row')}, each whole, in its place, and as it was written`,
@@ -124,7 +124,7 @@ function checkContents(
     const columns = columnNames(table)
     const wrong = columns.find((column) => isImpossibleValue(row, column, found, finalScan))
     if (wrong !== undefined) return violation(`has ${wrong} ${formatCell(found, wrong)}, which is not what was written last`)
-    return violation(`is ${formatTableRow(found, columns)}, a mix of different writes that no order of them leaves`)
+    return violation(`is ${formatTableRow(found, columns)}, a mix of different writes that no serial order explains`)
   }
   return null
 }

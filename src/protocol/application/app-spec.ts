@@ -56,7 +56,7 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
   textSetting('app-setup', 'a command that runs once before it starts, such as a migration'),
   textSetting('app-needs', 'a file or folder, such as node_modules/pg, without which its lab is skipped'),
   textSetting('app-install', 'the command to suggest if that is missing, such as "npm ci"'),
-  textSetting('app-env', 'its further variables: "POOL=5 MODE=test", or a JSON object'),
+  textSetting('app-env', 'its environment variables: "POOL=5 MODE=test", or a JSON object'),
   textSetting('app-ready', 'when it has started: port (PORT accepts), a path such as /health, or none', 'port'),
   { name: 'app-within', kind: 'duration', max: MAX_APP_START_MS, defaultValue: '30s', live: false, help: 'how long its start may take' },
   textSetting('app-write', 'its request that writes, such as "POST /orders/{id}"'),

@@ -71,7 +71,7 @@ function requestOf({ request, body = null, headers = {}, success }: Fields, exam
   const method = word.toUpperCase()
   if (!METHODS.includes(method))
     throw new RequestError(
-      `takes a method and a path without a host, blanks or accents, such as ${example}, not ${JSON.stringify(request)}`,
+      `takes a method and a path without a host, spaces or accents, such as ${example}, not ${JSON.stringify(request)}`,
     )
   if (body !== null && typeof body !== 'string') throw new RequestError(`takes its body as a text. Put JSON in quotes: '{"id": "{id}"}'`)
   if (!areHeaders(headers)) throw new RequestError('takes headers such as { content-type: application/json }, in ASCII')

@@ -92,7 +92,7 @@ it('a handout parses as a lab: the key without ticks, explanations or todo comma
 })
 
 it('an answer key is rejected if it has an unanswered question, no todo, or a todo without a check', () => {
-  expect(() => keyOf(keyText(who() + TODO))).toThrow(/key\.md:9: no choice is right/)
+  expect(() => keyOf(keyText(who() + TODO))).toThrow(/key\.md:9: no choice is marked as correct/)
   expect(() => keyOf(keyText(who('two') + fence('lab', '> status')))).toThrow(/key\.md has no block lab todo NAME/)
   const unjudged = fence('lab todo back', '> restart n1')
   expect(() => keyOf(keyText(TODO + unjudged))).toThrow(/key\.md:16: no block lab check back judges this todo/)

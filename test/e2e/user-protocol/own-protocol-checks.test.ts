@@ -30,7 +30,7 @@ test('subjects, guarantees, the summary and the view follow a cluster through fa
     await vi.waitFor(() => expect(lab.run.sceneTracker.scene.drawn).toContain('n1 down log,<b>'), 20_000)
     await must(lab, 'restart n1', 'heal')
     await vi.waitFor(() => expect(lab.run.health.observed).toMatchObject({ state: 'degraded', why: 'a file lacks a replica' }), 20_000)
-    expect(await lab.check('durable')).toMatchObject({ verdict: 'invalid', why: expect.stringContaining('lacks a replica; still so') })
+    expect(await lab.check('durable')).toMatchObject({ verdict: 'invalid', why: expect.stringContaining('lacks a replica; unchanged') })
 
     await must(lab, 'store <b> timeout=10s', 'expect copies("<b>") = 3 within 10s', 'expect durable')
     expect((await lab.check('traced')).why).toBe('wrote n1.1 7,crashed n1.1 ,wrote n1.2 7')

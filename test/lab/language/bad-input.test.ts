@@ -37,14 +37,14 @@ describe('bad input', () => {
     ['chaos start faults=kill,kill', 'column 25: faults= names kill twice'],
     ['chaos stop every=2s', 'column 7: chaos stop takes no options'],
     ['load start mix=put', 'column 16: mix= takes weights like put:40,get:50, not "put"'],
-    ['load start mix=put:0', 'column 16: mix= needs a weight over 0'],
+    ['load start mix=put:0', 'column 16: mix= needs a weight greater than 0'],
     ['load start clients=65', 'column 20: clients= is at most 64, not 65'],
     // Nodes and sets.
     ['kill', 'column 5: a node or a set of nodes is missing here, for example n1 or leader'],
     ['kill n9', 'column 6: unknown node n9; the nodes are n1 … n5'],
     ['kill n0', 'column 6: unknown node or set "n0"'],
     ['kill leadr', 'column 6: unknown node or set "leadr". Did you mean leader?'],
-    ['kill c1', 'column 6: c1 is a client; nodes are meant here'],
+    ['kill c1', 'column 6: c1 is a client; expected a node'],
     ['kill "n1"', 'column 6: a quoted word is never a set: write n1 without quotes'],
     ['kill rest', 'column 6: rest means the nodes that other groups leave out; there are no groups here'],
     ['kill random(0)', 'column 13: random(N) takes a number from 1, not "0"'],
@@ -62,12 +62,12 @@ describe('bad input', () => {
     ['cut n1 | n1', 'column 10: n1 is in two groups'],
     [
       'link n1 | n2',
-      'column 13: how? Say one or more of delay= jitter= shape= loss= dup= reorder= corrupt= rate=. Did you mean link n1 | n2 delay=50ms?',
+      'column 13: missing link fault; give one or more of delay= jitter= shape= loss= dup= reorder= corrupt= rate=. Did you mean link n1 | n2 delay=50ms?',
     ],
     // Clock and disk.
-    ['clock n1', 'column 9: a jump of the clock is missing: clock S +60s, or clock S drift=1%, or clock S ok'],
+    ['clock n1', 'column 9: a clock offset is missing: clock S +60s, or clock S drift=1%, or clock S ok'],
     ['clock n1 60s', 'column 10: unknown node or set "60s"'],
-    ['clock n1 +60', 'column 10: "+60" is no jump of a clock; write +60s or -250ms'],
+    ['clock n1 +60', 'column 10: "+60" is not a clock offset; write +60s or -250ms'],
     ['disk n2 slow', 'column 9: disk has no fault "slow"; type: disk n2 slow=200ms'],
     ['disk n2 torn', 'column 9: disk has no fault "torn"; type: powercut n2 torn'],
     ['disk n2 n3 wipe', 'column 12: disk has no fault "wipe"; type: wipe n2 n3'],
@@ -78,56 +78,53 @@ describe('bad input', () => {
     ],
     // Values.
     ['put city', 'column 9: a value is missing: put K V'],
-    ['put city New York', 'column 14: "York" is one word too many: put K V; a value with blanks needs quotes: "New York"'],
+    ['put city New York', 'column 14: "York" is one word too many: put K V; a value with spaces needs quotes: "New York"'],
     ['put x a|b', 'column 8: unexpected |; a text that holds it needs quotes'],
-    ['put x none', 'column 7: none is absence; to store the word put it in quotes, "none". Did you mean del K?'],
+    ['put x none', 'column 7: none means no value; to store the word put it in quotes, "none". Did you mean del K?'],
     ['put "" 1', 'column 5: a key may not be empty'],
     ['put "\\u0001probe" 1', 'column 5: a key may not hold control characters'],
     ['put x $old', 'column 7: $old is a variable, not a value; as a text: "$old"'],
-    ['add x two', 'column 7: "two" is no decimal number of at most six places'],
-    ['add x 1.1234567', 'column 7: "1.1234567" is no decimal number of at most six places'],
+    ['add x two', 'column 7: "two" is not a decimal number of at most six places'],
+    ['add x 1.1234567', 'column 7: "1.1234567" is not a decimal number of at most six places'],
     ['put x "abc', 'column 7: this quote is never closed'],
     // Time.
     ['wait', 'column 5: a duration is missing: wait T'],
-    ['wait 3', 'column 6: "3" is no duration; write 250ms, 3s or 2m'],
+    ['wait 3', 'column 6: "3" is not a duration; write 250ms, 3s or 2m'],
     ['wait 25h', 'column 6: "25h" is too long; the limit is 24h'],
     ['clock n1 +2000m', 'column 10: "+2000m" is too long; the limit is 24h'],
     ['sleep n1 for=25h', 'column 14: "25h" is too long; the limit is 24h'],
-    ['wait 3d', 'column 6: "3d" is no duration; write 250ms, 3s or 2m'],
-    ['at kill n1', 'column 4: here stands a duration: 250ms, 3s or 2m'],
+    ['wait 3d', 'column 6: "3d" is not a duration; write 250ms, 3s or 2m'],
+    ['at kill n1', 'column 4: expected a duration: 250ms, 3s or 2m'],
     ['at 3s', 'column 6: a command is missing: at T CMD'],
     ['at 3s quit', 'column 7: at cannot run quit'],
     ['at 3s kil n1', 'column 7: unknown command kil. Did you mean kill?'],
     ['at 3s kill n9', 'column 12: unknown node n9; the nodes are n1 … n5'],
     ['every 2s wait 1s', 'column 10: every cannot run wait'],
-    [
-      'after 2s expect healthy',
-      'column 10: after cannot run expect, since nobody waits for the verdict; always, at, or & behind the line can',
-    ],
-    ['at 1s every 2s check', 'column 16: every cannot run check, since nobody waits for the verdict; always, at, or & behind the line can'],
+    ['after 2s expect healthy', 'column 10: after cannot run expect, since its verdict would be ignored; use always, at, or a trailing &'],
+    ['at 1s every 2s check', 'column 16: every cannot run check, since its verdict would be ignored; use always, at, or a trailing &'],
     ['after 2s at 3s heal', 'column 10: after cannot run at'],
     ['at 1s every 2s after 3s heal', 'column 16: every cannot run after'],
     ['every 2s heal times=many', 'column 21: times= is a number from 1 to 10000, not "many"'],
-    ['every 0s heal', 'column 6: every needs a time over 0'],
-    ['await n1', 'column 7: "n1" is no client; clients are c0, c1 …'],
+    ['every 0s heal', 'column 6: every needs an interval greater than 0'],
+    ['await n1', 'column 7: "n1" is not a client; clients are c0, c1 …'],
     // Settings.
     ['set elction=1-2', 'column 5: unknown setting elction. Did you mean election?'],
     ['set election=600-300', 'column 14: election takes two durations, low first, like 300-600 or 300ms-600ms, not "600-300"'],
     ['set pre-vote=maybe', 'column 14: pre-vote is on or off, not "maybe"'],
     ['set sync=never', 'column 5: sync cannot change while the cluster runs. Did you mean reset sync=never?'],
     ['set city Oslo', 'column 5: set changes settings, set NAME=VALUE; put stores values. Did you mean put city Oslo?'],
-    ['set', 'column 4: which setting? set NAME=VALUE; help settings lists them'],
+    ['set', 'column 4: missing setting: set NAME=VALUE; help settings lists them'],
     ['reset preset=papr', 'column 14: preset is default, paper or fast, not "papr". Did you mean paper?'],
     ['reset nodes=0', 'column 13: nodes is at least 1, not 0'],
     ['reset nodes=999', 'column 13: nodes is at most 128, not 999'],
-    ['reset mode=raff', `column 12: unknown mode raff; there is ${joinWithOr(MODE_NAMES)}. Did you mean raft?`],
+    ['reset mode=raff', `column 12: unknown mode raff; available: ${joinWithOr(MODE_NAMES)}. Did you mean raft?`],
     ['reset mode=sharding', 'column 12: sharding is called sharded here: write mode=sharded'],
     // Checks and names.
-    ['check linear', 'column 7: unknown check linear; there is nothing-lost, linearizable, locks or queue. Did you mean linearizable?'],
+    ['check linear', 'column 7: unknown check linear; available: nothing-lost, linearizable, locks or queue. Did you mean linearizable?'],
     ['check converged', 'column 7: converged belongs to dynamo; for a new cluster with it, type: reset mode=dynamo'],
     ['let = leader', 'column 5: a name is missing here: letters, digits, - and _, without $. Did you mean let NAME = leader?'],
     ['let x', 'column 6: let x = …: "=" is missing'],
-    ['let x = healthy', 'column 9: healthy is no fact with a value; let takes a set of nodes or a fact like term or commit(leader)'],
+    ['let x = healthy', 'column 9: healthy is not a fact with a value; let takes a set of nodes or a fact like term or commit(leader)'],
   ])('%s', (line, message) => {
     expect(refused(line)).toBe(message)
   })
@@ -156,9 +153,9 @@ describe('bad input', () => {
   })
 
   it('a lone surrogate in a key or value is rejected', () => {
-    expect(refused('put x a\ud83d')).toBe('column 7: half a character (a lone surrogate) cannot stand in a value')
+    expect(refused('put x a\ud83d')).toBe('column 7: half a character (a lone surrogate) is not allowed in a value')
     expect(refused('append x "\ude00b"')).toMatch(/half a character/)
-    expect(refused('get \ud83d')).toBe('column 5: half a character (a lone surrogate) cannot stand in a key')
+    expect(refused('get \ud83d')).toBe('column 5: half a character (a lone surrogate) is not allowed in a key')
     expect(parsed('put x \u{1f600}')).toMatchObject({ value: '\u{1f600}' })
   })
 

@@ -139,9 +139,9 @@ describe('parsing a command line', () => {
 
   it('accepts a key of up to 256 bytes and a value of up to 64 kB', () => {
     expect(parsed(`put ${'ø'.repeat(128)} ${'v'.repeat(65_536)}`)).toMatchObject({ name: 'put' })
-    expect(refused(`put ${'ø'.repeat(129)} v`)).toBe('column 5: the key has 258 bytes; 256 are the most')
-    expect(refused(`put k ${'v'.repeat(65_537)}`)).toBe('column 7: the value has 65537 bytes; 64 kB (65536) are the most')
-    expect(refused(`put k ${'v'.repeat(500_000)}`)).toBe('column 1: the line has 500006 characters; 450000 are the most')
+    expect(refused(`put ${'ø'.repeat(129)} v`)).toBe('column 5: the key has 258 bytes; the limit is 256')
+    expect(refused(`put k ${'v'.repeat(65_537)}`)).toBe('column 7: the value has 65537 bytes; the limit is 64 kB (65536)')
+    expect(refused(`put k ${'v'.repeat(500_000)}`)).toBe('column 1: the line has 500006 characters; the limit is 450000')
   })
 })
 

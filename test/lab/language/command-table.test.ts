@@ -54,7 +54,7 @@ describe('the table of commands', () => {
       'column 1: mul belongs to raft: clients of dynamo know put get del append resolve join leave remove; for a new cluster with it, type: reset mode=raft',
     )
     expect(refused('lock printer', inDynamo)).toBe('column 1: lock belongs to raft; for a new cluster with it, type: reset mode=raft')
-    expect(refused('mul x 2', { mode: dynamo })).toBe('column 1: mul is no command of dynamo')
+    expect(refused('mul x 2', { mode: dynamo })).toBe('column 1: mul is not a command of dynamo')
     expect(refused('resolve cart union')).toBe(
       'column 1: resolve belongs to dynamo: clients of raft know get put del cas add mul append lock renew unlock holder push take done queue join promote leave remove transfer; for a new cluster with it, type: reset mode=dynamo',
     )

@@ -37,8 +37,8 @@ describe('groups and roles are sets', () => {
   it('a role with several processes resolves to the active one, and its plural to all', () => {
     const three = { helpers: ['v0', 'v1', 'v2'] }
     expect(meant(sharded, 'controller', { ...three, isStandby: (id) => id !== 'v1' })).toBe('v1')
-    expect(meant(sharded, 'controller', { ...three, isStandby: () => true })).toBe('no controller is at work now; name one of v0 v1 v2')
-    expect(meant(jobs, 'balancer', { helpers: ['b0', 'b1'] })).toBe('2 balancers are at work; name one of b0 b1')
+    expect(meant(sharded, 'controller', { ...three, isStandby: () => true })).toBe('no controller is active now; name one of v0 v1 v2')
+    expect(meant(jobs, 'balancer', { helpers: ['b0', 'b1'] })).toBe('2 balancers are active; name one of b0 b1')
     expect(meant(sharded, 'controllers', three)).toBe('v0 v1 v2')
   })
 

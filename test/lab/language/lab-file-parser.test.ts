@@ -190,10 +190,10 @@ describe('lab file errors are reported with their line numbers', () => {
       'a.md:4: limit takes a duration like 60s or 2m, not "soon"',
       'a.md:5: heartbeat takes a duration like 250ms or 3s, not "fast"',
       'a.md:9: unknown command kil (column 3). Did you mean kill?',
-      'a.md:10: a command line begins with "> ", a blank after the sign',
+      'a.md:10: a command line begins with "> ", including the space',
       'a.md:11: unknown node n9; the nodes are n1 … n5 (column 8)',
       'a.md:12: timeout= takes a duration like 250ms or 3s, not "1" (column 17)',
-      'a.md:14: after lab stands a mode, todo NAME or check NAME, not todoo. Did you mean todo?',
+      'a.md:14: after lab, expected a mode, todo NAME or check NAME, not todoo. Did you mean todo?',
     ])
   })
 
@@ -202,8 +202,8 @@ describe('lab file errors are reported with their line numbers', () => {
     ['', ['a.md:1: a lab begins with front matter: a line ---, lines like mode: raft, a line ---']],
     ['---\nmode: raft\n', ['a.md:1: the front matter is never closed with a line ---']],
     [front('title: x'), ['a.md:2: front matter needs a mode, for example mode: raft']],
-    [front('just text'), ['a.md:2: front matter holds lines like mode: raft']],
-    [front('mode: rfat'), [`a.md:2: unknown mode rfat; there is ${joinWithOr(MODE_NAMES)}. Did you mean raft?`]],
+    [front('just text'), ['a.md:2: front matter must have lines like mode: raft']],
+    [front('mode: rfat'), [`a.md:2: unknown mode rfat; available: ${joinWithOr(MODE_NAMES)}. Did you mean raft?`]],
     [front('mode: sharding'), ['a.md:2: sharding is called sharded here: write mode=sharded']],
     [front('mode: [raft, raft]') + block('> mark'), ['a.md:2: mode raft is named twice']],
     [front('mode: raft', 'nodes: [1, 2]') + block('> mark'), ['a.md:3: nodes takes one value']],
@@ -225,7 +225,7 @@ describe('lab file errors are reported with their line numbers', () => {
     [`${front('mode: raft')}${block('> mark')}${block('> mark').replace('lab', 'Lab')}`, ['a.md:7: a block is called lab, not Lab']],
     [front('mode: raft') + block(), ['a.md:4: this lab block holds no command; commands begin with "> "']],
     [front('mode: raft') + block('ok', '> mark'), ['a.md:5: this line is neither a command ("> …") nor the answer to one']],
-    [front('mode: raft') + block('> # only a comment', 'ok'), ['a.md:5: an answer stands below a comment; a command begins with "> "']],
+    [front('mode: raft') + block('> # only a comment', 'ok'), ['a.md:5: an answer cannot follow a comment; a command begins with "> "']],
     [
       `${front('mode: raft')}\`\`\`lab dynamo\n> ring\n\`\`\`\n${block('> mark')}`,
       ["a.md:4: this block is for dynamo, which is not among the lab's modes (raft)"],
@@ -248,7 +248,7 @@ describe('lab file errors are reported with their line numbers', () => {
     expect(problems(predict('Who?', '- [ ] a', '- [x] b', 'because: so', 'it is'))).toEqual([])
     expect(problems(predict('- [ ] a', '- [ ] b', 'because: so'))).toEqual([
       'a.md:4: a prediction begins with a question',
-      'a.md:4: no choice is right: mark it - [x]',
+      'a.md:4: no choice is marked as correct; mark one with - [x]',
     ])
     expect(problems(predict('Who?', '- [x] a'))).toEqual([
       'a.md:4: a prediction needs two choices or more, lines like - [ ] the second',
@@ -348,7 +348,7 @@ describe('block placement', () => {
       'a.md:7: this comment is never closed with -->, so the rest of the file is part of it',
     ])
     expect(problems(`${front('mode: raft')}${ok}Now write.\n      \`\`\`lab\n      > put b 1\n      \`\`\`\n`)).toEqual([
-      'a.md:8: this block stands too far in, so it is read as a part of the text above it; put an empty line before it and begin it at the margin',
+      'a.md:8: this block is indented too far, so it is read as a part of the text above it; put an empty line before it and begin it at the margin',
     ])
   })
 })
@@ -383,8 +383,8 @@ describe('hand-written front matter', () => {
 
   it.each([
     ['---\nmode: raft\nnodes: five\n---', 'a.md:3: nodes takes a whole number, not "five"'],
-    ['---\nmode: raft\nnodes 5\n---', 'a.md:3: front matter: this cannot be read: a line reads like nodes: 5'],
-    ['# My lab\n\n---\nmode: raft\n---', 'a.md:3: front matter stands at the very top of the file; move what is above it below it'],
+    ['---\nmode: raft\nnodes 5\n---', 'a.md:3: front matter: this cannot be read: expected a line like nodes: 5'],
+    ['# My lab\n\n---\nmode: raft\n---', 'a.md:3: front matter must be at the very top of the file; move what is above it below it'],
     ['<!-- x -->\n---\nmode: raft\n', 'a.md:2: the front matter is never closed with a line ---'],
   ])('%j is reported with its line number', (text, message) => {
     expect(problems(`${text}\n${rest}`)[0]).toContain(message)
@@ -427,6 +427,6 @@ it('a comment describes the command below it; one with "you:" leaves that comman
     { says: 'Kill the leader.', yours: true },
   ])
   expect(problems(front('mode: raft') + block('> get a', '> # you: Kill the leader.'))).toEqual([
-    'a.md:6: a task for the student stands above its command, and there is none below this one',
+    'a.md:6: a task for the student must be above its command, and there is none below this one',
   ])
 })

@@ -122,7 +122,7 @@ describe('groups', () => {
       ],
     })
     expect(resolveGroups(groups, cluster(), true)).toEqual({ ok: false, why: 'there is no client yet' })
-    expect(() => parsed('kill clients')).toThrow('clients are no nodes')
+    expect(() => parsed('kill clients')).toThrow('clients are not nodes')
   })
 
   it.each([
@@ -162,7 +162,7 @@ describe('groups', () => {
       why: 'n4, n5 are in no group; end with | rest',
     })
     expect(resolveGroups(groupsOf('leader | n2 n3'), cluster(), false)).toMatchObject({ ok: true })
-    expect(resolveGroups(groupsOf('all | rest'), cluster(), true)).toEqual({ ok: false, why: 'no node is left for rest' })
+    expect(resolveGroups(groupsOf('all | rest'), cluster(), true)).toEqual({ ok: false, why: 'rest selects no node' })
   })
 })
 

@@ -68,7 +68,7 @@ describe('role names of another mode are rejected with the right ones', () => {
     ['expect term = 3', 'column 8: primary mode has no term; try epoch'],
     ['let old = leader', 'column 11: primary mode has no leader; try primary'],
     ['let old =', 'column 10: let takes a set of nodes or a fact. Did you mean let NAME = primary?'],
-    ['let x = healthy', 'column 9: healthy is no fact with a value; let takes a set of nodes or a fact like epoch or written(primary)'],
+    ['let x = healthy', 'column 9: healthy is not a fact with a value; let takes a set of nodes or a fact like epoch or written(primary)'],
     ['expect primary', 'column 15: primary needs a comparison. Did you mean expect primary != none?'],
     ['kill b0', 'column 6: b0 belongs to dynamo'],
   ])('%s: %s', (line, message) => {
@@ -102,7 +102,7 @@ describe('help and completion', () => {
 
   it("the examples of the common commands use the mode's terms, and all parse", () => {
     expect(lines('kill')).toContain('\n  kill primary\n')
-    expect(lines('status')).toContain('how well the cluster works, and the faults in force')
+    expect(lines('status')).toContain('cluster health and active faults')
     const all = commandsOf(primary).map(({ name }) => lines(name))
     expect(all.filter((text) => / (?:leader|follower|term)\b/.test(text))).toEqual([])
     expect(lines('play')).toContain('play election/first-leader')
@@ -124,7 +124,7 @@ describe('cluster commands', () => {
         'promote S',
         '  this node becomes the primary',
         '  as=       the client that asks: c0, c1 …',
-        '  via=      only this node is asked, also if it names another one that could answer',
+        '  via=      sends the request only to this node, and follows no redirect',
         '  timeout=  how long to try; 3s by default',
         'for example',
         '  promote n2',

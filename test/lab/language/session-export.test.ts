@@ -121,7 +121,7 @@ describe('save', () => {
     expect(result.ok && result.text).toContain('> expect not sessions\n> check sessions\n')
     expect(saveLab(typed, context)).toEqual({
       ok: false,
-      why: expect.stringMatching(/^a line that was typed does not read any more: expect not sessions: column 12: unknown subject sessions/),
+      why: expect.stringMatching(/^an earlier command can no longer be parsed: expect not sessions: column 12: unknown subject sessions/),
     })
   })
 
@@ -130,7 +130,7 @@ describe('save', () => {
     expect(saveLab({ ...session(), mode: 'flurble' }, context)).toEqual({ ok: false, why: 'there is no mode flurble' })
     expect(saveLab(session(entry('kill n9', 0, 1)), context)).toEqual({
       ok: false,
-      why: 'what it would write does not read: saved:11: unknown node n9; the nodes are n1, n2, n3 (column 8)',
+      why: 'the saved lab would not be valid: saved:11: unknown node n9; the nodes are n1, n2, n3 (column 8)',
     })
   })
 })

@@ -64,7 +64,7 @@ describe('resolve', () => {
 
   it('requires a value', () => {
     expect(refused('resolve cart', inDynamo)).toContain('a value is missing')
-    expect(refused('resolve cart none', inDynamo)).toContain('none is absence')
+    expect(refused('resolve cart none', inDynamo)).toContain('none means no value')
   })
 })
 

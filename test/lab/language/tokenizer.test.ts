@@ -49,7 +49,7 @@ describe('tokenizing a line', () => {
   it.each([
     ['put x "abc', 7, 'this quote is never closed'],
     ['put x a"b"', 8, 'a quote inside a word; put the whole word in quotes'],
-    ['put x "a"b', 10, 'leave a blank after the closing quote'],
+    ['put x "a"b', 10, 'expected a space after the closing quote'],
     ['put x \u0007', 7, 'a control character; write it as \\n, \\t or \\u001b inside quotes'],
   ])('%j is rejected at column %i', (line, column, message) => {
     expect(tryParse(() => tokenize(line))).toEqual({ ok: false, error: { column, message } })

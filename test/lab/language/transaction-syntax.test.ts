@@ -39,7 +39,7 @@ test.each([
 test.each([
   ['pay a a 1', sharded, 'two different keys'],
   ['pay a b 0', sharded, 'whole number from 1'],
-  ['pay a b 1.5', sharded, 'no whole number'],
+  ['pay a b 1.5', sharded, 'not a whole number'],
   ['pay a b -5', sharded, 'too small; write a whole number from 1'],
   ['pay a b 99999999999999999999', sharded, 'too large'],
   ['pay alice bob', postgres, 'the amount is missing'],

@@ -60,7 +60,7 @@ test('the node that blocks a leave is reported once; an unawaited leave stops th
   nodes.set('n5', { state: 'live', status: { done: true, waitsFor: [] } })
   await vi.advanceTimersByTimeAsync(1_000)
   expect(retired).toEqual(['n5'])
-  expect(told.at(-1)).toBe('n5 has left: others have all it had, and its process is stopped')
+  expect(told.at(-1)).toBe('n5 has left: its data is handed over, and its process is stopped')
   expect(vi.getTimerCount()).toBe(0)
 })
 

@@ -37,7 +37,7 @@ describe('the incremental verdict', () => {
     expect(await looked(inTurn, { events: 2 }, { events: 4 }, { events: 6 })).toEqual({ name, holds: false, why: 'stale read' })
     expect(answers).toHaveLength(1)
     const breaks: CheckFunction = () => Promise.reject(new Error('no thread'))
-    expect(await looked(breaks, { events: 2 })).toEqual({ name, holds: null, why: 'the checker broke: no thread' })
+    expect(await looked(breaks, { events: 2 })).toEqual({ name, holds: null, why: 'the checker crashed: no thread' })
   })
 
   test('checks only when there are new events, only the complete part of the file, and only up to the size limit', async () => {
@@ -81,7 +81,7 @@ describe('the incremental verdict', () => {
 
   test('if the history grew too long before any prefix was verified, the row has no verdict', async () => {
     const never: CheckFunction = () => Promise.reject(new Error('not asked'))
-    const none = { holds: null, why: 'more than is judged while it runs; check linearizable judges it' }
+    const none = { holds: null, why: 'too large to check while running; check linearizable judges it' }
     expect(await looked(never, { events: 30_000 })).toMatchObject(none)
   })
 

@@ -29,5 +29,5 @@ test("a folder expands to the user's labs, excluding copies in run folders and n
 })
 
 test('an empty path, as from an unset variable, is refused instead of selecting all bundled labs', () => {
-  expect(() => readLabs({ paths: [''], stdin: null, tags: [] })).toThrow('a path is empty; which lab?')
+  expect(() => readLabs({ paths: [''], stdin: null, tags: [] })).toThrow('a path is empty; name a lab file or folder')
 })

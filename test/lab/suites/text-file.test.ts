@@ -60,7 +60,7 @@ it("non-ASCII letters in a command are refused if the file's encoding is uncerta
     'keys.md',
     Buffer.from('---\nmode: raft\n---\n```lab\n> # größer\n> put å one\n> put ä two\n> get å\none\n```\n', 'latin1'),
   )
-  expect(() => readLabs({ paths: [path], stdin: null, tags: [] })).toThrow(/keys\.md:6: this line has letters that are not saved as UTF-8/)
+  expect(() => readLabs({ paths: [path], stdin: null, tags: [] })).toThrow(/keys\.md:6: this line has characters that are not valid UTF-8/)
 })
 
 it('in a folder, a binary file is skipped, but a lab in UTF-32 is refused', () => {

@@ -244,7 +244,7 @@ describe('a segmented WAL', () => {
     )
     expect(read([one, two], end)).toBe(`log is damaged at byte ${third}: the stream ends below the synced length ${end}`)
     expect(read([two], null)).toBe(`log is damaged at byte 0: it begins at byte ${second}, and nothing before was ever dropped`)
-    expect(read([one, one], null)).toBe('log is damaged at byte 0: two segments have this place')
+    expect(read([one, one], null)).toBe('log is damaged at byte 0: two segments have this offset')
   })
 
   it('a torn segment before the last is corruption: only the last batch can be torn', () => {

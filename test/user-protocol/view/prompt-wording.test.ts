@@ -77,7 +77,7 @@ test("the suggested commands are explained by the protocol's own help", () => {
 })
 
 test('the earlier plurals still match', () => {
-  expect(legacyWordingsOf('ok 1 fault made and undone')).toContain('ok 1 faults made and undone')
+  expect(legacyWordingsOf('ok 1 fault injected and undone')).toContain('ok 1 faults made and undone')
   expect(legacyWordingsOf('sums: done, 1 run for 1 task')).toContain('sums: done, 1 runs for 1 tasks')
 })
 

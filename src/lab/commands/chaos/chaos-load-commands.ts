@@ -25,11 +25,11 @@ export async function executeChaos(
     await chaos.stop()
     return chaosStopOutcome(chaos)
   }
-  if (run.chaos !== null) throw new Refusal('chaos is running already; chaos stop ends it')
+  if (run.chaos !== null) throw new Refusal('chaos is already running; chaos stop ends it')
   const options = { faults: change.faults, everyMs: change.everyMs, holdMs: change.holdMs, keep: change.keep }
   const possible = allowedChaosFaults(run.mode).filter((fault) => isFaultPossible(fault, change.keep, run.cluster.ids.length))
   if (!change.faults.some((fault) => possible.includes(fault))) {
-    const spared = change.keep === 'majority' ? ' that keeps its majority; keep=none spares nobody, and' : ';'
+    const spared = change.keep === 'majority' ? ' that keeps its majority; keep=none allows more, and' : ';'
     throw new Refusal(`no such fault in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} can happen`)
   }
   const planner = new ChaosPlanner(options, seededRandom(`${run.options.seed}/chaos/${++run.chaosStarts}`))
@@ -38,7 +38,7 @@ export async function executeChaos(
 }
 
 function chaosStopOutcome({ injected, stuck }: ActiveChaos): CommandOutcome {
-  if (stuck.length === 0) return ok(`${plural(injected, 'fault')} made and undone`)
+  if (stuck.length === 0) return ok(`${plural(injected, 'fault')} injected and undone`)
   return fail('stuck', `${plural(injected, 'fault')} made, ${stuck.length} not undone: ${stuck.join('; ')}`)
 }
 

@@ -29,7 +29,7 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   }
   run.recordFault(faultRecord('clock', ids, `${names} ${command.change.kind}`))
   if (command.change.kind === 'ok')
-    return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'true again'}`)
+    return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as other commands set them' : 'correct again'}`)
   rememberLastTargets(scope, ids)
   recordNodeFault(scope, {
     text: `clock ${names} ${command.change.kind}`,
@@ -111,7 +111,7 @@ function changeDisks(scope: CommandScope, ids: readonly EndpointId[], change: De
     recordNodeFault(scope, { text: `disk ${names} ${change.kind}`, ids, stateOf: (id) => usersDiskFault(scope.run, id), reverse })
   switch (change.kind) {
     case 'ok':
-      return `the disks of ${names} ${scope.author === 'chaos' ? 'are as others left them' : repairText(scope.run, ids)}`
+      return `the disks of ${names} ${scope.author === 'chaos' ? 'are as other commands set them' : repairText(scope.run, ids)}`
     case 'slow':
       return `disk of ${names}: slow; undo: disk ${names} ok`
     case 'full':
@@ -146,7 +146,7 @@ function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {
   const flipped = ids.filter((id) => cluster.fileDamageOf(id) === 'flip').join(' ')
   if (flipped !== '') return `work, but that does not repair the flipped bit in the log of ${flipped}; only wipe ${flipped} does`
   const damaged = ids.filter((id) => cluster.fileDamageOf(id) !== null).join(' ')
-  return damaged === '' ? 'are sound again' : `work, but that does not repair the files of ${damaged}`
+  return damaged === '' ? 'work normally again' : `work, but that does not repair the files of ${damaged}`
 }
 
 /** Damages each node's files, and says how. The caller must hold the nodes' locks, so that none restarts before the damage is recorded. */
@@ -158,7 +158,7 @@ async function damageFiles(scope: CommandScope, ids: readonly EndpointId[], faul
   const text = isOwnLog
     ? await run.cluster
         .flip(ids)
-        .then(() => `flipped one bit in the log of ${names}; it shows at the next restart, and wipe is the only cure`)
+        .then(() => `flipped one bit in the log of ${names}; it shows at the next restart, and only wipe repairs it`)
     : `${(await run.cluster.damageFiles(ids, fault)).join('; ')}; next: restart ${names}`
   for (const id of ids) run.damaged.set(id, `disk ${fault.kind}`)
   recordForUndo(scope, { text: `disk ${names} ${fault.kind}`, whyIrreversible: 'the files are permanently changed' })

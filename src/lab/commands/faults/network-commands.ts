@@ -77,7 +77,7 @@ async function heal(scope: CommandScope): Promise<CommandOutcome> {
   if (author === 'chaos') run.plan.healOwnedBy('chaos')
   else repair(scope, (plan) => plan.heal())
   await run.applyNetwork(faultRecord('heal'))
-  if (author === 'chaos') return ok('its own cuts are mended')
+  if (author === 'chaos') return ok('its own cuts are repaired')
   const left = run.plan.describe()
   return ok(left.length === 0 ? 'all links open' : `no cuts; still in force: ${left.join('; ')}`)
 }
@@ -102,7 +102,7 @@ async function link(scope: CommandScope, change: Extract<NetworkCommand, { name:
   if (change.kind === 'clear') {
     repair(scope, (plan) => plan.clearLinks())
     await run.applyNetwork(faultRecord('link', [], 'clear'))
-    return ok('all links straight')
+    return ok('all link faults cleared')
   }
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
   const fault = faultRecord('link', [...as, ...bs], text)
@@ -112,7 +112,7 @@ async function link(scope: CommandScope, change: Extract<NetworkCommand, { name:
     repair(scope, setRules)
     await run.applyNetwork(fault)
   }
-  return ok(`bent ${text}; undo: link clear`)
+  return ok(`link fault on ${text}; undo: link clear`)
 }
 
 async function resolveLinkEnds(

@@ -24,7 +24,7 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   const cancelledFaults = session.cancelScheduledFaults()
   const stoppedSources = [
     ...(session.stopRepeating() > 0 ? ['stopped repeating'] : []),
-    ...(cancelledFaults > 0 ? [`called off ${cancelledFaults} fault${cancelledFaults === 1 ? '' : 's'} to come`] : []),
+    ...(cancelledFaults > 0 ? [`cancelled ${cancelledFaults} scheduled fault${cancelledFaults === 1 ? '' : 's'}`] : []),
     ...(chaos === null ? [] : ['stopped chaos']),
   ]
   run.chaos = null
@@ -133,8 +133,8 @@ function describeRepairs({ dead, asleep, clocks, disks, liars, network }: Active
     ...(restarted.length > 0 ? [`restarted ${restarted.join(' ')}`] : []),
     ...(asleep.length > 0 ? [`woke ${asleep.join(' ')}`] : []),
     ...(network ? ['healed the network'] : []),
-    ...(clocks.length > 0 ? [`set the clocks of ${clocks.join(' ')} right`] : []),
-    ...(disks.length > 0 ? [`made the disks of ${disks.join(' ')} sound`] : []),
+    ...(clocks.length > 0 ? [`corrected the clocks of ${clocks.join(' ')}`] : []),
+    ...(disks.length > 0 ? [`repaired the disks of ${disks.join(' ')}`] : []),
     ...(liars.length > 0 ? [`made ${liars.join(' ')} honest`] : []),
   ]
 }

@@ -45,10 +45,12 @@ async function join(
   })
   const result = await requestChange(scope, 'join', node, timeoutMs, standby)
   if (result.outcome === 'ok')
-    return ok(`${node} ${standby ? 'gets the log and does not vote; to let it: promote' : 'joined and votes; undo: leave'} ${node}`)
+    return ok(
+      `${node} ${standby ? 'gets the log and does not vote; to make it a voter: promote' : 'joined and votes; undo: leave'} ${node}`,
+    )
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
   if (result.outcome === 'info')
-    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} is running and may still join; undo: leave ${node}`)
   await retireUnderLock(run, node)
   return fail(errorCodeOf(result), errorReasonOf(result))
 }
@@ -62,8 +64,9 @@ async function leave(
   if (run.cluster.ids.length === 1) throw new Refusal(`${node} is the last node, and the last cannot leave`)
   const result = await requestChange(scope, name, node, timeoutMs)
   if (result.outcome === 'fail') return fail(errorCodeOf(result), errorReasonOf(result))
-  if (result.outcome === 'info') return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs on and may still leave`)
-  if (stays === true) return ok(`${node} left, and its process runs on; to end it: leave ${node}`)
+  if (result.outcome === 'info')
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} is still running and may still leave`)
+  if (stays === true) return ok(`${node} left, and its process is still running; to stop it: leave ${node}`)
   await retireUnderLock(run, node)
   return ok(`${node} left; undo: join ${node}`)
 }

@@ -31,7 +31,7 @@ export function executeMembership(scope: CommandScope, command: MembershipComman
       return executeRemove(scope, command)
     case 'promote':
     case 'transfer':
-      throw new Refusal(`${command.name} is for a mode whose log says who belongs`)
+      throw new Refusal(`${command.name} needs a mode that keeps its membership in the log`)
   }
 }
 
@@ -47,7 +47,7 @@ async function join(
     if (!isDraining) refuseExistingNode(scope, node)
     refuseInvalidClusterSize(scope, run.cluster.ids.length + (isDraining ? 0 : 1), `${node} cannot join`)
     const seedId = seed === null ? findLiveNodeExcept(scope, [node]) : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
-    if (seedId === null) throw new Refusal('no node is live that could be asked')
+    if (seedId === null) throw new Refusal('there is no live node to ask')
     run.leaving.cancel(node, 'back')
     if (!isDraining) await addNode(run, node)
     return seedId
@@ -56,7 +56,7 @@ async function join(
   if (result.outcome === 'ok') return ok(`${node} joined through ${through}; undo: leave ${node}`)
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
   if (result.outcome === 'info')
-    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} is running and may still join; undo: leave ${node}`)
   if (!isDraining) await retireUnderLock(run, node)
   return fail(errorCodeOf(result), errorReasonOf(result))
 }

@@ -28,7 +28,7 @@ export function resolveJoiningNode({ session }: CommandScope, named: string | { 
 }
 
 export function refuseExistingNode({ run }: CommandScope, node: EndpointId): void {
-  if (run.cluster.ids.includes(node)) throw new Refusal(`${node} is there already; the nodes are ${run.cluster.ids.join(' ')}`)
+  if (run.cluster.ids.includes(node)) throw new Refusal(`${node} already exists; the nodes are ${run.cluster.ids.join(' ')}`)
 }
 
 export function findLiveNodeExcept({ run }: CommandScope, excluded: readonly EndpointId[]): EndpointId | null {

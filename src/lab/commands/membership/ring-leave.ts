@@ -41,7 +41,8 @@ export async function executeLeave(scope: CommandScope, command: LeaveCommand): 
     run.leaving.forget(node)
     return fail(errorCodeOf(result), errorReasonOf(result))
   }
-  if (!run.leaving.isDraining(node)) return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs on and may still leave`)
+  if (!run.leaving.isDraining(node))
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} is still running and may still leave`)
   const waits = `${node} waits for ${run.leaving.waitsFor(node)}`
   return unknown(errorCodeOf(result), `${waits}; its process ends once others have its data; undo: join ${node}`)
 }
@@ -94,7 +95,7 @@ function removeNow(
   return run.turns.runExclusive([node], async () => {
     if (!run.cluster.ids.includes(node)) throw new Refusal(`${node} is gone; the nodes are ${run.cluster.ids.join(' ')}`)
     const contact = via ?? findLiveNodeExcept(scope, [node])
-    if (contact === null) throw new Refusal('no node is live that could be told')
+    if (contact === null) throw new Refusal('there is no live node to notify')
     const result = await run.members.send('remove', { node, via: contact, timeoutMs: timeoutMs * session.patience })
     // `no-member` means that the node has already left or never joined; only its process remains to be stopped.
     const isOut = result.outcome === 'ok' || result.code === 'no-member'
@@ -119,7 +120,7 @@ async function resolveDepartingNode(
   const contact = via === null ? null : await resolveOneNode(scope, via, 'via=')
   if (contact === node && name === 'remove') throw new Refusal(`${node} cannot remove itself; name another, or leave via= out`)
   if (contact !== null && stateOf(scope, contact) !== 'live')
-    throw new Refusal(`${contact}, which is to see to it, is ${stateOf(scope, contact)}`)
+    throw new Refusal(`${contact}, which must handle the request, is ${stateOf(scope, contact)}`)
   await run.turns.runExclusive([node], async () => {
     const staying = run.cluster.ids.filter((id) => id !== node && !run.leaving.nodes.includes(id))
     if (!run.cluster.ids.includes(node)) throw new Refusal(`there is no ${node}`)

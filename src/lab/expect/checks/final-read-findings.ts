@@ -56,7 +56,7 @@ export function describeGaps(results: readonly ReadResult[], { excusesSilence }:
   for (const { copies, unanswered } of results) {
     const failed = copies.filter(({ pending }) => pending.size > 0)
     if (unanswered.length > 0) {
-      const why = copies.length === 0 ? 'no node that must have it could be asked' : reasonOf(failed)
+      const why = copies.length === 0 ? 'none of its replicas could be read' : reasonOf(failed)
       gaps.leftOut.push(`the last read of ${nameKeys(unanswered)} got no answer (${why})`)
       continue
     }

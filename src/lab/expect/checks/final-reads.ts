@@ -142,7 +142,7 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
   if (run.ending.aborted) return undecided('the run ended while the nodes still differed')
   const last = (await repeat()).checked
   if (hasAgreed || last.verdict.missed !== true) return last
-  const waited = `still so after ${((CATCH_UP_MS * run.options.patience) / 1000).toFixed(1)} s`
+  const waited = `unchanged after ${((CATCH_UP_MS * run.options.patience) / 1000).toFixed(1)} s`
   return { ...last, verdict: { ...last.verdict, why: `${last.verdict.why}; ${waited}` } }
 }
 

@@ -81,7 +81,7 @@ async function awaitLiveness(run: Run, check: ModeCheck, judge: Judge): Promise<
     if (verdict.verdict !== 'invalid') return verdict
     const advice = run.ending.aborted ? 'the lab has ended' : checkRetryAdvice(run)
     if (advice !== null) return { ...verdict, verdict: 'unknown', why: `${verdict.why}; ${advice}` }
-    if (run.clock.nowNs() >= endNs) return { ...verdict, why: `${verdict.why}; still so after ${(ms / 1000).toFixed(1)} s` }
+    if (run.clock.nowNs() >= endNs) return { ...verdict, why: `${verdict.why}; unchanged after ${(ms / 1000).toFixed(1)} s` }
     await run.clock.delay(LIVE_POLL_MS, run.ending)
   }
 }

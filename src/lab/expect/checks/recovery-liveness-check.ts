@@ -32,7 +32,7 @@ export async function checkTermination(lab: Lab): Promise<CheckResult> {
  */
 function explainFailedRecovery(run: Run): string | null {
   const { damaged, health, options } = run
-  if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, may do so`
+  if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, can cause this`
   const excuse = outageExcuseOf(run)
   if (excuse !== null) return excuse
   const views = run.processViews()

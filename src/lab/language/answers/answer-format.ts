@@ -22,7 +22,7 @@ export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000):
         withCode('unknown', answer.code ?? 'timeout', answer.text ?? `no answer in ${formatDuration(timeoutMs)}; it may still happen`),
       ]
     case 'refused':
-      return [`refused: ${stripControls(answer.text ?? 'it cannot apply now')}`]
+      return [`refused: ${stripControls(answer.text ?? 'not possible in the current state')}`]
   }
 }
 

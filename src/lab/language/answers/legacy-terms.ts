@@ -14,7 +14,7 @@ const TERM_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
   [/\breplicas are different nodes/, 'homes are different nodes'],
   [/(?<=n\d+) is the fallback for /g, ' stands in for '],
   [/\bfallback nodes for /, 'nodes stand in for '],
-  [/(\S+) has no fallback node now/, 'no node stands in for a home of $1 now'],
+  [/(?<!\S)(\S+) has no fallback node now/, 'no node stands in for a home of $1 now'],
   [/\ba hinted handoff\b/, 'a hint that came home'],
   [/(?<=\d )partition(?=s?, (?:placed by|dealt to))/, 'equal part'],
   [/, a partition each\b/, ', a part each'],

@@ -14,22 +14,22 @@ export const assertionCommands: readonly CommandDefinition[] = inGroup('say', [
   {
     name: 'let',
     usage: ['let NAME = SET or FACT'],
-    help: 'names nodes or a fact as they are now; used as $NAME',
+    help: 'saves a set of nodes or a current value as $NAME',
     examples: ['let old = leader', 'let c = failed'],
     args: [{ kind: 'binding' }],
     reads: 'raw',
     parse: parseLet,
   },
-  expectationCommand('expect', 'waits until something is so, and fails if it does not come', [
+  expectationCommand('expect', 'waits until a condition holds, and fails on timeout', [
     'expect healthy',
     'expect failed = 2 within 5s',
     'expect not unhealthy for 2s',
   ]),
-  expectationCommand('always', 'fails the lab as soon as something is no longer so, until its end', [
+  expectationCommand('always', 'fails the lab if the condition stops holding at any later time', [
     'always not unhealthy',
     'always failed <= 2',
   ]),
-  plainCommand('mark', 'counts and ribbon start here'),
+  plainCommand('mark', 'restarts the counters and the health timeline'),
   {
     name: 'set',
     usage: ['set NAME=VALUE'],
@@ -94,7 +94,7 @@ function parseSetCommand(cursor: ArgumentCursor): CommandBody {
       const typed = cursor.line.source.slice(cursor.column - 1, cursor.line.end)
       reject('set changes settings, set NAME=VALUE; put stores values', cursor.column, typed.length < 40 ? `put ${typed}` : 'put K V')
     }
-    reject('which setting? set NAME=VALUE; help settings lists them', cursor.column)
+    reject('missing setting: set NAME=VALUE; help settings lists them', cursor.column)
   }
   const changes = cursor.settings.map((token) => {
     const isGiven = ({ name }: { readonly name: string }): boolean => name === token.name

@@ -35,11 +35,11 @@ function withDriverLoad(command: CommandDefinition, clients: number): CommandDef
   return {
     ...command,
     usage: [`load start [clients=${clients}] [rate=200/s] [timeout=3s]`, 'load stop'],
-    help: "clients that run the workload's operations all the time, until load stop",
+    help: "runs the workload's operations continuously, until load stop",
     examples: ['load start', 'load start clients=10 rate=20/s', 'load stop'],
     options: command.options
       .filter(({ name }) => ['clients', 'rate', 'timeout'].includes(name))
-      .map((option) => (option.name === 'clients' ? { ...option, help: `how many; ${clients} by default` } : option)),
+      .map((option) => (option.name === 'clients' ? { ...option, help: `number of clients; ${clients} by default` } : option)),
   }
 }
 
@@ -95,7 +95,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     {
       name: 'clock',
       usage: ['clock S +60s', 'clock S drift=1%', 'clock S ok'],
-      help: 'moves clocks, or makes them fast or slow; ok sets them right',
+      help: 'moves clocks, or makes them fast or slow; ok corrects them',
       examples: ['clock n1 +60s', 'clock leader drift=-1%', 'clock all ok'],
       args: [NODES, { kind: 'skew', choices: ['ok'], optional: true }],
       options: [{ name: 'drift', kind: 'signed-percent', help: 'time runs this much faster, or slower with -' }],
@@ -107,31 +107,31 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     {
       name: 'chaos',
       usage: ['chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]', 'chaos stop'],
-      help: 'makes faults at random until chaos stop',
+      help: 'injects random faults until chaos stop',
       examples: ['chaos start', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
       args: [{ kind: 'word', choices: ['start', 'stop'] }],
       options: [
-        { name: 'faults', kind: 'choices', choices: CHAOS_FAULTS, help: 'which; the first six by default' },
-        { name: 'every', kind: 'duration', min: 50, help: 'a fault this often; 2s by default' },
-        { name: 'hold', kind: 'duration', min: 50, help: 'each lasts this long; 3s by default' },
-        { name: 'keep', kind: 'choice', choices: ['majority', 'none'], help: 'majority: never more than f nodes out at once' },
+        { name: 'faults', kind: 'choices', choices: CHAOS_FAULTS, help: 'fault types; the first six by default' },
+        { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
+        { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
+        { name: 'keep', kind: 'choice', choices: ['majority', 'none'], help: 'majority: never more than f nodes down at once' },
       ],
       parse: parseChaos,
     },
     {
       name: 'load',
       usage: ['load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]', 'load stop'],
-      help: 'clients that ask all the time, with unique values, until load stop',
+      help: 'sends requests continuously, with unique values, until load stop',
       examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load stop'],
       args: [{ kind: 'word', choices: ['start', 'stop'] }],
       options: [
-        { name: 'clients', kind: 'count', min: 1, max: 64, help: 'how many; 3 by default' },
-        { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'over how many keys; 10 by default' },
-        { name: 'rate', kind: 'ops-rate', help: 'operations a second in all, or max; 200/s by default' },
-        { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often which operation' },
-        { name: 'hot', kind: 'percent', help: 'so many of the operations are on the first key: k1, sum1' },
+        { name: 'clients', kind: 'count', min: 1, max: 64, help: 'number of clients; 3 by default' },
+        { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
+        { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
+        { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'weight of each operation' },
+        { name: 'hot', kind: 'percent', help: 'share of operations that use the first key: k1, sum1' },
         { name: 'spread', kind: 'choice', choices: ['even', 'zipf'], help: 'zipf: the tenth key is asked a tenth as often as the first' },
-        { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'how long each tries; 3s by default' },
+        { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'timeout of a request; 3s by default' },
       ],
       parse: parseLoad,
     },

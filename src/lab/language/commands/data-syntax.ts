@@ -12,7 +12,7 @@ export const MAX_TIMEOUT_MS = 600_000
 
 export const CLIENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'as', kind: 'client', help: 'the client that asks: c0, c1 …' },
-  { name: 'via', kind: 'node', help: 'only this node is asked, also if it names another one that could answer' },
+  { name: 'via', kind: 'node', help: 'sends the request only to this node, and follows no redirect' },
   { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'how long to try; 3s by default' },
 ]
 
@@ -117,7 +117,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'add',
     usage: ['add K N'],
-    help: 'adds a number and answers the sum; no value counts as 0',
+    help: 'adds a number and returns the sum; no value counts as 0',
     examples: ['add balance 10', 'add balance -2.5'],
     args: [KEY, NUMBER],
     parse: (cursor) => ({ name: 'add', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
@@ -125,7 +125,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'mul',
     usage: ['mul K N'],
-    help: 'multiplies by a number and answers the product',
+    help: 'multiplies by a number and returns the product',
     examples: ['mul balance 1.05'],
     args: [KEY, NUMBER],
     parse: (cursor) => ({ name: 'mul', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
@@ -133,7 +133,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'append',
     usage: ['append K V'],
-    help: 'adds text at the end of the value and answers the whole',
+    help: 'appends text to the value and returns the result',
     examples: ['append log a'],
     args: [KEY, VALUE],
     parse: (cursor) => ({ name: 'append', key: cursor.key(), value: cursor.value(), options: parseDataOptions(cursor) }),
@@ -141,7 +141,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'resolve',
     usage: ['resolve K union', 'resolve K V'],
-    help: 'puts one value in the place of the siblings of a key; union keeps them all in it',
+    help: 'replaces the siblings of a key with one value; union merges them all',
     examples: ['resolve cart union', 'resolve cart milk'],
     args: [KEY, { kind: 'value', choices: ['union'] }],
     parse: (cursor) => ({

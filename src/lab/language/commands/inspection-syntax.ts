@@ -13,9 +13,9 @@ import type { ArgSpec } from './command-spec.ts'
 const NODES: ArgSpec = { kind: 'nodes' }
 
 export const inspectionCommands: readonly CommandDefinition[] = inGroup('look', [
-  plainCommand('status', 'how well the cluster works, and the faults in force'),
-  plainCommand('nodes', 'one line a node: state, role, log'),
-  plainCommand('links', 'the links that are cut or bent, and what passed'),
+  plainCommand('status', 'cluster health and active faults'),
+  plainCommand('nodes', 'one line per node: state, role, log'),
+  plainCommand('links', 'cuts, link faults and traffic counts'),
   nodeSetCommand('log', 'the replicated log of nodes', 'log leader'),
   nodeSetCommand('stderr', 'what node processes wrote on standard error', 'stderr n1'),
   {
@@ -38,7 +38,7 @@ export const inspectionCommands: readonly CommandDefinition[] = inGroup('look', 
   {
     name: 'before',
     usage: ['before A B'],
-    help: 'whether event A happened before event B, or neither can have had an influence on the other; view 2 shows their names',
+    help: 'whether event A happened before event B, or the two are concurrent; view 2 shows their names',
     examples: ['before n1:42 n3:7'],
     args: [{ kind: 'event' }, { kind: 'event' }],
     parse: (cursor) => ({ name: 'before', first: parseEventRef(cursor), second: parseEventRef(cursor) }),
@@ -57,7 +57,7 @@ export const inspectionCommands: readonly CommandDefinition[] = inGroup('look', 
   {
     name: 'check',
     usage: ['check [NAME]'],
-    help: 'judges the history so far, and in some modes the copies themselves: did the store keep its promise?',
+    help: 'checks the history so far, and in some modes the replicas, against the guarantees of the mode',
     examples: ['check'],
     args: [{ kind: 'check', optional: true }],
     parse: (cursor) => ({ name: 'check', checker: cursor.atEnd ? null : parseCheckName(cursor) }),
@@ -81,5 +81,5 @@ function parseCheckName(cursor: ArgumentCursor): string {
     otherModeHint(cursor.context, name, (mode) => liveCheckNames(mode).includes(name)),
     column,
   )
-  reject(`unknown check ${name}; there is ${joinWithOr(names)}`, column, nearestWord(name, names))
+  reject(`unknown check ${name}; available: ${joinWithOr(names)}`, column, nearestWord(name, names))
 }

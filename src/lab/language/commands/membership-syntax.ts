@@ -14,7 +14,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
   {
     name: 'join',
     usage: ['join N [seed=S]'],
-    help: 'starts a node and brings it into the cluster; seed= tells it of the others',
+    help: 'starts a node and brings it into the cluster; seed= is its first contact',
     examples: ['join n6', 'join n6 seed=n1'],
     args: [{ kind: 'word' }],
     options: [{ name: 'seed', kind: 'node', help: 'the node it asks first; the first live one by default' }],
@@ -27,7 +27,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
     examples: ['leave n2', 'leave n2 via=n3'],
     args: [{ kind: 'nodes' }],
     options: [
-      { name: 'via', kind: 'node', help: 'the node that is asked to see to it; the one that leaves by default, or another if it is down' },
+      { name: 'via', kind: 'node', help: 'the node that handles the request; the one that leaves by default, or another if it is down' },
     ],
     parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
@@ -37,7 +37,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
     help: 'takes a node out at once, dead or alive, without its data: what no other node has is lost',
     examples: ['remove n2', 'remove n2 via=n3'],
     args: [{ kind: 'nodes' }],
-    options: [{ name: 'via', kind: 'node', help: 'the node that is told; the first live one by default' }],
+    options: [{ name: 'via', kind: 'node', help: 'the node to notify; the first live one by default' }],
     parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
   nodeSetCommand('promote', 'lets a learner vote, once it has caught up', 'promote n5'),
@@ -45,7 +45,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
 ])
 
 function logBasedDeparture(name: 'leave' | 'remove', help: string, examples: readonly string[]): CommandEntry {
-  const keepsRunning = 'it is not stopped, and goes on as one that has not heard that it was removed'
+  const keepsRunning = 'the process keeps running, unaware that the node was removed'
   return {
     name,
     usage: [`${name} S [process=runs]`],

@@ -12,13 +12,13 @@ const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
 
 const IMPAIRMENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'delay', kind: 'duration', max: 60_000, help: 'every message takes this much longer' },
-  { name: 'jitter', kind: 'duration', max: 60_000, help: 'so much more or less, at random' },
-  { name: 'shape', kind: 'choice', choices: ['uniform', 'exp'], help: 'exp: each delay is drawn, exponential, with delay as its mean' },
-  { name: 'loss', kind: 'percent', help: 'how many are lost' },
-  { name: 'dup', kind: 'percent', help: 'how many arrive twice' },
-  { name: 'reorder', kind: 'percent', help: 'how many wait until the next one has passed' },
-  { name: 'corrupt', kind: 'percent', help: 'how many arrive with a changed byte' },
-  { name: 'rate', kind: 'bit-rate', help: 'at most this much passes; 0 means no limit' },
+  { name: 'jitter', kind: 'duration', max: 60_000, help: 'random variation of the delay' },
+  { name: 'shape', kind: 'choice', choices: ['uniform', 'exp'], help: 'exp: delays are exponentially distributed, with mean delay=' },
+  { name: 'loss', kind: 'percent', help: 'share of messages lost' },
+  { name: 'dup', kind: 'percent', help: 'share of messages duplicated' },
+  { name: 'reorder', kind: 'percent', help: 'share of messages delivered after the next' },
+  { name: 'corrupt', kind: 'percent', help: 'share of messages with a changed byte' },
+  { name: 'rate', kind: 'bit-rate', help: 'maximum bandwidth; 0 means no limit' },
 ]
 
 export const networkCommands: readonly CommandDefinition[] = inGroup('network', [
@@ -157,7 +157,11 @@ function parseImpairment(cursor: ArgumentCursor): { kind: 'bend'; link: ReturnTy
   if (Object.keys(bend).length === 0) {
     const operator = link.oneWay ? '->' : '|'
     const options = cursor.spec.options.map(({ name }) => `${name}=`).join(' ')
-    reject(`how? Say one or more of ${options}`, cursor.column, `link ${link.from.text} ${operator} ${link.to.text} delay=50ms`)
+    reject(
+      `missing link fault; give one or more of ${options}`,
+      cursor.column,
+      `link ${link.from.text} ${operator} ${link.to.text} delay=50ms`,
+    )
   }
   return { kind: 'bend', link, bend }
 }

@@ -16,7 +16,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     options: [{ name: 'for', kind: 'duration', min: 1, help: 'wakes them after this time' }],
     parse: (cursor) => ({ name: 'sleep', nodes: cursor.nodes(), forMs: cursor.number('for') ?? null }),
   },
-  nodeSetCommand('wake', 'lets sleeping nodes go on (SIGCONT)', 'wake asleep', 'wake n1'),
+  nodeSetCommand('wake', 'resumes sleeping nodes (SIGCONT)', 'wake asleep', 'wake n1'),
   {
     name: 'powercut',
     usage: ['powercut S [torn]'],
@@ -32,7 +32,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     examples: ['wipe n2', 'wipe n2 as=amnesiac'],
     args: [NODES],
     options: [
-      { name: 'as', kind: 'choice', choices: ['amnesiac'], help: 'it comes back as if it had never voted. This is a bug, to be seen' },
+      { name: 'as', kind: 'choice', choices: ['amnesiac'], help: 'it comes back as if it had never voted. This is a deliberate bug' },
     ],
     parse: (cursor) => ({ name: 'wipe', nodes: cursor.nodes(), amnesiac: cursor.text('as') === 'amnesiac' }),
   },

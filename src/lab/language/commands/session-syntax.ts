@@ -22,7 +22,7 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   {
     name: 'play',
     usage: ['play LESSON'],
-    help: 'a lesson step by step, beside a fresh cluster; this one ends',
+    help: 'starts a lesson on a new cluster; the current cluster stops',
     examples: ['play election/first-leader'],
     args: [{ kind: 'file' }],
     parse: (cursor) => ({ name: 'play', lesson: cursor.word('a file') }),
@@ -43,7 +43,7 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
     args: [{ kind: 'file' }],
     parse: (cursor) => ({ name: 'run', file: cursor.word('a file') }),
   },
-  plainCommand('quit', 'stops the cluster and leaves'),
+  plainCommand('quit', 'stops the cluster and quits'),
 ])
 
 function remainingWords(cursor: ArgumentCursor, what: string): string | null {

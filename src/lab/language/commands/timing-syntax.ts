@@ -33,7 +33,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'after',
     usage: ['after T CMD'],
-    help: 'goes on at once, and runs the command after T',
+    help: 'returns at once, and runs the command after T',
     examples: ['after 3s heal'],
     args: [TIME, COMMAND],
     reads: 'wraps',
@@ -45,7 +45,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
     help: 'runs the command again and again, until every stop or the end of the block',
     examples: ['every 2s kill follower times=5', 'every stop'],
     args: [{ ...TIME, choices: ['stop'] }, COMMAND],
-    options: [{ name: 'times', kind: 'count', min: 1, max: MAX_TIMES, help: 'so often, then no more' }],
+    options: [{ name: 'times', kind: 'count', min: 1, max: MAX_TIMES, help: 'number of repetitions' }],
     reads: 'wraps',
     parse: parseEvery,
   },
@@ -60,7 +60,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'speed',
     usage: ['speed [FRACTION]'],
-    help: 'slows all clocks down, and shows each message on its way; 0 stops time; alone, it tells the speed',
+    help: 'slows all clocks down, and shows each message on its way; 0 stops time; alone, it shows the speed',
     examples: ['speed 1/20', 'speed 0', 'speed 1', 'speed'],
     args: [{ kind: 'number', choices: ['1', '1/5', '1/20', '1/100', '0'], optional: true }],
     parse: (cursor) => ({ name: 'speed', speed: cursor.atEnd ? null : speedArgument(cursor) }),
@@ -101,7 +101,8 @@ function messageNumber(cursor: ArgumentCursor): number {
   const { column } = cursor
   const text = cursor.word('a message number (without #)')
   const number = parseCount(text.replace(/^#/, ''))
-  if (number === null) reject(`"${text}" is not a message number; pending lists the messages, and link A | B loss=10% drops random ones`, column)
+  if (number === null)
+    reject(`"${text}" is not a message number; pending lists the messages, and link A | B loss=10% drops random ones`, column)
   return number
 }
 
@@ -112,7 +113,7 @@ function speedArgument(cursor: ArgumentCursor): number {
   while (!cursor.atEnd) text += ` ${cursor.word('a speed')}`
   text = text.replace(/ ?\/ ?/, '/')
   const speed = parseSpeed(text)
-  if (speed === null) reject(`"${text}" is no speed; write 1/20 or 0.05 for slow motion, and 1 for normal speed`, column)
+  if (speed === null) reject(`"${text}" is not a speed; write 1/20 or 0.05 for slow motion, and 1 for normal speed`, column)
   if (speed > 1) reject(`the lab cannot run faster than speed 1; speed ${formatSpeed(1 / speed)} makes it slower`, column)
   if (speed > 0 && speed < SLOWEST_SPEED) reject(`the slowest speed is ${formatSpeed(SLOWEST_SPEED)}; speed 0 stops time`, column)
   return speed
@@ -123,7 +124,7 @@ function parseTimedCommand(inner: NestedParser, usage: string): { ms: number; co
   if (time === undefined) reject(`a duration is missing: ${usage}`, inner.end + 1)
   if (time.kind === 'word') rejectIfDurationTooLong(time.text, time.start + 1)
   const ms = time.kind === 'word' ? parseDuration(time.text) : null
-  if (ms === null) reject('here stands a duration: 250ms, 3s or 2m', time.start + 1)
+  if (ms === null) reject('expected a duration: 250ms, 3s or 2m', time.start + 1)
   if (rest.length === 0) reject(`a command is missing: ${usage}`, inner.end + 1)
   return { ms, command: inner.command(rest) }
 }
@@ -134,7 +135,7 @@ function parseEvery(_: ArgumentCursor, inner: NestedParser): CommandBody {
   const counts = inner.tokens.filter((token) => token.kind === 'option' && token.name === 'times')
   const tokens = inner.tokens.filter((token) => !counts.includes(token))
   const { ms, command } = parseTimedCommand({ ...inner, tokens }, 'every T CMD [times=N]')
-  if (ms < 1) reject('every needs a time over 0', inner.start + 1)
+  if (ms < 1) reject('every needs an interval greater than 0', inner.start + 1)
   const [given, duplicate] = counts
   if (duplicate !== undefined) reject('times= is given twice', duplicate.start + 1)
   if (given?.kind !== 'option') return { name: 'every', ms, times: null, command }

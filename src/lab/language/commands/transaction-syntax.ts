@@ -92,7 +92,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
     {
       name: 'total',
       usage: ['total K…'],
-      help: 'reads the keys in one transaction, and answers their sum',
+      help: 'reads the keys in one transaction, and returns their sum',
       examples: ['total alice bob', 'total alice bob isolation=read-committed'],
       args: [{ kind: 'key', repeats: true }],
       options: withIsolation,

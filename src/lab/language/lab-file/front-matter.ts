@@ -53,7 +53,7 @@ export function readFrontMatter(
   for (const error of document.errors) report(lineAt(error.pos[0]), `front matter: ${explainYamlError(error)}`)
   if (document.errors.length > 0) return null
   if (!isMap(document.contents)) {
-    report(firstLine, 'front matter holds lines like mode: raft')
+    report(firstLine, 'front matter must have lines like mode: raft')
     return null
   }
   const entries = entriesOf(document.contents, lineAt)
@@ -75,8 +75,8 @@ export function readFrontMatter(
 
 /** Rewords a YAML parser error for authors who do not know YAML. */
 function explainYamlError({ code, message }: { readonly code: string; readonly message: string }): string {
-  if (code === 'DUPLICATE_KEY') return 'this key is there twice; keys are unique'
-  const example = 'a line reads like nodes: 5, and a text with signs such as : # [ { stands in quotes'
+  if (code === 'DUPLICATE_KEY') return 'duplicate key; keys must be unique'
+  const example = 'expected a line like nodes: 5; quote text that contains any of : # [ {'
   return `this cannot be read: ${example} (${message.split('\n')[0] ?? 'no YAML'})`
 }
 

@@ -58,7 +58,7 @@ export function parseLab(text: string, file: string, context: LabContext): LabPa
     reported.add(`${line} ${message}`)
     problems.push(near === undefined ? { file, line, message } : { file, line, message, nearest: near })
   }
-  if (text.length > MAX_FILE_LENGTH) report(1, `the file has ${text.length} characters; ${MAX_FILE_LENGTH} are the most`)
+  if (text.length > MAX_FILE_LENGTH) report(1, `the file has ${text.length} characters; the limit is ${MAX_FILE_LENGTH}`)
   const lab = problems.length > 0 ? null : readLab(text, file, context, report)
   if (lab !== null && problems.length === 0) return { ok: true, lab }
   return { ok: false, problems: problems.sort((a, b) => a.line - b.line) }
@@ -71,7 +71,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     const hidden = findMisplacedFrontMatter(splitLines(text))
     const front = 'a lab begins with front matter: a line ---, lines like mode: raft, a line ---'
     if (hidden === null) report(1, front)
-    else report(hidden, 'front matter stands at the very top of the file; move what is above it below it')
+    else report(hidden, 'front matter must be at the very top of the file; move what is above it below it')
     return null
   }
   if (!first.closed) {
@@ -236,7 +236,7 @@ class BlockParser {
     if (kind !== 'todo' && kind !== 'check') {
       this.#report(
         line,
-        `after lab stands a mode, todo NAME or check NAME, not ${kind}`,
+        `after lab, expected a mode, todo NAME or check NAME, not ${kind}`,
         nearestWord(kind, ['todo', 'check', ...MODE_NAMES]),
       )
       return { kind: 'steps' }
@@ -257,7 +257,7 @@ class BlockParser {
     const { steps: raw, stray } = readSteps(fence)
     for (const { line, text } of stray) {
       const message = text.startsWith('>')
-        ? 'a command line begins with "> ", a blank after the sign'
+        ? 'a command line begins with "> ", including the space'
         : 'this line is neither a command ("> …") nor the answer to one'
       this.#report(line, message)
     }
@@ -270,7 +270,7 @@ class BlockParser {
         continue
       }
       if (parsed.command.name === 'nothing') {
-        if (expected.length > 0) this.#report(line, 'an answer stands below a comment; a command begins with "> "')
+        if (expected.length > 0) this.#report(line, 'an answer cannot follow a comment; a command begins with "> "')
         pendingComment = parseStepComment(source, line, pendingComment, this.#context.modes)
         continue
       }
@@ -279,7 +279,7 @@ class BlockParser {
       pendingComment = null
     }
     if (pendingComment?.yours === true)
-      this.#report(pendingComment.line, 'a task for the student stands above its command, and there is none below this one')
+      this.#report(pendingComment.line, 'a task for the student must be above its command, and there is none below this one')
     if (raw.length === 0 && stray.length === 0 && !mayBeEmpty)
       this.#report(fence.line, 'this lab block holds no command; commands begin with "> "')
     return steps

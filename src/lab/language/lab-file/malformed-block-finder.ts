@@ -50,13 +50,13 @@ function skippedInLeaf(block: MarkdownBlock, lines: readonly string[], nested: b
     case 'html': {
       const tag = /<(?:!--|[!?]|\w+>?)/.exec(block.text)?.[0] ?? '<'
       if (tag === '<!--') return skippedInComment(block, lines, openings)
-      if (block.closed && /^<pre/i.test(tag)) return openings.map((line) => note(line, `this block stands in <pre>, so it does not run`))
+      if (block.closed && /^<pre/i.test(tag)) return openings.map((line) => note(line, `this block is nested in <pre>, so it does not run`))
       return openings.map((line) => error(line, `this block is hidden by the ${tag} of line ${begin}; close that, or put it in backticks`))
     }
     case 'code':
       return openings.map((line) =>
         nested
-          ? error(line, 'this block stands too far in, so it is read as an example; begin it below the first letter of the text above it')
+          ? error(line, 'this block is indented too far, so it is read as an example; begin it below the first letter of the text above it')
           : note(line, 'this block is indented by four spaces or a tab, so it is an example and does not run'),
       )
     default:
@@ -83,9 +83,9 @@ function nextText(lines: readonly string[], line: number): string {
 
 function explainReadAsProse(block: MarkdownBlock, text: string): string {
   if (block.kind === 'paragraph' && block.tooDeep === true)
-    return `this block stands in too many lists and quotes; the limit is ${MAX_DEPTH - 1} levels, and a list counts as two`
+    return `this block is nested in too many lists and quotes; the limit is ${MAX_DEPTH - 1} levels, and a list counts as two`
   return /^[\s>]*(?: {4}|\t)[`~]{3}/.test(text)
-    ? 'this block stands too far in, so it is read as a part of the text above it; put an empty line before it and begin it at the margin'
+    ? 'this block is indented too far, so it is read as a part of the text above it; put an empty line before it and begin it at the margin'
     : 'this is read as text, not as a block; a block begins with ```lab on a line of its own'
 }
 

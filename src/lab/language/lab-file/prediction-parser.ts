@@ -13,7 +13,8 @@ export function readPrediction(fence: Fence, heading: string, report: ProblemRep
   const { choices } = prediction
   if (prediction.question === '') report(fence.line, 'a prediction begins with a question')
   if (choices.length < 2) report(fence.line, 'a prediction needs two choices or more, lines like - [ ] the second')
-  if (!exercise && choices.length > 0 && !choices.some(({ right }) => right)) report(fence.line, 'no choice is right: mark it - [x]')
+  if (!exercise && choices.length > 0 && !choices.some(({ right }) => right))
+    report(fence.line, 'no choice is marked as correct; mark one with - [x]')
   if (!exercise && prediction.because === '') report(fence.line, 'a prediction ends with because: and the explanation')
   return { kind: 'predict', line: fence.line, heading, ...prediction }
 }

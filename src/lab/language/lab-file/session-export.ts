@@ -60,7 +60,7 @@ export function saveLab(session: SessionToSave, context: LabContext): SaveResult
     return parsed.ok && !NOT_SAVED.includes(parsed.command.name) ? [{ entry, command: parsed.command }] : []
   })
   // Refuse to save if a line no longer parses. Dropping it instead could remove the very check that the lab is meant to make.
-  if (unparsable[0] !== undefined) return { ok: false, why: `a line that was typed does not read any more: ${unparsable[0]}` }
+  if (unparsable[0] !== undefined) return { ok: false, why: `an earlier command can no longer be parsed: ${unparsable[0]}` }
   if (steps.length === 0) return { ok: false, why: 'there is nothing to save yet' }
   const measured = new Map(session.measured)
   const { lines, lengthMs } = scriptOf(steps, measured)
@@ -70,7 +70,7 @@ export function saveLab(session: SessionToSave, context: LabContext): SaveResult
   const older = [...measured.keys()].find((name) => text.includes(`$${name}`))
   if (older !== undefined) return { ok: false, why: `$${older} was measured before the last reset, and only what followed it can be saved` }
   const [problem] = parsed.problems
-  return { ok: false, why: `what it would write does not read: ${problem === undefined ? 'unknown' : describeLabProblem(problem)}` }
+  return { ok: false, why: `the saved lab would not be valid: ${problem === undefined ? 'unknown' : describeLabProblem(problem)}` }
 }
 
 interface SavedStep {

@@ -138,7 +138,7 @@ export class ArgumentCursor {
     const key = normalizeKey(token.text)
     const size = utf8Encoder.encode(key).length
     if (size === 0) reject('a key may not be empty', column)
-    if (size > MAX_KEY_BYTES) reject(`the key has ${size} bytes; ${MAX_KEY_BYTES} are the most`, column)
+    if (size > MAX_KEY_BYTES) reject(`the key has ${size} bytes; the limit is ${MAX_KEY_BYTES}`, column)
     if (/[\u0000-\u001f\u007f]/.test(key)) reject('a key may not hold control characters', column)
     return key
   }
@@ -148,21 +148,21 @@ export class ArgumentCursor {
     const token = this.wordToken(what)
     if (token.kind === 'word' && token.text === 'none') return null
     const size = utf8Encoder.encode(token.text).length
-    if (size > MAX_VALUE_BYTES) reject(`the value has ${size} bytes; 64 kB (${MAX_VALUE_BYTES}) are the most`, token.start + 1)
+    if (size > MAX_VALUE_BYTES) reject(`the value has ${size} bytes; the limit is 64 kB (${MAX_VALUE_BYTES})`, token.start + 1)
     return token.text
   }
 
   value(): string {
     const column = this.column
     const value = this.valueOrNone('a value')
-    if (value === null) reject('none is absence; to store the word put it in quotes, "none"', column, 'del K')
+    if (value === null) reject('none means no value; to store the word put it in quotes, "none"', column, 'del K')
     return value
   }
 
   decimal(): string {
     const token = this.wordToken('a number')
     const decimal = normalizeDecimal(toAsciiPunctuation(token.text))
-    if (decimal === null) reject(`"${abbreviate(token.text)}" is no decimal number of at most six places`, token.start + 1)
+    if (decimal === null) reject(`"${abbreviate(token.text)}" is not a decimal number of at most six places`, token.start + 1)
     return decimal
   }
 
@@ -171,16 +171,16 @@ export class ArgumentCursor {
     const token = this.next('a duration')
     if (token.kind === 'word') rejectIfDurationTooLong(token.text, column)
     const ms = token.kind === 'word' ? parseDuration(token.text) : null
-    if (ms === null) reject(`${quoteToken(token)} is no duration; write 250ms, 3s or 2m`, column)
+    if (ms === null) reject(`${quoteToken(token)} is not a duration; write 250ms, 3s or 2m`, column)
     return ms
   }
 
   skew(): number {
     const column = this.column
-    const token = this.next('a jump of the clock')
+    const token = this.next('a clock offset')
     if (token.kind === 'word') rejectIfDurationTooLong(token.text, column)
     const ms = token.kind === 'word' ? parseSkew(token.text) : null
-    if (ms === null) reject(`${quoteToken(token)} is no jump of a clock; write +60s or -250ms`, column)
+    if (ms === null) reject(`${quoteToken(token)} is not a clock offset; write +60s or -250ms`, column)
     return ms
   }
 
@@ -190,13 +190,13 @@ export class ArgumentCursor {
     if (count !== null && count >= min) return count
     const shown = `"${abbreviate(text)}"`
     if (count !== null || /^-\d+$/.test(text)) reject(`${shown} is too small; write a whole number from ${min}`, start + 1)
-    reject(/^\d+$/.test(text) ? `${shown} is too large; write at most 15 digits` : `${shown} is no whole number`, start + 1)
+    reject(/^\d+$/.test(text) ? `${shown} is too large; write at most 15 digits` : `${shown} is not a whole number`, start + 1)
   }
 
   client(): string {
     const token = this.wordToken('a client')
     if (token.kind === 'quoted' || !/^[cl]\d{1,3}$/.test(token.text))
-      reject(`${quoteToken(token)} is no client; clients are c0, c1 …`, token.start + 1)
+      reject(`${quoteToken(token)} is not a client; clients are c0, c1 …`, token.start + 1)
     return token.text
   }
 
@@ -209,7 +209,7 @@ export class ArgumentCursor {
       reject(`${abbreviate(token.text)} is a variable, not ${what}; as a text: ${quote(abbreviate(token.text))}`, token.start + 1)
     }
     // Reject a lone surrogate: UTF-8 encoding would change it, and the checkers would then report a value that no client wrote.
-    if (!token.text.isWellFormed()) reject(`half a character (a lone surrogate) cannot stand in ${what}`, token.start + 1)
+    if (!token.text.isWellFormed()) reject(`half a character (a lone surrogate) is not allowed in ${what}`, token.start + 1)
     return token
   }
 
@@ -264,7 +264,7 @@ export class ArgumentCursor {
     if (token.kind === 'operator') reject(`unexpected ${text}; a text that holds it needs quotes`, column)
     const before = this.#words[this.#at - 1]
     const hint = spec.args.at(-1)?.kind === 'value' && before !== undefined ? quote(`${textOf(before)} ${text}`) : undefined
-    const advice = hint === undefined || hint.length > 60 ? '' : `; a value with blanks needs quotes: ${hint}`
+    const advice = hint === undefined || hint.length > 60 ? '' : `; a value with spaces needs quotes: ${hint}`
     const flags = spec.args.flatMap(({ choices = [], optional }) => (optional === true ? choices : []))
     const near = flags.includes(text) ? undefined : nearestWord(text, flags)
     reject(`"${abbreviate(text)}" is one word too many: ${spec.usage.join(', or ')}${advice}`, column, near)

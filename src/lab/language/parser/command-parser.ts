@@ -85,14 +85,14 @@ function unknownCommand(name: string, column: number, context: LanguageContext):
   const { mode } = context
   if (isOperation(name) && usesProtocolApi(mode)) {
     const other = otherModeHint(context, name, (candidate) => hasCommand(candidate, name))
-    const own = `${name} is no command of ${mode.name}; its clients know ${mode.operations.join(' ')}`
+    const own = `${name} is not a command of ${mode.name}; its clients know ${mode.operations.join(' ')}`
     if (other !== undefined) rejectUnavailable(`${own}. ${other}`, column)
   }
   const instead = isOperation(name) ? `clients of ${mode.name} know ${mode.operations.join(' ')}` : undefined
   const elsewhere =
     commandRefusal(mode, name) ?? otherModeHint(context, name, (other) => hasCommand(other, name), instead, modesSharing(name))
   if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
-  if (isOperation(name)) reject(`${name} is no command of ${mode.name}`, column)
+  if (isOperation(name)) reject(`${name} is not a command of ${mode.name}`, column)
   const names = commandsOf(context.mode).map((spec) => spec.name)
   const near = name === 'rollback' && names.includes('abort') ? 'abort' : nearestCommand(name, names)
   rejectDefinitely(`unknown command ${abbreviate(name)}${near === undefined ? '; type help for a list' : ''}`, column, near)
@@ -111,6 +111,6 @@ function checkNesting(name: string, column: number, outer: EnclosingCommands): v
   const timers = ['at', 'after', 'every']
   if (NEVER_INSIDE.includes(name) || (inside !== 'at' && ONLY_INSIDE_AT.includes(name))) reject(`${inside} cannot run ${name}`, column)
   if ((inside === 'after' || inside === 'every') && VERDICT_COMMANDS.includes(name))
-    reject(`${inside} cannot run ${name}, since nobody waits for the verdict; always, at, or & behind the line can`, column)
+    reject(`${inside} cannot run ${name}, since its verdict would be ignored; use always, at, or a trailing &`, column)
   if (timers.includes(name) && (inside !== 'at' || outer.length > 1)) reject(`${inside} cannot run ${name}`, column)
 }

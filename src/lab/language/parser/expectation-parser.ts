@@ -47,23 +47,23 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['degraded', 'it answers through some (observed)'],
   ['unhealthy', 'it answers through none (observed)'],
   ['recovered', 'the requests of the running load succeed again, and keep doing so: recovered within 5s'],
-  ['predicted', 'what the faults in force mean: predicted = degraded'],
+  ['predicted', 'the health that the faults imply: predicted = degraded'],
   ['failed', 'how many nodes are dead or asleep'],
   ['local(K,S)', "a node's own copy of a key, no protocol involved"],
   ['elections', 'elections since the block or mark'],
   ['acked(C)', 'operations answered ok to a client since the block or mark'],
   ['unknown(C)', 'operations with an unknown outcome since the block or mark'],
   ['failed-ops', 'operations that failed since the block or mark'],
-  ['ended-ops', 'operations that are over, whatever became of them, since the block or mark'],
+  ['ended-ops', 'completed operations, with any outcome, since the block or mark'],
   ['faults', 'fault commands since the block or mark'],
   ['messages', 'messages between nodes since the block or mark'],
   ['metric(NAME)', 'a counter of the metrics command'],
-  ['order(A,B)', 'how event A stands to event B: before, after or concurrent; events are called n1:42, or $a after let a = sent(c1)'],
+  ['order(A,B)', 'the order of events A and B: before, after or concurrent; events are called n1:42, or $a after let a = sent(c1)'],
   ['sent(C)', 'the name of the newest message that a client or a server sent'],
   ['lamport(A)', 'the Lamport time of an event'],
   ['offset(A,B)', "how far the clock of B is ahead of A's, in ms, asked over the network as NTP does it"],
   ['latency(p99)', 'how long answered operations took since the block or mark, in ms; also mean p50 p90 p99.9'],
-  ['ratio($a,$b)', 'of two numbers that let named, the first divided by the second'],
+  ['ratio($a,$b)', 'the first number divided by the second, both saved with let'],
   ['ribbon', 'observed states since mark, in order: ribbon = healthy degraded'],
   ['used COMMAND', 'the command was used (in lab check blocks)'],
 ]
@@ -92,7 +92,7 @@ export function parseFactAlone(source: string, expression: ExpressionLexer, cont
   const token = expression.next()
   const subject = parseSubject(source, token, expression, context)
   if ('statement' in subject)
-    reject(`${token.text} is no fact with a value; let takes a set of nodes or a fact like ${exampleFacts(context.mode)}`, token.column)
+    reject(`${token.text} is not a fact with a value; let takes a set of nodes or a fact like ${exampleFacts(context.mode)}`, token.column)
   return subject.fact
 }
 
@@ -111,13 +111,13 @@ function parseClaim(
   commands: NestedParser['commands'],
 ): Claim {
   const token = expression.next()
-  if (token.kind === 'end') reject(`${word} what? For example: ${word} healthy`, token.column)
+  if (token.kind === 'end') reject(`${word} needs a condition, for example: ${word} healthy`, token.column)
   if (token.text === 'used') return { kind: 'statement', statement: parseUsed(expression, commands()) }
   const subject = parseSubject(source, token, expression, context)
   const operatorToken = expression.peek()
   const op = operatorToken.kind === 'punct' ? OPS.find((item) => item === operatorToken.text) : undefined
   if ('statement' in subject) {
-    if (op !== undefined) reject(`${token.text} is so or not; it takes no ${op}`, operatorToken.column)
+    if (op !== undefined) reject(`${token.text} is true or false; it takes no ${op}`, operatorToken.column)
     return { kind: 'statement', statement: subject.statement }
   }
   if (op === undefined) {
@@ -137,7 +137,7 @@ function exampleComparison(fact: Fact, { topology: { leaderLabels } = {} }: Mode
 /** Parses the claim `used COMMAND`. Rejects an unknown command, for which `not used` would always hold. */
 function parseUsed(expression: ExpressionLexer, commands: readonly string[]): Statement {
   const token = expression.next()
-  if (token.kind !== 'word') reject('used which command? For example: expect not used restart', token.column)
+  if (token.kind !== 'word') reject('used needs a command, for example: expect not used restart', token.column)
   if (!commands.includes(token.text)) reject(`there is no command ${token.text}`, token.column, nearestCommand(token.text, commands))
   return { kind: 'used', command: token.text }
 }
@@ -146,7 +146,7 @@ type Subject = { readonly fact: Fact } | { readonly statement: Statement }
 
 function parseSubject(source: string, token: ExprToken, expression: ExpressionLexer, context: LanguageContext): Subject {
   const name = token.text
-  if (token.kind !== 'word') reject(`"${name}" is no subject`, token.column)
+  if (token.kind !== 'word') reject(`"${name}" is not a subject`, token.column)
   const health = HEALTH_STATES.find((state) => state === name)
   if (health !== undefined) return { statement: { kind: 'health', state: health } }
   // Subjects may share a name, as `term` and `term(n1)` do. The last one that fits is meant.
@@ -268,7 +268,7 @@ function bracketName(name: string, expression: ExpressionLexer): string {
 }
 
 function parseLatency(expression: ExpressionLexer): Fact {
-  expression.need('(', 'latency takes what is to be told, latency(mean) or latency(p99.9)')
+  expression.need('(', 'latency takes a statistic, latency(mean) or latency(p99.9)')
   const token = expression.next()
   const of = LATENCIES.find((name) => name === token.text)
   if (of === undefined)
@@ -278,7 +278,7 @@ function parseLatency(expression: ExpressionLexer): Fact {
 }
 
 function parseRatio(expression: ExpressionLexer, context: LanguageContext): Fact {
-  const usage = 'ratio takes two names that let gave, ratio($slow, $fast)'
+  const usage = 'ratio takes two variables set by let, ratio($slow, $fast)'
   const [over, under] = expression.pair(usage, () => {
     const { text, column } = expression.next()
     return text.startsWith('$') ? variableName(text, column, context) : reject(usage, column)
@@ -299,7 +299,7 @@ function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp,
   if (token.text.startsWith('$')) return { kind: 'variable', name: variableName(token.text, token.column, context) }
   if (fact.kind === 'predicted') parseHealthState(token)
   if (token.text === 'none') {
-    if (isOrdering(op)) reject(`${op} compares numbers, and none is absence`, token.column)
+    if (isOrdering(op)) reject(`${op} compares numbers, and none means no value`, token.column)
     return { kind: 'none' }
   }
   if (isOrdering(op) && normalizeDecimal(token.text) === null) reject(`${op} compares numbers, not "${token.text}"`, token.column)
@@ -328,10 +328,10 @@ function parseHealthState(token: ExprToken): (typeof HEALTH_STATES)[number] {
 
 function parseRibbon(expression: ExpressionLexer, op: ComparisonOp): Operand {
   const first = expression.peek()
-  if (isOrdering(op)) reject(`a ribbon is compared with = or !=, not ${op}`, first.column)
+  if (isOrdering(op)) reject(`ribbon is compared with = or !=, not ${op}`, first.column)
   const states: (typeof HEALTH_STATES)[number][] = []
   while (expression.peek().kind === 'word' && !isTimeKeyword(expression.peek())) states.push(parseHealthState(expression.next()))
-  if (states.length === 0) reject('a ribbon is a list of states, ribbon = healthy degraded', first.column)
+  if (states.length === 0) reject('ribbon takes a list of states, ribbon = healthy degraded', first.column)
   return { kind: 'ribbon', states }
 }
 
@@ -348,8 +348,8 @@ function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim
     const untimed = word === 'always' || verdict || kind === 'live'
     return untimed ? null : { kind: 'within', ms: kind === 'health' || kind === 'recovered' ? HEALTH_WITHIN_MS : DEFAULT_WITHIN_MS }
   }
-  if (verdict) reject(`a verdict is asked once; it takes no ${token.text}`, token.column)
-  if (word === 'always' && token.text === 'for') reject('always is armed until the end; it takes no for', token.column)
+  if (verdict) reject(`a verdict is computed once; it takes no ${token.text}`, token.column)
+  if (word === 'always' && token.text === 'for') reject('always applies until the lab ends; it takes no for', token.column)
   const ms = takeDuration(expression)
   if (token.text === 'for') {
     const next = expression.peek()

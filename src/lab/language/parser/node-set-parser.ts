@@ -16,7 +16,7 @@ import { normalizeKey } from './unicode-normalizer.ts'
 type SetWord = readonly [word: string, meaning: string]
 
 const COMMON_WORDS: readonly SetWord[] = [
-  ['random', 'one live node by the seed; random(2): two'],
+  ['random', 'one random live node; random(2): two'],
   ['dead', 'nodes that do not run'],
   ['asleep', 'nodes that sleep'],
   ['last', 'the nodes of the last fault command'],
@@ -59,7 +59,7 @@ export function setWordsOf(mode: Mode): readonly SetWord[] {
   return [
     ...(roleNames === undefined ? [] : leaderSetWords(roleNames)),
     ...(groups === undefined ? [] : [GROUP_WORD]),
-    ...roleItems(mode).map(([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; of several, the one at work`]),
+    ...roleItems(mode).map(([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; of several, the active one`]),
     ...mode.subjects.filter(({ selects }) => selects).map((subject): SetWord => [subjectUsage(subject), subject.help]),
     ...COMMON_WORDS,
     ...(mode.topology?.services ?? []).map(
@@ -174,7 +174,7 @@ function parseItem(expression: ExpressionLexer, rules: SetRules): SetItem {
   const named = namedItem(rules.context.mode, text)
   if (named !== undefined) return named
   if (/^[cl]\d{1,3}$/.test(text)) {
-    if (!rules.clients) reject(`${text} is a client; nodes are meant here${partitionHint(text, rules)}`, column)
+    if (!rules.clients) reject(`${text} is a client; expected a node${partitionHint(text, rules)}`, column)
     return { kind: 'client', id: text }
   }
   const role = setRoleOf(rules.context.mode, text)
@@ -189,7 +189,7 @@ function parseItem(expression: ExpressionLexer, rules: SetRules): SetItem {
       if (!rules.rest) reject('rest means the nodes that other groups leave out; there are no groups here', column)
       return { kind: 'rest' }
     case 'clients':
-      if (!rules.clients) reject(`clients are no nodes; nodes are meant here${partitionHint(text, rules)}`, column)
+      if (!rules.clients) reject(`clients are not nodes; expected a node${partitionHint(text, rules)}`, column)
       return { kind: 'clients' }
     case 'random':
       return { kind: 'random', count: countArgument(expression, text) ?? 1 }
@@ -231,7 +231,7 @@ export function listNodes(nodes: readonly string[]): string {
 /** Strips the `$` from a variable. Rejects a name that no `let` has defined. */
 export function variableName(text: string, column: number, context: LanguageContext): string {
   const name = text.slice(1)
-  if (!/^[A-Za-z][A-Za-z0-9_-]*$/.test(name)) reject(`${text} is no name: letters, digits, - and _ after the $`, column)
+  if (!/^[A-Za-z][A-Za-z0-9_-]*$/.test(name)) reject(`${text} is not a valid name: use letters, digits, - and _ after the $`, column)
   const { variables } = context
   if (variables !== undefined && !variables.includes(name)) {
     const near = nearestWord(name, variables)
@@ -261,15 +261,15 @@ function parseReplicaSet(
       otherModeHint(context, word, ({ topology: { replicasOf } = {} }) => replicasOf !== undefined),
       column,
     )
-    reject(`${word} is no set here: ${context.mode.name} gives keys no preference list`, column)
+    reject(`${word} is not available here: ${context.mode.name} gives keys no preference list`, column)
   }
   const key = expression.firstText(`${word} takes a key`)
   let place = 1
   if (kind === 'home') {
-    expression.need(',', `${word} takes a key and a place, ${word}(K, 1)`)
+    expression.need(',', `${word} takes a key and a position, ${word}(K, 1)`)
     const token = expression.next()
     place = parseCount(token.text) ?? 0
-    if (place < 1 || place > MAX_NODES) reject(`the place is a number from 1, not "${token.text}"`, token.column)
+    if (place < 1 || place > MAX_NODES) reject(`the position is a number from 1, not "${token.text}"`, token.column)
   }
   expression.need(')', `after ${word}(…`)
   return kind === 'home' ? { kind, key: normalizeKey(key), place } : { kind, key: normalizeKey(key) }

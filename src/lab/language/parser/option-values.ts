@@ -96,6 +96,6 @@ function parseWeights(spec: OptionSpec, value: string, column: number, { context
     out[word] = weight
     at += part.length + 1
   }
-  if (Object.values(out).every((weight) => weight === 0)) reject(`${spec.name}= needs a weight over 0`, column)
+  if (Object.values(out).every((weight) => weight === 0)) reject(`${spec.name}= needs a weight greater than 0`, column)
   return out
 }

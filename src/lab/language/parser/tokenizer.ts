@@ -52,7 +52,7 @@ export function tokenize(source: string): TokenizedLine {
 
 /** Rejects a control character, and an overlong line. */
 export function requirePlainLine(source: string): void {
-  if (source.length > MAX_LINE_LENGTH) reject(`the line has ${source.length} characters; ${MAX_LINE_LENGTH} are the most`, 1)
+  if (source.length > MAX_LINE_LENGTH) reject(`the line has ${source.length} characters; the limit is ${MAX_LINE_LENGTH}`, 1)
   const control = source.search(/[\u0000-\u0008\u000a-\u001f\u007f]/)
   if (control >= 0) reject('a control character; write it as \\n, \\t or \\u001b inside quotes', control + 1)
 }
@@ -162,7 +162,7 @@ export function readQuoted(source: string, open: number): { text: string; end: n
 
 function requireSeparator(source: string, end: number): void {
   if (end < source.length && !isBlank(source.charAt(end)) && operatorAt(source, end) === null) {
-    reject('leave a blank after the closing quote', end + 1)
+    reject('expected a space after the closing quote', end + 1)
   }
 }
 

@@ -27,7 +27,7 @@ export function checkOutput({ problems }: TestRecord): NamedCheck | null {
   if (fatal.length === 0) return null
   const lines = fatal.reduce((sum, { count }) => sum + count, 0)
   const nodes = abbreviateIds([...new Set(fatal.map(({ node }) => node))])
-  const what = plural(lines, 'line that is no valid message', 'lines that are no valid messages')
+  const what = plural(lines, 'line that is not a valid message', 'lines that are not valid messages')
   const why = `${nodes} wrote ${what} to standard output. Maelstrom stops reading a node at the first such line`
   return { name: 'output', verdict: verdictOf('invalid', why), results: { 'bad-line-count': lines } }
 }

@@ -71,7 +71,7 @@ export function readTestRecord(folder: string): TestRecord {
   try {
     record = parseJsonObject(readFileSync(file, 'utf8'))
   } catch {
-    throw new UsageError(`${folder} is no finished run of splitbrain maelstrom test: ${file} cannot be read`)
+    throw new UsageError(`${folder} is not a finished run of splitbrain maelstrom test: ${file} cannot be read`)
   }
   if (!isTestRecord(record)) throw new UsageError(`${file} is damaged, so the run cannot be judged again`)
   return record as TestRecord

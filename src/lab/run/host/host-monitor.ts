@@ -79,7 +79,10 @@ export class HostMonitor {
   }
 
   #reportDrops(where: string, datagrams: number): void {
-    this.#events.emit('host-loss', `this machine dropped ${datagrams} datagrams to ${where}, which no rule explains`, { where, datagrams })
+    this.#events.emit('host-loss', `this machine dropped ${datagrams} datagrams to ${where}; no injected fault caused this`, {
+      where,
+      datagrams,
+    })
   }
 }
 

@@ -107,7 +107,7 @@ export class LeaveTracker {
     void run.turns.runExclusive([id], async () => {
       if (!run.cluster.ids.includes(id) || !this.isDraining(id)) return
       await retireNode(run, id)
-      run.events.emit('note', `${id} has left: others have all it had, and its process is stopped`)
+      run.events.emit('note', `${id} has left: its data is handed over, and its process is stopped`)
     })
   }
 

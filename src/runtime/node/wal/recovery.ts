@@ -64,7 +64,7 @@ function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Cr
   let [length, lastCrc, dropped] = [begin, 0, 0]
   const read = (unreadable: string | null): ScanResult => ({ begin, records, segments: starts, length, lastCrc, dropped, unreadable })
   for (const segment of segments) {
-    if (segment.offset < length) throw new DamagedStream(stream, segment.offset, 'two segments have this place')
+    if (segment.offset < length) throw new DamagedStream(stream, segment.offset, 'two segments have this offset')
     if (segment.offset > length) return read('the segment that begins here is missing')
     const end = segment.offset + segment.bytes.length
     if (segment !== segments[0]) starts.push({ offset: length, records: records.length })

@@ -36,7 +36,7 @@ test('a sleeping node woken by the user counts as undone', async () => {
   const lab = await openSmall({ nodes: 1 })
   try {
     await must(lab, 'chaos start faults=sleep every=100ms hold=60s keep=none', 'expect failed = 1 within 10s', 'wake n1')
-    expect(await say(lab, 'chaos stop')).toBe('ok 1 fault made and undone')
+    expect(await say(lab, 'chaos stop')).toBe('ok 1 fault injected and undone')
   } finally {
     await lab.close()
   }
@@ -47,7 +47,7 @@ test('chaos stop leaves alone a node that the user restarted or put to sleep aga
   const killed = await struck(lab, 'kill')
   await must(lab, `restart ${killed}`)
   const pid = lab.run.cluster.pids().get(killed)
-  expect(await say(lab, 'chaos stop')).toBe('ok 1 fault made and undone')
+  expect(await say(lab, 'chaos stop')).toBe('ok 1 fault injected and undone')
   expect(lab.run.cluster.pids().get(killed)).toBe(pid)
   const asleep = await struck(lab, 'sleep')
   await must(lab, `wake ${asleep}`, `sleep ${asleep}`, 'chaos stop')
@@ -76,14 +76,14 @@ test("the user's link, clock and disk faults are restored after chaos undoes its
 test('a sleeping node that dies just before chaos wakes it is not reported as stuck', async () => {
   const lab = await open()
   const killing = lab.do(`kill ${await struck(lab, 'sleep')}`)
-  expect(await say(lab, 'chaos stop')).toBe('ok 1 fault made and undone')
+  expect(await say(lab, 'chaos stop')).toBe('ok 1 fault injected and undone')
   expect((await killing).status).toBe('ok')
 })
 
 test('a node that left the cluster while chaos had it down is not reported as stuck', async () => {
   const lab = await open({ mode: 'dynamo', nodes: 5, settings: { preset: 'default' } })
   await must(lab, `leave ${await struck(lab, 'kill')}`)
-  expect(await say(lab, 'chaos stop')).toBe('ok 1 fault made and undone')
+  expect(await say(lab, 'chaos stop')).toBe('ok 1 fault injected and undone')
 })
 
 test('chaos keeps a majority when the user has already isolated nodes', async () => {
@@ -101,7 +101,7 @@ test('chaos keeps a majority when the user has already isolated nodes', async ()
 test('chaos start is refused when no fault is possible, and lists the possible ones', async () => {
   const lab = await open({ nodes: 1 })
   expect(await say(lab, 'chaos start')).toBe(
-    'refused: no such fault in a cluster of 1 that keeps its majority; keep=none spares nobody, and faults=clock,disk can happen',
+    'refused: no such fault in a cluster of 1 that keeps its majority; keep=none allows more, and faults=clock,disk can happen',
   )
   expect(await say(lab, 'chaos start faults=cut keep=none')).toBe(
     'refused: no such fault in a cluster of 1; faults=kill,sleep,powercut,clock,disk can happen',

@@ -58,7 +58,7 @@ test('a helper can be killed, paused, power-cut and restarted, and keeps its sto
 test("recover clears a helper's clock, disk and link faults", async () => {
   await must(lab, 'clock v0 +5s', 'disk v0 slow=20ms', 'cut n1 | v0', 'sleep v0')
   expect(lab.run.faults()).toEqual(['v0 asleep', 'v0 clock +5000 ms', 'v0 disk slow 20 ms', 'cut n1 | v0'])
-  expect(await say(lab, 'recover')).toBe('ok woke v0, healed the network, set the clocks of v0 right, made the disks of v0 sound; healthy')
+  expect(await say(lab, 'recover')).toBe('ok woke v0, healed the network, corrected the clocks of v0, repaired the disks of v0; healthy')
   expect(lab.run.faults()).toEqual([])
 })
 

@@ -20,9 +20,9 @@ describe('on three nodes', () => {
     expect(await say('disk n2 slow=5ms')).toBe('ok disk of n2: slow; undo: disk n2 ok')
     expect(shared.lab.run.faults()).toEqual(['n1 clock +60000 ms', 'n1 clock drift 1.00 %', 'n2 disk slow 5 ms'])
     expect(shared.lab.run.health.predicted.uncertain).toBe(true)
-    expect(await say('clock last ok')).toBe('ok the clocks of n2 are true again')
-    expect(await say('clock n1 ok')).toBe('ok the clocks of n1 are true again')
-    expect(await say('disk n2 ok')).toBe('ok the disks of n2 are sound again')
+    expect(await say('clock last ok')).toBe('ok the clocks of n2 are correct again')
+    expect(await say('clock n1 ok')).toBe('ok the clocks of n1 are correct again')
+    expect(await say('disk n2 ok')).toBe('ok the disks of n2 work normally again')
     expect(shared.lab.run.faults()).toEqual([])
   })
 
@@ -30,7 +30,7 @@ describe('on three nodes', () => {
     await must('join n4', 'disk n4 flip')
     expect(await say('disk n4 ok')).toMatch(/does not repair the flipped bit in the log of n4; only wipe n4 does$/)
     await must('wipe n4')
-    expect(await say('disk n4 ok')).toBe('ok the disks of n4 are sound again')
+    expect(await say('disk n4 ok')).toBe('ok the disks of n4 work normally again')
     await must('leave n4')
   })
 
@@ -39,7 +39,7 @@ describe('on three nodes', () => {
     expect(await say('disk $victim full')).toMatch(/^ok disk of n\d: full; undo: disk n\d ok, then restart n\d$/)
     await must('put city Bergen timeout=10s', 'expect failed = 1 within 10s')
     expect(events.find(({ type }) => type === 'exit')?.text).toMatch(/^n\d halted: /)
-    expect(await say('recover')).toMatch(/^ok restarted n\d, made the disks of n\d sound; healthy$/)
+    expect(await say('recover')).toMatch(/^ok restarted n\d, repaired the disks of n\d; healthy$/)
     expect(await say('recover')).toBe('ok nothing is broken')
     await must('expect healthy')
   })
@@ -48,7 +48,7 @@ describe('on three nodes', () => {
     await must('kill n1', 'sleep n2', 'cut n1 | n3', 'hold n3 -> n2', 'link all | all loss=1%', 'clock n3 +1s', 'disk n3 slow=1ms')
     expect(shared.lab.run.faults()).toHaveLength(7)
     expect(await say('recover')).toBe(
-      'ok restarted n1, woke n2, healed the network, set the clocks of n3 right, made the disks of n3 sound; healthy',
+      'ok restarted n1, woke n2, healed the network, corrected the clocks of n3, repaired the disks of n3; healthy',
     )
     expect(shared.lab.run.faults()).toEqual([])
     await must('every 60s kill follower', 'chaos start faults=loss every=60s')
@@ -58,7 +58,7 @@ describe('on three nodes', () => {
 
   test('recover cancels faults scheduled with after, but no other scheduled command', async () => {
     await must('after 60s kill all', 'after 60s chaos start', 'after 300ms put later 1')
-    expect(await say('recover')).toBe('ok called off 2 faults to come; healthy')
+    expect(await say('recover')).toBe('ok cancelled 2 scheduled faults; healthy')
     expect(await say('recover')).toBe('ok nothing is broken')
     await until('the write came', async () => (await say('get later')) === '1')
   })
@@ -75,13 +75,13 @@ describe('on three nodes', () => {
     expect(await say('chaos start faults=kill,sleep,cut,loss every=50ms hold=300ms')).toBe(
       'ok a fault every 0.05 s, each for 0.3 s; undo: chaos stop',
     )
-    expect(await say('chaos start')).toMatch(/^refused: chaos is running already/)
+    expect(await say('chaos start')).toMatch(/^refused: chaos is already running/)
     await until('it made four faults', () => {
       const down = shared.lab.run.views().filter((view) => view.state !== 'live').length
       expect(down).toBeLessThanOrEqual(1)
       return events.filter(({ type, text }) => type === 'fault' && text?.startsWith('chaos: ') === true).length >= 4
     })
-    expect(await say('chaos stop')).toMatch(/^ok \d+ faults? made and undone$/)
+    expect(await say('chaos stop')).toMatch(/^ok \d+ faults? injected and undone$/)
     expect(shared.lab.run.faults()).toEqual([])
     expect(await say('chaos stop')).toBe('refused: chaos is not running')
     expect(await say('expect not used kill')).toBe('ok')
@@ -91,7 +91,7 @@ describe('on three nodes', () => {
   test('a load runs in the background, is recorded in the history and prints a summary on stop', async () => {
     await must('mark')
     expect(await say('load start clients=2 keys=3 rate=200/s')).toBe('ok 2 clients on 3 keys; undo: load stop')
-    expect(await say('load start')).toMatch(/^refused: a load is running already/)
+    expect(await say('load start')).toMatch(/^refused: a load is already running/)
     await must('partition n1 l1 | n2 n3 l2', 'heal', 'expect acked(l1) > 5 within 20s', 'expect acked > 10 within 20s')
     expect(await say('load stop')).toMatch(/^ok \d+ ok, \d+ fail, \d+ unknown; p50 \d+\.\d ms, p99 \d+\.\d ms$/)
     expect(await say('load stop')).toBe('refused: no load is running')
@@ -106,7 +106,7 @@ describe('on three nodes', () => {
     expect(await say('let c = commit(all)')).toMatch(/^refused: let takes one value/)
     expect(await say('kill $c')).toMatch(/^refused: \$c is \d+, not a node$/)
     await must('kill n1')
-    expect(await say('let copy = local(city, n1)')).toBe('refused: local(city, n1) cannot be told: n1 is dead')
+    expect(await say('let copy = local(city, n1)')).toBe('refused: local(city, n1) cannot be determined: n1 is dead')
     await must('recover')
   })
 

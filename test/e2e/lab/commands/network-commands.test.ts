@@ -74,11 +74,11 @@ test('release does not count datagrams dropped by a cut or a dead node as delive
 })
 
 test('link changes only the named impairments, zero or clear removes them, and the prediction becomes uncertain', async () => {
-  expect(await say('link n1 | n2 delay=5ms loss=1%')).toBe('ok bent n1 | n2; undo: link clear')
+  expect(await say('link n1 | n2 delay=5ms loss=1%')).toBe('ok link fault on n1 | n2; undo: link clear')
   await must('link n1 | n2 loss=0%')
   expect(shared.lab.run.plan.rules('n1', 'n2')).toMatchObject({ delayMs: 5, loss: 0 })
   expect(shared.lab.run.health.predicted.uncertain).toBe(true)
-  expect(await say('link clear')).toBe('ok all links straight')
+  expect(await say('link clear')).toBe('ok all link faults cleared')
   expect(shared.lab.run.health.predicted.uncertain).toBe(false)
 })
 

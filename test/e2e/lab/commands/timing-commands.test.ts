@@ -14,7 +14,7 @@ describe('on one node', () => {
     const controller = new AbortController()
     const waiting = shared.lab.do('wait 60s', { signal: controller.signal })
     controller.abort()
-    expect(await waiting).toMatchObject({ status: 'unknown', code: 'interrupted', text: 'nobody waits for it any more' })
+    expect(await waiting).toMatchObject({ status: 'unknown', code: 'interrupted', text: 'the command was cancelled' })
     expect(await say('wait 10ms')).toBe('ok')
   })
 

@@ -24,7 +24,7 @@ async function ready(nodes = 3): Promise<{ lab: Lab; broken: LabEvent[] }> {
 
 test('a violated rule is reported at once with the actual value; the other rules hold', async () => {
   const { lab, broken } = await ready()
-  expect(await say(lab, 'always failed = 0')).toBe('ok armed until the end')
+  expect(await say(lab, 'always failed = 0')).toBe('ok checked until the lab ends')
   await must(lab, 'always leaders <= 1', 'always failed = 0 within 60s', 'put x 1 timeout=10s', 'always linearizable', 'kill follower')
   await until('the rule is broken', () => broken.length > 0)
   expect(broken).toMatchObject([{ text: 'BROKEN always failed = 0: failed = 1', failed: true }])
@@ -53,9 +53,9 @@ test('a rule on a node that is dead at the end is valid if it held while observa
   await must(lab, 'kill n1', 'always role(dead) = leader')
   expect(await lab.always.finish({ patient: true })).toMatchObject([
     { verdict: 'valid' },
-    { verdict: 'unknown', why: 'role(n1) cannot be told: n1 is dead' },
+    { verdict: 'unknown', why: 'role(n1) cannot be determined: n1 is dead' },
   ])
-  expect(broken).toMatchObject([{ text: 'UNKNOWN always role(dead) = leader: role(n1) cannot be told: n1 is dead' }])
+  expect(broken).toMatchObject([{ text: 'UNKNOWN always role(dead) = leader: role(n1) cannot be determined: n1 is dead' }])
 })
 
 test('a harmless fault violates no health rule; a harmful one does, even as the last command', async () => {
@@ -81,7 +81,7 @@ test('a rule about nodes is resolved when it is armed and survives a reset', asy
   await must(lab, 'kill n1')
   await until('the rule is broken', () => broken.length > 0)
   expect(broken[0]?.text).toContain('failed = 1')
-  expect(await say(lab, 'always role(dead) = leader')).toBe('ok armed until the end')
+  expect(await say(lab, 'always role(dead) = leader')).toBe('ok checked until the lab ends')
   expect(await say(lab, 'always role(asleep) = leader')).toBe('refused: no node is asleep')
 })
 

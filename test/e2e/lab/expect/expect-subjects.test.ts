@@ -91,9 +91,9 @@ describe('on a healthy cluster', () => {
 
   test('a percentile needs enough samples, and ratio() divides two numeric variables', async () => {
     expect(await say('expect latency(p99.9) > 0 within 50ms')).toMatch(
-      /^unknown expected: .*\d+ answers are too few for it, 1000 are enough/,
+      /^unknown expected: .*\d+ answers are too few; at least 1000 are needed/,
     )
-    expect(await say('let few = latency(p99.9)')).toMatch(/^refused: latency\(p99\.9\) cannot be told/)
+    expect(await say('let few = latency(p99.9)')).toMatch(/^refused: latency\(p99\.9\) cannot be determined/)
     expect(await say('let many = messages')).toMatch(/^ok \$many is \d+$/)
     expect(await say('let none-yet = unknown')).toBe('ok $none-yet is 0')
     expect(await say('expect ratio($many, $many) = 1')).toBe('ok')
@@ -101,7 +101,7 @@ describe('on a healthy cluster', () => {
     expect(await say('expect ratio($many, $none-yet) > 1 within 50ms')).toContain('$none-yet is 0')
     await say('let who = leader')
     expect(await say('expect ratio($who, $many) > 1')).toMatch(
-      /^refused: ratio\(\$who, \$many\) is of two numbers: \$who is n\d, \$many \d+/,
+      /^refused: ratio\(\$who, \$many\) needs two numbers: \$who is n\d, \$many \d+/,
     )
   })
 

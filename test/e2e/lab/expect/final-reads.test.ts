@@ -41,7 +41,7 @@ describe.runIf(process.platform === 'linux').concurrent('the final reads of a se
   ])('make %s find the one node that has lost its data', async (check, write) => {
     const commands = [`${write} via=n1 timeout=30s`, 'check', 'restart n2', 'check']
     const out = await service(`env: { COPY_AFTER_MS: "0" }\ncheck: ${check}`, ...commands)
-    expect(out).toMatch(new RegExp(`${check}: valid$.*${check}: invalid$.*still so after.*differ on k: n1 n3 \\| n2`, 'ms'))
+    expect(out).toMatch(new RegExp(`${check}: valid$.*${check}: invalid$.*unchanged after.*differ on k: n1 n3 \\| n2`, 'ms'))
   })
 
   it.each([
@@ -99,8 +99,8 @@ describe.concurrent('the final reads of a built-in mode', () => {
   it('give a resumed run the values of the primary', async () => {
     const { dir } = await runBuilt(PRIMARY, BEHIND.join('\n'))
     const out = await session(['--resume', 'latest'], ['check'], dir)
-    expect(out).toMatch(/goes on from .* 8 keys/)
-    expect(out).not.toMatch(/not all is there|invalid/)
+    expect(out).toMatch(/resumed from .* 8 keys/)
+    expect(out).not.toMatch(/of the earlier run are missing|invalid/)
   })
 
   it("let Dynamo's check say what it waits for", async () => {

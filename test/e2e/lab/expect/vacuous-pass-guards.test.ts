@@ -74,7 +74,7 @@ test('a fault scheduled with after does not fire during the termination check', 
   const { suite } = await run({ 'late.md': labText(block('Write', [PUT, '> after 100ms kill all'])) })
   expect(termination(suite())).toMatchObject({
     verdict: 'valid',
-    why: expect.stringMatching(/^(called off 1 fault to come|restarted n1); healthy$/),
+    why: expect.stringMatching(/^(cancelled 1 scheduled fault|restarted n1); healthy$/),
   })
   expect(exitOfSuite(suite())).toBe(0)
 })

@@ -91,7 +91,7 @@ describe('a lab in Dynamo mode', () => {
     await must(lab, 'let many = n4 n5', 'let found = hints(n4)')
     expect(await say(lab, 'join $many')).toBe('refused: join takes one node, and $many is n4 n5')
     expect(await say(lab, 'join $found')).toBe('refused: join takes one node, and $found is 0')
-    expect(await say(lab, 'join n6')).toBe('refused: n6 is there already; the nodes are n2 n4 n5 n6')
+    expect(await say(lab, 'join n6')).toBe('refused: n6 already exists; the nodes are n2 n4 n5 n6')
     await must(lab, 'leave n6')
     expect(await say(lab, 'leave n5')).toBe('refused: n5 cannot leave: n=3 keeps each key on 3 nodes, and 2 are too few')
     await must(lab, 'join $away', 'expect healthy within 20s')

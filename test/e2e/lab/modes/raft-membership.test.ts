@@ -8,14 +8,14 @@ const { say, must } = shared
 test('a server joins and leaves; an existing member cannot join', async () => {
   expect(await say('join n4')).toBe('ok n4 joined and votes; undo: leave n4')
   await must('expect voters = 4', 'expect healthy within 10s')
-  expect(await say('join n4')).toBe('refused: n4 is there already; the nodes are n1 n2 n3 n4')
+  expect(await say('join n4')).toBe('refused: n4 already exists; the nodes are n1 n2 n3 n4')
   expect(await say('leave n4')).toBe('ok n4 left; undo: join n4')
   await must('expect members = 3')
   expect(shared.lab.run.cluster.ids).toEqual(['n1', 'n2', 'n3'])
 })
 
 test('a learner is not among the followers, and votes once it is promoted', async () => {
-  expect(await say('join n4 as=learner')).toBe('ok n4 gets the log and does not vote; to let it: promote n4')
+  expect(await say('join n4 as=learner')).toBe('ok n4 gets the log and does not vote; to make it a voter: promote n4')
   await must('expect voters = 3', 'expect role(n4) = learner within 5s', 'let all3 = followers')
   expect(shared.lab.session.variables.get('all3')).not.toContain('n4')
   expect(await say('promote n4')).toBe('ok n4 votes')
@@ -24,7 +24,7 @@ test('a learner is not among the followers, and votes once it is promoted', asyn
 
 test('a server that left with its process running gets no requests, can rejoin, and can be stopped', async () => {
   await must('join n4')
-  expect(await say('leave n4 process=runs')).toBe('ok n4 left, and its process runs on; to end it: leave n4')
+  expect(await say('leave n4 process=runs')).toBe('ok n4 left, and its process is still running; to stop it: leave n4')
   expect(shared.lab.run.cluster.ids).toContain('n4')
   await must('expect members = 3', 'expect healthy within 10s')
   expect(await say('join n4')).toBe('ok n4 joined and votes; undo: leave n4')

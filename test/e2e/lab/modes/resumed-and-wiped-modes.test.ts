@@ -31,7 +31,7 @@ test.concurrent.each([
   const baseDir = freshFolder()
   await session({ baseDir, mode, ...(mode === 'gfs' && { nodes: 3 }) }, before)
   await session({ baseDir, resume: 'latest' }, after, async (lab) => {
-    const note = lab.run.events.recent().find(({ text }) => text?.startsWith('goes on from'))
+    const note = lab.run.events.recent().find(({ text }) => text?.startsWith('resumed from'))
     expect(note?.text).toMatch(['memcache', 'pbft'].includes(mode) ? /1 key$/ : new RegExp(`${mode}$`))
   })
 })

@@ -139,7 +139,7 @@ describe('membership', () => {
   })
 
   it.each([
-    ['join n3', 'refused: n3 is there already; the nodes are n1 n2 n3 n4'],
+    ['join n3', 'refused: n3 already exists; the nodes are n1 n2 n3 n4'],
     ['leave n1 n2', 'refused: leave takes one node, not 2: n1 n2'],
   ])('%s: %s', async (line, answer) => {
     const pids = lab.run.cluster.pids().size
@@ -149,12 +149,12 @@ describe('membership', () => {
 
   it('a node keeps running after a join or leave whose outcome is unknown', async () => {
     script.membership = { outcome: 'info', code: 'timeout', why: 'no answer in 10s' }
-    expect(await say(lab, 'leave n4')).toBe('unknown timeout: no answer in 10s; n4 runs on and may still leave')
+    expect(await say(lab, 'leave n4')).toBe('unknown timeout: no answer in 10s; n4 is still running and may still leave')
     expect(lab.run.cluster.pids().has('n4')).toBe(true)
     script.membership = { outcome: 'ok' }
     await must(lab, 'leave n4')
     script.membership = { outcome: 'info', code: 'timeout', why: 'no answer in 10s' }
-    expect(await say(lab, 'join n4')).toBe('unknown timeout: no answer in 10s; n4 runs and may still come in; undo: leave n4')
+    expect(await say(lab, 'join n4')).toBe('unknown timeout: no answer in 10s; n4 is running and may still join; undo: leave n4')
     expect(lab.run.cluster.pids().has('n4')).toBe(true)
   })
 

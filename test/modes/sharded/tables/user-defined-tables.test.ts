@@ -15,23 +15,26 @@ const ORDERS = 'orders: region number=number customer total=number, key region n
 describe('an invalid definition gets a one-sentence error', () => {
   test.each([
     ['orders', 'a table begins with its name and a colon, like orders: id=number region city, rows region: Europe | Asia'],
-    ['Orders: a b, columns', 'a table has a name in small letters, like orders, not Orders'],
+    ['Orders: a b, columns', 'a table name must be in lower case, like orders, not Orders'],
     ['orders: id', 'orders: a table has two columns or more'],
-    ['orders: id id, columns', 'orders: the column id is there twice'],
+    ['orders: id id, columns', 'orders: the column id is defined twice'],
     ['orders: id=whole city, columns', 'orders: id is text, number, date, not whole'],
     ['orders: id show, columns', 'orders: a column cannot be called show, since commands have an option of that name'],
-    ['orders: id city', 'orders: say how it is cut: either rows with a column and its values, or columns, like rows region: Europe | Asia'],
+    [
+      'orders: id city',
+      'orders: missing fragmentation: give either rows with a column and its values, or columns, like rows region: Europe | Asia',
+    ],
     ['orders: id city, rows town: Oslo', 'orders: there is no column town'],
     ['orders: id city, rows city', 'orders: after rows city come a colon and its values, like rows region: Europe | Asia'],
-    ['orders: id city, rows city: Oslo | null', 'orders: null has a place of its own already; leave it out'],
+    ['orders: id city, rows city: Oslo | null', 'orders: null is placed automatically; leave it out'],
     ['orders: id=number city, rows id: 1..9 | 5..', 'orders: id 1..9 and 5.. have values in common'],
-    ['orders: id=number city, rows id: 9..1', 'orders: 9..1 holds nothing: the lower end comes first'],
+    ['orders: id=number city, rows id: 9..1', 'orders: 9..1 is an empty range: put the lower bound first'],
     ['orders: id=number city, rows id: few', 'orders: id is a whole number like 101, not few'],
     ['orders: id city total, columns city', 'orders: no fragment has the column total'],
-    ['orders: id city, columns id city', 'orders: id belongs to the key, which stands in every fragment; leave it out'],
+    ['orders: id city, columns id city', 'orders: id belongs to the key, which is in every fragment; leave it out'],
     ['orders: id city, key id town, columns', 'orders: there is no column town'],
-    ['orders: id city, cut columns', 'orders: after a comma comes key, rows or columns, not cut'],
-    ['orders: id city, columns; orders: id city, columns', 'orders is there twice'],
+    ['orders: id city, cut columns', 'orders: after a comma, expected key, rows or columns, not cut'],
+    ['orders: id city, columns; orders: id city, columns', 'orders is defined twice'],
     ['orders: id city, rows city: "Oslo', 'a quote is never closed'],
   ])('%s', (text, why) => {
     expect(parseTableDefinitions(text)).toBe(why)
@@ -138,7 +141,7 @@ describe('a table with a two-column primary key', () => {
     expect(orders.say('insert', 'Africa 7 Ada 30')).toBe(
       'fail no-range: orders is cut by region, and Africa is in none of its ranges: Europe "Middle East", Asia',
     )
-    expect(orders.say('update', 'Europe total=3')).toBe('fail malformed: which row? update orders Oslo 101 column=value')
+    expect(orders.say('update', 'Europe total=3')).toBe('fail malformed: missing row key; usage: update orders Oslo 101 column=value')
     expect(orders.say('update', 'Europe 7 number=3')).toBe('fail malformed: number is in the key, which does not change')
     expect(orders.say('select', 'city=Oslo')).toBe('fail malformed: orders has no column city; it has region number customer total')
     expect(orders.asked).toEqual(['g1 cas'])
